@@ -231,7 +231,7 @@ let package = Package(
             swiftSettings: strict),
         .testTarget(
             name: "OperationsTests",
-            dependencies: ["HealthTestKit", "Operations", "PowerControl"], swiftSettings: strict),
+            dependencies: ["HealthTestKit", "LinuxAccess", "Operations", "PowerControl"], swiftSettings: strict),
         .testTarget(
             name: "ClusterTests",
             dependencies: [
@@ -258,6 +258,11 @@ let package = Package(
             exclude: ["Cases"], swiftSettings: strict),
     ]
 )
+
+// What is tested is optimised as it ships. The tests themselves are not: that takes minutes and saves seconds.
+for target in package.targets where target.type == .test {
+    target.swiftSettings = strict + [.unsafeFlags(["-Onone"])]
+}
 
 // `make fuzz` only (lab/fuzz): the fuzzers and what they need, so that no ordinary build knows of them.
 if Context.environment["FOREWARN_FUZZ"] != nil {

@@ -150,6 +150,11 @@ metadata_is_valid() {
     fence_forewarn -o metadata | xmllint --noout --relaxng /usr/share/cluster/relaxng/metadata.rng - 2>&1
 }
 [ ! -e /usr/share/cluster/relaxng/metadata.rng ] || check "the agent's metadata validates" 0 metadata_is_valid
+if command -v pcs >/dev/null; then
+    expect=bmc_identity check "pcs stonith describe" 0 pcs stonith describe fence_forewarn
+else
+    say "--    pcs stonith describe: pcs is not installed"
+fi
 expect='valid="true"' check "stonith_admin --validate" 0 \
     stonith_admin --validate -a fence_forewarn "${options[@]}" --output-as=xml
 expect='valid="false"' check "stonith_admin --validate without a password" fails \

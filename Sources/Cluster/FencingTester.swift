@@ -1,4 +1,5 @@
 package import HealthModel
+internal import LinuxAccess
 
 /// Asks every device that could switch a node off whether it works: login, privilege, identity and chassis state of a BMC, or
 /// whatever the agent's `monitor` looks at. The fencer of this node runs the agents, as it would in earnest.
@@ -9,10 +10,14 @@ package actor FencingTester {
     private let runner: any CommandRunner
     private let clock: ActuatorClock
     private let timeoutSeconds: Int
+    private let hasQuorumDevice: Bool?
     private var recent: [String: FencingTest] = [:]
 
-    /// - Parameter timeoutSeconds: for one device; whole seconds, which is all stonith_admin(8) reads.
-    package init(runner: any CommandRunner, clock: ActuatorClock, timeoutSeconds: Int) {
+    /// - Parameters:
+    ///   - timeoutSeconds: for one device; whole seconds, which is all stonith_admin(8) reads.
+    ///   - hasQuorumDevice: whether Corosync has a third vote; nil to ask its configuration at each test.
+    package init(runner: any CommandRunner, clock: ActuatorClock, timeoutSeconds: Int, hasQuorumDevice: Bool? = nil) {
+        self.hasQuorumDevice = hasQuorumDevice
         self.runner = runner
         self.clock = clock
         self.timeoutSeconds = timeoutSeconds
@@ -26,27 +31,61 @@ package actor FencingTester {
         }
         var test = FencingTest(target: node, testedAt: clock.now(), ways: FencingWays(cib: cib).ways(to: node))
         for index in test.ways.indices {
-            test.ways[index].failure = await failure(of: test.ways[index].device, in: cib)
+            test.ways[index].failure = await failure(of: test.ways[index].device, for: node, in: cib)
+        }
+        // Without a topology Pacemaker turns to the watchdog by itself, after every device has failed.
+        let isLastResort = test.ways.allSatisfy { $0.level == nil && $0.device != FencingWays.watchdog }
+        if isLastResort, await failure(of: FencingWays.watchdog, for: node, in: cib) == nil {
+            test.ways.append(FencingTest.Way(device: FencingWays.watchdog, level: nil, failure: nil))
         }
         recent[node] = test
         return test
     }
 
+    /// Of two nodes that no longer hear each other a watchdog ends neither (sbd(8)).
+    private func watchdogFailure(_ cib: CIBReading) -> String? {
+        if let failure = FencingWays.watchdogFailure(cib.options) { return failure }
+        guard cib.nodeNames.count <= 2, !(hasQuorumDevice ?? TotemTimes.read().hasQuorumDevice) else { return nil }
+        return "A watchdog cannot decide a split of two nodes: add a quorum device (corosync-qdevice(8))."
+    }
+
     /// One sentence; nil if the device works.
-    private func failure(of device: String, in cib: CIBReading) async -> String? {
-        if device == FencingWays.watchdog { return FencingWays.watchdogFailure(cib.options) }
-        guard PlainWord.holds(device, limit: 255) else { return "Its name is not one that we pass on." }
+    private func failure(of device: String, for node: String, in cib: CIBReading) async -> String? {
         let configured = cib.primitives.first { $0["id"] == device && $0["class"] == "stonith" }
+        let parameters = configured.map(CIBReading.parameters)
+        if parameters.flatMap(FencePathReading.targets)?.contains(node) == false {
+            return "It is not used: neither its pcmk_host_list nor its pcmk_host_map names \(node)."
+        }
+        if device == FencingWays.watchdog { return watchdogFailure(cib) }
+        guard PlainWord.holds(device, limit: 255) else { return "Its name is not one that we pass on." }
         // Its monitor succeeds all the same.
         if let refusal = configured.flatMap({ FencePathReading.refusal(of: $0, in: cib, of: cib.nodeNames) }) {
             return "It is not used: \(refusal)."
         }
-        // Where `monitor` fails, stonith_admin(8) is content with `list`, for which most agents ask nobody: the documented
-        // devices have pcmk_list_action=monitor, and `forewarn bmc doctor` asks for it.
         let command = PacemakerCommand(
             .stonithAdmin, ["--query", device, "--timeout", String(timeoutSeconds)],
             deadline: .seconds(timeoutSeconds + 5))
-        return ClusterError(await runner.run(command), of: command)?.message
+        if let error = ClusterError(await runner.run(command), of: command) { return error.message }
+        // Where `monitor` fails, stonith_admin(8) is content with `list`, for which most agents ask nobody.
+        guard let parameters, parameters["pcmk_list_action"] != "monitor", !passedItsMonitor(device, in: cib) else {
+            return nil
+        }
+        return
+            "Pacemaker has no success of it on record (crm_mon -rf), and without pcmk_list_action=monitor nothing else "
+            + "tests it."
+    }
+
+    /// Whether on some node the last that was done with it was a start or a recurring monitor, and succeeded.
+    private func passedItsMonitor(_ device: String, in cib: CIBReading) -> Bool {
+        cib.nodeNames.contains { node in
+            let done = cib.operations(of: device, on: node).filter { $0["op-status"] != "-1" }
+            let newest = done.compactMap { $0["call-id"].flatMap(Int.init) }.max().map(String.init)
+            // A recurring monitor that fails leaves a second record with the call id of its first success.
+            return newest != nil
+                && done.filter { $0["call-id"] == newest }.allSatisfy {
+                    $0["rc-code"] == "0" && $0["operation"] != "stop"
+                }
+        }
     }
 }
 

@@ -23,13 +23,11 @@ struct BMCClaim {
                 }
                 // Two boards of one model without numbers are not one.
                 if let guid = pin.systemGUID, device.pin?.systemGUID == guid {
-                    let model = BMCPin(
-                        systemGUID: nil, manufacturer: pin.manufacturer, product: pin.product, device: pin.device)
                     return BMCClaim(
                         node: other,
                         reason:
                             "It is enrolled for \(other), with the fence device \(device.id); if the maker gave two boards"
-                            + " one GUID, give both devices bmc_identity=\(model).")
+                            + " one GUID, give both devices bmc_identity=\(pin).")
                 }
             }
         }

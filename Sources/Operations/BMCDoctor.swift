@@ -11,6 +11,8 @@ struct BMCDoctor {
     /// Every login that was tried, with its outcome.
     struct Finding {
         var tries: [(settings: Settings, outcome: PowerError?)] = []
+        /// What might work, and was not tried for the account's sake.
+        var spared: [Settings] = []
 
         /// What works; nil if nothing does.
         var settings: Settings? { tries.last { $0.outcome == nil }?.settings }
@@ -21,12 +23,14 @@ struct BMCDoctor {
         }
     }
 
+    /// These compute the proof of the password in ways of their own; a BMC has one maker.
+    private static let proofs: [WorkaroundFlag] = [.supermicro20, .intel20, .sun20]
+
     /// Flags that may help after an error, the likeliest first (ipmipower(8), WORKAROUNDS).
     private static let remedies: [PowerError.Code: [WorkaroundFlag]] = [
         .privilegeInsufficient: [.opensesspriv],
         .usernameRejected: [.authcap], .protocolUnavailable: [.authcap], .keyRejected: [.authcap],
-        // These compute the proof of the password in ways of their own.
-        .passwordRejected: [.sun20, .supermicro20, .intel20], .passwordUnverified: [.sun20, .supermicro20, .intel20],
+        .passwordRejected: proofs, .passwordUnverified: proofs,
         .timeout: [.integritycheckvalue, .nochecksumcheck], .bmcError: [.integritycheckvalue, .nochecksumcheck],
     ]
 
@@ -35,7 +39,7 @@ struct BMCDoctor {
 
     /// - Parameter attempt: logs in and reads the power.
     static func examine(
-        _ start: Settings, attempt: (Settings) throws(PowerError) -> Void
+        _ start: Settings, risksLockout: Bool = false, attempt: (Settings) throws(PowerError) -> Void
     ) -> Finding {
         var finding = Finding()
         var current = start
@@ -49,10 +53,15 @@ struct BMCDoctor {
             } catch {
                 finding.tries.append((current, error))
                 if error.code == .passwordRejected || error.code == .passwordUnverified { rejections += 1 }
-                hopeful = next(after: error.code, current) + hopeful
+                let likely = next(after: error.code, current)
+                hopeful = likely + hopeful.filter { !likely.contains($0) }
             }
             hopeful.removeAll { settings in finding.tries.contains { $0.settings == settings } }
-            guard rejections < rejectionLimit, !hopeful.isEmpty, finding.tries.count < 12 else { return finding }
+            guard risksLockout || rejections < rejectionLimit else {
+                finding.spared = hopeful
+                return finding
+            }
+            guard !hopeful.isEmpty, finding.tries.count < 12 else { return finding }
             current = hopeful.removeFirst()
         }
     }
@@ -63,7 +72,8 @@ struct BMCDoctor {
             return [Settings(cipherSuite: BMCTarget.olderCipherSuite, workarounds: settings.workarounds)]
         }
         return (remedies[code] ?? []).filter { !settings.workarounds.contains($0) }.map { flag in
-            Settings(cipherSuite: settings.cipherSuite, workarounds: settings.workarounds.union([flag]))
+            let kept = settings.workarounds.subtracting(proofs.contains(flag) ? proofs : [])
+            return Settings(cipherSuite: settings.cipherSuite, workarounds: kept.union([flag]))
         }
     }
 }

@@ -9,14 +9,14 @@ package struct BMCOperations {
     private let tell: (String) -> Void
     /// DMI's UUID of this machine, and its name.
     private let uuidFile: String
-    private let machine: String
+    private let machine: HostName
 
     package init(
         uuidFile: String? = nil, machine: String? = nil, tell: @escaping (String) -> Void
     ) {
         self.tell = tell
         self.uuidFile = uuidFile ?? SystemUUID.standardPath
-        self.machine = machine ?? KernelFile.line("/proc/sys/kernel/hostname") ?? ""
+        self.machine = HostName(machine)
     }
 
     /// Who the BMC is, and whether the power is on.
@@ -77,17 +77,19 @@ package struct BMCOperations {
 
     /// Finds the cipher suite and the workaround flags that the BMC needs, and looks at what helps where no BMC does.
     ///
+    /// - Parameter risksLockout: whether it goes on after the password was refused twice.
     /// - Throws: a sentence if there are none with which it can be used.
-    package func doctor(_ choice: BMCChoice) throws {
+    package func doctor(_ choice: BMCChoice, risksLockout: Bool = false) throws {
         defer { checkSurvival(choice) }
-        try findLogin(choice)
+        try findLogin(choice, risksLockout: risksLockout)
     }
 
-    private func findLogin(_ choice: BMCChoice) throws {
+    private func findLogin(_ choice: BMCChoice, risksLockout: Bool) throws {
         let found = try choice.resolve()
         let target = found.device.target
         let start = BMCDoctor.Settings(cipherSuite: target.cipherSuite, workarounds: target.workarounds)
-        let finding = BMCDoctor.examine(start) { (settings: BMCDoctor.Settings) throws(PowerError) in
+        let finding = BMCDoctor.examine(start, risksLockout: risksLockout) {
+            (settings: BMCDoctor.Settings) throws(PowerError) in
             var device = found.device
             device.target.cipherSuite = settings.cipherSuite
             device.target.workarounds = settings.workarounds
@@ -106,6 +108,10 @@ package struct BMCOperations {
                     options(settings) + (outcome.map { ": \($0.code.rawValue)" } ?? "")))
         }
         guard let settings = finding.settings else {
+            for settings in finding.spared { tell(row("not tried", options(settings))) }
+            if !finding.spared.isEmpty {
+                tell("A third refusal can lock the account. If the password is right, repeat this with --risk-lockout.")
+            }
             if let failure = finding.failure { throw failure }
             return
         }
@@ -131,7 +137,7 @@ package struct BMCOperations {
             throw OperationsError(
                 "--power-off \(Printable.clean(powerOff, limit: 64)) is not the node \(choice.node); nothing was done.")
         }
-        guard powerOff == nil || machine != choice.node else {
+        guard powerOff == nil || !machine.names(choice.node) else {
             throw OperationsError(
                 "This is \(choice.node) itself; nothing was done. Run it on the other node, which would switch it off.")
         }
@@ -192,11 +198,9 @@ extension BMCOperations {
         else { return }
         var check = SurvivalCheck(plan: plan, devices: devices)
         check.sbd = SBDSettings.read()
-        if let text = try? TextFile.read("/etc/corosync/corosync.conf") {
-            check.totem = TotemTimes(String(decoding: text, as: UTF8.self))
-        }
+        check.totem = .read()
         for device in check.sbd?.devices ?? [] { check.disks[device] = SBDDisk.read(device) }
-        check.hasWatchdog = SBDSettings.machineHasWatchdog()
+        check.watchdogs = SBDSettings.watchdogs()
         tell("When the BMC does not help:")
         for row in check.rows(for: choice.node) {
             tell("  \(row.isGood ? "good" : "mend")   \(row.text)")
@@ -222,19 +226,23 @@ extension BMCOperations {
         let target = found.device.target
         let address = BMCAddress(host: target.host, port: target.port)
         // Only where the machine's name is that of another node: a cluster may call this one otherwise than its kernel does.
-        let isNeighbour = machine != node && (found.devices ?? []).contains { $0.targets.contains(machine) }
-        let isOwn =
-            isNeighbour
-            && identity.pin.systemGUID.map { SystemUUID.read(uuidFile)?.order(in: $0) != nil } ?? false
-        let claim =
-            isOwn
-            ? BMCClaim(node: machine, reason: "It has the UUID of \(machine), on which this runs.")
-            : BMCClaim.find(
-                besides: node, among: found.devices ?? [], address: address, pin: identity.pin)
+        let neighbour = machine.names(node) ? nil : (found.devices ?? []).flatMap(\.targets).first(where: machine.names)
+        let isOwn = identity.pin.systemGUID.map { SystemUUID.read(uuidFile)?.order(in: $0) != nil } ?? false
+        let claim: BMCClaim? =
+            if let neighbour, isOwn {
+                BMCClaim(node: neighbour, reason: "It has the UUID of \(neighbour), on which this runs.")
+            } else {
+                BMCClaim.find(besides: node, among: found.devices ?? [], address: address, pin: identity.pin)
+            }
         if let claim {
             throw OperationsError(
                 "The BMC \(target.address) is not that of \(node) alone: fencing \(node) could switch off \(claim.node)."
                     + " \(claim.reason) Check the cables, and address and bmc_identity of both fence devices.")
+        }
+        guard !isOwn || !isToBeSwitched else {
+            throw OperationsError(
+                "The BMC \(target.address) has the UUID of the server on which this runs; nothing was switched. Check the"
+                    + " cables and the address.")
         }
         let untold = BMCClaim.untold(besides: node, among: found.devices ?? [], address: address)
         if !untold.isEmpty {
@@ -260,7 +268,7 @@ extension BMCOperations {
         guard let guid = pin.systemGUID else {
             return "not compared: the BMC has no GUID, so it is known by its model alone"
         }
-        guard machine == node else { return "not compared: run this on \(node), which knows its own UUID" }
+        guard machine.names(node) else { return "not compared: run this on \(node), which knows its own UUID" }
         guard let uuid = SystemUUID.read(uuidFile) else {
             return "not compared: \(node) has no UUID of its own, or tells it to root only"
         }

@@ -143,8 +143,14 @@ struct ConfiguredDevice {
         return BMCAddress(host: host, port: options["ipport"].flatMap { UInt16($0) })
     }
 
-    /// How long Pacemaker waits before it uses the device for a node: `pcmk_delay_base` is "3s", or "node-a:3s;node-b:0".
+    /// From the order to fence a node until the device begins: Pacemaker's wait, and then the agent's own.
     func delay(for node: String) -> Duration {
+        let own = text("delay").flatMap { Double($0) }.flatMap { (0...3600).contains($0) ? Duration.seconds($0) : nil }
+        return baseDelay(for: node) + (own ?? .zero)
+    }
+
+    /// How long Pacemaker waits before it uses the device for a node: `pcmk_delay_base` is "3s", or "node-a:3s;node-b:0".
+    private func baseDelay(for node: String) -> Duration {
         for word in words("pcmk_delay_base", "; \t") {
             let parts = word.split(separator: ":", maxSplits: 1)
             if parts.count == 1 || parts[0] == node {
@@ -161,7 +167,7 @@ struct ConfiguredDevice {
         return needsList || text("pcmk_list_action") == "monitor"
     }
 
-    private var hasHosts: Bool { options["pcmk_host_list"] != nil || options["pcmk_host_map"] != nil }
+    var hasHosts: Bool { options["pcmk_host_list"] != nil || options["pcmk_host_map"] != nil }
 
     /// fence_kdump(8) waits for word of a crash kernel.
     var switchesOff: Bool { type != "fence_kdump" }

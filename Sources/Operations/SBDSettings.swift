@@ -7,6 +7,8 @@ struct SBDSettings {
     /// Shared disks; none means that only the watchdog ends a node.
     var devices: [String]
     var watchdogTimeout: Duration
+    /// The kernel's name of the device that sbd feeds.
+    var watchdogName: String
 
     /// - Parameter text: of a file of shell assignments (sbd(8), "Configuration via environment").
     init(_ text: String) {
@@ -18,6 +20,10 @@ struct SBDSettings {
         }
         devices = (values["SBD_DEVICE"] ?? "").split { $0 == ";" || $0 == " " }.map(String.init)
         watchdogTimeout = values["SBD_WATCHDOG_TIMEOUT"].flatMap { ClusterTime.duration($0) } ?? .seconds(5)
+        let device = values["SBD_WATCHDOG_DEV"].map { KernelFile.linkTarget($0) ?? $0 }
+        let name = device?.split(separator: "/").last ?? "watchdog"
+        // The device without a number is the first one (Documentation/watchdog/watchdog-kernel-api.rst).
+        watchdogName = name == "watchdog" ? "watchdog0" : String(name)
     }
 
     /// nil where sbd is not installed.
@@ -26,9 +32,7 @@ struct SBDSettings {
     }
 
     /// Asked of sysfs: whoever opens a watchdog's device starts it, and the machine ends when nobody feeds it.
-    static func machineHasWatchdog() -> Bool {
-        !((try? KernelFile.names(in: "/sys/class/watchdog")) ?? []).isEmpty
-    }
+    static func watchdogs() -> [String] { (try? KernelFile.names(in: "/sys/class/watchdog")) ?? [] }
 }
 
 /// The times that a shared disk of sbd's carries, and that all nodes go by.
@@ -52,34 +56,4 @@ struct SBDDisk: Equatable {
     static func read(_ path: String) -> SBDDisk? {
         (try? KernelFile.start(of: path, bytes: 32)).flatMap { SBDDisk($0) }
     }
-}
-
-/// Corosync's own times, as its configuration has them.
-struct TotemTimes {
-    var token = Duration.seconds(3)
-    var consensus: Duration?
-    var hasQuorumDevice = false
-    /// How long corosync may wait for the quorum device's word (corosync-qdevice(8)).
-    var quorumDeviceSync = Duration.seconds(30)
-
-    /// - Parameter text: of corosync.conf(5). Of a pair the token's coefficient adds nothing.
-    init(_ text: String) {
-        var section: [String] = []
-        for line in text.split(separator: "\n").map({ $0.filter { !$0.isWhitespace } }) where !line.hasPrefix("#") {
-            if line.hasSuffix("{") { section.append(String(line.dropLast())) }
-            if line == "}" { _ = section.popLast() }
-            if section == ["quorum", "device"] { hasQuorumDevice = true }
-            let parts = line.split(separator: ":", maxSplits: 1)
-            guard parts.count == 2, let milliseconds = Int(parts[1]) else { continue }
-            if section == ["quorum", "device"], parts[0] == "sync_timeout" {
-                quorumDeviceSync = .milliseconds(milliseconds)
-            }
-            guard section == ["totem"] else { continue }
-            if parts[0] == "token" { token = .milliseconds(milliseconds) }
-            if parts[0] == "consensus" { consensus = .milliseconds(milliseconds) }
-        }
-    }
-
-    /// From a node's death until the others have a cluster without it.
-    var untilNoticed: Duration { token + (consensus ?? token * 6 / 5) }
 }

@@ -1,4 +1,5 @@
 internal import HealthModel
+internal import LinuxAccess
 
 /// Whether a pair survives what no BMC helps with: the two nodes no longer hear each other, or a BMC dies with its server.
 /// Each row is one sentence, and what to run if it is not as it should be.
@@ -16,7 +17,8 @@ struct SurvivalCheck {
     var totem = TotemTimes("")
     /// By path; nil for a disk that has no header of sbd's.
     var disks: [String: SBDDisk?] = [:]
-    var hasWatchdog = false
+    /// The kernel's names of this machine's: "watchdog0".
+    var watchdogs: [String] = []
 
     /// Longer than the two nodes may differ in when they notice a split: Pacemaker's controller has been seen to wait for up
     /// to two seconds before it orders a fencing.
@@ -65,7 +67,7 @@ struct SurvivalCheck {
         let delays = plan.nodes.map { node in
             firstDevices(for: node).map { $0.delay(for: node) }.min() ?? .zero
         }
-        let random = devices.map(\.randomDelay).max() ?? .zero
+        let random = plan.nodes.flatMap(firstDevices).map(\.randomDelay).max() ?? .zero
         var longest = (delays + [random]).max() ?? .zero
         if random == .zero, delays[0] == delays[1], let (command, delay) = staticDelay() {
             rows.append(
@@ -130,7 +132,8 @@ struct SurvivalCheck {
         let levels = plan.levels.filter { $0.isMeant(for: node) }
         let named =
             levels.isEmpty ? devices.filter { $0.targets.contains(node) }.map { [$0.id] } : levels.map(\.devices)
-        let known = Set(devices.filter(\.switchesOff).map(\.id) + ["watchdog"])
+        let able = devices.filter { $0.switchesOff && (!$0.hasHosts || $0.targets.contains(node)) }
+        let known = Set(able.map(\.id) + ["watchdog"])
         let real = named.filter { $0 != ["watchdog"] && known.isSuperset(of: $0) }
         let ways = Set(real.map { Set($0.map { means(to: node, by: $0) }) })
         let watchdog = countsOnWatchdog && (levels.isEmpty || named.contains(["watchdog"]))
@@ -168,8 +171,12 @@ struct SurvivalCheck {
         func bad(_ text: String, _ command: String? = nil) {
             rows.append(Row(isGood: false, text: text, commands: command.map { [$0] } ?? []))
         }
-        if !hasWatchdog {
+        if watchdogs.isEmpty {
             bad("sbd cannot end this node: /sys/class/watchdog is empty. Load the driver of its watchdog.")
+        } else if !watchdogs.contains(sbd.watchdogName) {
+            bad(
+                "sbd cannot end this node: SBD_WATCHDOG_DEV in \(SBDSettings.standardPath) is none of its watchdogs; set it "
+                    + "to \(watchdogs.map { "/dev/\($0)" }.joined(separator: " or ")).")
         }
         let fencing = plan.duration("stonith-timeout") ?? .seconds(60)
         var needed: Duration

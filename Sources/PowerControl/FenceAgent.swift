@@ -16,6 +16,8 @@ package struct FenceAgent {
 
     private let report = FenceReport()
     private let clock = SystemPowerClock()
+    /// `delay` counts from here (Fence Agent API): a slow password script must not change who wins a split.
+    private let startedAt = MonotonicClock.now()
 
     package init() {}
 
@@ -135,7 +137,7 @@ package struct FenceAgent {
         let delay = Self.delay(request)
         if delay > .zero {
             report.step("waiting \(delay.wholeMilliseconds) ms before \(request.action.rawValue)")
-            clock.sleep(until: clock.now().advanced(by: delay))
+            clock.sleep(until: startedAt.advanced(by: delay))
         }
         if clock.isInterrupted { throw PowerError(.interrupted, device: target.address) }
         let device = request.plug.map { "\(target.address) (plug \($0))" } ?? target.address
@@ -153,7 +155,7 @@ package struct FenceAgent {
             target: target, note: { [report] in report.step($0) })
         if pin?.systemGUID == nil {
             // Pacemaker has a node switch itself off where no other is left: that is meant.
-            let isMeant = request.plug == KernelFile.line("/proc/sys/kernel/hostname")
+            let isMeant = request.plug.map(HostName().names) ?? false
             // The regular test must not call well what an "off" would then refuse; without a plug it cannot tell whom it is for.
             let isGuarded =
                 [.off, .reboot].contains(request.action) || request.action == .monitor && request.plug != nil

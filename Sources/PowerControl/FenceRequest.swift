@@ -84,8 +84,8 @@ struct FenceRequest {
         try values.refuseWhatIsRefused()
         plug = values.text("plug")
         delay = try values.seconds("delay", 0...3600) ?? .zero
-        timing.powerTimeout = try values.seconds("power_timeout", 1...3600) ?? timing.powerTimeout
-        timing.loginTimeout = try values.seconds("login_timeout", 1...3600) ?? timing.loginTimeout
+        timing.powerTimeout = try values.timeout("power_timeout") ?? timing.powerTimeout
+        timing.loginTimeout = try values.timeout("login_timeout") ?? timing.loginTimeout
         timing.powerWait = try values.seconds("power_wait", 0...3600) ?? timing.powerWait
         timing.powerUpRetries = try values.integer("retry_on", 0...1000) ?? timing.powerUpRetries
         guard timing.powerWait < timing.powerTimeout else {

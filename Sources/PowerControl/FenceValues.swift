@@ -53,6 +53,11 @@ struct FenceValues {
                 + " not \"\(Printable.clean(value, limit: 32))\".")
     }
 
+    /// For fence_ipmilan 0 is no limit. Here there always is one: nil, so that a device that changed its type still fences.
+    func timeout(_ name: String) throws(FenceUsageError) -> Duration? {
+        text(name) == "0" ? nil : try seconds(name, 1...3600)
+    }
+
     func refuseWhatIsRefused() throws(FenceUsageError) {
         for option in FenceOption.all {
             guard case .refused(let reason) = option.standing, text(option.name) != nil else { continue }

@@ -86,6 +86,10 @@ package struct PowerController {
         persistence.awaited = [.usernameRejected]
         return try persistence.run { (session, number) throws(PowerError) in
             let sentAt = clock.now()
+            // A session that failed in between does not shorten the wait.
+            if isToBeCut, let settled = command.givenAt?.advanced(by: powerWait), sentAt < settled {
+                return .again(notBefore: settled, inNewSession: false)
+            }
             var state = try session.readPower()
             let receivedAt = clock.now()
             lastState = state
@@ -107,7 +111,9 @@ package struct PowerController {
                 state, sentAt: sentAt, receivedAt: receivedAt, session: number, mayHideAnother: mayHide)
             {
             case .confirmed:
-                guard isToBeCut, !command.wasGiven else { return .done(command.wasGiven ? .poweredOff : .alreadyOff) }
+                guard isToBeCut, command.givenAt == nil else {
+                    return .done(command.wasGiven ? .poweredOff : .alreadyOff)
+                }
                 do throws(PowerError) {
                     try cut(session, &command)
                 } catch {
@@ -229,7 +235,8 @@ extension PowerController {
 
 /// A power command that is given again when it was accepted and shows no effect.
 private struct RepeatedCommand {
-    private var givenAt: MonotonicInstant?
+    /// When the BMC last accepted it.
+    private(set) var givenAt: MonotonicInstant?
     private var isExpectedToShow = false
     private var left: Int
     private var pauses = Backoff(from: PowerTiming.shortestPoll, to: PowerTiming.longestPoll)

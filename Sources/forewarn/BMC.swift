@@ -65,8 +65,9 @@ extension Forewarn {
             static let configuration = CommandConfiguration(
                 abstract: "Finds the cipher suite and the workaround flags that the BMC needs.")
             @OptionGroup var choice: Choice
+            @Flag(help: "Go on after two refusals of the password, which can lock the account.") var riskLockout = false
 
-            func run() throws { try choice.run { try $0.doctor($1) } }
+            func run() throws { try choice.run { try $0.doctor($1, risksLockout: riskLockout) } }
         }
     }
 }

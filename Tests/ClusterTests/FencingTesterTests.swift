@@ -6,7 +6,7 @@ import Testing
 /// Trying to switch a node off without doing it. The exit codes are those of stonith_admin(8) 2.1.5.
 @Suite struct FencingTesterTests {
     private func tester(_ runner: ScriptedRunner, clock: ActuatorClock = Fixture.clock) -> FencingTester {
-        FencingTester(runner: runner, clock: clock, timeoutSeconds: 20)
+        FencingTester(runner: runner, clock: clock, timeoutSeconds: 20, hasQuorumDevice: true)
     }
 
     private func query(_ device: String) -> [String] { ["stonith_admin", "--query", device, "--timeout", "20"] }
@@ -92,5 +92,33 @@ import Testing
     @Test func aNodeThatDoesNotExistIsAnError() async throws {
         let runner = try Fixture.runner("healthy")
         await #expect(throws: ClusterError.self) { try await tester(runner).test("node-x") }
+    }
+
+    @Test(arguments: [true, false])
+    func ofTwoNodesTheWatchdogIsAWayOnlyWithAThirdVote(hasVote: Bool) async throws {
+        let runner = try Fixture.runner("healthy") {
+            $0.replacing(#"name="have-watchdog" value="false"/>"#) {
+                #"name="have-watchdog" value="true"/><nvpair id="t" name="stonith-watchdog-timeout" value="10s"/>"#
+            }
+        }
+        runner.answer(query("fence-b"), .failed(1))
+        let tester = FencingTester(runner: runner, clock: Fixture.clock, timeoutSeconds: 20, hasQuorumDevice: hasVote)
+        #expect(try await tester.test("node-b").works == hasVote)
+    }
+
+    /// As after a change of type from fence_ipmilan, and then of the password.
+    @Test func aQueryThatAsksNoBMCDoesNotOutweighAFailedMonitor() async throws {
+        let runner = try Fixture.runner("healthy") { $0.replacing(/rc-code="0"/) { _ in #"rc-code="1""# } }
+        runner.answer(query("fence-b"), .done)
+        #expect(try await tester(runner).test("node-b").failures.first?.failure?.contains("pcmk_list_action") == true)
+    }
+
+    @Test func aDeviceOfALevelHasToBeForTheNode() async throws {
+        let level = #"<fencing-level id="l1" target="node-b" index="1" devices="fence-a"/>"#
+        let runner = try Fixture.runner("healthy") {
+            $0.replacing("</configuration>") { "<fencing-topology>\(level)</fencing-topology></configuration>" }
+        }
+        runner.answer(query("fence-a"), .done)
+        #expect(try await !tester(runner).test("node-b").works)
     }
 }

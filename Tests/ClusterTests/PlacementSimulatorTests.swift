@@ -99,6 +99,24 @@ struct SchedulerPreviewTests {
         #expect(preview.after.contains { $0.resource == "db" && $0.role == "Unpromoted" && $0.isCloneInstance })
     }
 
+    @Test(arguments: [(8, "node-b"), (2, "node-a")])
+    func whatThePeerHasNoCapacityForStays(cores: Int, place: String) async throws {
+        func utilization(_ id: String, _ cores: Int) -> String {
+            #"<utilization id="\#(id)"><nvpair id="\#(id)-cpu" name="cpu" value="\#(cores)"/></utilization>"#
+        }
+        let additions = [
+            #"name="have-watchdog" value="false"/>"#:
+                #"<nvpair id="p" name="placement-strategy" value="utilization"/>"#,
+            #"<node id="1" uname="node-a">"#: utilization("ua", 8),
+            #"<node id="2" uname="node-b">"#: utilization("ub", cores),
+            #"<primitive id="app" class="ocf" provider="pacemaker" type="Dummy">"#: utilization("uapp", 4),
+        ]
+        let preview = try await preview(.health(node: "node-a", value: -60_000)) { cib in
+            additions.reduce(cib) { cib, addition in cib.replacing(addition.key) { addition.key + addition.value } }
+        }
+        #expect(preview.after.first { $0.resource == "app" }?.node == place)
+    }
+
     @Test func avoidingMovesNothing() async throws {
         #expect(try await preview(.health(node: "node-a", value: -500)).changesNothing)
     }

@@ -49,4 +49,16 @@ import Testing
             #expect(finding.tries.count <= 12)
         }
     }
+
+    @Test(arguments: [WorkaroundFlag.supermicro20, .intel20, .sun20])
+    func everyMakersProofOfThePasswordIsFound(_ flag: WorkaroundFlag) {
+        let finding = BMCDoctor.examine(start, risksLockout: true) { (settings) throws(PowerError) in
+            if settings.workarounds != [flag] { throw PowerError(.passwordRejected, device: "bmc") }
+        }
+        #expect(finding.settings?.workarounds == [flag])
+    }
+
+    @Test func whatWasNotTriedIsNamed() {
+        #expect(examine { _ in .passwordRejected }.spared.map(\.workarounds) == [[.intel20], [.sun20]])
+    }
 }

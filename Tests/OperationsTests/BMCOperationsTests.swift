@@ -127,6 +127,10 @@ import Testing
             let text = [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { String(digits[$0]) }.joined(separator: "-")
             try write(text + "\n", to: bmc.directory + "/uuid")
             expectRefusal(try choice(bmc, working), uuid: bmc.directory + "/uuid", "It has the UUID of node-b")
+            let unnamed = run(uuid: bmc.directory + "/uuid", on: "rack-7") {
+                try $0.testFence(try choice(bmc, working), powerOff: "node-a")
+            }
+            #expect(unnamed.failure?.contains("the UUID of the server on which this runs") == true)
             #expect(bmc.isPoweredOn)
         }
     }
@@ -262,6 +266,17 @@ import Testing
             choice.configuration = bmc.directory + "/nowhere.xml"
             #expect(
                 run { try $0.status(choice) }.failure?.hasPrefix("The cluster's configuration cannot be read") == true)
+        }
+    }
+
+    @Test func aDomainInTheKernelsNameHidesNeitherTheNodeNorItsUUID() throws {
+        try BMCSimulator.withSimulator { bmc in
+            let choice = try choice(bmc, working)
+            let (file, name) = (bmc.directory + "/uuid", "node-a.example.com")
+            try write("11111111-2222-3333-4444-555555555555\n", to: file)
+            let enrolled = run(uuid: file, on: name) { try $0.enrol(choice, replaces: false, isUnproven: false) }
+            #expect(enrolled.failure?.hasPrefix("The BMC's GUID is not the UUID of node-a") == true)
+            #expect(run(on: name) { try $0.testFence(choice, powerOff: "node-a") }.failure != nil && bmc.isPoweredOn)
         }
     }
 }

@@ -1,3 +1,4 @@
+import LinuxAccess
 import Testing
 
 @testable import Operations
@@ -171,7 +172,7 @@ import Testing
                 priority: 1))
         check.sbd = SBDSettings(settings)
         check.totem = TotemTimes(corosync)
-        check.hasWatchdog = true
+        check.watchdogs = ["watchdog0"]
         for device in check.sbd?.devices ?? [] { check.disks[device] = disk.flatMap { SBDDisk($0) } }
         return Array(check.rows(for: "node-a").dropFirst(2))
     }
@@ -220,5 +221,37 @@ import Testing
             ("1h", .seconds(3600)), ("", nil), ("soon", nil), ("-1", nil),
         ]
         for (text, duration) in known { #expect(ClusterTime.duration(text) == duration, "\(text)") }
+    }
+
+    @Test(arguments: [
+        ("/dev/null", false), ("/dev/watchdog1", false), ("/dev/watchdog", true), ("/dev/watchdog0", true),
+    ])
+    func sbdHasToFeedAWatchdogThatIsThere(device: String, isThere: Bool) throws {
+        let rows = try watchdogRows("SBD_WATCHDOG_DEV=\(device)")
+        #expect(rows.contains { $0.text.contains("SBD_WATCHDOG_DEV") } == !isThere)
+    }
+
+    /// As it is usual with fence_ipmilan. The node of the services would shoot after 15 s, and the other after 6.
+    @Test func theAgentsOwnDelayCounts() throws {
+        let document = configuration(options: ["priority-fencing-delay": "6s"], delay: "15", priority: 10)
+        let own = try check(document.replacing("pcmk_delay_base".utf8, with: "delay".utf8))
+        #expect(commands(own.rows(for: "node-a")) == ["crm_attribute --name priority-fencing-delay --update 30s"])
+    }
+
+    @Test func aDelayOfADeviceThatIsNotAskedFirstDecidesNoSplit() throws {
+        let strip = """
+            <primitive id="strip" class="stonith" type="fence_apc"><instance_attributes id="s">
+            <nvpair id="s1" name="pcmk_delay_max" value="3s"/></instance_attributes></primitive>
+            """
+        let rows = try check(configuration(more: strip)).rows(for: "node-a")
+        #expect(rows.contains { $0.text.contains("could switch each other off") })
+    }
+
+    @Test func aLevelWhoseDeviceIsForTheOtherNodeIsNoSecondWay() throws {
+        let levels = """
+            <fencing-level id="1" target="node-a" index="1" devices="fence-node-a"/>
+            <fencing-level id="2" target="node-a" index="2" devices="fence-node-b"/>
+            """
+        #expect(try check(configuration(levels: levels)).rows(for: "node-a").last?.isGood == false)
     }
 }

@@ -105,7 +105,7 @@ import Testing
             ("kg=123456789012345678901", nil), ("allow_cipher_downgrade=maybe", nil), ("bmc_identity=x", nil),
             ("hexadecimal_kg=123", nil), ("hexadecimal_kg=zz", nil),
             ("hexadecimal_kg=0000000000000000000000000000000000000000ff", nil), ("delay=-1", nil), ("delay=1e3", nil),
-            ("delay=x", nil), ("power_timeout=0", nil),
+            ("delay=x", nil), ("power_timeout=0.5", nil),
             ("power_timeout=99999999999999999999", nil), ("power_wait=20", nil), ("retry_on=-1", nil),
             ("username=12345678901234567", nil), ("password=123456789012345678901", nil), ("password=a\u{0}b", nil),
             ("password_file=/x", nil), ("password_script=/x", nil), ("ip=a b", nil), ("ip=", nil),
@@ -203,5 +203,9 @@ import Testing
         var target = BMCTarget(host: host, username: "u", password: Secret(bytes: []))
         target.port = port
         #expect(target.address == address)
+    }
+
+    @Test func fenceIpmilansWordForNoLimitIsTheDefaultLimit() throws {
+        #expect(try request(valid + "power_timeout=0\nlogin_timeout=0\n").timing == PowerTiming())
     }
 }

@@ -88,6 +88,13 @@ import Testing
         #expect(failure { try absent.controller.status() } == .timeout)
         #expect(absent.elapsedTime < .seconds(6))
     }
+
+    @Test func i4AfterARefutedOffAPowerDownThatWasRefusedHasCutNothing() {
+        let bmc = ScriptedBMC(.off, .off, .on, .on, .off)
+        bmc.commands = [.fails(.busy)]
+        #expect(failure { try bmc.controller.reboot() } == .notConfirmed)
+        #expect(bmc.ups == 0)
+    }
 }
 
 /// The rule itself, reading by reading.
