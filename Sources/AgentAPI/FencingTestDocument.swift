@@ -11,6 +11,8 @@ package struct FencingTestDocument: Codable, Equatable, Sendable {
         package var failure: String?
     }
 
+    /// nil from a daemon of an earlier version.
+    package var component: Component?
     package var target: String
     package var works: Bool
     package var ageMilliseconds: Int64
@@ -20,6 +22,7 @@ package struct FencingTestDocument: Codable, Equatable, Sendable {
     package var levels: Int
 
     package init(_ test: FencingTest, at now: MonotonicInstant) {
+        component = test.component
         target = test.target
         works = test.works
         ageMilliseconds = test.testedAt.age(at: now).wholeMilliseconds

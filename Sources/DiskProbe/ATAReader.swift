@@ -26,6 +26,9 @@ struct ATAReader {
         pages.smartData = try exchange.data(.smartReadData)
         pages.smartThresholds = try exchange.data(.smartReadThresholds)
         pages.passed = try status()
+        guard pages.smartData != nil || pages.smartThresholds != nil || pages.passed != nil else {
+            return .unread(.garbled, "\(path) says that SMART is switched on, and answers none of its commands.")
+        }
         let support = SMARTSupport(identify)
         if support.hasSelfTestLog { pages.selfTestLog = try exchange.data(.smartSelfTestLog) }
         if support.hasErrorLog { pages.errorLog = try exchange.data(.smartErrorLog) }

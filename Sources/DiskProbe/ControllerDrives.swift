@@ -23,9 +23,9 @@ struct ControllerDrives {
         self.smartctl = smartctl
     }
 
-    /// Before the first scan, and again some time after one that failed.
+    /// Before the first scan, and again and again: the kernel tells of no drive that is exchanged behind a controller.
     func needsScan(at now: MonotonicInstant, interval: Duration) -> Bool {
-        scanned == nil || (trouble != nil && scannedAt.age(at: now) >= interval)
+        scanned == nil || scannedAt.age(at: now) >= interval
     }
 
     func drives() -> [FoundDrive] {

@@ -30,6 +30,11 @@ extension ATAPages {
     private func readSMART(into report: inout ATAReport) {
         report.passed = passed
         guard let smartData else {
+            // Only a drive that has SMART switched on gives these.
+            guard passed == nil, smartThresholds == nil else {
+                report.doubt = "The drive has SMART switched on and fails SMART READ DATA; ask its vendor's tool."
+                return
+            }
             report.gap = "The drive gives no SMART data; switch SMART on (smartctl -s on) or read it by another way."
             return
         }
@@ -44,12 +49,12 @@ extension ATAPages {
         report.attributes = ATAPages.attributes(data, thresholds: thresholds)
         // A log with a wrong checksum is a known fault of firmware; the attributes still stand, and may be bad news.
         if let selfTests {
-            report.gap = ATAPages.fault(selfTests, "SMART self-test log", checked: true, mayBeEmpty: true)
-            if report.gap == nil { report.selfTests = ATASelfTestLog.entries(selfTests) }
+            report.doubt = ATAPages.fault(selfTests, "SMART self-test log", checked: true, mayBeEmpty: true)
+            if report.doubt == nil { report.selfTests = ATASelfTestLog.entries(selfTests) }
         }
         if let errors {
             if let fault = ATAPages.fault(errors, "SMART error log", checked: true, mayBeEmpty: true) {
-                report.gap = report.gap ?? fault
+                report.doubt = report.doubt ?? fault
             } else if !errors.allZero {
                 // Bytes 452-453: device error count (ACS-3 annex, SMART error log summary).
                 report.loggedErrors = errors.little(452, 2).map { Int($0) }

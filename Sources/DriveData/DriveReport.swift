@@ -8,7 +8,11 @@ package protocol DriveReport: Sendable {
 
 extension DriveReport {
     /// With a doubt it may warn, and is never healthy.
-    package func measurement(of component: Component) -> Measurement { told(of: component).measurement }
+    package func measurement(of component: Component) -> Measurement {
+        var (measurement, doubt) = told(of: component)
+        if doubt != nil { measurement.states = (measurement.states + [.partlyGarbled]).sorted() }
+        return measurement
+    }
 
     /// For a judgement without a past: the doubt stands as a finding of quality beside what was read.
     package func measurements(of component: Component) -> [Measurement] {

@@ -45,6 +45,7 @@ package struct NVMeReport: DriveReport, Equatable, Sendable {
         made.quantities = quantities.sorted { $0.name.rawValue < $1.name.rawValue }
         made.states = states.sorted()
         made.notes = (selfTests ?? []).filter(\.failed).prefix(5).map(\.sentence)
+        let doubt = doubt ?? unknownWarning
         if let missing = gap ?? doubt ?? whatIsMissing {
             made.condition = .unsupported
             made.message = missing
@@ -97,6 +98,11 @@ package struct NVMeReport: DriveReport, Equatable, Sendable {
         if criticalWarning == 0, passed != false { states.append(.smartPassed) }
         if criticalWarning & known == 0, passed == false { states.append(.smartFailed) }
         return states
+    }
+
+    private var unknownWarning: String? {
+        guard let criticalWarning, criticalWarning & 0xC0 != 0 else { return nil }
+        return "The critical warning \(criticalWarning) has a bit that NVM Express 2.0 reserves; ask the vendor's tool."
     }
 
     /// A log of all ones, as a bridge or a controller in reset gives it, whichever way it was printed.

@@ -143,7 +143,9 @@ extension SCSIPages {
     private func readDefects(into report: inout SCSIReport) {
         guard let grownDefectHeader else { return }
         let header = PageBytes(grownDefectHeader)
-        guard let flags = header.byte(1), flags & 0x08 != 0, let length = header.big(4, 4), !header.allOnes else {
+        guard let flags = header.byte(1), flags & 0x08 != 0 else { return }
+        guard let length = header.big(4, 4), !header.allOnes else {
+            report.unreadable.append("grown defects")
             return
         }
         let size: UInt64? =

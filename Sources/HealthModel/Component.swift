@@ -31,6 +31,8 @@ package struct ComponentKind: RawRepresentable, Hashable, Sendable {
     package static let processor = ComponentKind(rawValue: "processor")
     /// The BMC itself: it answers, it answers sensibly, its SEL has room.
     package static let bmc = ComponentKind(rawValue: "bmc")
+    /// This node's ability to switch one peer off (`FencingTest`).
+    package static let fencing = ComponentKind(rawValue: "fencing")
     /// A sensor of a type that no rule knows.
     package static let other = ComponentKind(rawValue: "other")
 }

@@ -67,6 +67,8 @@ extension StateName {
     package static let scsiWarning = StateName("scsi-warning")
     /// A storage controller calls the disk or volume so.
     package static let driveOffline = StateName("drive-offline")
+    /// A part of what it answered cannot be believed; the rest may warn.
+    package static let partlyGarbled = StateName("partly-garbled")
     /// It works by fewer paths than it had.
     package static let pathLost = StateName("path-lost")
     package static let drivePredictiveFailure = StateName("drive-predictive-failure")

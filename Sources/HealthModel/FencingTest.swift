@@ -29,6 +29,9 @@ package struct FencingTest: Codable, Equatable, Sendable {
         self.ways = ways
     }
 
+    /// What this is a reading of. It takes nothing from the score: a node that cannot fence its peer is no worse a place.
+    package var component: Component { Component(kind: .fencing, id: target, name: "fencing of \(target)") }
+
     /// The ways that are enough by themselves, each with the devices that it needs.
     package var levels: [[Way]] { ways.fencingLevels(\.level) }
 

@@ -58,6 +58,9 @@ package final class OwnProgramReader: IsolatedReader {
         let (end, complaint) = await run(arguments, deadline) { [weak self] in self?.forget(device, number) }
         if case .silent(isStuck: true) = end {
             abandon(device, number)
+            StandardError.log(
+                "a read of \(Printable.clean(device)) hangs in the kernel and is abandoned: \(abandonedCount) since this "
+                    + "service began, of which \(stuckDevices.count) still hang")
         } else {
             forget(device, number)
         }

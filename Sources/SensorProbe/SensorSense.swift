@@ -12,11 +12,15 @@ package actor SensorSense: Sense {
     private let executor = QueueExecutor(label: "forewarn.sensors")
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
+    /// Nothing tells of a limit that `sensors -s` has set, or of a new line in sensors.conf.
+    static let looksPerScan = 20
+
     private let configuration: SensorConfiguration
     private let makeLibrary: @Sendable () -> any ChipLibrary
     private var library: (any ChipLibrary)?
     private var readings: [ChipReading] = []
     private var failure: String?
+    private var looksSinceScan = 0
     /// nil: chips must be looked for.
     private var fingerprint: [String]?
     /// What is wrong in the configuration.
@@ -42,7 +46,8 @@ package actor SensorSense: Sense {
         let library = opened()
         let now = library.fingerprint()
         // A sweep looks anew even if nothing seems to have changed: sensors.conf may have.
-        let isRescan = request == .sweep || fingerprint != now
+        let isRescan = request == .sweep || fingerprint != now || looksSinceScan >= Self.looksPerScan
+        looksSinceScan = isRescan ? 1 : looksSinceScan + 1
         if isRescan { scan(library, fingerprint: now) }
         var measurements = measure(library, request, isRescan: isRescan)
         if measurements == nil {

@@ -1,3 +1,5 @@
+internal import LinuxAccess
+
 /// What kinds of file system there are, for two questions: may it be asked for its space, and is it meant to be written.
 enum FileSystemKind {
     /// On a disk of this machine, and written to: the ones that errors make read-only.
@@ -12,8 +14,35 @@ enum FileSystemKind {
         guard answersByItself.contains(mount.type) else { return false }
         // The way to a mount point leads over those above it.
         return table.mounts.allSatisfy {
-            !MountTable.contains($0.point, mount.point) || answersByItself.contains($0.type) || $0.isInMemory
+            guard MountTable.contains($0.point, mount.point) else { return true }
+            // The trigger of x-systemd.automount stays in the table below what it has mounted.
+            let isHidden = $0.type == "autofs" && table.mount(of: $0.point) != $0
+            return answersByItself.contains($0.type) || $0.isInMemory || isHidden
         }
+    }
+
+    /// Where a path leads through symbolic links. Not realpath(3), which would wait on a file system that cannot be asked.
+    static func resolved(_ path: String, in table: MountTable) -> String {
+        var walked: [Substring] = []
+        var rest = path.split(separator: "/")
+        // As the kernel (path_resolution(7)).
+        var linksLeft = 40
+        while !rest.isEmpty {
+            let name = rest.removeFirst()
+            let place = "/" + (walked + [name]).joined(separator: "/")
+            if name == ".." {
+                _ = walked.popLast()
+            } else if linksLeft > 0, let mount = table.mount(of: place), canBeAsked(mount, in: table),
+                let target = KernelFile.linkTarget(place)
+            {
+                linksLeft -= 1
+                if target.hasPrefix("/") { walked = [] }
+                rest = target.split(separator: "/") + rest
+            } else if name != "." {
+                walked.append(name)
+            }
+        }
+        return "/" + walked.joined(separator: "/")
     }
 }
 

@@ -23,7 +23,7 @@ struct FileSystems {
         var missing: [String] = []
         var isForSpace: Set<String> = configuration.writes.isEmpty ? Set(wanted.map(\.device)) : []
         for path in configuration.writes {
-            guard let mount = table.mount(of: path) else {
+            guard let mount = table.mount(of: FileSystemKind.resolved(path, in: table)) else {
                 missing.append(path)
                 continue
             }

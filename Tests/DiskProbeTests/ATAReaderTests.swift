@@ -191,4 +191,17 @@ import Testing
             ])
         #expect(answer.measurement(of: .init(kind: .drive, id: "x", name: "x")).condition == .garbled)
     }
+
+    @Test func aDriveThatFailsEverySMARTCommandIsAFinding() {
+        let failure = SCSIAnswer(status: 2, sense: Answers.sense(4, 0x44, 0))
+        let answer = read(
+            Self.head + [
+                .check(Wire.powerMode, sense: Answers.registers(count: 0xFF)),
+                .data(Wire.identify, 512, Answers.identify()),
+                .init(bytes: Wire.smartData, transfer: 512, reply: .answer(failure)),
+                .init(bytes: Wire.smartThresholds, transfer: 512, reply: .answer(failure)),
+                .check(Wire.smartStatus, sense: failure.sense),
+            ])
+        #expect(answer.measurement(of: Component(kind: .drive, id: "x", name: "x")).condition == .garbled)
+    }
 }

@@ -208,7 +208,7 @@ import Testing
         #expect(read.condition == .refused && read.message?.contains("docs/senses/disk.md") == true)
     }
 
-    @Test func aScanThatFailedIsMadeAgainLater() {
+    @Test func aScanIsMadeAgainLaterHoweverItEnded() {
         var drives = ControllerDrives(configured: [], smartctl: nil)
         let start = MonotonicInstant(nanoseconds: 0)
         #expect(drives.needsScan(at: start, interval: .seconds(300)))
@@ -217,7 +217,7 @@ import Testing
         #expect(!drives.needsScan(at: start.advanced(by: .seconds(299)), interval: .seconds(300)))
         #expect(drives.needsScan(at: start.advanced(by: .seconds(300)), interval: .seconds(300)))
         drives.took(ControllerDrives.Scan(), at: start)
-        #expect(!drives.needsScan(at: start.advanced(by: .seconds(900)), interval: .seconds(300)))
+        #expect(drives.needsScan(at: start.advanced(by: .seconds(900)), interval: .seconds(300)))
     }
 
     /// Its serial number is known after the first answer only.

@@ -59,4 +59,11 @@ private final class ScriptedController: NVMeTransport {
         }
         #expect(message.contains("CAP_SYS_ADMIN"))
     }
+
+    @Test func anInternalErrorAtTheLogIsSilence() {
+        let controller = ScriptedController([NVMeAnswer(data: identify), NVMeAnswer(status: 0x0006)])
+        #expect(
+            NVMeReader(transport: controller, path: "/dev/nvme0").read()
+                == .unread(.silent, "/dev/nvme0 answers Get Log Page 02h with status 6."))
+    }
 }

@@ -24,7 +24,10 @@ import Testing
         let report = try #require(report)
         let made = report.measurements(of: SmartctlJSONTests.component)
         let first = try #require(made.first)
-        #expect(report.measurement(of: SmartctlJSONTests.component) == first)
+        // Read live there is one measurement a drive, and the doubt is a state of it.
+        var live = first
+        if made.count > 1 { live.states = (first.states + [.partlyGarbled]).sorted() }
+        #expect(report.measurement(of: SmartctlJSONTests.component) == live)
         return (first, Array(made.dropFirst()))
     }
 

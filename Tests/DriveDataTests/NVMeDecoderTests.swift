@@ -40,7 +40,8 @@ import Testing
     }
 
     @Test func aReservedBitIsNoPass() {
-        #expect(!Builder.measure(Builder.health(warning: 0x80)).says(.smartPassed))
+        let made = Builder.measure(Builder.health(warning: 0x80))
+        #expect(made.states == [.partlyGarbled] && made.condition != .answered)
     }
 
     @Test func enduranceGoesBeyondAHundred() {

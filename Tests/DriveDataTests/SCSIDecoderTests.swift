@@ -192,4 +192,10 @@ import Testing
         #expect(made[.uncorrectedReads] == nil)
         #expect(made.condition != .answered || !made.notes.isEmpty || made.message != nil)
     }
+
+    @Test(arguments: [Array(repeating: 0xFF, count: 8), [0, 0x0D, 0, 0, 0]] as [[UInt8]])
+    func aDefectHeaderThatIsNoneIsNotHealthy(_ header: [UInt8]) {
+        let made = Self.measure { $0.grownDefectHeader = header }
+        #expect(made.says(.partlyGarbled) && made.condition != .answered)
+    }
 }

@@ -252,6 +252,15 @@ import Testing
         #expect(SensorSense.wake(for: .event(.remove, record)) == .rescan)
         #expect(SensorSense.wake(for: .rescan) == .rescan)
     }
+
+    @Test func aLimitThatIsSetLaterIsSeen() async {
+        let chips = ScriptedChips(["temp1_input": 61, "temp1_max": 82])
+        let sense = sense(chips)
+        var result = await sense.read(.sweep)
+        chips.set("temp1_max", .success(70))
+        for _ in 0..<SensorSense.looksPerScan { result = await sense.read(.due) }
+        #expect(result.measurements.first?.quantities.first?.limits?.upperWarning == 70)
+    }
 }
 
 extension SenseResult {

@@ -159,6 +159,20 @@ import Testing
         let missing = await tree.sense().read(.devices(["mounts"]))
         #expect(missing.outcome.status == .failed && missing.readings.isEmpty)
     }
+
+    @Test func theRoomIsThatOfWhereALinkLeadsAlsoOnAnAutomount() async throws {
+        let tree = try SystemTree()
+        let root = tree.tree.root
+        try tree.tree.write("", to: "data/mysql/table")
+        try tree.tree.link("lib/mysql", to: "../data/mysql")
+        try tree.tree.link("lib/circle", to: "circle")
+        try tree.mounts([
+            "22 1 8:1 / / rw - ext4 /dev/sda1 rw", "30 22 0:40 / \(root)/data rw - autofs systemd-1 rw",
+            "31 30 8:17 / \(root)/data rw - xfs /dev/sdb1 rw",
+        ])
+        let result = await tree.sense { $0.writes = ["\(root)/lib/mysql", "\(root)/lib/circle"] }.read(.sweep)
+        #expect(result.measurement("\(root)/data")?[.spaceFree] != nil)
+    }
 }
 
 extension SystemTree {

@@ -26,6 +26,12 @@ enum ReadRules {
             garbled, .garbled, .advisory,
             advice: "Read the device again with its vendor's tool; nothing of what it answered is believed.",
             source: "docs/probe-protocol.md: condition garbled"),
+        MeasurementRule(
+            Rule(
+                id: "read.partly-garbled", trigger: .derived, severity: .advisory,
+                advice: "See with forewarn-probe disk --once --pretty which part it is, and ask the vendor's tool.",
+                source: "docs/probe-protocol.md: state partly-garbled", family: family, rank: 1),
+            kinds: [.drive], when: .says(.partlyGarbled)),
         row(
             "read.refused", .refused, .advisory,
             advice: "Give the probe the right that its message names, or leave this device out in the configuration.",
