@@ -83,7 +83,7 @@ package struct Assessor: Sendable {
             let count = receivedMeasurements(
                 in: readings, of: report.probe, at: instant, sweep: complete && report.isSweep)
             // A look at the log between two sweeps shows that the BMC answers; a sweep has to show its sensors.
-            let others = readings.count { $0.tellsOfASensor || (!report.isSweep && $0.isLogStatus) }
+            let others = readings.count { $0.tellsOfASensor || (!report.isSweep && $0.isOfTheLog) }
             sense.received(
                 report, at: instant, goodFor: configuration.timeToLive(of: report), believable: believable,
                 read: (others + count.read, readings.count), isMute: ProbeReport.offersNothing(readings))

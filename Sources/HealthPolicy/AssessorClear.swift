@@ -29,9 +29,10 @@ extension Assessor {
             lifted.append(id)
         }
         suspicions = [:]
+        let newest = log.newestRecordID >= acknowledged.recordID ? log.newestTimestamp : acknowledged.timestamp
         acknowledged = SELAcknowledgement(
             lastErase: acknowledged.lastErase, recordID: max(acknowledged.recordID, log.newestRecordID),
-            timestamp: log.newestRecordID >= acknowledged.recordID ? log.newestTimestamp : acknowledged.timestamp,
+            timestamp: [newest, log.latestLatching].compactMap(\.self).max(),
             firstLook: acknowledged.firstLook)
         forgetVanishedSensors()
         for probe in missedSenses(at: now) {

@@ -43,10 +43,10 @@ extension Assessor {
         log.plausibility.append(
             judged.filter { $0.place.rule != nil && $0.entry.direction != .deassertion }.map(\.entry))
         for (entry, place) in judged {
-            noteNewest(entry)
-            guard let rule = place.rule,
-                !acknowledged.covers(recordID: entry.recordID, timestamp: entry.timestamp)
-            else { continue }
+            defer { note(entry, latches: place.rule?.logSuffices == true) }
+            guard let rule = place.rule, let age = age(of: entry, change, lastErase: status?.lastErase ?? 0) else {
+                continue
+            }
             if entry.direction == .deassertion {
                 for id in suspicions.keys.sorted() where suspicions[id]?.isEnded(by: entry) == true {
                     suspicions[id] = nil
@@ -56,12 +56,9 @@ extension Assessor {
             let trusted =
                 (believable || change == .first) && !acknowledged.disbelieved.contains(entry.recordID)
                 && log.plausibility.isBelievable(entry, sensorCount: sensors.keys.count { $0.probe == probe })
-            let isHistory =
-                change == .first
-                && acknowledged.firstLook?.covers(entry, lastErase: status?.lastErase ?? 0) == true
             wasAsserted(
                 entry, rule: rule, component: place.component, sensor: place.sensor, trusted: trusted,
-                age: change != .first ? .news : isHistory ? .history : .old, at: instant)
+                age: age, at: instant)
         }
     }
 
@@ -95,6 +92,23 @@ extension Assessor {
         case old
         /// Older than the agent's first look.
         case history
+        /// New to the probe, with the id of an old one and no later time: a record that could not be read before, or a new one
+        /// in a log that uses its ids again. Worth a person's look, and no power-off.
+        case doubtful
+    }
+
+    /// nil for what a person has answered for.
+    private func age(of entry: SELEntry, _ change: SELStatus.Change?, lastErase: Int64) -> EntryAge? {
+        if acknowledged.covers(recordID: entry.recordID, timestamp: entry.timestamp) {
+            let isDated = entry.timestamp != nil && acknowledged.timestamp != nil
+            return change == .first || (isDated && change != .appended) ? nil : .doubtful
+        }
+        guard let look = acknowledged.firstLook, look.covers(entry, lastErase: lastErase) else {
+            return change == .first ? .old : .news
+        }
+        if change == .first { return .history }
+        let wasPassedOver = !log.readIDs.contains(UInt16(truncatingIfNeeded: entry.recordID))
+        return wasPassedOver && look.progress == .over && look.lastErase == lastErase ? .doubtful : .news
     }
 
     private mutating func wasAsserted(
@@ -103,7 +117,7 @@ extension Assessor {
     ) {
         let id = FindingTrack.id(rule: rule, component: component)
         guard rule.logSuffices, trusted else {
-            guard rule.logSuffices || (age == .news && trusted) else { return }
+            guard rule.logSuffices || ([.news, .doubtful].contains(age) && trusted) else { return }
             if rule.logSuffices { acknowledged.disbelieve(entry.recordID) }
             guard suspicions[id] == nil else { return }
             suspicions[id] = LogSuspicion(
@@ -111,8 +125,10 @@ extension Assessor {
                 at: instant)
             return
         }
-        if age == .history {
-            let evidence = Evidence.log(entry) + ", older than Forewarn's first look"
+        if age == .history || age == .doubtful {
+            let evidence =
+                Evidence.log(entry)
+                + (age == .history ? ", older than Forewarn's first look" : ", which cannot be told from an old entry")
             if latched[id] == nil {
                 latched[id] = LatchedFinding(history: rule, component: component, evidence: evidence, at: instant)
             } else {
@@ -142,7 +158,9 @@ extension Assessor {
         }
     }
 
-    private mutating func noteNewest(_ entry: SELEntry) {
+    private mutating func note(_ entry: SELEntry, latches: Bool) {
+        log.readIDs.insert(UInt16(truncatingIfNeeded: entry.recordID))
+        if latches { log.latestLatching = [log.latestLatching, entry.timestamp].compactMap(\.self).max() }
         guard entry.recordID >= log.newestRecordID else { return }
         log.newestRecordID = entry.recordID
         log.newestTimestamp = entry.timestamp

@@ -119,18 +119,16 @@ extension Assessor {
 }
 
 extension Reading {
-    /// A sensor that was read, or an event that it left behind. One that cannot be read, and the state of the log, say
-    /// nothing of the node's hardware.
+    /// A sensor that was read. One that cannot be read, and the log, do not say that the node's hardware is well now.
     var tellsOfASensor: Bool {
-        switch self {
-        case .sensor(let sensor): sensor.state != .unknown || sensor.value != nil || sensor.eventBits != 0
-        case .selEntry: true
-        case .selStatus, .measurement, .use, .unrecognised: false
-        }
+        guard case .sensor(let sensor) = self else { return false }
+        return sensor.state != .unknown || sensor.value != nil || sensor.eventBits != 0
     }
 
-    var isLogStatus: Bool {
-        guard case .selStatus = self else { return false }
-        return true
+    var isOfTheLog: Bool {
+        switch self {
+        case .selStatus, .selEntry: true
+        case .sensor, .measurement, .use, .unrecognised: false
+        }
     }
 }

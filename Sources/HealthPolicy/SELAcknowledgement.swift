@@ -7,7 +7,7 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
     package var lastErase: Int64?
     /// The newest acknowledged record; 0 for none.
     package var recordID: Int
-    /// That record's own time, if it had one.
+    /// That record's own time, or the later one of a record that latches; nil if they had none.
     package var timestamp: Int64?
     /// Records that arrived while the BMC was talking nonsense: suspicions, and no more, also after a restart.
     package var disbelieved: [Int]
@@ -42,8 +42,10 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
         if disbelieved.count > SELAcknowledgement.disbelievedLimit { disbelieved.removeFirst() }
     }
 
-    /// A log that was erased has no acknowledged entries.
+    /// A log that was erased has no acknowledged entries. One that is empty with the erase time that it had may only have
+    /// forgotten them for a moment: if they come back they are history, and switch no repaired node off.
     mutating func logWasErased(lastErase: Int64) {
+        if lastErase == self.lastErase, let timestamp { firstLook?.reach(recordID, timestamp) }
         self = SELAcknowledgement(lastErase: lastErase, firstLook: firstLook)
     }
 }

@@ -26,11 +26,13 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
     mutating func saw(_ entries: [SELEntry], lastErase: Int64) {
         progress = .begun
         self.lastErase = lastErase
-        for entry in entries {
-            recordID = max(recordID, entry.recordID)
-            guard let time = entry.timestamp else { continue }
-            timestamp = max(timestamp ?? time, time)
-        }
+        for entry in entries { reach(entry.recordID, entry.timestamp) }
+    }
+
+    /// History goes at least as far as this record.
+    mutating func reach(_ recordID: Int, _ timestamp: Int64?) {
+        self.recordID = max(self.recordID, recordID)
+        self.timestamp = [self.timestamp, timestamp].compactMap(\.self).max()
     }
 
     /// Whether a record of the log's beginning was there at the look. By the BMC's clock where both have a time, because

@@ -51,6 +51,9 @@ struct LogRecord: Sendable {
     /// The newest record since the log was erased.
     var newestRecordID = 0
     var newestTimestamp: Int64?
+    /// The latest time of a record that would latch, which may be later than the newest one's: ids wrap, and clocks are set back.
+    var latestLatching: Int64?
+    var readIDs: Set<UInt16> = []
     var plausibility = SELPlausibility()
     /// By probe, entries that would latch at once and were seen by a look: the sweep of the same probe that follows shows
     /// whether the BMC is ill.

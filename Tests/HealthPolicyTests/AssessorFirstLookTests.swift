@@ -179,4 +179,57 @@ import Testing
         var bench = AssessorBench(acknowledged: acknowledged)
         #expect(bench.pass(entries: [.uncorrectableMemoryError(7)], status: .status(.first)).health == .red)
     }
+
+    @Test func whatWasClearedStaysSoWhereALaterRecordHasAnEarlierTime() throws {
+        let entries = [SELEntry.uncorrectableMemoryError(5, timestamp: 1_700_003_000), .uncorrectableMemoryError(6)]
+        var bench = newcomer()
+        #expect(bench.pass(entries: entries, status: .status(.appended)).health == .red)
+        _ = bench.assessor.clear(at: bench.clock.now)
+        bench = try restarted(bench)
+        #expect(bench.pass(entries: entries, status: .status(.first)).health == .green)
+    }
+
+    @Test func aLogThatLookedEmptyOnceSwitchesNoRepairedNodeOff() throws {
+        var bench = newcomer()
+        bench.pass(entries: [.uncorrectableMemoryError(7)], status: .status(.appended))
+        _ = bench.assessor.clear(at: bench.clock.now)
+        bench.pass(status: .status(.cleared))
+        var again = try restarted(bench)
+        #expect(again.pass(entries: [.uncorrectableMemoryError(7)], status: .status(.first)).health == .yellow)
+        #expect(bench.pass(entries: [.uncorrectableMemoryError(1)], status: .status(.appended)).health == .red)
+    }
+
+    @Test func anOldRecordThatCanBeReadAtLastIsNoNews() {
+        var bench = newcomer(.event(5, of: .processor(), typeCode: 7, offset: 7, timestamp: 1_700_000_500))
+        #expect(bench.pass(entries: [.uncorrectableMemoryError(3)], status: .status(.appended)).health == .yellow)
+    }
+
+    @Test func withoutAClockANewRecordWithAnAcknowledgedIDIsTold() {
+        var bench = newcomer(.uncorrectableMemoryError(40, timestamp: nil))
+        _ = bench.assessor.clear(at: bench.clock.now)
+        let found = bench.pass(entries: [.uncorrectableMemoryError(2, timestamp: nil)], status: .status(.appended))
+        #expect(found.health == .yellow)
+        #expect(found.findings.first?.evidence.first?.hasSuffix("cannot be told from an old entry") == true)
+    }
+
+    @Test func aLogIsNoProofOfHealthWhereNoSensorCanBeRead() {
+        var bench = AssessorBench()
+        for index in bench.sensors.indices {
+            bench.sensors[index].state = .unknown
+            bench.sensors[index].value = nil
+            bench.sensors[index].eventBits = 0
+        }
+        let harmless = SELEntry.event(1, of: .processor(), typeCode: 7, offset: 7)
+        #expect(bench.pass(entries: [harmless], status: .status(.first)).health == .unknown)
+    }
+
+    @Test(arguments: [true, false])
+    func anIDThatIsUsedAgainIsNewsWhateverTheTimeOfAHarmlessRecord(isCleared: Bool) {
+        var bench = newcomer(
+            .event(3, of: .processor(), typeCode: 7, offset: 7, timestamp: 4_000_000_000),
+            .event(40, of: .processor(), typeCode: 7, offset: 7))
+        if isCleared { _ = bench.assessor.clear(at: bench.clock.now) }
+        let new = SELEntry.uncorrectableMemoryError(3, timestamp: 1_700_000_900)
+        #expect(bench.pass(entries: [new], status: .status(.appended)).health == .red)
+    }
 }
