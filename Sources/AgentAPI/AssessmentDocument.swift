@@ -33,6 +33,8 @@ package struct FindingDocument: Codable, Equatable, Sendable {
     package var advice: String
     /// What is left of the component's group; only in `explain`, and where the group is known.
     package var reserve: ReserveDocument?
+    /// Where its component drifts ("input rises by 6 celsius an hour"); nil where no slope fits.
+    package var trend: String?
 
     /// - Parameter now: what the ages are counted to.
     package init(_ finding: Finding, at now: MonotonicInstant) {

@@ -52,10 +52,12 @@ package enum ExplainText {
         let label = finding.rule.hasSuffix(".trend") ? "trend   " : "seen    "
         let ages =
             "since \(AgeText.words(finding.firstSeenMilliseconds)), last \(AgeText.words(finding.lastSeenMilliseconds)) ago"
+        var notes = finding.reserve.map { ["      reserve  \($0.words)"] } ?? []
+        if let trend = finding.trend, !finding.rule.hasSuffix(".trend") { notes.append("      trend    \(trend)") }
         return [head]
             + finding.evidence.enumerated().map { place, words in
                 "      \(label) \(words)\(place == 0 ? " (\(ages))" : "")"
-            } + (finding.reserve.map { ["      reserve  \($0.words)"] } ?? []) + ["      advice   \(finding.advice)"]
+            } + notes + ["      advice   \(finding.advice)"]
     }
 
     // MARK: - What was decided and done

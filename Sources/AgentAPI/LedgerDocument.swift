@@ -14,10 +14,15 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var outcome: String?
         /// "true", "false" or nil: nobody said yet.
         package var verdict: String?
+        /// Where the ladder was to end, what was measured, and the questions of the gate that were answered yes; nil in entries
+        /// of earlier versions.
+        package var rung: String?
+        package var evidence: [String]?
+        package var gate: [String]?
 
         package init(
             number: Int, wall: Int64, causes: [String], rules: [String], value: Int, carriedOut: Bool, outcome: String?,
-            verdict: String?
+            verdict: String?, rung: String?, evidence: [String]?, gate: [String]?
         ) {
             self.number = number
             self.wall = wall
@@ -27,6 +32,9 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
             self.carriedOut = carriedOut
             self.outcome = outcome
             self.verdict = verdict
+            self.rung = rung
+            self.evidence = evidence
+            self.gate = gate
         }
     }
 

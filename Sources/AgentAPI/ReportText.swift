@@ -15,6 +15,9 @@ package enum ReportText {
             let done = entry.carriedOut ? "evacuated (\(entry.outcome ?? "no outcome"))" : "only recorded"
             let verdict = entry.verdict.map { "\($0) alarm" } ?? "no verdict yet"
             lines.append("  \(entry.number)  \(time)  \(done), \(verdict): \(entry.causes.joined(separator: ", "))")
+            lines += (entry.evidence ?? []).map { "      seen     \($0)" }
+            if let rung = entry.rung { lines.append("      rung     \(rung)") }
+            if let gate = entry.gate { lines.append("      gate     yes to \(gate.joined(separator: ", "))") }
         }
         guard !ledger.rules.isEmpty else { return lines }
         lines.append("Rules by their verdicts")

@@ -4,16 +4,24 @@ internal import HealthPolicy
 internal import History
 
 extension DecisionLoop {
-    /// One entry an evacuation that is called for, made or only recorded.
+    /// One entry an evacuation that moves something or leads to a power-off, made or only recorded.
     func enter(_ decision: Decision, _ action: Action) {
-        guard openEntry == nil, let value = action.evacuation else { return }
+        var (value, moves) = (engine.state.evacuateValue, false)
+        switch action.kind {
+        case .announce(let intent) where intent.moves || decision.wanted == .powerOff:
+            (value, moves) = (intent.value, intent.moves)
+        case .requestPowerOff: break
+        default: return
+        }
+        guard ledger.isNews(causes: decision.causes, moves: moves) else { return }
         let causes = assessment.findings.filter { decision.causes.contains($0.id) }
         let marks = causes.prefix(DecisionLedger.causeLimit).compactMap { cause in
             assessor.tests(of: cause.component).map { (cause.component.id, $0.hours) }
         }
-        openEntry = ledger.decided(
+        ledger.decided(
             causes: causes.map(\.id), rules: causes.map(\.rule), value: value, carriedOut: false,
-            wall: Int64(time.wall()), testMarks: Dictionary(marks) { first, _ in first })
+            wall: Int64(time.wall()), testMarks: Dictionary(marks) { first, _ in first },
+            grounds: DecisionLedger.Grounds(decision, causes: causes))
     }
 
     /// The next diagnostic of a drive may say whether its alarm was true. A person's word stands above it.
@@ -51,7 +59,8 @@ extension DecisionLoop {
                 LedgerDocument.Entry(
                     number: entry.number, wall: entry.wall, causes: entry.causes, rules: entry.rules,
                     value: entry.value, carriedOut: entry.carriedOut, outcome: entry.outcome,
-                    verdict: entry.verdict?.rawValue)
+                    verdict: entry.verdict?.rawValue, rung: entry.grounds?.rung.rawValue,
+                    evidence: entry.grounds?.evidence, gate: entry.grounds?.gate)
             },
             rules: ledger.tallies.sorted { $0.key < $1.key }.map { rule, tally in
                 LedgerDocument.Rule(
@@ -100,12 +109,12 @@ extension DecisionLoop {
 }
 
 extension Action {
-    /// The value of an evacuation that it announces or makes; nil for any other action.
-    fileprivate var evacuation: Int? {
+    /// It takes the workload away, marks a node that has none, or has it switched off.
+    var evacuates: Bool {
         switch kind {
-        case .announce(let intent) where intent.moves: intent.value
-        case .publishHealth(let value) where countsAsMove: value
-        default: nil
+        case .publishHealth(let value): value <= RungValue.evacuate
+        case .requestPowerOff: true
+        default: countsAsMove
         }
     }
 }

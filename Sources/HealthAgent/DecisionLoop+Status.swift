@@ -27,6 +27,7 @@ extension DecisionLoop {
     private func document(_ finding: Finding, at now: MonotonicInstant) -> FindingDocument {
         var document = FindingDocument(finding, at: now)
         document.reserve = (assessor as? Assessor)?.reserve(for: finding).map(ReserveDocument.init)
+        document.trend = (assessor as? Assessor)?.trend(of: finding, at: now)
         return document
     }
 

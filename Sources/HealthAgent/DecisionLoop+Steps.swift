@@ -125,7 +125,7 @@ extension DecisionLoop {
     private func settle(on next: Decision, carriedOut: Bool) async {
         decision = next
         if !next.wanted.isEvacuation {
-            openEntry = nil
+            if assessment.health != .unknown, !assessment.suspectsFailure { ledger.calmed() }
             troubles["state-move"] = nil
         }
         guard let note = chronicle.decided(next, carriedOut: carriedOut) else { return }

@@ -63,8 +63,6 @@ package actor DecisionLoop {
     var said: PeerStatement?
     var lastSequence: UInt64 = 0
     var ledger: DecisionLedger
-    /// The ledger's entry of the evacuation that is called for now.
-    var openEntry: Int?
     /// Whether an earlier life of this daemon spoke in this boot, which matters where the state was lost: what it did is
     /// not known then. nil until the cluster was read.
     var hadEarlierLife: Bool?

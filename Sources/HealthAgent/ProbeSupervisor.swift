@@ -1,4 +1,5 @@
 internal import HealthModel
+internal import HealthPolicy
 internal import LinuxAccess
 internal import Logging
 internal import ServiceLifecycle

@@ -1,16 +1,17 @@
 internal import HealthModel
 
 extension Assessor {
-    /// What fresh senses say of replicated devices, in order of name; nothing of those that are gone.
+    /// What the senses say of replicated devices, in order of name; nothing of those that are gone. Those of a sense that fell
+    /// silent are still there, and nothing is known of them.
     func replicas(fresh: Set<String>) -> [ReplicaState] {
         var found: [ReplicaState] = []
-        for (probe, sense) in measured where fresh.contains(probe) && !ExtensionLimit.isExtension(probe) {
+        for (probe, sense) in measured where !ExtensionLimit.isExtension(probe) {
             // By index: a record is large, and hardly any is a replica.
             for index in sense.records.indices
             where sense.records[index].component.kind == .replica
                 && sense.records[index].missed < configuration.confirmReadings
             {
-                found.append(sense.records[index].replica)
+                found.append(sense.records[index].replica(isFresh: fresh.contains(probe)))
             }
         }
         return found.sorted { ($0.name, $0.evidence) < ($1.name, $1.evidence) }
@@ -76,9 +77,9 @@ extension Assessor {
 }
 
 extension MeasurementRecord {
-    fileprivate var replica: ReplicaState {
+    fileprivate func replica(isFresh: Bool) -> ReplicaState {
         // The kernel has replicated devices, and nobody may ask for them: they have no names then.
-        guard let readAt else {
+        guard let readAt, isFresh else {
             return ReplicaState(
                 name: component.id, sync: .unknown, evidence: "\(component.name) could not be read", observedAt: seenAt)
         }

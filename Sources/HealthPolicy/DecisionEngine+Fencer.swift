@@ -11,7 +11,9 @@ extension DecisionEngine {
         // The standby that emptied the node, where it had to be one, is that before the power-off too.
         let aside = local.standby && local.standbyMark?.owner == Self.markOwner ? local.standbyMark?.id : nil
         // One power-off a cause, also where the request for it was made and taken back in between.
-        let earlier = state.putOff.flatMap { $0.cause == cause.id && $0.requested ? $0.nonce : nil }
+        let earlier = (state.withdrawn ?? state.putOff).flatMap {
+            $0.cause == cause.id && $0.requested ? $0.nonce : nil
+        }
         return DecisionState.OwnPowerOff(
             nonce: aside.flatMap { $0 == state.aside ? $0 : nil } ?? earlier ?? input.nonce, cause: cause.id,
             reason: cause.rule,
@@ -48,7 +50,7 @@ extension DecisionEngine {
     }
 
     /// Nothing calls for a power-off any more.
-    mutating func needsNoFencer() { (withoutFencerSince, state.putOff) = (nil, nil) }
+    mutating func needsNoFencer() { (withoutFencerSince, state.putOff, state.withdrawn) = (nil, nil, nil) }
 
     /// Why no other node would, and whether that may pass by itself in a moment; nil if one would.
     private func objection(_ input: DecisionInput, _ view: ClusterView) -> (why: String, passes: Bool)? {

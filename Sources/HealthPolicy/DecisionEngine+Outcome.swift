@@ -33,6 +33,7 @@ extension DecisionEngine {
         case .requestPowerOff:
             if outcome.succeeded { state.powerOff?.requested = true }
         case .withdrawPowerOffRequest:
+            if state.powerOff?.requested == true { state.withdrawn = state.powerOff }
             state.powerOff = nil
         case .fencePeer(let node, let nonce, _):
             fenced(node, nonce, outcome, stamp())

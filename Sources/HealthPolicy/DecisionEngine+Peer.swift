@@ -90,7 +90,7 @@ extension DecisionEngine {
                 switch question {
                 case .selfGreen: selfGreen(input, view)
                 case .targetVacated: targetVacated(node, view, request, mode: word.mode)
-                case .fencePathProved: keeper.fencePathProved(to: node.name)
+                case .fencePathProved: gateKeeper(input, view, source: node.name).fencePathProved(to: node.name)
                 case .causeNotAnswered: causeNotAnswered(node.name, request.nonce, input)
                 default: nil
                 }

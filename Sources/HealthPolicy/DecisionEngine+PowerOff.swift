@@ -76,7 +76,8 @@ extension DecisionEngine {
     private mutating func placesAllElsewhere(
         _ cause: Finding, _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, _ decision: inout Decision
     ) -> Bool {
-        guard local.standby || view.transition == .idle else {
+        let isTakenBack = state.powerOff == nil && state.withdrawn != nil
+        guard (local.standby && !isTakenBack) || view.transition == .idle else {
             decision.reason = "Waiting until what left \(view.localNode) has its place (the DC is not idle)"
             let age = busySince?.age(at: input.now) ?? .zero
             if isLate(.powerOff, after: age) {

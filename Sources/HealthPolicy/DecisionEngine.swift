@@ -207,6 +207,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             decision.reason = "Nothing is changed: the health of this node is unknown"
             if let announced, !announced.published {
                 decision.step = .act(Action(.withdraw, reason: "the health of this node became unknown"))
+            } else if case .integer(...RungValue.evacuate) = local.transientHealth, !isMarked(local) {
+                _ = holdsOnlyCopy(input, view, local, &decision)
             }
             return
         }
@@ -226,12 +228,12 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         } else {
             wellSince = nil
         }
-        if let own = state.powerOff ?? state.putOff, own.since.boot != input.boot {
+        if let own = state.powerOff ?? state.putOff ?? state.withdrawn, own.since.boot != input.boot {
             // We have been down since: that was the answer, or as good as one. Also where a person was asked to do it.
             for cause in [own.cause] + (own.also ?? []) where !state.answeredCauses.contains(cause) {
                 state.answeredCauses.append(cause)
             }
-            (state.powerOff, state.putOff) = (nil, nil)
+            (state.powerOff, state.putOff, state.withdrawn) = (nil, nil, nil)
         }
         if case .view(let view) = input.cluster {
             busySince = view.transition == .idle ? nil : busySince ?? input.now
@@ -290,6 +292,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         let standing = kept.filter { $0.confidence == .confirmed }
         state.answeredCauses.removeAll { cause in !standing.contains { $0.id == cause } }
         if !standing.contains(where: { $0.id == state.putOff?.cause }) { state.putOff = nil }
+        if !standing.contains(where: { $0.id == state.withdrawn?.cause }) { state.withdrawn = nil }
         wellSince = nil
         guard !standing.contains(where: { $0.consequence == .corruptsData }) else { return }
         state.mayLiftMark = true
@@ -310,6 +313,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     package func gateKeeper(_ input: DecisionInput, _ view: ClusterView, source: String) -> GateKeeper {
         // As it tells its peer: a node that suspects something failing is no target until it knows.
         let doubts = input.assessment.suspectsFailure
+        let own = input.statements.first { $0.node == view.localNode }?.reading
+        let unreached: [String] = if case .statement(let word) = own { word.cannotFence ?? [] } else { [] }
         // One in standby takes nothing, as a node for the quorum alone; where it is the only other one it is asked all the same.
         let others = view.nodes.filter { $0.name != source }
         let able = others.filter { !$0.standby }
@@ -319,7 +324,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
                     node: node.name, health: doubts ? .unknown : input.assessment.health,
                     score: doubts ? nil : input.assessment.score?.points,
                     evacuated: state.held.isEvacuation, silence: nil, ageMilliseconds: 0,
-                    environment: input.assessment.sharedCauses)
+                    environment: input.assessment.sharedCauses, cannotFence: unreached)
                 : target(node.name, at: input.now)
         }
         var keeper = GateKeeper(

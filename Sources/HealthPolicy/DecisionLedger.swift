@@ -1,3 +1,5 @@
+package import HealthModel
+
 /// Every evacuation that was decided, made or only recorded, with the rules that called for it, and what a person said
 /// of it later: whether the alarm was true.
 package struct DecisionLedger: Codable, Equatable, Sendable {
@@ -23,6 +25,30 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         /// Power-on hours at the decision of each drive among the causes, by its id: only what its own tests say later
         /// judges it. nil in what earlier versions wrote.
         package var testMarks: [String: Int]?
+        /// nil in what earlier versions wrote.
+        package var grounds: Grounds?
+    }
+
+    /// Why it was decided, in short: the file has a fixed size, and the journal has every word.
+    package struct Grounds: Codable, Equatable, Sendable {
+        /// Where the ladder was to end.
+        package var rung: Rung
+        /// What was measured of the first causes.
+        package var evidence: [String]
+        /// The questions of the gate that were answered yes.
+        package var gate: [String]
+
+        package init(_ decision: Decision, causes: [Finding]) {
+            rung = decision.wanted
+            evidence = causes.prefix(2).compactMap { $0.evidence.first.map { String($0.prefix(120)) } }
+            gate = decision.gate.filter { $0.verdict == .yes }.map(\.question.rawValue)
+        }
+    }
+
+    /// The entry of what is called for now. Kept across a restart, which makes no second incident of it.
+    private struct Incident: Codable, Equatable, Sendable {
+        var number: Int
+        var isCarriedOut = false
     }
 
     /// Verdicts on one rule, also of entries that are gone.
@@ -43,6 +69,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     package private(set) var entries: [Entry] = []
     package private(set) var tallies: [String: Tally] = [:]
     private var last = 0
+    private var incident: Incident?
 
     /// What is kept: the state file has a fixed size.
     static let entryLimit = 32
@@ -54,16 +81,36 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     package init() {}
 
+    /// Whether an evacuation that is decided now is another one than the last: that was over, or had other causes, or its workload
+    /// has come back.
+    package func isNews(causes: [String], moves: Bool) -> Bool {
+        guard let incident, let entry = entries.last else { return true }
+        return (incident.isCarriedOut && moves) || (!causes.isEmpty && Set(causes).isDisjoint(with: entry.causes))
+    }
+
+    /// The evacuation of the newest entry was tried.
+    package mutating func tried(_ outcome: ActionOutcome) {
+        guard let open = incident, !open.isCarriedOut else { return }
+        ended(open.number, as: outcome.status.rawValue)
+        incident?.isCarriedOut = outcome.succeeded
+    }
+
+    /// Nothing calls for an evacuation any more.
+    package mutating func calmed() { incident = nil }
+
     /// - Returns: the entry's number.
+    @discardableResult
     package mutating func decided(
-        causes: [String], rules: [String], value: Int, carriedOut: Bool, wall: Int64, testMarks: [String: Int] = [:]
+        causes: [String], rules: [String], value: Int, carriedOut: Bool, wall: Int64, testMarks: [String: Int] = [:],
+        grounds: Grounds? = nil
     ) -> Int {
         last += 1
+        incident = Incident(number: last)
         entries.append(
             Entry(
                 number: last, wall: wall, causes: Array(causes.prefix(Self.causeLimit)),
                 rules: Array(rules.prefix(Self.causeLimit)), value: value, carriedOut: carriedOut, outcome: nil,
-                verdict: nil, testMarks: testMarks.isEmpty ? nil : testMarks))
+                verdict: nil, testMarks: testMarks.isEmpty ? nil : testMarks, grounds: grounds))
         if entries.count > Self.entryLimit { entries.removeFirst(entries.count - Self.entryLimit) }
         return last
     }

@@ -14,6 +14,9 @@ package struct DecisionState: Codable, Equatable, Sendable {
     /// A request that was not made, or was taken back, because nobody would have done it: what was made has the same nonce when it
     /// is made again. nil for none.
     package var putOff: OwnPowerOff?
+    /// The last request that was made and then taken back, for whatever reason, while its cause stands: the peer may have acted on
+    /// it already. nil for none.
+    package var withdrawn: OwnPowerOff?
     /// Findings for which this node has been switched off already; emptied by `clear`.
     package var answeredCauses: [String]
     /// Power-offs of the peer that we carried out or tried.

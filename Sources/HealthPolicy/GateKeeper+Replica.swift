@@ -58,7 +58,7 @@ extension GateKeeper {
     /// What is in sync now stays so only over a link that works. Which link that is, is told by the configuration
     /// (`nic.replication`); where it is not told, the replica's own word has to do: it is in sync with whom it reaches.
     package func replicationLinkHealthy() -> GateAnswer {
-        guard view.replicated.contains(where: { !$0.liesOnAnother }) else {
+        guard view.replicated.contains(where: { !$0.liesOnAnother }) || !unnamedReplicas.isEmpty else {
             return GateAnswer(
                 .replicationLinkHealthy, .yes, "the cluster holds no replicated resource", ageMilliseconds: viewAge)
         }

@@ -1,4 +1,4 @@
-internal import HealthModel
+package import HealthModel
 
 /// The drifts of one component: those of its values that have a limit to run into.
 struct TrendSet: Sendable {
@@ -10,6 +10,9 @@ struct TrendSet: Sendable {
     /// One value, in the paces that fit its unit.
     private struct Line: Sendable {
         let name: QuantityName
+        let unit: SensorUnit
+        /// A change that is no more than this is none.
+        let noise: Double
         var trends: [Trend]
         /// What the newest sample made of it.
         var forecast: TrendForecast?
@@ -19,6 +22,16 @@ struct TrendSet: Sendable {
     var isQuiet: Bool { lines.allSatisfy { $0.forecast == nil } }
     /// What drifts into a limit now.
     var forecasts: [TrendForecast] { lines.compactMap(\.forecast) }
+
+    /// Where the first value goes that has a good and recent fit, also beyond its limit or away from it.
+    func drift(at now: MonotonicInstant) -> String? {
+        for line in lines {
+            for trend in line.trends where trend.newest.map({ $0.age(at: now) <= trend.pace.spacing * 2 }) == true {
+                if let fit = trend.fit(noise: line.noise) { return "\(line.name.rawValue) \(fit.words(line.unit))" }
+            }
+        }
+        return nil
+    }
 
     mutating func read(_ measurement: Measurement, at instant: MonotonicInstant) {
         for quantity in measurement.quantities where quantity.kind == .gauge {
@@ -51,10 +64,11 @@ struct TrendSet: Sendable {
         of component: Component, at instant: MonotonicInstant
     ) {
         let (lower, upper) = TrendSet.dangers(unit, lower: lower, upper: upper)
-        guard lower != nil || upper != nil else { return }
+        guard let limit = upper ?? lower else { return }
         var index = lines.firstIndex { $0.name == name }
         if index == nil, lines.count < TrendSet.limit {
-            lines.append(Line(name: name, trends: TrendSet.paces(of: unit).map { Trend($0) }))
+            let noise = 2 * SensorMargin.margin(of: limit, unit: unit)
+            lines.append(Line(name: name, unit: unit, noise: noise, trends: TrendSet.paces(of: unit).map { Trend($0) }))
             index = lines.count - 1
         }
         guard let index else { return }
@@ -93,17 +107,31 @@ struct TrendSet: Sendable {
                     let fit = trend.fit(noise: 2 * SensorMargin.margin(of: limit, unit: unit)),
                     let seconds = fit.secondsToReach(limit)
                 else { continue }
-                let verb = fit.slope > 0 ? "rises" : "falls"
-                let rate = Evidence.value(abs(fit.slope) * 3600, unit)
                 return TrendForecast(
                     unit: unit, seconds: seconds, since: since, at: instant, goodFor: trend.pace.spacing * 4,
                     sentence:
-                        "\(component.name) reads \(Evidence.value(value, unit)) and \(verb) by \(rate) an hour; at "
+                        "\(component.name) reads \(Evidence.value(value, unit)) and \(fit.words(unit)); at "
                         + "this rate it reaches its \(words) critical threshold of \(Evidence.number(limit)) in "
                         + TrendForecast.words(seconds))
             }
         }
         return nil
+    }
+}
+
+extension Trend.Fit {
+    fileprivate func words(_ unit: SensorUnit) -> String {
+        "\(slope > 0 ? "rises" : "falls") by \(Evidence.value(abs(slope) * 3600, unit)) an hour"
+    }
+}
+
+extension Assessor {
+    /// Where the finding's component drifts, in words; nil where no slope fits what it read.
+    package func trend(of finding: Finding, at now: MonotonicInstant) -> String? {
+        let sets =
+            sensors.values.filter { $0.component == finding.component }.map(\.trends)
+            + measured.values.compactMap { $0.record(of: ComponentKey(finding.component))?.trends }
+        return sets.compactMap { $0.drift(at: now) }.min()
     }
 }
 

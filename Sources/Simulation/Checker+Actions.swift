@@ -83,6 +83,11 @@ extension Checker {
                 && world.resources[0].active.contains(node)),
             "I7",
             "\(name) evacuates onto a replica that is not in sync", world)
+        let senses = nodes[node].senses
+        require(
+            !senses[Hardware.Probe.nic.rawValue].replicationLinkIsLost
+                || senses[Hardware.Probe.disk.rawValue].readAt == .never, "I7",
+            "\(name) evacuates, and has seen its replica and that the link of it is down", world)
         if nodes[node].previewedAt == world.changes {
             let after = world.placement(asSeenBy: node, change: change)
             // What ran on a node that died a moment ago is still there for all that anybody knows.
@@ -159,9 +164,6 @@ extension Checker {
         require(facts.quorate, "I2", "\(name) publishes \(value) without quorum", world)
         require(!facts.maintenance, "I6", "\(name) publishes \(value) in maintenance mode", world)
         require(facts.idle, "I3", "\(name) publishes \(value) into a running transition", world)
-        if value != RungValue.avoid || !(nodes[node].danger || hasConfirmedCause(node, world)) {
-            bmcIsFresh(node, "publishes \(value)", world)
-        }
         require(
             !nodes[node].danger || value == RungValue.avoid, "I6",
             "\(name) calls itself well with a dangerous finding that nobody cleared", world)
@@ -169,9 +171,15 @@ extension Checker {
         let isAlone = !(0..<scenario.nodes).contains {
             $0 != node && facts.online.contains($0) && !facts.standby.contains($0)
         }
+        let isReplicaUnread =
+            scenario.readsReplica
+            && world.now - nodes[node].senses[Hardware.Probe.disk.rawValue].readAt >= world.period(.disk) * 3
         let holdsData =
             value == RungValue.avoid && facts.loaded.contains(node)
-            && (isAlone || scenario.replicated && world.isResyncing)
+            && (isAlone || scenario.replicated && world.isResyncing || isReplicaUnread)
+        if value != RungValue.avoid || !(holdsData || nodes[node].danger || hasConfirmedCause(node, world)) {
+            bmcIsFresh(node, "publishes \(value)", world)
+        }
         if nodes[node].evacuated, !holdsData,
             case .integer(let standing) = world.sides[node].attributes[node].health, standing <= RungValue.evacuate
         {

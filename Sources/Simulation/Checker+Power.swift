@@ -42,9 +42,12 @@ extension Checker {
         require(facts.proved.contains(target), "I7", "\(name) is drained, and nobody can fence it", world)
         require(!nodes[agent.node].held, "I6", "\(name) is drained against a hold", world)
         let limit = scenario.profile.decision.peerTimeToLive.wholeNanoseconds + Self.speechSlack
-        for other in 0..<scenario.nodes where other != target {
+        // As for a move: who is in standby takes nothing, and need not while another is there.
+        let others = (0..<scenario.nodes).filter { $0 != target && !facts.standby.contains($0) }
+        require(!others.isEmpty, "I1", "\(name) is drained while all others are in standby", world)
+        for other in others {
             require(
-                facts.online.contains(other) && !facts.standby.contains(other), "I1",
+                facts.online.contains(other), "I1",
                 "\(name) is drained while \(Scenario.name(other)) cannot serve", world)
             guard other != agent.node else {
                 bmcIsFresh(other, "takes what is drained", world)

@@ -77,6 +77,7 @@ struct Checker {
         var odd: UInt8 = 0
         var mayBeConfirmed = false
         var good = 0
+        var replicationLinkIsLost = false
     }
 
     init(_ scenario: Scenario) {
@@ -146,6 +147,7 @@ struct Checker {
         sense.newest = observed
         if pass.report.outcome.status == .complete, !pass.isNonsense {
             sense.readAt = now - (instant.nanoseconds - observed)
+            sense.replicationLinkIsLost = pass.replicationLinkIsLost
             sense.bad = (sense.bad << 1 | (pass.isBad ? 1 : 0)) & 7
             sense.good = pass.isBad ? 0 : sense.good + 1
             if sense.bad.nonzeroBitCount >= (probe == .bmc ? 2 : 1) { sense.confirmed = true }

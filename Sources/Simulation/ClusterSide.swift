@@ -132,6 +132,7 @@ struct Machine {
     /// Faults of reports.
     var stuck: Hardware.Probe?
     var dead: Hardware.Probe?
+    var supervised: SupervisedProbe?
     var duplicates = false
     var reorders = false
     var future = false

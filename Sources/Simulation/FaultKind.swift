@@ -21,6 +21,9 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case fenceFlickers = "fence-flickers"
     // People.
     case drain, clear, maintenance, foreignStandby = "foreign-standby", hold, ban
+    /// A probe ends as soon as it reads, and is started again by the supervisor's rule.
+    case probeCrash = "probe-crash"
+    case replicationLinkLost = "replication-link-lost"
 
     static let ordinal: [FaultKind: Int] = Dictionary(
         uniqueKeysWithValues: allCases.enumerated().map { ($1, $0) })

@@ -23,6 +23,7 @@ struct Hardware {
     var inletIsHot = false
     var driveFails = false
     var linkIsLost = false
+    var replicationLinkIsLost = false
     /// Records of the BMC's event log that are uncorrectable memory errors; the log survives a power cut.
     var memoryErrors = 0
     /// How many of them the probe has read since its node started.
@@ -52,6 +53,7 @@ struct Hardware {
         var isFirstLook = false
         /// Nothing of it can be believed.
         var isNonsense = false
+        var replicationLinkIsLost = false
     }
 
     mutating func read(
@@ -215,6 +217,22 @@ extension Hardware {
             isOdd: linkIsLost)
     }
 
+    /// A replicated device that is in sync, and its link.
+    func addReplication(to pass: inout Pass, of probe: Probe) {
+        switch probe {
+        case .bmc: break
+        case .disk:
+            let replica = Component(kind: .replica, id: "r0", name: "r0")
+            pass.report.readings.append(
+                .measurement(Measurement(component: replica, states: [.replicaInSync, .replicaPrimary])))
+        case .nic:
+            pass.report.readings += Self.link(
+                replicationLinkIsLost ? .carrierLost : .carrierUp, "eth1", Carried(kind: .replication, name: "eth1"))
+            pass.replicationLinkIsLost = replicationLinkIsLost
+            pass.isOdd = pass.isOdd || replicationLinkIsLost
+        }
+    }
+
     private static let soundDrive = drive(.smartPassed)
     private static let failingDrive = drive(.smartFailed)
     private static let soundLink = link(.carrierUp)
@@ -235,14 +253,16 @@ extension Hardware {
         ]
     }
 
-    private static func link(_ state: StateName) -> [Reading] {
-        let component = Component(kind: .nic, id: "eth0", name: "eth0")
+    private static func link(
+        _ state: StateName, _ name: String = "eth0", _ carried: Carried = Carried(kind: .service, name: "10.0.0.5")
+    ) -> [Reading] {
+        let component = Component(kind: .nic, id: name, name: name)
         return [
             .measurement(
                 Measurement(
                     component: component, quantities: [Quantity(.carrierChanges, 1, .count, kind: .counter)],
                     states: [state])),
-            .use(DeviceUse(component: component, carries: [Carried(kind: .service, name: "10.0.0.5")])),
+            .use(DeviceUse(component: component, carries: [carried])),
         ]
     }
 }

@@ -10,6 +10,8 @@ struct Scenario: Sendable {
     var resources: Int
     /// Resource 0 holds replicated data.
     var replicated: Bool
+    /// The probes read a replicated device that no resource names, and the link that carries its data.
+    var readsReplica = false
     /// Resource 0 has stickiness INFINITY: no health value moves it. Not drawn: the seeds stay what they were.
     var sticks: Bool { seed % 5 == 2 }
     /// What is decided is only recorded.
@@ -66,7 +68,12 @@ struct Scenario: Sendable {
         // A run of this many steps takes about this long.
         let share = max(1, 2 * steps / 2000 / nodes)
         let horizon = SimulatedTime(profile.long ? 900 : 120) * .second * SimulatedTime(share)
-        let kinds = FaultKind.allCases.filter { $0 != .resync || replicated }
+        // Drawn after all others, so that those of a seed stay what they were.
+        readsReplica = focus.isEmpty && !replicated && seed % 6 == 1
+        let late: KeyValuePairs<FaultKind, Bool> = [
+            .probeCrash: focus.isEmpty && seed % 8 == 3, .replicationLinkLost: readsReplica,
+        ]
+        let kinds = FaultKind.allCases.filter { ($0 != .resync || replicated) && !late.map(\.key).contains($0) }
         // Most faults matter only to a node that has a reason to act.
         let sick: [FaultKind] = [.overheating, .overheating, .aboutToTrip, .memoryError, .bothSick, .driveFailing]
         for index in 0..<(focus.isEmpty ? random.int(3...8) : random.int(5...10)) {
@@ -74,6 +81,9 @@ struct Scenario: Sendable {
                 if index == 0 { random.pick(sick) } else if !focus.isEmpty, random.chance(85) {
                     random.pick(focus)
                 } else { random.pick(kinds) }
+            faults.append(Self.fault(kind, &random, nodes: nodes, long: profile.long, horizon: horizon))
+        }
+        for (kind, isWanted) in late where isWanted {
             faults.append(Self.fault(kind, &random, nodes: nodes, long: profile.long, horizon: horizon))
         }
         faults.sort { ($0.at, $0.kind.rawValue, $0.node) < ($1.at, $1.kind.rawValue, $1.node) }

@@ -36,6 +36,8 @@ extension Simulation {
         case .sickBMC: machines[node].hardware.bmcIsMad = true
         case .stuckProbe: machines[node].stuck = salt.pick(Hardware.Probe.allCases)
         case .deadProbe: machines[node].dead = salt.pick(Hardware.Probe.allCases)
+        case .probeCrash: machines[node].supervised = SupervisedProbe(probe: salt.pick(Hardware.Probe.allCases))
+        case .replicationLinkLost: machines[node].hardware.replicationLinkIsLost = true
         case .duplicatedReports: machines[node].duplicates = true
         case .reorderedReports: machines[node].reorders = true
         case .futureReports: machines[node].future = true
@@ -118,6 +120,8 @@ extension Simulation {
         case .sickBMC: machines[node].hardware.bmcIsMad = false
         case .stuckProbe: machines[node].stuck = nil
         case .deadProbe: machines[node].dead = nil
+        case .probeCrash: machines[node].supervised?.crashes = false
+        case .replicationLinkLost: machines[node].hardware.replicationLinkIsLost = false
         case .duplicatedReports: machines[node].duplicates = false
         case .reorderedReports: machines[node].reorders = false
         case .futureReports: machines[node].future = false

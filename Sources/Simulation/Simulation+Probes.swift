@@ -23,6 +23,10 @@ extension Simulation {
         let period = period(probe)
         let machine = machines[node]
         guard machine.isUp, machine.stuck != probe else { return false }
+        if machine.supervised?.probe == probe, machines[node].supervised?.reads(at: now) == false {
+            if probe == .bmc { machines[node].hardware.probeRestarted() }
+            return false
+        }
         let boot = machine.boot
         guard machine.dead != probe else {
             let report = machine.hardware.failure(of: probe, at: instant(node))
@@ -31,6 +35,7 @@ extension Simulation {
         }
         var pass = machines[node].hardware.read(
             probe, at: instant(node), wall: wall(node), period: period, &random)
+        if scenario.readsReplica { machine.hardware.addReplication(to: &pass, of: probe) }
         if machine.future { pass.report.observedAt = instant(node).advanced(by: .seconds(3000)) }
         if machine.reorders, random.chance(60) {
             later((node, boot, pass, probe), now + random.milliseconds(1000...Int(period * 3 / 2 / .millisecond)))

@@ -1,5 +1,6 @@
 import AgentAPI
 import HealthModel
+import HealthPolicy
 import Synchronization
 import Testing
 

@@ -87,4 +87,10 @@ import Testing
         _ = ledger.judge(1, .trueAlarm)
         #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 101)]) == nil)
     }
+
+    @Test func anotherCauseIsAnotherIncidentAlsoWithoutCalmInBetween() {
+        let ledger = ledger([.trueAlarm])
+        #expect(!ledger.isNews(causes: ["x.y/fan/1", "x.y/fan/2"], moves: true))
+        #expect(ledger.isNews(causes: ["x.y/fan/2"], moves: true))
+    }
 }

@@ -65,7 +65,7 @@ import Testing
         #expect(pair.service == "node-a")
     }
 
-    /// When the peer is there again, everything begins anew, with a request of its own.
+    /// When the peer is there again, it is asked again, by the same nonce: it may have tried already, and a cause has one power-off.
     @Test mutating func theRequestIsMadeAnewWhenThePeerIsBack() {
         let first = pair.statements["node-a"]?.powerOff?.nonce
         pair.powerOff("node-b")
@@ -78,7 +78,7 @@ import Testing
             sick.run(&pair, at: later)
         }
         let second = pair.statements["node-a"]?.powerOff?.nonce
-        #expect(second != nil && second != first)
+        #expect(second != nil && second == first)
         #expect(pair.service == "node-b")
     }
 
@@ -91,5 +91,15 @@ import Testing
         #expect(well.decisions.contains { $0.alarms.contains { $0.contains("is itself in standby") } })
         for _ in 0..<3 { sick.run(&pair, at: later) }
         #expect(pair.service == "node-a")
+    }
+
+    /// The one power-off of a cause is not spent on a way that is known not to work.
+    @Test mutating func aNodeThatKnowsThatItCannotFenceDoesNotTry() {
+        pair.statements["node-b"]?.cannotFence = ["node-a"]
+        let later = start.advanced(by: .seconds(5))
+        well.observe(pair, at: later)
+        for _ in 0..<3 { well.turn(&pair, at: later) }
+        #expect(pair.online["node-a"] == true)
+        #expect(well.decisions.contains { $0.alarms.contains { $0.contains("by its own newest tests") } })
     }
 }

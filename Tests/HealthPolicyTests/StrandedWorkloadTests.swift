@@ -145,7 +145,9 @@ import Testing
         let moving = input(world, other: "node-b", after: [("app", "node-a"), ("other", "node-a")])
         var copy = world.a.engine
         let unmoved = copy.step(moving)
-        #expect(unmoved.step == .wait, "\(unmoved.reason)")
+        let again: Action.Kind? = if case .act(let action) = unmoved.step { action.kind } else { nil }
+        #expect(
+            again == .requestPowerOff(.init(nonce: mark.id, reason: "test")), "the standby stays, and has its cause")
         // It is restarted in place on the peer: stopped for a moment, and nothing is to come back for that.
         var restarting = stranded
         if case .view(var view) = stranded.cluster {

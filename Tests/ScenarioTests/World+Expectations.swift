@@ -26,6 +26,10 @@ extension World {
             return found == (words[1] == "journal") ? nil : found ? "it has" : "it has not"
         }
         guard let loop = station.loop else { return "it has no agent" }
+        if words[1] == "report" {
+            let report = ReportText.lines(await loop.ledgerDocument(), since: 7 * 86_400).joined(separator: "\n")
+            return report.contains(words.dropFirst(2).joined(separator: " ")) ? nil : "it says \(report)"
+        }
         return try expectation(await loop.status(), Array(words.dropFirst()), fail)
     }
 

@@ -29,8 +29,8 @@ import Testing
         }
     }
 
-    /// Found by `make simulate`: an intent that was withdrawn as soon as an empty node was marked, and a rule of the checker.
-    @Test(arguments: [998, 1072] as [UInt64]) func aSeedThatOnceFailedHolds(seed: UInt64) {
+    /// Found by `make simulate`: an intent that was withdrawn as soon as an empty node was marked, and rules of the checker.
+    @Test(arguments: [998, 1072, 2045, 2737] as [UInt64]) func aSeedThatOnceFailedHolds(seed: UInt64) {
         var options = Self.options
         (options.first, options.seeds) = (seed, 1)
         let report = SimulationRunner.run(options)

@@ -21,6 +21,11 @@
 #define LYING_BMC
 #endif
 
+/* REPLICATED: the service has replicated data. That breaks LATCH (README). A_REPLICA: the same, and only LATCH is not asserted. */
+#ifdef A_REPLICA
+#define REPLICATED
+#endif
+
 #define o (1 - n)
 #define my node[n]
 #define peer node[o]
@@ -56,6 +61,7 @@
 #define LIFT_OTHER 10
 #define LIFT_OWN 11
 #define IMPROVE 12
+#define GIVE_WAY 13
 /* A person's command about a node. */
 #define DRAIN 1
 #define DRAINED 2
@@ -93,6 +99,7 @@ typedef Node {
     bit held;
     bit dying;
     bit asked;
+    bit putOff;
     bit answered;
     bit mayLift;
     /* Not in the file. */
@@ -101,7 +108,7 @@ typedef Node {
     /* On disk at this node, about the other's request: its one power-off is spent; it worked and the standby is to go. */
     bit spent;
     bit owesLift;
-    /* No code reads it: power-offs that were ordered for the other's cause. */
+    /* No code reads it: power-offs that were ordered for the other's request. */
     unsigned shots : 2;
     unsigned wish : 2;
     /* No code reads it: a move is due or under way that the publication here brought about. */
@@ -167,6 +174,8 @@ inline look() {
 #define TARGET_GATE (peer.standby == NOBODY && (!peer.said || (peer.saidHealth == GREEN && !peer.saidEvacuated)) && !EFFECTIVE(o))
 #endif
 #define GATE (CLUSTER_GATE && (!my.svc || TARGET_GATE))
+/* findsFencer: the other would switch this node off. */
+#define FENCER (FRESH && peer.saidHealth == GREEN && peer.standby == NOBODY)
 
 /* StatementWriter: the whole statement, with the next sequence number. */
 inline say(intent) {
@@ -246,10 +255,19 @@ proctype Agent(byte n) {
         assert(!(peer.up == UP && peer.standby == NOBODY) || SOMEBODY_MAY_RUN) /* I1 */
     }
     :: d_step { my.doing == WITHDRAW -> my.announced = false; my.doing = IDLE }
-    /* Started again on a value of an earlier life; the intent stands until the node is vacated. */
+    /* Started again on a value of an earlier life. */
     :: d_step { my.alive && my.doing == IDLE && my.value == EVACUATE && !my.held -> my.held = true }
+    /* The intent stands until the node is vacated, and until its peer may follow: a time, so here any number of steps. */
     :: d_step { my.alive && my.doing == IDLE && my.value == EVACUATE && my.announced && !my.svc && !busy ->
         my.announced = false }
+
+#ifdef REPLICATED
+    /* It serves and may have the only good copy: -500, if nothing moves by it, whatever its health. Rung and mark stay. */
+    :: d_step { my.alive && my.doing == IDLE && my.svc && my.standby == NOBODY && my.value != MILD &&
+        (my.health != GREEN || my.held || my.marked) && my.quorate && !busy && !DUE(n) -> my.doing = GIVE_WAY }
+    :: d_step { my.doing == GIVE_WAY && WRITABLE -> my.value = MILD; my.announced = false; my.doing = IDLE;
+        my.settling = my.settling && busy }
+#endif
 
     /* A finding that can corrupt data: the mark that outlives a reboot, standby, the request. */
 #ifndef NO_LASTING_MARK
@@ -260,15 +278,18 @@ proctype Agent(byte n) {
 #define LASTING true
 #endif
     :: d_step { my.alive && my.doing == IDLE && my.health == DANGER && my.value == EVACUATE && LASTING && !my.svc &&
-        !busy && !my.answered && !my.dying && my.sees && peer.standby == NOBODY && NO_ORDER -> my.dying = true; my.asked = false;
-        /* A new nonce: what the peer was about to do for an older one is refused, and nothing is spent of this one. */
-        peer.spent = false; peer.shots = 0;
+        !busy && !my.answered && !my.dying && FENCER && NO_ORDER -> my.dying = true; my.asked = false;
         if
-        :: peer.doing == CHECK -> peer.doing = IDLE
-        :: else
+        /* The same nonce: what the peer was about to do for it goes on, and what is spent stays so. */
+        :: my.putOff -> my.putOff = false;
+#ifdef ALWAYS_NEW_NONCE
+            peer.spent = false
+#endif
+        /* A new nonce: what the peer was about to do for an older one is refused, and nothing is spent of this one. */
+        :: else -> peer.spent = false; peer.shots = 0; peer.doing = (peer.doing == CHECK -> IDLE : peer.doing)
         fi }
     :: d_step { my.alive && my.doing == IDLE && my.health == DANGER && my.dying && !my.svc && my.standby == NOBODY &&
-        my.sees && peer.standby == NOBODY -> my.doing = ENTER }
+        FENCER -> my.doing = ENTER }
     :: d_step { my.doing == ENTER && WRITABLE ->
         if
 #ifdef UNCONDITIONAL_STANDBY
@@ -300,6 +321,10 @@ proctype Agent(byte n) {
     :: d_step { my.alive && my.doing == IDLE && my.dying && (my.health == GREEN || my.health == RED ||
         ((my.sees || my.clean) && !(my.sees && peer.standby == NOBODY))) ->
         my.dying = false; my.asked = false }
+    /* Put off, because nobody would do it. A nonce that was asked with is kept, until the node serves after all. */
+    :: d_step { my.alive && my.doing == IDLE && my.dying && my.health == DANGER && my.sees && peer.standby == NOBODY && !FENCER ->
+        my.putOff = my.asked; my.dying = false; my.asked = false }
+    :: d_step { my.alive && my.doing == IDLE && my.putOff && my.value == EVACUATE && my.svc -> my.putOff = false }
 
 #ifdef NO_QUORUM_CHECK
 #define QUORUM true
@@ -333,7 +358,7 @@ proctype Agent(byte n) {
              * somebody else set, or in a drain that is about to be taken back because the other node is gone. */
             assert(!peer.svc); /* I1 */
             assert(my.standby == NOBODY || my.standby == FOREIGN || my.wish == DRAINED); /* I1 */
-            peer.condemned = (peer.health == DANGER && peer.dying);
+            peer.condemned = (peer.health == DANGER && (peer.dying || peer.putOff));
             gone(o, OFF); my.sees = false; my.clean = true; my.owesLift = true
         :: skip
 #ifdef LYING_BMC
@@ -380,7 +405,7 @@ proctype Agent(byte n) {
 
     /* Well again, or nothing said yet: published only if nothing moves because of it. */
     :: d_step { my.alive && my.doing == IDLE && !my.announced && my.health == GREEN && !my.dying && my.sees && my.quorate &&
-        !busy && my.value != MILD && (!my.marked || my.mayLift) && !(peer.svc && EFFECTIVE(o) && EFFECTIVE(n)) ->
+        !busy && (my.value != MILD || my.held) && (!my.marked || my.mayLift) && !(peer.svc && EFFECTIVE(o) && EFFECTIVE(n)) ->
         my.doing = IMPROVE }
     :: d_step { my.doing == IMPROVE && WRITABLE -> my.value = MILD; my.held = false; my.doing = IDLE }
     :: d_step { my.alive && my.doing == IDLE && my.health == GREEN && my.value == MILD && my.marked && my.mayLift &&
@@ -422,7 +447,9 @@ proctype Pacemaker(byte n) {
         assert(!peer.svc); /* I7 */
 #endif
         /* A node that was switched off for a finding that can corrupt data gets no work while the other can do it. */
+#ifndef A_REPLICA
         assert(!(my.condemned && my.sees && ABLE(o) && peer.health == GREEN && !EFFECTIVE(o))); /* LATCH */
+#endif
         my.svc = true; busy = false; my.settling = false; peer.settling = false }
     :: d_step { my.up == UP && my.svc && WRITABLE && (my.standby != NOBODY || STOPPED_BY_VALUE ||
         (my.sees && EFFECTIVE(n) && !EFFECTIVE(o) && ABLE(o))) -> my.svc = false; busy = my.sees && ABLE(o) }
@@ -445,8 +472,8 @@ proctype World(byte n) {
         my.quorate = true; my.clean = true;
 #endif
         if
-        :: my.dying -> my.answered = true; my.dying = false; my.asked = false
-        :: !my.dying
+        :: my.dying || my.putOff -> my.answered = true; my.dying = false; my.asked = false; my.putOff = false
+        :: else
         fi;
         if
         :: skip
@@ -522,7 +549,7 @@ proctype World(byte n) {
     :: d_step { wishes < WISHES && my.up == UP && my.standby == NOBODY -> wishes++; my.standby = FOREIGN }
     :: d_step { wishes < WISHES && my.standby == FOREIGN -> wishes++; my.standby = NOBODY }
     :: d_step { wishes < WISHES && my.up == UP && my.alive && (my.health == DANGER || (my.marked && my.health == GREEN)) ->
-        wishes++; my.health = GREEN; my.answered = false; my.mayLift = true; my.condemned = false }
+        wishes++; my.health = GREEN; my.answered = false; my.putOff = false; my.mayLift = true; my.condemned = false }
     od
 }
 
