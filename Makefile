@@ -15,7 +15,7 @@ MINUTES ?= 30
 # Few tests at a time: all at once, one that only waits for its turn misses the deadlines of what it tests. And freed memory
 # is overwritten (mallopt(3)), so that who reads it is found.
 FEW_AT_A_TIME := --experimental-maximum-parallelization-width 8
-TEST_FLAGS := -c release -Xswiftc -enable-testing --scratch-path $(TEST_BUILD)
+TEST_FLAGS := -c release -Xswiftc -enable-testing -debug-info-format none --scratch-path $(TEST_BUILD)
 # No path of the machine that builds ends up in a program, so that two builds are the same bytes; and what the linker can do
 # against a program that is made to write where it should not. Equal functions are one: every page of code counts as memory.
 RELEASE_FLAGS := -c release --static-swift-stdlib -Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn \
@@ -64,10 +64,8 @@ test: packages ## everything that must hold: tests, lint, each drill once withou
 	@$(MAKE) --no-print-directory lint
 	@echo "== fence agent under Pacemaker's own fencer"
 	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(TEST_BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
-	@echo "== drills"
-	@if lab/possible; then $(WITH_LAB) lab/lab all --build $(TEST_BUILD)/release; else [ $$? -eq 2 ]; fi
-	@echo "== chaos"
-	@if lab/possible chaos; then $(WITH_LAB) lab/lab chaos --build $(TEST_BUILD)/release --minutes 2 --seed 7; else [ $$? -eq 2 ]; fi
+	@echo "== drills and chaos"
+	@if lab/possible; then lab/side-by-side $(TEST_BUILD)/release; else [ $$? -eq 2 ]; fi
 
 drill: build ## release build, each drill once, with the paired numbers
 	@if lab/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers drill; else [ $$? -eq 2 ]; fi
@@ -88,7 +86,7 @@ soak: build ## 10,000 polls of a BMC with random errors, and 1,000,000 readings 
 
 endurance: build ## 1,000 times off and on, then 1,000 times at a BMC that loses a fifth of all packets: no wrong answer
 	lab/fence-endurance --cycles 1000
-	lab/fence-endurance --cycles 1000 --loss 20 --lanes 8
+	lab/fence-endurance --cycles 1000 --loss 20 --lanes 24
 
 test-metal: deb ## the packages on an emulated server: Debian's kernel, systemd as process 1, a BMC on KCS
 	lab/metal deb
@@ -134,4 +132,4 @@ format: ## format the Swift sources
 
 clean: ## remove the lab and everything that was built
 	lab/lab down
-	rm -rf .build .build-fuzz $(TEST_BUILD) lab/run lab/report.json
+	rm -rf .build .build-fuzz $(TEST_BUILD) lab/run lab/run-? lab/report.json

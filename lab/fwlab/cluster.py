@@ -1,6 +1,7 @@
 """What Pacemaker says, asked on a living node; and the few orders that the lab gives it."""
 
 import dataclasses
+import json
 import re
 import time
 import xml.etree.ElementTree as ElementTree
@@ -8,6 +9,8 @@ import xml.etree.ElementTree as ElementTree
 from . import node as nodes
 from . import profile
 from .shell import LabError, wait_for, wall_to_boottime
+
+STATEMENT = "forewarn-agent"
 
 
 @dataclasses.dataclass
@@ -107,6 +110,12 @@ def attribute(node, name, ask=None):
     """The transient value of an attribute in the CIB of `ask`, as text; None when there is none."""
     found = query(f"//node_state[@uname='{node}']/transient_attributes//nvpair[@name='{name}']", ask)
     return None if found is None else found.get("value")
+
+
+def statement(node):
+    """What a node's agent tells its peer."""
+    done = nodes.enter(node, ["attrd_updater", "-Q", "-n", STATEMENT, "--output-as=xml"])
+    return json.loads(ElementTree.fromstring(done.stdout).find(".//attribute").get("value"))
 
 
 def permanent(node, name, ask=None):

@@ -3,6 +3,7 @@
 import dataclasses
 import os
 import signal
+import struct
 from collections.abc import Callable
 
 from . import bmc, network, profile
@@ -105,6 +106,16 @@ def fill_disk(node):
     enter(node, script)
 
 
+def clock_offset(seconds):
+    """A step of the wall clock of Forewarn and Pacemaker on one node (node/wall-clock.c), and one back."""
+
+    def step(node, offset):
+        octets = "".join(f"\\{byte:03o}" for byte in struct.pack("q", offset))
+        enter(node, f"printf '{octets}' 1<>/run/lab/clock")
+
+    return Fault(f"clock off by {seconds:+} s", lambda node: step(node, seconds), lambda node: step(node, 0), True)
+
+
 def enter(node, script):
     try:
         nodes.enter(node, ["sh", "-c", script], check=False, timeout=15)
@@ -128,11 +139,13 @@ AGENT = (
     *(killed(name, True) for name in OURS),
     *(stopped(name, True) for name in OURS),
     Fault("state disk full", fill_disk, lambda node: enter(node, f"umount -l {STATE}"), True),
+    clock_offset(-3600),
+    clock_offset(86400),
 )
 CLUSTER = (
     # execd ends all monitors with it and controld leaves the cluster with it: a reason for Pacemaker to fence.
     *(killed(name, name in PACEMAKER[:3]) for name in PACEMAKER),
-    *(stopped(name, False) for name in PACEMAKER[:1]),
+    *(stopped(name, False) for name in PACEMAKER),
     killed("corosync", False),
 )
 NETWORK = (

@@ -32,10 +32,11 @@ def remembered():
         raise LabError("the lab is not up; run: lab/lab up") from None
 
 
-def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="lab"):
+def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="lab", own_clocks=False):
     """Brings up the BMCs, both nodes and the service.
 
     `stock`: no agents, for work on the lab itself. `schedules`: "lab", or "shipped" for the defaults of the product.
+    `own_clocks`: each node has a wall clock that can be set.
     """
     if found := preflight.problem():
         raise LabError(found)
@@ -65,6 +66,9 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
     for name in profile.NODES:
         nodes.prepare(name, build, binaries, document, schedules)
         shutil.copy2(profile.RUN / "bin/fence_trivial", nodes.directory(name) / "layer/usr/sbin/fence_trivial")
+        if own_clocks:
+            library = nodes.directory(name) / "layer/usr/sbin/wall-clock.so"
+            run(["gcc", "-O2", "-Wall", "-shared", "-fPIC", "-o", library, profile.LAB / "node/wall-clock.c"])
     tell("lab: power on node-a and node-b")
     for name in profile.NODES:
         bmc.set_power(name, "on")

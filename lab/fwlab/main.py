@@ -96,7 +96,8 @@ def parser():
         (["--seed"], {"type": int, "help": "the same seed gives the same faults; by default one is drawn and printed"}),
         (["--steps"], {"type": int, "default": 0, "help": "stop after so many steps"}),
     )
-    verb("all", "bring up a fresh lab, run every drill, report, tear down", *options)
+    half = (["--half"], {"type": int, "choices": [1, 2], "help": "only every other drill, for two labs side by side"})
+    verb("all", "bring up a fresh lab, run every drill, report, tear down", half, *options)
     return top
 
 

@@ -15,6 +15,8 @@ from .shell import LabError, Violation, say
 def run(arguments):
     """Exit code 0 if every drill held. An earlier run's report goes first, so that it cannot pass for this one's."""
     names = list(drills.TABLE) if arguments.verb == "all" else arguments.names
+    if half := getattr(arguments, "half", None):
+        names = names[half - 1 :: 2]
     if unknown := [name for name in names if name not in drills.TABLE]:
         raise LabError(f"no drill {', '.join(unknown)}; there are {', '.join(drills.TABLE)}")
     if found := preflight.problem():

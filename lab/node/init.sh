@@ -41,6 +41,10 @@ export PCMK_logfile=/var/log/pacemaker/pacemaker.log PCMK_logfacility=none PCMK_
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root
 unset FOREWARN_LAB FOREWARN_LAB_RUN FOREWARN_LAB_PREFIX
 ulimit -c 0
+if [ -e /usr/sbin/wall-clock.so ]; then
+    truncate -s 8 /run/lab/clock
+    export LD_PRELOAD=/usr/sbin/wall-clock.so
+fi
 
 # supervise NAME USER GROUPS CAPABILITIES COMMAND...: /run/lab/NAME.pid is the service; while /run/lab/NAME.hold exists
 # it is not started again. CAPABILITIES as "+sys_rawio,+sys_admin" or "".
@@ -80,7 +84,8 @@ if [ -x /usr/sbin/forewarnd ]; then
     supervise forewarn-probe-extensions forewarn-extensions "--clear-groups" "" $probe extensions --config $config &
 fi
 
-corosync -f &
+# Its threads hand the kernel deadlines by the wall clock, and the kernel has the machine's.
+LD_PRELOAD='' corosync -f &
 for _ in $(seq 100); do
     corosync-cfgtool -s >/dev/null 2>&1 && break
     sleep 0.1

@@ -30,7 +30,7 @@ TABLE = {
     "lying-bmc": lying_bmc.lying_bmc,
     "stuck-device": stuck_device.stuck_device,
     "maintenance": maintenance.maintenance,
-    "wrong-password": wrong_password.wrong_password,
     "secrets": secrets.secrets,
+    "wrong-password": wrong_password.wrong_password,
     "idle": idle.idle,
 }

@@ -1,6 +1,9 @@
 """Both nodes become critical within the same second."""
 
+import concurrent.futures
+import json
 import random
+import re
 import time
 
 from .. import agent, applog, bmc, cluster, health, profile
@@ -59,23 +62,23 @@ def once(drill, source):
 def both_dangerous(drill):
     """Both nodes get a memory error within the same 50 ms: neither has the other switched off, and the service goes on.
 
-    A node asks only a peer that would do it, so that the two can ask each other only before they have heard of each
-    other's error. First without a service, so that both are empty at once; in the long run with one every other time.
+    First without a service, so that both are empty at once; in the long run with one every other time.
     """
     source = random.Random(seed := time.time_ns() % 1_000_000)
     drill.note(f"seed {seed}")
-    asked, rounds = 0, 100 if drill.long else 1
-    for turn in range(rounds):
+    spreads = []
+    for turn in range(100 if drill.long else 1):
         if turn:
             health.bring_about(drill.product)
-        asked += both_ask(drill, source, empty=turn % 2 == 0)
+        spreads.append(both_ask(drill, source, empty=turn % 2 == 0))
         # One that is cleared alone would rightly switch the other off, which still asks for it.
         health.forget()
-    drill.note(f"{rounds} round{'s' if rounds > 1 else ''}, {asked} requests, none answered")
+    drill.note(f"rounds: {len(spreads)}; both asked, {max(spreads):.0f} ms apart at most, and each refused the other")
 
 
 def both_ask(drill, source, empty):
-    """One round: how many of the two asked to be switched off."""
+    """One round: milliseconds between the two requests."""
+    began = time.time()
     if empty:
         target_role("Stopped")
     try:
@@ -87,20 +90,54 @@ def both_ask(drill, source, empty):
         bmc.add_sel(profile.other(first), bmc.UNCORRECTABLE_MEMORY)
         for name in profile.NODES:
             drill.health(name, "red")
-        drill.stays("both nodes on", 8, lambda: all(bmc.power(name) == "on" for name in profile.NODES), 0.5)
+        spread = drill.until("each agent to refuse the request of the other", ask_at_once, 60, 0)
+        drill.stays("both nodes on", 3, lambda: all(bmc.power(name) == "on" for name in profile.NODES), 0.5)
         alarms = []
         for name in profile.NODES:
-            drill.check(not bmc.power_orders(name, time.time() - 8), f"the chassis of {name} was given an order")
+            drill.check(not bmc.power_orders(name, began), f"the chassis of {name} was given an order")
             alarms += agent.status(name).raw.get("alarms") or []
-        drill.check(any("switched off" in text for text in alarms), f"nobody says what should be done: {alarms}")
-        asked = [name for name in profile.NODES if agent.first(name, "power-off.requested", drill.t0)]
+        told = [text for text in alarms if "switched off" in text and "(drill " not in text]
+        drill.check(told, f"nobody says what should be done: {alarms}")
         if not empty:
             drill.check(len(applog.starts(drill.t0)) <= 1, "the service was moved more than once")
             drill.check(drill.client.gap(drill.t0).milliseconds < 3000, "the service was down")
     finally:
         if empty:
             target_role("Started")
-    return len(asked)
+    return spread
+
+
+def ask_at_once():
+    """Puts a request into the statements of both agents at one moment, for as long as it takes until each has refused.
+
+    The agents never get so far by themselves: a request needs a standby, and the CIB takes that of one node only. So
+    the lab speaks for them, as any member of haclient can, and again wherever an agent has put its own word back.
+    Milliseconds between the first two writes; None if that took more than 50, or no refusal came.
+    """
+    since, spread = boottime(), None
+    request = {"nonce": f"lab-{since}", "reason": f"drill {since}"}
+    while boottime() < since + 10e9:
+        words = {name: cluster.statement(name) | {"powerOff": request} for name in profile.NODES}
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            first, second = pool.map(write_statement, words, words.values())
+        spread = spread or abs(first - second) / 1e6
+        if spread > 50:
+            return None
+        if all(has_refused(name, request, since) for name in profile.NODES):
+            return spread
+        time.sleep(0.2)
+    return None
+
+
+def write_statement(node, word):
+    nodes.enter(node, ["attrd_updater", "-p", "-n", cluster.STATEMENT, "-U", json.dumps(word, separators=(",", ":"))])
+    return boottime()
+
+
+def has_refused(node, request, since):
+    """For its own state, whatever else speaks against the request."""
+    refusal = re.compile(rf"switched off \({request['reason']}\); refused.*this node is (red|itself in standby)")
+    return any(refusal.search(entry["message"]) for entry in agent.journal(node, since))
 
 
 def target_role(role):
