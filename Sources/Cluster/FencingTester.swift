@@ -53,7 +53,8 @@ package actor FencingTester {
     private func failure(of device: String, for node: String, in cib: CIBReading) async -> String? {
         let configured = cib.primitives.first { $0["id"] == device && $0["class"] == "stonith" }
         let parameters = configured.map(CIBReading.parameters)
-        if parameters.flatMap(FencePathReading.targets)?.contains(node) == false {
+        let goesByList = parameters?["pcmk_host_check"] ?? "static-list" == "static-list"
+        if goesByList, parameters.flatMap(FencePathReading.targets)?.contains(node) == false {
             return "It is not used: neither its pcmk_host_list nor its pcmk_host_map names \(node)."
         }
         if device == FencingWays.watchdog { return watchdogFailure(cib) }
@@ -67,23 +68,26 @@ package actor FencingTester {
             deadline: .seconds(timeoutSeconds + 5))
         if let error = ClusterError(await runner.run(command), of: command) { return error.message }
         // Where `monitor` fails, stonith_admin(8) is content with `list`, for which most agents ask nobody.
-        guard let parameters, parameters["pcmk_list_action"] != "monitor", !passedItsMonitor(device, in: cib) else {
+        guard let parameters, parameters["pcmk_list_action"] != "monitor",
+            !passedItsMonitor(device, besides: node, in: cib)
+        else {
             return nil
         }
         return
-            "Pacemaker has no success of it on record (crm_mon -rf), and without pcmk_list_action=monitor nothing else "
+            "Pacemaker has no recent monitor of it on record as a success (crm_mon -rf), and without pcmk_list_action=monitor nothing else "
             + "tests it."
     }
 
-    /// Whether on some node the last that was done with it was a start or a recurring monitor, and succeeded.
-    private func passedItsMonitor(_ device: String, in cib: CIBReading) -> Bool {
-        cib.nodeNames.contains { node in
+    /// Whether on another node than its target a monitor of it recurs often enough, and succeeds.
+    private func passedItsMonitor(_ device: String, besides target: String, in cib: CIBReading) -> Bool {
+        cib.nodeNames.filter { $0 != target }.contains { node in
             let done = cib.operations(of: device, on: node).filter { $0["op-status"] != "-1" }
             let newest = done.compactMap { $0["call-id"].flatMap(Int.init) }.max().map(String.init)
             // A recurring monitor that fails leaves a second record with the call id of its first success.
             return newest != nil
                 && done.filter { $0["call-id"] == newest }.allSatisfy {
-                    $0["rc-code"] == "0" && $0["operation"] != "stop"
+                    $0["rc-code"] == "0"
+                        && (1...FencePathReading.longestInterval).contains($0["interval"].flatMap(Int.init) ?? 0)
                 }
         }
     }

@@ -27,7 +27,8 @@ struct BMCClaim {
                         node: other,
                         reason:
                             "It is enrolled for \(other), with the fence device \(device.id); if the maker gave two boards"
-                            + " one GUID, give both devices bmc_identity=\(pin).")
+                            + " one GUID, give both devices bmc_identity=\(pin): the cluster fences with that, and"
+                            + " this command, which cannot tell them apart, goes on refusing.")
                 }
             }
         }

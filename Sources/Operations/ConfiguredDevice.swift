@@ -167,7 +167,10 @@ struct ConfiguredDevice {
         return needsList || text("pcmk_list_action") == "monitor"
     }
 
-    var hasHosts: Bool { options["pcmk_host_list"] != nil || options["pcmk_host_map"] != nil }
+    /// Pacemaker uses it for its `targets` and no other node.
+    var goesByList: Bool { hasHosts && text("pcmk_host_check") ?? "static-list" == "static-list" }
+
+    private var hasHosts: Bool { options["pcmk_host_list"] != nil || options["pcmk_host_map"] != nil }
 
     /// fence_kdump(8) waits for word of a crash kernel.
     var switchesOff: Bool { type != "fence_kdump" }

@@ -132,7 +132,7 @@ struct SurvivalCheck {
         let levels = plan.levels.filter { $0.isMeant(for: node) }
         let named =
             levels.isEmpty ? devices.filter { $0.targets.contains(node) }.map { [$0.id] } : levels.map(\.devices)
-        let able = devices.filter { $0.switchesOff && (!$0.hasHosts || $0.targets.contains(node)) }
+        let able = devices.filter { $0.switchesOff && (!$0.goesByList || $0.targets.contains(node)) }
         let known = Set(able.map(\.id) + ["watchdog"])
         let real = named.filter { $0 != ["watchdog"] && known.isSuperset(of: $0) }
         let ways = Set(real.map { Set($0.map { means(to: node, by: $0) }) })

@@ -107,8 +107,9 @@ import Testing
     }
 
     /// As after a change of type from fence_ipmilan, and then of the password.
-    @Test func aQueryThatAsksNoBMCDoesNotOutweighAFailedMonitor() async throws {
-        let runner = try Fixture.runner("healthy") { $0.replacing(/rc-code="0"/) { _ in #"rc-code="1""# } }
+    @Test(arguments: [(#"rc-code="0""#, #"rc-code="1""#), (#"interval="60000""#, #"interval="0""#)])
+    func aQueryThatAsksNoBMCDoesNotStandForAMonitorThatFailsOrIsMissing(old: String, new: String) async throws {
+        let runner = try Fixture.runner("healthy") { $0.replacing(old, with: new) }
         runner.answer(query("fence-b"), .done)
         #expect(try await tester(runner).test("node-b").failures.first?.failure?.contains("pcmk_list_action") == true)
     }

@@ -90,14 +90,11 @@ def both_ask(drill, source, empty):
         bmc.add_sel(profile.other(first), bmc.UNCORRECTABLE_MEMORY)
         for name in profile.NODES:
             drill.health(name, "red")
+        drill.until("an alarm that says what should be done", alarms_of_power, 20, 0.2)
         spread = drill.until("each agent to refuse the request of the other", ask_at_once, 60, 0)
         drill.stays("both nodes on", 3, lambda: all(bmc.power(name) == "on" for name in profile.NODES), 0.5)
-        alarms = []
         for name in profile.NODES:
             drill.check(not bmc.power_orders(name, began), f"the chassis of {name} was given an order")
-            alarms += agent.status(name).raw.get("alarms") or []
-        told = [text for text in alarms if "switched off" in text and "(drill " not in text]
-        drill.check(told, f"nobody says what should be done: {alarms}")
         if not empty:
             drill.check(len(applog.starts(drill.t0)) <= 1, "the service was moved more than once")
             drill.check(drill.client.gap(drill.t0).milliseconds < 3000, "the service was down")
@@ -105,6 +102,11 @@ def both_ask(drill, source, empty):
         if empty:
             target_role("Started")
     return spread
+
+
+def alarms_of_power():
+    alarms = [text for name in profile.NODES for text in agent.status(name).raw.get("alarms") or []]
+    return [text for text in alarms if "switched off" in text]
 
 
 def ask_at_once():
