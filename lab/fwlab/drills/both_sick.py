@@ -92,7 +92,8 @@ def both_ask(drill, source, empty):
             drill.health(name, "red")
         drill.until("an alarm that says what should be done", alarms_of_power, 20, 0.2)
         spread = drill.until("each agent to refuse the request of the other", ask_at_once, 60, 0)
-        drill.stays("both nodes on", 3, lambda: all(bmc.power(name) == "on" for name in profile.NODES), 0.5)
+        # Longer than pcmk_delay_base: an order that was given would not have reached its chassis before.
+        drill.stays("both nodes on", 8, lambda: all(bmc.power(name) == "on" for name in profile.NODES), 0.5)
         for name in profile.NODES:
             drill.check(not bmc.power_orders(name, began), f"the chassis of {name} was given an order")
         if not empty:
