@@ -17,10 +17,15 @@ extension Measurement {
         if first.name == .input || copy.quantities.isEmpty && states.isEmpty {
             copy.condition = .garbled
             copy.states = []
-            copy.message =
-                "\(component.name) reads \(Evidence.number(first.value)) \(first.unit.rawValue), which no hardware has."
+            copy.message = impossibility
         }
         return copy
+    }
+
+    /// A sentence about the first gauge that no hardware has; nil if there is none.
+    var impossibility: String? {
+        guard let first = quantities.first(where: { !Measurement.isPossible($0) }) else { return nil }
+        return "\(component.name) reads \(Evidence.number(first.value)) \(first.unit.rawValue), which no hardware has."
     }
 
     private static func isPossible(_ quantity: Quantity) -> Bool {

@@ -26,7 +26,7 @@ package enum SnapshotJudge {
             case .sensor(let sensor):
                 let verdict = SensorVerdict(sensor, wasPresent: false)
                 guard verdict.quality != .unreadable else { continue }
-                note(sensor.component) { $0.sensed(verdict, sickness: parts.sickness) }
+                note(sensor.component) { $0.sensed(sensor, verdict, sickness: parts.sickness) }
             case .selEntry, .selStatus, .use, .unrecognised: continue
             }
         }
@@ -36,6 +36,14 @@ package enum SnapshotJudge {
         let judgements =
             drafts.map { ($0.key, $0.value.judgement) } + parts.groups.map { (ComponentKey($0.component), $0) }
         return judgements.sorted { $0.0 < $1.0 }.map(\.1)
+    }
+}
+
+extension SensorReading {
+    /// What a sound BMC gives for an empty socket: no value, and no nonsense either.
+    fileprivate var readsSentinel: Bool {
+        guard let value, let range = PlausibleRange.row(for: unit ?? .unknown) else { return false }
+        return range.sentinels.contains(value)
     }
 }
 
@@ -62,7 +70,9 @@ private struct JudgementDraft {
         findings += verdict.bad.map { ($0.row.rule, $0.evidence) }
         let words = measurement.message ?? "\(component.name): \(measurement.condition.words)."
         switch measurement.condition {
-        case .answered: break
+        case .answered:
+            // An agent reads again in a moment; a file has no second reading.
+            if let sentence = said.impossibility { disbelieved(sentence) }
         case .unsupported:
             // Another reader may well have got something.
             empty = empty ?? words
@@ -81,13 +91,14 @@ private struct JudgementDraft {
     }
 
     /// - Parameter sickness: why nothing that this BMC reads can be believed; nil if it can.
-    mutating func sensed(_ verdict: SensorVerdict, sickness: String?) {
+    mutating func sensed(_ sensor: SensorReading, _ verdict: SensorVerdict, sickness: String?) {
         if let sickness {
-            obstacle = obstacle ?? "The BMC cannot be believed: \(sickness)."
+            disbelieved("The BMC cannot be believed: \(sickness).")
             return
         }
         if case .suspect(let sentence) = verdict.quality {
             obstacle = obstacle ?? "\(sentence)."
+            if !sensor.readsSentinel { disbelieved("\(sentence).") }
             return
         }
         known = true
@@ -100,6 +111,12 @@ private struct JudgementDraft {
         // A sensor that reads nominal now has outlived what was logged, unless the log alone is proof.
         if known, !assertion.rule.logSuffices { return }
         findings.append((assertion.rule, assertion.evidence))
+    }
+
+    /// A finding of quality, so that the good readings beside this one do not make their document healthy.
+    private mutating func disbelieved(_ sentence: String) {
+        obstacle = obstacle ?? sentence
+        for row in ReadRules.rows where row.rule.id == ReadRules.garbled { findings.append((row.rule, sentence)) }
     }
 
     var judgement: ComponentJudgement {

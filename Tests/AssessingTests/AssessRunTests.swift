@@ -55,6 +55,14 @@ import Testing
         #expect(Verdict.ofDocument([]) == .unknown)
     }
 
+    @Test func aDirectoryMayBeNamedTwice() throws {
+        try inDirectory(["a/one.txt": Self.warning]) { path in
+            let answer = run([path, path, path + "/a"])
+            #expect(answer.outcome == .warning)
+            #expect(answer.complaints.isEmpty)
+        }
+    }
+
     @Test func aDirectoryIsWalkedFileByFile() throws {
         try inDirectory(["a/one.txt": Self.healthy, "b/two.txt": Self.failing, ".hidden": "letter"]) { path in
             let answer = run([path])

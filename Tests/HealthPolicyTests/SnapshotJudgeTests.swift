@@ -78,6 +78,13 @@ import Testing
             judge(Self.disk([Quantity(.pendingSectors, .nan, .count)])).first?.findings.isEmpty == true)
     }
 
+    @Test func anImpossibleGaugeBesideGoodNewsIsAFindingOfQuality() {
+        let absurd = [Quantity(.temperature, 65_535, .celsius)]
+        #expect(judge(Self.disk(absurd, states: [.smartPassed])).first?.isGarbled == true)
+        #expect(verdict(Self.disk(absurd, states: [.smartPassed])) == .unknown)
+        #expect(verdict(Self.disk(absurd, states: [.smartFailed])) == .failing)
+    }
+
     @Test func anUnconnectedInputIsLeftOut() {
         #expect(judge(Self.disk(states: [.unconnected])).isEmpty)
     }
@@ -129,7 +136,7 @@ import Testing
         }
         let judged = SnapshotJudge.judge(nonsense)
         #expect(!judged.isEmpty)
-        #expect(judged.allSatisfy { $0.verdict == .unknown && $0.findings.isEmpty })
+        #expect(judged.allSatisfy { $0.verdict == .unknown && $0.isGarbled && $0.findings.count == 1 })
     }
 
     @Test func judgementsComeInOneOrder() {

@@ -89,6 +89,8 @@ package enum EventLogTable: ForeignFormat {
         } else if directions.contains(where: { $0.hasPrefix("assert") }) {
             isAssertion = true
         }
+        // Many a comma-separated table begins with a number and a date; a log goes on with a clock, or has a direction.
+        guard line.has("|") || columns[2].has(":") || isAssertion != nil || second.has("init") else { return nil }
         return EventLogEntry(
             recordID: id, time: "\(columns[1]) \(sensorAt == 3 ? columns[2] : "")".trimmingBlanks(),
             sensor: columns[sensorAt], type: nil, event: columns[sensorAt + 1], isAssertion: isAssertion)

@@ -44,7 +44,9 @@ package enum IPMIToolDetails: ForeignFormat {
         }
         close(isLast: true)
         let log = entries.isEmpty && unread.sentence == nil ? [] : EventLogReadings.readings(entries, unread: unread)
-        return sensors + log
+        // "[Presence detected]" is whole without a label.
+        let isCut = document.endsBeforeAValue && document.unfinishedLine?.last != "]"
+        return sensors + log + Doubts.readings(of: document, isCut: isCut)
     }
 
     private struct Block {

@@ -24,7 +24,8 @@ package enum KernelLog: ForeignFormat {
             KernelLinks.read(message, into: &report)
             KernelSystem.read(message, into: &report)
         }
-        return report.readings
+        // A message may have any words, so that only its end shows that it is whole.
+        return report.readings + Doubts.readings(of: document, isCut: document.unfinishedLine != nil)
     }
 
     /// "Jun 11 06:51:39 node kernel: [  725.79] ...", "[  725.79] ...", "<4>[ 12.0]", or words that only a kernel says.

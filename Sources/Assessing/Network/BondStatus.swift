@@ -25,7 +25,7 @@ package enum BondStatus: ForeignFormat {
             }
             bonds[bonds.count - 1].read(label, value)
         }
-        return bonds.flatMap(\.readings)
+        return bonds.flatMap(\.readings) + Doubts.readings(of: document, isCut: document.endsBeforeAValue)
     }
 
     private struct Bond {

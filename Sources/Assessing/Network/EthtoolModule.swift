@@ -17,7 +17,7 @@ package enum EthtoolModule: ForeignFormat {
             guard let (label, value) = line.labelled, !value.isEmpty else { continue }
             module.read(label, value)
         }
-        return module.readings
+        return module.readings + Doubts.readings(of: document, isCut: document.endsBeforeAValue)
     }
 }
 
@@ -55,6 +55,11 @@ private struct Module {
         case "module temperature":
             let celsius = possible(value.leadingNumber, label, -60..<150)
             module.add(.temperature, celsius, .celsius)
+        // Not judged, but a copper cable has no other numbers. Bounds by the widths of SFF-8472's registers, with room.
+        case "br, nominal": doubts.gauge(in: value, named: label, within: 0..<1_000_000)
+        case _ where lowered.hasPrefix("length ("): doubts.gauge(in: value, named: label, within: 0..<1_000_000)
+        case "module voltage": doubts.gauge(in: value, named: label, within: 0..<6.5)
+        case "laser bias current": doubts.gauge(in: value, named: label, within: 0..<1000)
         default: flagOrLevel(lowered, label, value)
         }
     }
@@ -76,7 +81,8 @@ private struct Module {
                 doubts.add("its \"\(label)\" is no number")
                 return
             }
-            limits[lowered] = number
+            let limit = possible(number, label, -1000..<1000)
+            limits[lowered] = limit
         } else if Module.isReceivePower(lowered) {
             // Of several lanes the weakest counts.
             guard let power = possible(Module.power(value), label, -60..<30) else { return }

@@ -36,7 +36,10 @@ package enum EthtoolStatistics: ForeignFormat {
         guard rows > 0 else { throw ForeignFormatError("\(document.name) holds no counter.") }
         link.say(.working)
         link.addReceiveErrorShare()
-        return [.measurement(link)] + doubts.readings
+        // The counter of a queue has a colon within its name.
+        let lacksNumber = document.unfinishedLine?.cutAtLastColon.map { $0.value.leadingNumber == nil } ?? false
+        let isCut = document.endsBeforeAValue || lacksNumber
+        return [.measurement(link)] + doubts.readings + Doubts.readings(of: document, isCut: isCut)
     }
 
     private static func linkName(_ document: ForeignDocument) -> String {

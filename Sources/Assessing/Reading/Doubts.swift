@@ -47,6 +47,23 @@ struct Doubts {
         return counter(number, named: name)
     }
 
+    /// The number that a text begins with, if a part can have it. -1 is a register of ones, printed with a sign.
+    @discardableResult
+    mutating func gauge(in text: String, named name: String, within range: Range<Double>) -> Double? {
+        guard let number = text.leadingNumber else { return nil }
+        guard range.contains(number), number != -1 else {
+            add("its \"\(name)\" is no number that such a part has")
+            return nil
+        }
+        return number
+    }
+
+    /// The same of a temperature.
+    @discardableResult
+    mutating func celsius(in text: String, named name: String) -> Double? {
+        gauge(in: text, named: name, within: HwmonPlausibility.possibleTemperatures)
+    }
+
     /// What a tool says with "Yes" or "No"; nil if it says neither.
     mutating func flag(_ text: String, named name: String) -> Bool? {
         switch text.lowercased() {
@@ -56,6 +73,13 @@ struct Doubts {
             if !text.saysNone { add("its answer to \"\(name)\" is neither yes nor no") }
             return nil
         }
+    }
+
+    /// The finding of quality of a document that ends in the middle of a line; empty if it does not.
+    static func readings(of document: ForeignDocument, isCut: Bool) -> [Reading] {
+        var doubts = Doubts(about: Component(.other, id: document.name))
+        if isCut { doubts.add("it ends in the middle of a line (if it is whole, end it with a newline)") }
+        return doubts.readings
     }
 
     var isEmpty: Bool { sentences.isEmpty }

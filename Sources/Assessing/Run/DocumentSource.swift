@@ -25,6 +25,9 @@ package struct DocumentSource {
 
     /// Calls `body` with every document behind the path, one at a time and in the order of the names.
     package mutating func forEach(at path: String, _ body: (Found) -> Void) {
+        // Loops and limits are a matter of one walk: what is named again is judged again, as a file is.
+        visited = []
+        fileCount = 0
         guard path != "-" else {
             do {
                 body(found(named: "standard input", try ForeignFile.readStandardInput(limit: Self.documentLimit)))

@@ -97,7 +97,7 @@ package enum MegaCLIText: ForeignFormat {
                 if doubts.counter(in: value, named: label) ?? 0 > 0 { drive.say(.drivePredictiveFailure) }
             case "Drive has flagged a S.M.A.R.T alert":
                 if doubts.flag(value, named: label) ?? false { drive.say(.drivePredictiveFailure) }
-            case "Drive Temperature": drive.add(.temperature, value.leadingNumber, .celsius)
+            case "Drive Temperature": drive.add(.temperature, doubts.celsius(in: value, named: label), .celsius)
             case "Inquiry Data": drive.identity["model"] = value
             default: return
             }
@@ -124,7 +124,12 @@ package enum MegaCLIText: ForeignFormat {
             case "Voltage" where !value.isEmpty && value.leadingNumber == nil,
                 "Temperature" where !value.isEmpty && value.leadingNumber == nil:
                 if value.lowercased() == "ok" { battery.say(.working) } else { battery.say(.reportedWarning) }
-            case "Relative State of Charge": battery.add(.batteryCharge, value.leadingNumber, .percent)
+            case "Temperature": doubts.celsius(in: value, named: label)
+            // Millivolts in a word of 16 bits (Smart Battery Data Specification 1.1, Voltage).
+            case "Voltage": doubts.gauge(in: value, named: label, within: 0..<65_535)
+            case "Relative State of Charge":
+                // A gauge that has not learned its battery yet may say somewhat more than 100.
+                battery.add(.batteryCharge, doubts.gauge(in: value, named: label, within: 0..<150), .percent)
             default: return
             }
         }

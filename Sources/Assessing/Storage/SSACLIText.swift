@@ -19,10 +19,7 @@ package enum SSACLIText: ForeignFormat {
         guard !readings.isEmpty else {
             throw ForeignFormatError("\(document.name) names no drive, array or controller.")
         }
-        guard document.endsBeforeAValue, !reader.lastIsPart else { return readings }
-        var doubts = Doubts(about: Component(.other, id: document.name))
-        doubts.add("it ends in the middle of a line")
-        return readings + doubts.readings
+        return readings + Doubts.readings(of: document, isCut: document.endsBeforeAValue && !reader.lastIsPart)
     }
 
     /// "Smart Array P440ar in Slot 0 (Embedded)", "HPE Smart Array E208i-a SR Gen10 in Slot 12".
@@ -164,7 +161,9 @@ package enum SSACLIText: ForeignFormat {
                 }
             case "Cache Status Details": report.change(.storageController, id) { $0.note(value) }
             case "Controller Temperature (C)":
-                report.change(.storageController, id) { $0.add(.temperature, value.leadingNumber, .celsius) }
+                report.examine(.storageController, id) { part, doubts in
+                    part.add(.temperature, doubts.celsius(in: value, named: label), .celsius)
+                }
             default: return
             }
         }
@@ -183,10 +182,11 @@ package enum SSACLIText: ForeignFormat {
         ) {
             switch label {
             case "Status": DiskStateWords.apply(value, to: &drive)
-            case "Current Temperature (C)": drive.add(.temperature, value.leadingNumber, .celsius)
+            case "Current Temperature (C)": drive.add(.temperature, doubts.celsius(in: value, named: label), .celsius)
             case "Model": drive.identity["model"] = value
             case "Usage remaining", "SSD Smart Trip Wearout Remaining":
-                drive.add(.enduranceUsed, value.leadingNumber.map { 100 - $0 }, .percent)
+                let remaining = doubts.gauge(in: value, named: label, within: 0..<101)
+                drive.add(.enduranceUsed, remaining.map { 100 - $0 }, .percent)
             case "SSD Smart Trip Wearout" where !value.lowercased().has("not "):
                 if doubts.flag(value, named: label) ?? false { drive.say(.drivePredictiveFailure) }
             case "Last Failure Reason", "Drive exposed to OS": drive.note("\(label): \(value)")
