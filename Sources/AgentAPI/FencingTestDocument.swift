@@ -43,7 +43,9 @@ package enum FencingTestText {
             let why = test.ways.isEmpty ? "no fence device names it" : broken
             return "fencing   if \(test.target) died now, this node could NOT switch it off (\(why))\(ago)"
         }
-        let sound = test.ways.filter(\.works).map(\.device).joined(separator: ", ")
+        let sound = test.ways.filter(\.works)
+            .map { $0.device == FencingTest.Way.watchdog ? "the watchdog, as configured and not tried" : $0.device }
+            .joined(separator: ", ")
         let rest = broken.isEmpty ? (test.levels > 1 ? "" : "; there is no second way") : "; \(broken)"
         return "fencing   if \(test.target) died now, this node could switch it off (\(sound)\(rest))\(ago)"
     }

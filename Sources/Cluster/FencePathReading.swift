@@ -2,10 +2,6 @@ internal import HealthModel
 
 /// Which fence devices can power which node off, and whether Pacemaker has proof of it.
 struct FencePathReading {
-    /// A success that may be older proves nothing now, in milliseconds. Of a monitor that goes on succeeding the CIB keeps no
-    /// time, so that its interval is all that is known of its age.
-    static let longestInterval = 600_000
-
     /// Agents that wait for word of a node's crash kernel and switch nothing off (fence_kdump(8)). Their monitor proves nothing.
     private static let listeners: Set<String> = ["fence_kdump"]
 
@@ -111,28 +107,17 @@ struct FencePathReading {
     }
 
     private func judgeHistory(_ id: String, target: String, node: String) -> FencePath {
-        // Records of pending operations (op-status -1) say nothing yet. Call ids grow with every operation of a node.
-        let done = cib.operations(of: id, on: node).filter { $0["op-status"] != "-1" }
-        let ordered = done.compactMap { operation in
-            operation["call-id"].flatMap(Int.init).map { (call: $0, operation: operation) }
-        }.sorted { $0.call < $1.call }
-        let starts = ordered.filter { $0.operation["operation"] == "start" }
-        let monitors = ordered.filter {
-            $0.operation["operation"] == "monitor" && ($0.operation["interval"].flatMap(Int.init) ?? 0) > 0
-        }
-        let newest = [starts.last, monitors.last].compactMap { $0 }.max { $0.call < $1.call }
-        guard let newest else {
+        guard let history = DeviceHistory(of: id, on: node, in: cib) else {
             return path(to: target, by: id, on: node, refusal: "no start or monitor of it is on record on \(node)")
         }
-        let since = (monitors.last ?? newest).operation["last-rc-change"].flatMap(Int64.init)
-        let verb = newest.operation["operation"] ?? "operation"
-        guard newest.operation["rc-code"] == "0", newest.operation["op-status"] == "0" else {
+        let (since, interval) = (history.since, history.interval)
+        let verb = history.newest["operation"] ?? "operation"
+        guard history.succeeded else {
             return path(
                 to: target, by: id, on: node, since: since,
-                refusal: "its last \(verb) on \(node) failed with rc \(newest.operation["rc-code"] ?? "unknown")")
+                refusal: "its last \(verb) on \(node) failed with rc \(history.newest["rc-code"] ?? "unknown")")
         }
-        let interval = monitors.last?.operation["interval"].flatMap(Int.init)
-        if let interval, interval > Self.longestInterval {
+        if let interval, interval > DeviceHistory.longestInterval {
             return path(
                 to: target, by: id, on: node, since: since,
                 refusal:
@@ -189,7 +174,7 @@ extension [FencePath] {
                     own.first { $0.device == way.device }
                     ?? FencePath(
                         target: node, device: way.device, node: nil, proved: false, since: nil,
-                        evidence: way.device == FencingWays.watchdog
+                        evidence: way.device == FencingTest.Way.watchdog
                             ? "No monitor proves that the watchdog would end \(node)."
                             : "\(way.device) is in the fencing topology of \(node), and no such device can fence it.")
                 path.level = way.level

@@ -34,9 +34,9 @@ package actor FencingTester {
             test.ways[index].failure = await failure(of: test.ways[index].device, for: node, in: cib)
         }
         // Without a topology Pacemaker turns to the watchdog by itself, after every device has failed.
-        let isLastResort = test.ways.allSatisfy { $0.level == nil && $0.device != FencingWays.watchdog }
-        if isLastResort, await failure(of: FencingWays.watchdog, for: node, in: cib) == nil {
-            test.ways.append(FencingTest.Way(device: FencingWays.watchdog, level: nil, failure: nil))
+        let isLastResort = test.ways.allSatisfy { $0.level == nil && $0.device != FencingTest.Way.watchdog }
+        if isLastResort, await failure(of: FencingTest.Way.watchdog, for: node, in: cib) == nil {
+            test.ways.append(FencingTest.Way(device: FencingTest.Way.watchdog, level: nil, failure: nil))
         }
         recent[node] = test
         return test
@@ -57,7 +57,7 @@ package actor FencingTester {
         if goesByList, parameters.flatMap(FencePathReading.targets)?.contains(node) == false {
             return "It is not used: neither its pcmk_host_list nor its pcmk_host_map names \(node)."
         }
-        if device == FencingWays.watchdog { return watchdogFailure(cib) }
+        if device == FencingTest.Way.watchdog { return watchdogFailure(cib) }
         guard PlainWord.holds(device, limit: 255) else { return "Its name is not one that we pass on." }
         // Its monitor succeeds all the same.
         if let refusal = configured.flatMap({ FencePathReading.refusal(of: $0, in: cib, of: cib.nodeNames) }) {
@@ -69,35 +69,18 @@ package actor FencingTester {
         if let error = ClusterError(await runner.run(command), of: command) { return error.message }
         // Where `monitor` fails, stonith_admin(8) is content with `list`, for which most agents ask nobody.
         guard let parameters, parameters["pcmk_list_action"] != "monitor",
-            !passedItsMonitor(device, besides: node, in: cib)
-        else {
-            return nil
-        }
+            !cib.nodeNames.contains(where: {
+                $0 != node && DeviceHistory(of: device, on: $0, in: cib)?.isTested == true
+            })
+        else { return nil }
         return
-            "Pacemaker has no recent monitor of it on record as a success (crm_mon -rf), and without pcmk_list_action=monitor nothing else "
-            + "tests it."
-    }
-
-    /// Whether on another node than its target a monitor of it recurs often enough, and succeeds.
-    private func passedItsMonitor(_ device: String, besides target: String, in cib: CIBReading) -> Bool {
-        cib.nodeNames.filter { $0 != target }.contains { node in
-            let done = cib.operations(of: device, on: node).filter { $0["op-status"] != "-1" }
-            let newest = done.compactMap { $0["call-id"].flatMap(Int.init) }.max().map(String.init)
-            // A recurring monitor that fails leaves a second record with the call id of its first success.
-            return newest != nil
-                && done.filter { $0["call-id"] == newest }.allSatisfy {
-                    $0["rc-code"] == "0"
-                        && (1...FencePathReading.longestInterval).contains($0["interval"].flatMap(Int.init) ?? 0)
-                }
-        }
+            "Nothing tests it: no recurring monitor of it succeeds on another node than \(node) (crm_mon -rf); give it "
+            + "pcmk_list_action=monitor."
     }
 }
 
 /// The devices that can switch a node off, as the CIB has them.
 struct FencingWays {
-    /// Not a device of anybody's: the node ends itself, by sbd (Pacemaker Explained, "fence_watchdog").
-    static let watchdog = "watchdog"
-
     let cib: CIBReading
 
     /// Those of its topology; without one, every device that names it. Nothing is known of them yet.

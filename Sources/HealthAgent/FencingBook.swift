@@ -32,14 +32,17 @@ package struct FencingBook: Sendable {
         entries.filter { $0.value.lost >= FencingBook.patience && !$0.value.test.ways.isEmpty }.keys.sorted()
     }
 
-    package mutating func took(_ test: FencingTest) {
-        guard entries[test.target]?.test.testedAt != test.testedAt else { return }
+    /// - Returns: false for a test that it has taken before.
+    @discardableResult
+    package mutating func took(_ test: FencingTest) -> Bool {
+        guard entries[test.target]?.test.testedAt != test.testedAt else { return false }
         var entry = entries[test.target] ?? Entry(test: test, sound: FencingBook.patience)
         entry.test = test
         entry.lost = test.works ? 0 : entry.lost + 1
         entry.partial = test.works && !test.failures.isEmpty ? entry.partial + 1 : 0
         entry.sound = test.failures.isEmpty && !test.ways.isEmpty ? entry.sound + 1 : 0
         entries[test.target] = entry
+        return true
     }
 
     /// Nodes that left the cluster's configuration are forgotten.

@@ -45,16 +45,27 @@ extension DecisionLoop {
         guard case .view(let view) = cluster else { return [] }
         let now = time.now()
         let nodes = view.stonithEnabled ? view.peers.filter { $0.online && !$0.unclean }.map(\.name) : []
-        for test in fencingBook.tests where !nodes.contains(test.target) { troubles["fencing \(test.target)"] = nil }
+        let gone = fencingBook.tests.filter { !nodes.contains($0.target) }
+        for test in gone { troubles["fencing \(test.target)"] = nil }
         fencingBook.keep(nodes)
+        if !gone.isEmpty { assess(fencingBook.tests, at: now, areAll: true) }
         return nodes.filter { fencingBook.due($0, at: now) <= now }
     }
 
     /// Takes what came of trying to switch a peer off.
     package func tested(_ test: FencingTest) {
-        fencingBook.took(test)
+        guard fencingBook.took(test) else { return }
         troubles["fencing \(test.target)"] = fencingBook.alarm(for: test.target, of: localNode)
-        signal.fire()
+        assess([test], at: test.testedAt, areAll: false)
+    }
+
+    /// The way of every reading: to the assessor, and into the history.
+    private func assess(_ tests: [FencingTest], at instant: MonotonicInstant, areAll: Bool) {
+        received(
+            ProbeReport(
+                probe: FencingTest.probe, source: "stonith_admin", sequence: 0, observedAt: instant,
+                wallTime: Double(time.wall()), durationMilliseconds: 0, outcome: .complete,
+                readings: tests.map { .measurement($0.measurement) }, sweep: areAll))
     }
 
     /// At most an interval: a node may join meanwhile.

@@ -3,6 +3,9 @@
 package struct FencingTest: Codable, Equatable, Sendable {
     /// One fence device.
     package struct Way: Codable, Hashable, Sendable {
+        /// Not a device of anybody's: the node ends itself, by sbd (Pacemaker Explained, "fence_watchdog").
+        package static let watchdog = "watchdog"
+
         package var device: String
         /// In the cluster's fencing topology, from 1. All devices of one level are needed, the next level is used when one
         /// fails (Pacemaker Explained, "Fencing Topologies"). nil without a topology: each device is enough by itself.
@@ -29,7 +32,17 @@ package struct FencingTest: Codable, Equatable, Sendable {
         self.ways = ways
     }
 
-    /// What this is a reading of. It takes nothing from the score: a node that cannot fence its peer is no worse a place.
+    /// The `probe` of the reports that the daemon makes of these tests. No probe may call itself so.
+    package static let probe = "fencing"
+
+    /// As the rules read it.
+    package var measurement: Measurement {
+        Measurement(
+            component: component, states: [!works ? .fencingLost : failures.isEmpty ? .working : .fenceDeviceLost],
+            notes: failures.map { "\($0.device): \($0.failure ?? "")" })
+    }
+
+    /// What this is a reading of.
     package var component: Component { Component(kind: .fencing, id: target, name: "fencing of \(target)") }
 
     /// The ways that are enough by themselves, each with the devices that it needs.
@@ -40,11 +53,19 @@ package struct FencingTest: Codable, Equatable, Sendable {
     package var failures: [Way] { ways.filter { $0.failure != nil } }
 }
 
+extension StateName {
+    /// No way to switch the peer off works.
+    package static let fencingLost = StateName("fencing-lost")
+    /// A fence device fails beside a way that works.
+    package static let fenceDeviceLost = StateName("fence-device-lost")
+}
+
 extension Sequence {
     /// Fence devices as the ways that are enough by themselves, in the order of their use: all devices of one level are needed,
     /// and one without a level is a way of its own (Pacemaker Explained, "Fencing Topologies").
     package func fencingLevels(_ level: (Element) -> Int?) -> [[Element]] {
-        Dictionary(grouping: filter { level($0) != nil }) { level($0) ?? 0 }.sorted { $0.key < $1.key }.map(\.value)
-            + filter { level($0) == nil }.map { [$0] }
+        // Asked at each decision. No key path here: one into a generic type is put together anew at every call.
+        let levels = Set(compactMap(level)).sorted()
+        return levels.map { number in filter { level($0) == number } } + filter { level($0) == nil }.map { [$0] }
     }
 }

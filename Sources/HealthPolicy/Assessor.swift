@@ -67,6 +67,10 @@ package struct Assessor: Sendable {
     package mutating func received(_ report: ProbeReport, at now: MonotonicInstant) {
         // A probe cannot have seen the future; taken at its word its readings would never age.
         let instant = min(report.observedAt, now)
+        guard report.probe != FencingTest.probe else {
+            receivedFencing(report, at: instant)
+            return
+        }
         guard hasRoom(for: report.probe, at: now) else {
             turnedAway = instant
             return
@@ -97,6 +101,17 @@ package struct Assessor: Sendable {
         receivedLog(
             in: inTurn(readings, of: report.probe, at: instant, sweep: isNews && report.isSweep), of: report.probe,
             at: instant, believable: sicknesses[report.probe] == nil, complete: complete)
+    }
+
+    /// No sense: it says nothing of this node's hardware. A sweep repeats what is known, without the peers that are gone.
+    private mutating func receivedFencing(_ report: ProbeReport, at instant: MonotonicInstant) {
+        guard report.isSweep else {
+            _ = receivedMeasurements(in: report.readings, of: report.probe, at: instant, sweep: false)
+            return
+        }
+        var left: Set<Component> = []
+        for case .measurement(let measurement) in report.readings { left.insert(measurement.component) }
+        measured[report.probe]?.forget { !left.contains($0.component) }
     }
 
     /// Our own senses have a fixed number of names. Of the extensions one that is silent now, and never told anything that

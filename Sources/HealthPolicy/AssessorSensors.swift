@@ -145,7 +145,9 @@ extension Finding {
         self.init(
             id: FindingTrack.id(rule: rule, component: component), rule: rule.id, component: component,
             severity: rule.severity, confidence: confidence, scope: rule.scope, consequence: rule.consequence,
-            penalty: confidence == .confirmed ? ScoreTable.penalty(rule.severity, rule.scope, rule.consequence) : 0,
+            // A node that cannot fence its peer is no worse a place.
+            penalty: confidence == .confirmed && component.kind != .fencing
+                ? ScoreTable.penalty(rule.severity, rule.scope, rule.consequence) : 0,
             firstSeen: firstSeen, lastSeen: lastSeen, latched: latched, evidence: evidence, advice: rule.advice)
     }
 }

@@ -40,7 +40,7 @@ extension DecisionEngine {
         guard configuration.environmentPlan == .consolidate, let choice, choice.dangerous.isEmpty,
             let sharedSince, sharedSince.age(at: input.now) >= configuration.consolidateAfter,
             let cause = sharedTrouble(input),
-            choice.causes.allSatisfy({ $0.scope == .environment || cause.explains($0) }),
+            choice.causes.allSatisfy({ $0.severity == .advisory || $0.scope == .environment || cause.explains($0) }),
             let peer = view.peers.first, leaves(input, view, to: peer)
         else { return choice }
         let causes = input.assessment.findings.filter { SharedCause.of($0) == cause }

@@ -11,13 +11,17 @@ extension DecisionEngine {
         // The standby that emptied the node, where it had to be one, is that before the power-off too.
         let aside = local.standby && local.standbyMark?.owner == Self.markOwner ? local.standbyMark?.id : nil
         // One power-off a cause, also where the request for it was made and taken back in between.
-        let earlier = (state.withdrawn ?? state.putOff).flatMap {
-            $0.cause == cause.id && $0.requested ? $0.nonce : nil
-        }
+        let earlier = [state.withdrawn, state.putOff].compactMap { $0 }
+            .first { $0.requested && $0.keeping(unanswered(input.assessment.findings)) != nil }?.nonce
         return DecisionState.OwnPowerOff(
             nonce: aside.flatMap { $0 == state.aside ? $0 : nil } ?? earlier ?? input.nonce, cause: cause.id,
             reason: cause.rule,
             since: DecisionState.Stamp(boot: input.boot, at: input.now, node: view.localNode), requested: false)
+    }
+
+    /// Ids of those for which this node has not been switched off yet.
+    func unanswered(_ findings: [Finding]) -> [String] {
+        findings.map(\.id).filter { !state.answeredCauses.contains($0) }
     }
 
     /// Whether another node would switch this one off, as far as can be told from here. If not, `decision` says why, and a

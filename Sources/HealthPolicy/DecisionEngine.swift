@@ -230,7 +230,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         }
         if let own = state.powerOff ?? state.putOff ?? state.withdrawn, own.since.boot != input.boot {
             // We have been down since: that was the answer, or as good as one. Also where a person was asked to do it.
-            for cause in [own.cause] + (own.also ?? []) where !state.answeredCauses.contains(cause) {
+            for cause in own.causes where !state.answeredCauses.contains(cause) {
                 state.answeredCauses.append(cause)
             }
             (state.powerOff, state.putOff, state.withdrawn) = (nil, nil, nil)
@@ -291,8 +291,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     package mutating func cleared(keeping kept: [Finding] = []) {
         let standing = kept.filter { $0.confidence == .confirmed }
         state.answeredCauses.removeAll { cause in !standing.contains { $0.id == cause } }
-        if !standing.contains(where: { $0.id == state.putOff?.cause }) { state.putOff = nil }
-        if !standing.contains(where: { $0.id == state.withdrawn?.cause }) { state.withdrawn = nil }
+        let open = unanswered(standing)
+        (state.putOff, state.withdrawn) = (state.putOff?.keeping(open), state.withdrawn?.keeping(open))
         wellSince = nil
         guard !standing.contains(where: { $0.consequence == .corruptsData }) else { return }
         state.mayLiftMark = true

@@ -89,6 +89,18 @@ package struct DecisionState: Codable, Equatable, Sendable {
             self.requested = requested
         }
 
+        /// Ids of all findings that call for it.
+        var causes: [String] { [cause] + (also ?? []) }
+
+        /// With those of its causes alone that are among `ids`; nil if there is none.
+        func keeping(_ ids: [String]) -> OwnPowerOff? {
+            let left = causes.filter(ids.contains)
+            guard let first = left.first else { return nil }
+            var kept = self
+            (kept.cause, kept.also) = (first, left.count > 1 ? Array(left.dropFirst()) : nil)
+            return kept
+        }
+
         /// One power-off is the answer to all of them.
         mutating func answers(_ findings: [Finding]) {
             let others = findings.map(\.id).filter { $0 != cause }.prefix(DecisionState.alsoLimit)

@@ -59,8 +59,10 @@ enum SensorSubject: Sendable {
     /// "power supply 1" for what belongs to that one, by its name ("PSU1_TEMP", "PS1 Status", "41-P/S 1 Zone") before its
     /// entity, which some boards give to all supplies alike; nil for everything else.
     static func supply(name: String, entity: String?) -> String? {
-        let letters = Array(name.lowercased())
-        for word in ["psu", "p/s", "ps"] {
+        let name = name.lowercased()
+        // By bytes first: it is asked of every reading, and few names have one of them.
+        for word in ["psu", "p/s", "ps"] where name.contains(substring: word) {
+            let letters = Array(name)
             for start in letters.indices where letters[start...].starts(with: word) {
                 guard start == 0 || !letters[start - 1].isLetter else { continue }
                 var rest = letters[(start + word.count)...]

@@ -136,8 +136,9 @@ package struct FenceAgent {
         let target = login.target(password: password)
         let delay = Self.delay(request)
         if delay > .zero {
-            report.step("waiting \(delay.wholeMilliseconds) ms before \(request.action.rawValue)")
-            clock.sleep(until: startedAt.advanced(by: delay))
+            let end = startedAt.advanced(by: delay)
+            report.step("waiting \(clock.now().age(at: end).wholeMilliseconds) ms before \(request.action.rawValue)")
+            clock.sleep(until: end)
         }
         if clock.isInterrupted { throw PowerError(.interrupted, device: target.address) }
         let device = request.plug.map { "\(target.address) (plug \($0))" } ?? target.address
@@ -154,8 +155,8 @@ package struct FenceAgent {
         var transport: any PowerTransport = LANPowerTransport(
             target: target, note: { [report] in report.step($0) })
         if pin?.systemGUID == nil {
-            // Pacemaker has a node switch itself off where no other is left: that is meant.
-            let isMeant = request.plug.map(HostName().names) ?? false
+            // Pacemaker has a node switch itself off where no other is left: that is meant. To the letter: "db.west" is not "db".
+            let isMeant = request.plug != nil && request.plug == KernelFile.line("/proc/sys/kernel/hostname")
             // The regular test must not call well what an "off" would then refuse; without a plug it cannot tell whom it is for.
             let isGuarded =
                 [.off, .reboot].contains(request.action) || request.action == .monitor && request.plug != nil

@@ -94,7 +94,7 @@ extension PowerError: CustomStringConvertible {
                 + " proven: check the cable and the address, and enrol it again if the board was replaced."
         case .ownMachine:
             "\(bmc) is that of this machine\(said), which would switch itself off; it was given no command: check the cables of"
-                + " the BMCs, and ip of the fence devices."
+                + " the BMCs, and ip of the fence devices; where that is meant, enrol the BMC, or give its host name (uname -n) as plug."
         case .identityUnproven:
             "\(bmc) does not prove that it is the one that was enrolled\(said); it was given no command, and the state of the"
                 + " node is not proven: wait until it has started, and enrol it again if the board was replaced."

@@ -114,12 +114,19 @@ import Testing
         #expect(try await tester(runner).test("node-b").failures.first?.failure?.contains("pcmk_list_action") == true)
     }
 
-    @Test func aDeviceOfALevelHasToBeForTheNode() async throws {
+    /// Pacemaker goes by the list unless pcmk_host_check says otherwise.
+    @Test(arguments: [(nil, false), ("static-list", false), ("none", true)])
+    func aDeviceOfALevelHasToBeForTheNode(check: String?, works: Bool) async throws {
         let level = #"<fencing-level id="l1" target="node-b" index="1" devices="fence-a"/>"#
+        let list = #"name="pcmk_host_list" value="node-a"/>"#
         let runner = try Fixture.runner("healthy") {
             $0.replacing("</configuration>") { "<fencing-topology>\(level)</fencing-topology></configuration>" }
+                .replacing(list) {
+                    list + #"<nvpair id="m" name="pcmk_list_action" value="monitor"/>"#
+                        + (check.map { #"<nvpair id="c" name="pcmk_host_check" value="\#($0)"/>"# } ?? "")
+                }
         }
         runner.answer(query("fence-a"), .done)
-        #expect(try await !tester(runner).test("node-b").works)
+        #expect(try await tester(runner).test("node-b").works == works)
     }
 }

@@ -80,4 +80,11 @@ import Testing
                 == "fencing   if node-b died now, this node could NOT switch it off (fence-b does not work: No answer.), "
                 + "3 min ago")
     }
+
+    @Test func theStatusDoesNotPassAWatchdogForTried() {
+        var test = test(0, "No answer.")
+        test.ways.append(FencingTest.Way(device: "watchdog", level: nil, failure: nil))
+        let line = FencingTestText.line(FencingTestDocument(test, at: Self.start))
+        #expect(line.contains("as configured and not tried; fence-b does not work"))
+    }
 }

@@ -73,4 +73,38 @@ import Testing
         world.rounds(4)
         #expect(world.pair.permanent["node-a"] == RungValue.permanentAtRest)
     }
+
+    /// The peer may have acted on it already, and knows it by its nonce.
+    @Test(arguments: [false, true])
+    func aRequestThatWasTakenBackIsTheSameWhicheverFindingComesFirst(isOneCleared: Bool) throws {
+        var world = World()
+        func request(_ world: inout World) -> String? {
+            for _ in 0..<8 {
+                world.a.run(&world.pair, at: world.now)
+                if let request = world.pair.statements["node-a"]?.powerOff { return request.nonce }
+                world.b.run(&world.pair, at: world.now)
+                world.later(.seconds(1))
+            }
+            return nil
+        }
+        world.a.assessment = Self.twoFindings
+        let first = request(&world)
+        world.pair.online["node-b"] = false
+        world.later(.seconds(1))
+        world.a.run(&world.pair, at: world.now)
+        try #require(world.pair.statements["node-a"]?.powerOff == nil)
+        world.a.assessment.findings.reverse()
+        if isOneCleared {
+            world.a.assessment.findings.removeLast()
+            world.a.engine.cleared(keeping: world.a.assessment.findings)
+            let kept = world.a.engine.state.withdrawn
+            #expect(
+                kept?.cause == "test.bad/second-sense" && kept?.also == nil, "a reboot is no answer to what was cleared"
+            )
+        }
+        world.pair.online["node-b"] = true
+        world.pair.settle()
+        let second = request(&world)
+        #expect(first != nil && second == first)
+    }
 }

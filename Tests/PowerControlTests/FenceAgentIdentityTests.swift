@@ -69,7 +69,7 @@ import Testing
         let other = "01020304-0506-0708-090a-0b0c0d0e0f11"
         for (action, uuid, plug, isDone) in [
             ("off", own, "node-b", false), ("reboot", own, "node-b", false), ("off", own, host, true),
-            ("off", other, "node-b", true), ("status", own, "node-b", true),
+            ("off", other, "node-b", true), ("status", own, "node-b", true), ("off", own, host + ".west", false),
         ] {
             try await WireBMC.with { bmc in
                 let script = """

@@ -145,4 +145,12 @@ import Testing
             }
         }
     }
+
+    /// Else a slow script would change who wins a split.
+    @Test func itsTimeIsPartOfTheDelay() async throws {
+        try await BMCSimulator.withSimulator { bmc in
+            let result = try await run(bmc, "sleep 0.3; echo fencepass", more: "login_timeout=20\ndelay=0.3\nverbose=1")
+            #expect(result.code == 0 && result.errors.contains("waiting 0 ms before off"), "\(result.errors)")
+        }
+    }
 }

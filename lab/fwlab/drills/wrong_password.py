@@ -132,12 +132,32 @@ def fence_device(drill, source):
     gate = refused.first("plan")[1].get("gate") or []
     closed = [answer["question"] for answer in gate if answer["verdict"] != "yes"]
     drill.check("fence-path-proved" in closed, f"the fence path is no reason of the refusal: {refused.words()}")
+    if drill.long:
+        readiness(drill, source, works=False)
     for name in profile.NODES:
         product.fence_secret(name, profile.FENCE_PASSWORD)
     cluster.cleanup()
     drill.until("the cluster settled", cluster.settled, 40)
+    if drill.long:
+        readiness(drill, source, works=True)
     drill.no_move()
     drill.note("fence device with a wrong password: monitor fails, drain refused, nothing moved")
+
+
+def readiness(drill, target, works):
+    """The peer's daemon finds it out by its own tests, at the shipped pace: finding, line of the status, alarm."""
+    peer = next(name for name in profile.NODES if name != target)
+
+    def is_lost():
+        found = [finding for finding in agent.status(peer).findings if finding["confidence"] == "confirmed"]
+        return "fencing.lost" in [finding["rule"] for finding in found]
+
+    what = f"fencing.lost {'ended' if works else 'confirmed'} on {peer}"
+    drill.until(what, lambda: is_lost() != works, 480, 5)
+    drill.mark(what)
+    told = agent.command(peer, "status").stdout
+    for words in ("could NOT switch it off", f"{peer} could not switch {target} off"):
+        drill.check((words in told) != works, f'"{words}" is {"still" if works else "not"} in the status: {told}')
 
 
 def probe_once(drill, source):
