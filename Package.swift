@@ -193,7 +193,7 @@ let package = Package(
             name: "DeviceEventsTests", dependencies: ["DeviceEvents", "HealthModel", "HealthTestKit", "LinuxAccess"],
             swiftSettings: strict),
         .testTarget(
-            name: "ProbeRuntimeTests", dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime"],
+            name: "ProbeRuntimeTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime"],
             swiftSettings: strict),
         .testTarget(
             name: "DiskProbeTests",

@@ -2,7 +2,8 @@
 # units-check.sh [BUILD]: starts Forewarn's services by their own units, under a systemd in namespaces of its own.
 #
 # The lab starts the services by hand, and so without what systemd takes away from them. Asserted: ten seconds after the
-# start every service runs, none was started a second time, and forewarnd answers. There is no cluster and no BMC, and
+# start every service runs, none was started a second time, forewarnd answers, and a probe counts its short lives.
+# There is no cluster and no BMC, and
 # nothing of this machine is touched. Needs root, and systemd as a program, not as process 1.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -31,7 +32,7 @@ if [ -z "${UNITS_CHECK_WORK:-}" ]; then
     }
     trap finish EXIT
     trap 'exit 130' INT TERM
-    for _ in $(seq 60); do
+    for _ in $(seq 200); do
         [ -e "$work/verdict" ] && break
         kill -0 $boot 2>/dev/null || break
         sleep 0.5
@@ -106,6 +107,22 @@ printf 'Wants=%s.service\n' "${services[@]}" >>"$units/check.target"
     forewarn status >/dev/null 2>&1 || code=$?
     echo "forewarn status: exit code $code"
     [ $code = 3 ] || verdict=1
+    # One that is killed waits before it begins again, and a person's restart does not.
+    probe=forewarn-probe-host
+    failures() { grep -o '"shortLives":[0-9]*' /run/$probe/life | cut -d: -f2 || true; }
+    counts() {
+        for _ in $(seq 150); do
+            [ "$(failures)" = "$1" ] && return
+            sleep 0.2
+        done
+        verdict=1
+    }
+    systemctl kill --signal=KILL $probe
+    counts 1
+    echo "$probe: $(failures) short life after a kill"
+    systemctl restart $probe
+    counts 0
+    echo "$probe: $(failures) after systemctl restart"
     echo "units-check: $([ $verdict = 0 ] && echo "every service runs under its unit" || echo "NOT every service runs")"
     echo $verdict >"$work/verdict.new"
     mv "$work/verdict.new" "$work/verdict"

@@ -76,9 +76,11 @@ enum BMCKeys {
         "bmc", "poll_interval", .seconds(10), .seconds(1)...(.seconds(600)),
         "Longest time from the beginning of one pass over all sensors to the beginning of the next.")
     static let requestsPerMinute = Key<Int>.integer(
-        "bmc", "requests_per_minute", 3000, 60...60_000,
+        "bmc", "requests_per_minute", 6000, 60...60_000,
         "Most requests to the BMC within a minute. A pass takes about one for each sensor and twenty more; what would be"
-            + " too much waits. Where one pass costs more than all of it, it is made after a minute without any.")
+            + " too much waits. The first, and one after new firmware, takes seven for each sensor data record."
+            + " Where a pass costs more than all of it, the SEL alone is read, and the report says how many are needed."
+    )
     static let sessionTimeout = Key<Duration>.duration(
         "bmc", "session_timeout", .seconds(5), .milliseconds(100)...(.seconds(60)),
         "Longest time without an answer before a session is given up.")

@@ -8,6 +8,10 @@ struct BMCEffort: Equatable, Sendable {
     var records = 0
     /// Fetching them broke off. The library does not say how far it came, and begins anew next time.
     var isFetchBroken = false
+    /// Requests in further sessions: for the size of the SDR, and after a sensor that ended one.
+    var other = 0
+    /// What the pass would have cost, where it left the sensors out for that.
+    var wanted: Int?
 }
 
 /// What passes cost in requests, never less than they do: sessions as counted against ipmi_sim, each request of IPMI 2.0
@@ -21,12 +25,20 @@ struct BMCCost: Equatable, Sendable {
     static let perSDRRecord = 6
     /// A fetch of the SDR that broke off is taken for one of so many records: big servers have about 300.
     static let longestFetch = 400 * perSDRRecord
-    /// Get SEL Info and the entry that the reader stood at, both again for a new reader.
-    static let log = 4
+    /// With requests left for an SDR of so many records, or of twice those known, its size is not asked for first.
+    static let mostRecords = 800
+    /// Get SEL Info and the entry that the reader stood at, both again for a new reader, and the GUID.
+    static let log = 5
 
     var session: Int { isLAN ? 9 : 0 }
     /// One session, and the log where nothing changed.
     var selLook: Int { session + BMCCost.log }
+
+    /// One session, and the question whether the SDR would be fetched.
+    var inquiry: Int { session + 2 }
+
+    /// A pass that fetches so many records, and reads as many sensors.
+    func fetching(_ records: Int) -> Int { selLook + sensors(records) + records * BMCCost.perSDRRecord }
 
     /// One session, Get SDR Repository Info, Get Device ID, and each sensor.
     func sensors(_ count: Int) -> Int { session + 3 + count }
@@ -34,6 +46,6 @@ struct BMCCost: Equatable, Sendable {
     /// What was asked beyond a pass that found its cache and an unchanged log.
     func beyond(_ effort: BMCEffort, entries: Int) -> Int {
         max(entries * BMCCost.perEntry, effort.log - BMCCost.log) + effort.records * BMCCost.perSDRRecord
-            + (effort.isFetchBroken ? BMCCost.longestFetch : 0)
+            + (effort.isFetchBroken ? BMCCost.longestFetch : 0) + effort.other
     }
 }

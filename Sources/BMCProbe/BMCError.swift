@@ -34,6 +34,8 @@ package struct BMCError: Error, Hashable, Sendable {
         package static let bmcError = Code(rawValue: "bmc-error")
         /// The SDR cache cannot be read or written.
         package static let sdrCache = Code(rawValue: "sdr-cache")
+        /// What would have to be asked is more than the budget allows.
+        package static let budget = Code(rawValue: "budget")
         /// An option of ours cannot be used.
         package static let configuration = Code(rawValue: "configuration")
     }
@@ -54,7 +56,7 @@ extension BMCError: CustomStringConvertible {
 
 extension BMCError.Code {
     /// Nothing else on this BMC can be read either: going on would only cost its time, or lock the user out.
-    var endsPass: Bool { self != .bmcError && self != .sdrCache }
+    var endsPass: Bool { self != .bmcError && self != .sdrCache && self != .budget }
 
     /// There was no session, or no file to write to: no record of the SDR was fetched.
     var precludesFetch: Bool {

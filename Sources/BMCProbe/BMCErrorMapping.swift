@@ -118,6 +118,10 @@ struct BMCErrorMapping {
             return "\(capitalised(place)) does not answer in time\(because): \(cause)."
         case .busy:
             return "\(capitalised(place)) is busy\(because): close other sessions, or wait until they time out."
+        case .budget:
+            return
+                "\(capitalised(place)) is not asked for more than is left of this minute's requests\(because): if this stays,"
+                + " raise bmc.requests_per_minute."
         case .sdrCache:
             return "The SDR cache in \(target.cacheDirectory) cannot be used\(because): check owner, mode 0700 and free"
                 + " space."

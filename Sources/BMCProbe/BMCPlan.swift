@@ -21,6 +21,10 @@ struct BMCPlan: Sendable {
     private var budget: RequestBudget
     private var lastSweep: MonotonicInstant?
     private var sensorCount = 0
+    /// What the last sweep would have cost, if it was left out for that.
+    private var wanted: Int?
+    /// `BMCEffort.other` of the last sweep.
+    private var other = 0
     private var watched = SensorWatch()
     private var isAlarmed = false
     /// Fetches of the SDR in a row that broke off, and until when none is begun again.
@@ -72,13 +76,15 @@ struct BMCPlan: Sendable {
         if pass == .sweep {
             lastSweep = began
             isAlarmed = false
+            (wanted, other) = (effort.wanted, effort.other)
             sensorCount = max(sensorCount, sensors.count, effort.sensors)
         }
         watched.saw(sensors)
         // Something happened: what it did to the sensors is looked at without waiting for their turn.
         if pass != .sweep, change == .appended || change == .cleared { isAlarmed = true }
         fetched(effort, isRead: !sensors.isEmpty, at: now)
-        budget.charge(plain(pass, asked: effort.sensors) + cost.beyond(effort, entries: entries) + requests, at: now)
+        let made = effort.wanted == nil || effort.sensors > 0 ? pass : .look([])
+        budget.charge(plain(made, asked: effort.sensors) + cost.beyond(effort, entries: entries) + requests, at: now)
     }
 
     /// A pass has ended that was charged while it was still under way, as if it had gone well.
@@ -106,7 +112,11 @@ struct BMCPlan: Sendable {
 
     /// What a pass may cost. After a fetch of the SDR that broke off the next sweep begins with another.
     private func price(_ pass: Pass) -> Int {
-        plain(pass, asked: 0) + (pass == .sweep && brokenFetches > 0 ? BMCCost.longestFetch : 0)
+        guard pass != .look([]) else { return cost.selLook }
+        // The log is not left unread for sensors that no minute has room for.
+        if pass == .sweep, let wanted { return wanted <= budget.perMinute ? wanted : cost.selLook }
+        return plain(pass, asked: 0) + cost.inquiry + other
+            + (pass == .sweep && brokenFetches > 0 ? BMCCost.longestFetch : 0)
     }
 
     /// What a pass costs that has its SDR and finds nothing new in the log.

@@ -37,7 +37,7 @@ package actor BMCProbe {
     ///   - events: of the BMC's device, in band.
     /// - Throws: `BMCError` with code `configuration` for options that cannot be used.
     package init(
-        _ target: BMCTarget, deadline: Duration, interval: Duration = .seconds(10), requestsPerMinute: Int = 3000,
+        _ target: BMCTarget, deadline: Duration, interval: Duration = .seconds(10), requestsPerMinute: Int = 6000,
         events: @escaping @Sendable () -> AsyncStream<SenseWake> = { AsyncStream { $0.finish() } }
     ) throws(BMCError) {
         self.events = events
@@ -192,12 +192,8 @@ extension BMCProbe: Sense {
         let began = MonotonicClock.now()
         let wasHeard = isHeard
         isHeard = false
-        let entryLimit = plan.entryLimit(for: pass, at: began)
-        let scope =
-            switch pass {
-            case .sweep: BMCScope(entryLimit: entryLimit)
-            case .look(let records): BMCScope(records: records, entryLimit: entryLimit)
-            }
+        var scope = BMCScope(entryLimit: plan.entryLimit(for: pass, at: began), allowance: plan.left(at: began))
+        if case .look(let records) = pass { scope.records = records }
         let isResting = plan.isResting(at: began)
         let (made, readings) = await makePass(began, scope: scope)
         let outcome = isResting && made.status == .complete ? resting : made
@@ -232,7 +228,8 @@ extension BMCProbe: Sense {
         let message =
             "The requests to the BMC \(Printable.clean(target.source)) of this minute are used up: " + remedy
         return SenseResult(
-            outcome: ProbeOutcome(status: .failed, code: "budget", message: message), readings: [], sweep: false,
+            outcome: ProbeOutcome(status: .failed, code: BMCError.Code.budget.rawValue, message: message), readings: [],
+            sweep: false,
             next: plan.wait(for: pass, at: MonotonicClock.now()), nextWithin: .zero)
     }
 

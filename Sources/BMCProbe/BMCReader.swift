@@ -28,6 +28,8 @@ struct BMCScope: Equatable, Sendable {
     var records: [Int]?
     /// Most SEL entries to read.
     var entryLimit = Int.max
+    /// Most requests in all.
+    var allowance = Int.max
 
     static let everything = BMCScope()
 }
@@ -41,6 +43,9 @@ actor BMCReader {
     private let target: BMCTarget
     private let mapping: BMCErrorMapping
     private let workaroundFlags: UInt32
+    private let cost: BMCCost
+    /// Most requests of the pass that is under way.
+    private var allowance = 0
     private nonisolated let end = PassEnd()
     private var hasRested = false
     private var tracker = SELTracker()
@@ -68,6 +73,7 @@ actor BMCReader {
     init(_ target: BMCTarget) throws(BMCError) {
         try target.validate()
         self.target = target
+        cost = BMCCost(isLAN: target.isLAN)
         mapping = BMCErrorMapping(target: target)
         workaroundFlags = try WorkaroundFlags.mask(of: target)
     }
@@ -92,8 +98,11 @@ actor BMCReader {
         }
         let cacheBefore = try? FileFacts.read(target.cachePath)
         var effort = BMCEffort()
+        allowance = scope.allowance
         let samples =
-            scope.records == [] ? nil : sweep(deadline: deadline, records: scope.records, effort: &effort)
+            scope.records == []
+            ? nil
+            : afford(scope, &effort).flatMap { sweep(deadline: deadline, records: scope.records, effort: &effort) }
         if end.isSet { return BMCPass(sensors: .failure(mapping.error(.timeout)), sel: nil, effort: effort) }
         let cache = SDRCacheFile(path: target.cachePath)
         let records = cache?.recordCount()
@@ -147,6 +156,42 @@ actor BMCReader {
         throw mapping.error(.sdrCache, detail: error.name)
     }
 
+    /// The library cannot be stopped while it fetches the SDR, so the price of the sensors is found out before they are asked for.
+    private func afford(_ scope: BMCScope, _ effort: inout BMCEffort) -> Result<Void, BMCError> {
+        let cache = SDRCacheFile(path: target.cachePath)
+        let table = cache?.table() ?? SDRTable([])
+        let sensors = (scope.records ?? table.readable).reduce(0) {
+            $0 + Int(table.sensor(record: UInt16(truncatingIfNeeded: $1))?.shareCount ?? 1)
+        }
+        var price = cost.selLook + cost.sensors(sensors)
+        let worst = max(price, cost.fetching((cache?.recordCount()).map { $0 * 2 } ?? BMCCost.mostRecords))
+        guard scope.allowance < worst else { return .success(()) }
+        price += cost.inquiry
+        if price <= scope.allowance {
+            effort.other += cost.inquiry
+            do throws(BMCError) {
+                let session = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
+                let missing = try session.missingRecords(cache: target.cachePath)
+                if missing > 0 { price = cost.inquiry + cost.fetching(missing) }
+            } catch {
+                return .failure(diagnose(error))
+            }
+        }
+        guard price > scope.allowance else { return .success(()) }
+        effort.wanted = price
+        return .failure(tooDear(price))
+    }
+
+    private func tooDear(_ price: Int) -> BMCError {
+        mapping.error(.budget, detail: "a pass over its sensors takes \(price) now")
+    }
+
+    /// Requests that the pass may still make beyond a plain look at the log.
+    private func spare(after effort: BMCEffort) -> Int {
+        allowance - cost.selLook - (effort.sensors > 0 ? cost.sensors(effort.sensors) : 0)
+            - cost.beyond(effort, entries: 0)
+    }
+
     // MARK: - Sensors
 
     private func sweep(
@@ -197,6 +242,12 @@ actor BMCReader {
             guard let rest = SensorSweep.rest(of: records, after: last, isWhole: count >= Int(share)),
                 isAnswering || !rest.isEmpty
             else { return outcome }
+            let lack = cost.sensors(outcome.asked) + cost.sensors(rest.count + 1) - spare(after: effort)
+            guard lack <= 0 else {
+                effort.wanted = allowance + lack
+                outcome.samples = .failure(tooDear(allowance + lack))
+                return outcome
+            }
             effort.sensors += outcome.asked
             let silent = records[records.count - rest.count - 1]
             if silent != last, let sensor = table.sensor(record: UInt16(truncatingIfNeeded: silent)) {
@@ -204,6 +255,7 @@ actor BMCReader {
             }
             guard !rest.isEmpty else { return SensorSweep.Outcome(samples: .success(samples), wasConnected: true) }
             sweep.records = rest
+            effort.other += cost.sensors(1)
             outcome = sweep.outcome()
             samples += outcome.early
             isAnswering = isAnswering || !outcome.early.isEmpty
@@ -256,7 +308,7 @@ actor BMCReader {
         let due = sensors.filter { sensor in
             ownThresholds[sensor.recordID].map { $0.askedAt.age(at: now) >= Self.thresholdPatience } ?? true
         }
-        for sensor in due.prefix(Self.thresholdQuestions) {
+        for sensor in due.prefix(min(Self.thresholdQuestions, session.allowance - BMCCost.log)) {
             do throws(BMCError) {
                 let answer = try session.thresholds(ofSensor: sensor.sensorNumber)
                 ownThresholds[sensor.recordID] = Thresholds(answer: answer, askedAt: now)
@@ -287,6 +339,7 @@ actor BMCReader {
         isProved = target.guid == nil
         do throws(BMCError) {
             let session = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
+            session.allowance = BMCCost.log + max(0, spare(after: effort))
             defer { effort.log = session.requests }
             try proveIdentity(session)
             askThresholds(of: disputed, session)
@@ -295,7 +348,7 @@ actor BMCReader {
             let now = MonotonicClock.now()
             let reader = SELReader(
                 source: session, mapping: mapping, deadline: now.advanced(by: now.age(at: deadline) * 9 / 10),
-                entryLimit: limit, clock: end.now)
+                entryLimit: min(limit, max(1, session.allowance - session.requests - BMCCost.log)), clock: end.now)
             let (look, news) = try reader.look(&tracker, restarts: restarts)
             return .success(
                 BMCPass.SEL(

@@ -8,6 +8,8 @@ final class BMCSession: SELSource {
     private let mapping: BMCErrorMapping
     /// Made over it, beyond those that opened it.
     private(set) var requests = 0
+    /// No more of them are made.
+    var allowance = Int.max
 
     /// - Throws: `BMCError`; nothing stays open then.
     init(_ target: BMCTarget, workaroundFlags: UInt32, mapping: BMCErrorMapping) throws(BMCError) {
@@ -25,9 +27,22 @@ final class BMCSession: SELSource {
 
     deinit { fwbr_close(handle) }
 
+    private func spend() throws(BMCError) {
+        guard requests < allowance else { throw mapping.error(.budget) }
+        requests += 1
+    }
+
+    /// How many records of the SDR the next sweep would fetch; `BMCCost.inquiry` is what that costs.
+    func missingRecords(cache: String) throws(BMCError) -> Int {
+        var records: UInt16 = 0
+        let number = fwbr_sdr_missing(handle, cache, &records)
+        guard number == 0 else { throw mapping.freeIPMI(number) }
+        return Int(records)
+    }
+
     /// The number of the machine that the BMC belongs to, in lower case digits.
     func systemGUID() throws(BMCError) -> String {
-        requests += 1
+        try spend()
         var guid = [UInt8](repeating: 0, count: 16)
         let number = fwbr_get_system_guid(handle, &guid)
         guard number == 0 else { throw mapping.freeIPMI(number) }
@@ -35,7 +50,7 @@ final class BMCSession: SELSource {
     }
 
     func selInfo() throws(BMCError) -> SELInfo {
-        requests += 1
+        try spend()
         var info = fwbr_sel_info()
         let number = fwbr_get_sel_info(handle, &info)
         guard number == 0 else { throw mapping.freeIPMI(number) }
@@ -46,7 +61,7 @@ final class BMCSession: SELSource {
 
     /// Counts of one sensor as the BMC has them, without the SDR (IPMI 2.0 section 35.14); nil while it has none.
     func rawReading(ofSensor number: UInt8) throws(BMCError) -> UInt8? {
-        requests += 1
+        try spend()
         var reading = fwbr_raw_reading()
         let error = fwbr_get_sensor_reading(handle, number, &reading)
         guard error == 0 else { throw mapping.freeIPMI(error) }
@@ -55,7 +70,7 @@ final class BMCSession: SELSource {
 
     /// Those of one sensor that hold now, as they were sent (IPMI 2.0 section 35.9).
     func thresholds(ofSensor number: UInt8) throws(BMCError) -> [UInt8] {
-        requests += 1
+        try spend()
         var bytes = [UInt8](repeating: 0, count: Int(FWBR_THRESHOLD_BYTES))
         let error = fwbr_get_sensor_thresholds(handle, number, &bytes)
         guard error == 0 else { throw mapping.freeIPMI(error) }
@@ -63,7 +78,7 @@ final class BMCSession: SELSource {
     }
 
     func selEntry(_ id: UInt16) throws(BMCError) -> (record: SELRecord, next: UInt16)? {
-        requests += 1
+        try spend()
         var bytes = [UInt8](repeating: 0, count: SELRecord.length)
         var next: UInt16 = 0xFFFF
         let number = fwbr_get_sel_entry(handle, id, &bytes, &next)

@@ -91,6 +91,7 @@ package struct ProbeCommand: Sendable {
             ProbeCommand.harden()
             let probe = try BMCProbe(
                 target, deadline: deadline, interval: interval, requestsPerMinute: requestsPerMinute, events: events)
+            if let warning = budgetWarning { StandardError.log(warning) }
             await ProbeCommand.service(probe, interval: interval, deadline: deadline, socketPath: socketPath)
                 .serve(farewell: ProbeCommand.farewell)
             await probe.stop(within: ProbeCommand.farewell)
@@ -99,6 +100,18 @@ package struct ProbeCommand: Sendable {
             StandardError.log(error.message)
             return ProbeExit.of(error.code)
         }
+    }
+
+    /// A budget that does while the cache holds may not on the day on which the BMC gets new firmware.
+    var budgetWarning: String? {
+        let cost = BMCCost(isLAN: target.isLAN)
+        let cache = SDRCacheFile(path: target.cachePath)
+        guard let records = cache?.recordCount() else { return nil }
+        let needed = cost.inquiry + cost.fetching(records)
+        guard needed > requestsPerMinute else { return nil }
+        return
+            "When the sensor data records of the BMC change, its sensors can no longer be read within the budget: raise "
+            + "bmc.requests_per_minute to \(needed) or more."
     }
 
     /// The probe keeps its own deadline and says what it was about; the service's is there for a bug. Before a pass the

@@ -21,8 +21,7 @@ struct RequestBudget: Equatable, Sendable {
         perMinute - spent.reduce(0) { $1.at.age(at: now) < .seconds(60) ? $0 + $1.count : $0 }
     }
 
-    /// How long it takes until so many requests may be made. More than a whole minute's are made once nothing else was
-    /// asked for a minute: a BMC whose one pass costs more than the budget would never be read otherwise.
+    /// How long it takes until so many requests may be made; of more than a whole minute's, until all of those are left.
     func wait(for count: Int, at now: MonotonicInstant) -> Duration {
         var left = left(at: now)
         let needed = min(count, perMinute)

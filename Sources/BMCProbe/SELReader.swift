@@ -32,12 +32,17 @@ struct SELReader<Source: SELSource> {
     func look(_ tracker: inout SELTracker, restarts: Bool) throws(BMCError) -> (look: SELLook, news: SELLook?) {
         // Between two pieces of the first look: a reader who comes now has missed the earlier ones.
         if restarts, tracker.isAtBeginning { tracker = SELTracker() }
-        let latest = try look(&tracker)
-        guard restarts, latest.status.change != .first else { return (latest, nil) }
-        // What is new must not become old by being reported from the beginning.
+        var ahead = tracker
+        let latest = try look(&ahead)
+        guard restarts, latest.status.change != .first else {
+            tracker = ahead
+            return (latest, nil)
+        }
+        // What is new must not become old by being reported from the beginning, nor by a second look that fails.
         let new = Set(latest.records)
-        tracker = SELTracker()
-        var beginning = try look(&tracker)
+        var anew = SELTracker()
+        var beginning = try look(&anew)
+        tracker = anew
         beginning.records.removeAll { new.contains($0) }
         return (beginning, latest)
     }

@@ -128,6 +128,26 @@ int fwbr_get_sel_info(fwbr_session *session, fwbr_sel_info *info) {
     return result;
 }
 
+int fwbr_sdr_missing(fwbr_session *session, const char *path, uint16_t *records) {
+    *records = 0;
+    ipmi_sdr_ctx_t sdr = ipmi_sdr_ctx_create();
+    if (sdr == NULL) return IPMI_ERR_OUT_OF_MEMORY;
+    // With a session the library compares the cache's time stamps with the BMC's, as it does before a sweep.
+    int is_current = ipmi_sdr_cache_open(sdr, session->ctx, path) == 0;
+    ipmi_sdr_ctx_destroy(sdr);
+    if (is_current) return IPMI_ERR_SUCCESS;
+    fiid_obj_t answer = fiid_obj_create(tmpl_cmd_get_sdr_repository_info_rs);
+    if (answer == NULL) return IPMI_ERR_OUT_OF_MEMORY;
+    int result = IPMI_ERR_SUCCESS;
+    if (ipmi_cmd_get_sdr_repository_info(session->ctx, answer) < 0) {
+        result = ipmi_ctx_errnum(session->ctx);
+    } else {
+        *records = (uint16_t)field(answer, "record_count");
+    }
+    fiid_obj_destroy(answer);
+    return result;
+}
+
 int fwbr_get_sel_entry(fwbr_session *session, uint16_t record_id, uint8_t *record, uint16_t *next) {
     fiid_obj_t answer = fiid_obj_create(tmpl_cmd_get_sel_entry_rs);
     if (answer == NULL) return IPMI_ERR_OUT_OF_MEMORY;

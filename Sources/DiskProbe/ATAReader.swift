@@ -3,7 +3,7 @@ internal import HealthModel
 internal import LinuxAccess
 
 /// Reads an ATA drive through SAT. The power mode comes first: nothing else is sent to a drive that sleeps, or that may
-/// sleep, because its bridge does not tell, and is not in use. A drive in use is awake, or will be for its user.
+/// sleep, because its bridge does not tell, and is not in use. A drive in use is awake.
 struct ATAReader {
     let exchange: SCSIExchange
     let path: String
@@ -41,7 +41,7 @@ struct ATAReader {
     private var unknown: DriveAnswer {
         .unread(
             .asleep,
-            "\(path) does not tell whether it sleeps (its bridge returns no registers), nothing is known to use it, and"
+            "\(path) does not tell whether it sleeps (its bridge returns no registers), it was not seen at work, and"
                 + " reading might wake it: connect it to a port that passes ATA registers back, or read it by hand.")
     }
 

@@ -8,6 +8,15 @@ package actor DiskSense: Sense {
     package nonisolated let name = "disk"
     package nonisolated let source = "/sys/block"
 
+    /// The reads that one pass began.
+    private struct Round {
+        var wanted: Int
+        /// Kernel names of what had an event since: its result may be from before that.
+        var overtaken: Set<String> = []
+        /// nil while they are under way.
+        var results: [(FoundDrive, Measurement)]?
+    }
+
     private let configuration: DiskConfiguration
     private let reading: DriveReading
     private let replicas: ReplicatedDevices
@@ -25,6 +34,14 @@ package actor DiskSense: Sense {
     private var wholePassAt: MonotonicInstant?
     /// What the last pass said of faulty members, by component id.
     private var toldFaulty: [String: [String]] = [:]
+    /// Reads of drives go on when their pass is hurried; a later pass reports them.
+    private var round: Round?
+    private var waiting: CheckedContinuation<Void, Never>?
+    /// How long the report of an event waits for the drives that it concerns; nil: until they have answered.
+    private let eventPatience: Duration?
+    private var isHurried = false
+    /// A sweep was called for while a round was under way.
+    private var owesSweep = false
     /// sysfs is read where a thread may wait.
     private let executor = QueueExecutor(label: "forewarn.disk")
 
@@ -42,20 +59,21 @@ package actor DiskSense: Sense {
         self.init(
             configuration: configuration, reader: reader, smartctl: smartctl, drbdsetup: drbdsetup,
             replicationEvents: replicationEvents,
-            clock: { MonotonicClock.now() },
+            eventPatience: .milliseconds(20), clock: { MonotonicClock.now() },
             devices: { DeviceMonitor.devices(subsystems: DiskWake.subsystems) })
     }
 
     init(
         configuration: DiskConfiguration, reader: any IsolatedReader, smartctl: (any IsolatedReader)?,
         drbdsetup: (any IsolatedReader)? = nil, replicationEvents: ReplicationEvents? = nil,
-        clock: @escaping @Sendable () -> MonotonicInstant,
+        eventPatience: Duration? = nil, clock: @escaping @Sendable () -> MonotonicInstant,
         devices: @escaping @Sendable () -> [DeviceRecord]
     ) {
         self.configuration = configuration
         reading = DriveReading(reader: reader, smartctl: smartctl)
         replicas = ReplicatedDevices(drbdsetup: drbdsetup)
         self.replicationEvents = replicationEvents
+        self.eventPatience = eventPatience
         self.clock = clock
         self.devices = devices
         schedule = DriveSchedule(slow: configuration.slowInterval, fast: configuration.fastInterval)
@@ -68,7 +86,18 @@ package actor DiskSense: Sense {
         return replicationEvents.map { DiskWake.merged(devices, $0) } ?? devices
     }
 
+    /// A drive that was pulled, an array or a replica that changed, are not to wait for a drive that hangs.
+    package func hurry() async {
+        isHurried = true
+        waiting.take()?.resume()
+    }
+
     package func read(_ request: SenseRequest) async -> SenseResult {
+        // A sweep may have an event in it.
+        var patience = isHurried ? eventPatience : nil
+        // What is due may have its turn before an event that waits.
+        if request != .due { isHurried = false }
+        defer { if request == .due { isHurried = false } }
         let records = devices()
         let found = DriveDiscovery(tree: configuration.tree, records: records, alsoDrives: configuration.alsoDrives)
             .drives()
@@ -85,16 +114,34 @@ package actor DiskSense: Sense {
         drives.removeAll(where: change.contains)
         for drive in drives { pathCounts[drive.id] = max(pathCounts[drive.id] ?? 0, drive.paths.count) }
         let faulty = faultyMembers(of: drives, in: layers)
-        let wanted = wanted(drives, request, faulty: faulty, needsSweep: change.needsSweep)
-        let inUse = activity.inUse(drives, uses: uses, tree: configuration.tree)
-        let measured = await read(wanted, inUse: inUse, isSweep: request == .sweep).map { drive, measurement in
+        let inUse = activity.inUse(drives, uses: uses, tree: configuration.tree, at: clock())
+        schedule.areAwake(inUse, spacing: configuration.eventInterval)
+        owesSweep = owesSweep || request == .sweep || change.needsSweep
+        let wanted = wanted(drives, request, faulty: faulty, needsSweep: owesSweep)
+        if case .devices(let names) = request {
+            patience = eventPatience
+            round?.overtaken.formUnion(names)
+        }
+        let begins = round == nil
+        if begins {
+            (owesSweep, toldFaulty) = (false, faulty)
+            if wanted.count == drives.count {
+                wholePassAt = clock()
+                pathCounts = pathCounts.filter { uses[$0.key] != nil }
+            }
+            begin(wanted, inUse: inUse, isSweep: request == .sweep)
+        }
+        let ended = await endedRound(waits: begins || request == .due, atMost: patience)
+        // What a drive said before it was pulled must not bring it back.
+        let present = Set(drives.map(\.id))
+        let measured = (ended?.results ?? []).filter { present.contains($0.0.id) }.map { drive, measurement in
             (drive, DiskSense.completed(measurement, faulty: faulty[drive.id] ?? []))
         }
-        toldFaulty = faulty
         for (_, measurement) in measured { schedule.wasRead(measurement.component.id, measurement, at: clock()) }
-        schedule.keep(only: Set(drives.map(\.id)))
-        if wanted.count == drives.count { wholePassAt = clock() }
-        if wanted.count == drives.count { pathCounts = pathCounts.filter { uses[$0.key] != nil } }
+        for (drive, _) in measured where ended?.overtaken.isDisjoint(with: drive.kernelNames) == false {
+            schedule.hadEvent(drive.id, spacing: configuration.eventInterval)
+        }
+        schedule.keep(only: present)
         controllers.remember(measured)
 
         // Of a drive behind a controller the serial number is known only now.
@@ -120,9 +167,35 @@ package actor DiskSense: Sense {
             .use(DeviceUse(component: $0.component, carries: layers.carried(by: [$0.name], themselves: false)))
         }
         return SenseResult(
-            outcome: DiskSense.outcome(wanted: wanted.count, reached: measured.count), readings: readings,
-            sweep: measured.count == drives.count, next: next(),
+            outcome: DiskSense.outcome(wanted: ended?.wanted ?? 0, reached: ended?.results?.count ?? 0),
+            readings: readings,
+            sweep: measured.count == drives.count, next: begins && ended != nil ? next() : .seconds(1),
             nextWithin: configuration.slowInterval + configuration.deadline + configuration.useInterval)
+    }
+
+    private func begin(_ drives: [FoundDrive], inUse: Set<String>, isSweep: Bool) {
+        round = Round(wanted: drives.count, results: drives.isEmpty ? [] : nil)
+        guard !drives.isEmpty else { return }
+        // Unstructured: it outlasts a pass that is hurried. Each read has its deadline.
+        Task {
+            let results = await read(drives, inUse: inUse, isSweep: isSweep)
+            round?.results = results
+            waiting.take()?.resume()
+        }
+    }
+
+    /// nil while it is still under way.
+    private func endedRound(waits: Bool, atMost patience: Duration?) async -> Round? {
+        if waits, !isHurried, round?.results == nil {
+            let timer = Task {
+                guard let patience else { return }
+                try await Task.sleep(for: patience)
+                if !Task.isCancelled { waiting.take()?.resume() }
+            }
+            await withCheckedContinuation { waiting = $0 }
+            timer.cancel()
+        }
+        return round?.results == nil ? nil : round.take()
     }
 
     private func layers(_ records: [DeviceRecord], _ found: [FoundDrive]) -> BlockLayers {

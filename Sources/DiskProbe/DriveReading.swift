@@ -50,18 +50,9 @@ struct DriveReading: Sendable {
     private func finish(
         _ drive: FoundDrive, _ answer: IsolatedAnswer, _ deadline: Duration, decode: @Sendable ([UInt8]) -> Measurement
     ) -> Measurement {
-        switch answer {
-        case .answered(let bytes): return completed(drive, decode(bytes))
-        case .failed(let sentence): return unread(drive, .silent, "\(drive.name) could not be read: \(sentence)")
-        case .silent(isStuck: false):
-            return unread(drive, .silent, "\(drive.name) did not answer within \(deadline.components.seconds) s.")
-        case .silent(isStuck: true):
-            return unread(
-                drive, .silent,
-                "\(drive.name) did not answer within \(deadline.components.seconds) s, and its read hangs in the kernel."
-            )
-        case .stillStuck:
-            return unread(drive, .silent, "An earlier read of \(drive.name) still hangs in the kernel.")
+        switch answer.output(of: drive.name, deadline: deadline) {
+        case .success(let bytes): completed(drive, decode(bytes))
+        case .failure(let silence): unread(drive, .silent, silence.sentence)
         }
     }
 

@@ -38,6 +38,11 @@ package struct DriveSchedule: Sendable {
         entries[id]?.due = min(entry.due, entry.readAt.advanced(by: spacing))
     }
 
+    /// These are at work: one that was left asleep is due while that lasts.
+    package mutating func areAwake(_ ids: Set<String>, spacing: Duration) {
+        for id in ids where entries[id]?.last.condition == .asleep { hadEvent(id, spacing: spacing) }
+    }
+
     /// Whether the last read did not succeed for want of an answer.
     package func isSuspect(_ id: String) -> Bool { entries[id]?.last.condition == .silent }
 

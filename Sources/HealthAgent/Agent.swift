@@ -36,7 +36,9 @@ package struct Agent: Sendable {
         let configuration = try loadConfiguration(configurationPath)
         do {
             return try await make(
-                configuration, probes: withProbes ? try probeWorld(configurationPath) : nil, logger: logger)
+                configuration,
+                probes: withProbes ? try probeWorld(configurationPath, configuration.access.extensionUser) : nil,
+                logger: logger)
         } catch let error as AgentFailure {
             throw error
         } catch {
@@ -77,14 +79,23 @@ package struct Agent: Sendable {
 
     // MARK: - Parts
 
-    private static func probeWorld(_ configurationPath: String) throws(AgentFailure) -> ProbeSupervisor.World {
+    private static func probeWorld(_ configurationPath: String, _ extensionUser: String) throws(AgentFailure)
+        -> ProbeSupervisor.World
+    {
         guard let own = KernelFile.linkTarget(ChildProcess.ownProgram), let slash = own.lastIndex(of: "/") else {
             throw AgentFailure(.start, "forewarnd cannot find its own program, beside which forewarn-probe should lie.")
         }
         // Its children work in "/".
         let directory = configurationPath.hasPrefix("/") ? "" : (KernelFile.linkTarget("/proc/self/cwd") ?? "") + "/"
+        var user: (id: UInt32, group: UInt32)?
+        if ForeignSocket.ownUser == 0, let id = try? UserDatabase.uid(named: extensionUser),
+            let group = try? UserDatabase.primaryGroup(ofUser: extensionUser)
+        {
+            user = (id, group)
+        }
         return .real(
-            program: "\(own[..<slash])/forewarn-probe", configuration: directory + configurationPath)
+            program: "\(own[..<slash])/forewarn-probe", configuration: directory + configurationPath,
+            extensionUser: user)
     }
 
     private static func make(

@@ -1,5 +1,4 @@
 internal import HealthModel
-internal import HealthPolicy
 internal import LinuxAccess
 internal import Logging
 internal import ServiceLifecycle
@@ -7,8 +6,8 @@ internal import ServiceLifecycle
 /// `forewarnd --with-probes`: starts the probe services itself, as its own user, and starts each again that ends. For a try
 /// by hand and for machines without systemd; installed, each probe is a unit with a user of its own.
 ///
-/// Extensions are not among them: a program of somebody else's with this user could say anything as a sense of ours, and
-/// use the actuator.
+/// Extensions are started only by root, who can give them their own user: a program of somebody else's with the daemon's could
+/// say anything as a sense of ours, and use the actuator.
 ///
 /// A probe that hangs is not ended: its reports stop, and its components become unknown.
 struct ProbeSupervisor: Service {
@@ -29,10 +28,24 @@ struct ProbeSupervisor: Service {
         /// Throws when cancelled.
         var pause: @Sendable (Duration) async throws -> Void
 
-        static func real(program: String, configuration: String) -> World {
+        /// Whether extensions can be given their own user.
+        var runsExtensions = false
+
+        /// - Parameter extensionUser: nil where there is none, or nobody may become it.
+        static func real(program: String, configuration: String, extensionUser: (id: UInt32, group: UInt32)?) -> World {
             World(
                 run: { probe in
-                    let (end, complaint) = await ChildProcess.serve(program, [probe, "--config", configuration])
+                    var words = [program, probe, "--config", configuration]
+                    if probe == ProbeAuthority.extensions.rawValue, let (id, group) = extensionUser {
+                        // setpriv(1) is of util-linux, which every Debian has.
+                        words =
+                            [
+                                "/usr/bin/setpriv", "--reuid=\(id)", "--regid=\(group)", "--clear-groups",
+                                "--no-new-privs",
+                                "--inh-caps=-all", "--bounding-set=-all",
+                            ] + words
+                    }
+                    let (end, complaint) = await ChildProcess.serve(words[0], Array(words.dropFirst()))
                     let said = complaint.isEmpty ? "" : ": \(complaint)"
                     return switch end {
                     case .exited(let code, _): "exit code \(code)\(said)"
@@ -41,7 +54,8 @@ struct ProbeSupervisor: Service {
                     case .notStarted(let why): why
                     case .silent(let isStuck): isStuck ? "it cannot be ended\(said)" : "it was ended\(said)"
                     }
-                }, now: MonotonicClock.now, pause: { try await Task.sleep(for: $0) })
+                }, now: MonotonicClock.now, pause: { try await Task.sleep(for: $0) },
+                runsExtensions: extensionUser != nil)
         }
     }
 
@@ -51,7 +65,7 @@ struct ProbeSupervisor: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                for service in Self.services {
+                for service in Self.services + (world.runsExtensions ? [.extensions] : []) {
                     group.addTask { await supervise(service.rawValue) }
                 }
             }

@@ -1,7 +1,7 @@
 import Glibc
 
 /// Room of a mounted file system (statvfs(3)). The call waits for the server of a network file system: never ask there.
-package struct FileSystemSpace: Equatable, Sendable {
+package struct FileSystemSpace: Codable, Equatable, Sendable {
     /// Bytes that an ordinary user can have in all.
     package var total: Double
     /// Bytes that an ordinary user can still have.

@@ -2,7 +2,7 @@ import CLinuxHardware
 import Glibc
 
 /// A system call that failed: what was tried, on what, and the kernel's answer.
-package struct SystemCallError: Error, Equatable, Sendable {
+package struct SystemCallError: Error, Codable, Equatable, Sendable {
     /// A verb phrase that completes "Could not ...": "open", "connect to".
     package let operation: String
     /// The path, socket or device; never a secret.

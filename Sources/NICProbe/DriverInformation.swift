@@ -1,7 +1,7 @@
 internal import LinuxAccess
 
 /// The driver behind a link (ETHTOOL_GDRVINFO, struct ethtool_drvinfo of linux/ethtool.h).
-struct DriverInformation: Equatable, Sendable {
+struct DriverInformation: Codable, Equatable, Sendable {
     var driver: String
     /// Empty texts are nil.
     var firmware: String?

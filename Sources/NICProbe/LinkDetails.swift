@@ -2,10 +2,16 @@ internal import HealthModel
 internal import LinuxAccess
 
 /// What a link's driver says, beyond what rtnetlink does. What could not be read is nil or empty.
-struct LinkDetails {
+struct LinkDetails: Codable {
+    private struct Counter: Codable {
+        var name: String
+        var value: UInt64
+    }
+
     var settings: LinkSettings?
     var driver: DriverInformation?
-    var counters: [(name: String, value: UInt64)] = []
+    private var statistics: [Counter] = []
+    var counters: [(name: String, value: UInt64)] { statistics.map { ($0.name, $0.value) } }
     var module: OpticModule.Answer = .none
     /// What the driver failed at and tells of the link, a sentence each: whether the link is well is not known.
     var failures: [String] = []
@@ -16,7 +22,7 @@ struct LinkDetails {
     /// The link went away while it was read.
     var isGone = false
 
-    enum Depth {
+    enum Depth: Codable {
         /// Speed only: an event must become a reading at once, and counters or a module's bus may be slow.
         case quick
         case full
@@ -24,16 +30,16 @@ struct LinkDetails {
 
     init() {}
 
-    init(of link: Link, depth: Depth, readsModule: Bool, from kernel: some NetworkKernel) {
+    init(of link: DriverRead, from kernel: some NetworkKernel) {
         do throws(SystemCallError) {
-            if link.hasCarrier { settings = try LinkSettings.read(link.name, of: kernel) }
+            if link.hasCarrier { settings = try LinkSettings.read(link.device, of: kernel) }
         } catch {
             failed(link, to: "give the settings", error)
             if isOver(error) { return }
         }
-        guard depth == .full else { return }
+        guard link.depth == .full else { return }
         do throws(SystemCallError) {
-            driver = try DriverInformation.read(link.name, of: kernel)
+            driver = try DriverInformation.read(link.device, of: kernel)
         } catch {
             guard !isOver(error) else {
                 // Its counters are not asked for any more.
@@ -44,15 +50,17 @@ struct LinkDetails {
         }
         guard link.isHardware else { return }
         do throws(SystemCallError) {
-            counters = try DriverStatistics.read(link.name, of: kernel)
+            statistics = try DriverStatistics.read(link.device, of: kernel).map {
+                Counter(name: $0.name, value: $0.value)
+            }
         } catch {
             failed(link, to: "give the counters", error)
             if isOver(error) { return }
         }
-        if readsModule { module = OpticModule.read(link.name, of: kernel) }
+        if link.readsModule { module = OpticModule.read(link.device, of: kernel) }
     }
 
-    private mutating func failed(_ link: Link, to words: String, _ error: SystemCallError) {
+    private mutating func failed(_ link: DriverRead, to words: String, _ error: SystemCallError) {
         isRefused = isRefused || error.isPermissionDenied
         failures.append(LinkDetails.sentence(link, words, error))
     }
@@ -63,8 +71,8 @@ struct LinkDetails {
         return isGone || error.isTimeout
     }
 
-    private static func sentence(_ link: Link, _ words: String, _ error: SystemCallError) -> String {
-        let name = Printable.clean(link.name, limit: 16)
+    private static func sentence(_ link: DriverRead, _ words: String, _ error: SystemCallError) -> String {
+        let name = Printable.clean(link.device, limit: 16)
         return "The driver of \(name) did not \(words) (\(error.name ?? "errno \(error.errno)"))."
     }
 }

@@ -10,6 +10,9 @@ actor LinkReader {
 
     private let configuration: NICConfiguration
     private let kernel: any NetworkKernel
+    private let isolation: DeviceIsolation?
+    /// Links whose drivers did not answer when they were last asked, the longest ago first.
+    private var suspects: [String] = []
     private var book = LinkBook()
     private var schedule: LinkSchedule
     /// Why Corosync's configuration is there and could not be read at the last look.
@@ -20,7 +23,8 @@ actor LinkReader {
     /// Names that the configuration gives: such a link matters from its first message on, before any reading knows it.
     private nonisolated let configured: Set<String>
 
-    init(_ configuration: NICConfiguration, kernel: some NetworkKernel) {
+    init(_ configuration: NICConfiguration, kernel: some NetworkKernel, isolation: DeviceIsolation?) {
+        self.isolation = isolation
         self.configuration = configuration
         self.kernel = kernel
         schedule = LinkSchedule(configuration)
@@ -41,8 +45,8 @@ actor LinkReader {
             return result([], outcome, sweep: false, next: configuration.movingInterval)
         }
         switch request {
-        case .sweep, .due: return sweep(topology)
-        case .devices(let names): return event(topology, gone, names)
+        case .sweep, .due: return await sweep(topology)
+        case .devices(let names): return await event(topology, gone, names)
         }
     }
 
@@ -58,6 +62,7 @@ actor LinkReader {
         book.remember(topology)
         let known = Set(topology.measured.map(\.name))
         names.withLock { $0 = known }
+        suspects.removeAll { !known.contains($0) }
         return (topology, gone)
     }
 
@@ -72,9 +77,9 @@ actor LinkReader {
         }
     }
 
-    private func sweep(_ topology: LinkTopology) -> SenseResult {
+    private func sweep(_ topology: LinkTopology) async -> SenseResult {
         let measured = topology.measured
-        let (readings, measurements) = readings(of: measured, in: topology, depth: .full)
+        let (readings, measurements) = await readings(of: measured, in: topology, depth: .full)
         let missing = book.stillMissing
         // What is known to have gone with its link is said there.
         let uncarried = topology.uncarried.filter { role in !missing.contains { $0.carried.contains(role) } }
@@ -105,7 +110,7 @@ actor LinkReader {
     /// What an event concerns, and what lies on it: a bond changes with its member.
     private func event(
         _ topology: LinkTopology, _ gone: [LinkBook.Removed], _ names: Set<String>
-    ) -> SenseResult {
+    ) async -> SenseResult {
         let named = topology.links.values.filter { names.contains($0.name) }
         // A member that is gone names its bond no more.
         let bonds = Set(gone.compactMap(\.bond))
@@ -113,16 +118,14 @@ actor LinkReader {
             named.flatMap { [$0] + topology.uppers(of: $0) } + topology.links.values.filter { bonds.contains($0.name) }
         let indices = Set(touched.map(\.index))
         let chosen = topology.measured.filter { indices.contains($0.index) }
-        let (readings, _) = readings(of: chosen, in: topology, depth: .quick)
+        let (readings, _) = await readings(of: chosen, in: topology, depth: .quick)
         return result(gone.flatMap(\.readings) + readings, .complete, sweep: false, next: schedule.heard())
     }
 
     private func readings(
         of links: [Link], in topology: LinkTopology, depth: LinkDetails.Depth
-    ) -> (readings: [Reading], measurements: [Measurement]) {
-        let details = links.map { link in
-            LinkDetails(of: link, depth: depth, readsModule: configuration.readsModules, from: kernel)
-        }
+    ) async -> (readings: [Reading], measurements: [Measurement]) {
+        let details = await details(of: links, depth: depth)
         for (link, details) in zip(links, details) { book.speeds[link.index] = details.settings?.speed }
         var readings: [Reading] = []
         var measurements: [Measurement] = []
@@ -139,6 +142,37 @@ actor LinkReader {
             }
         }
         return (readings, measurements)
+    }
+
+    /// One after the other, and none after one that is silent: the kernel holds one lock for all links while a driver is asked
+    /// (dev_ethtool() of net/ethtool/ioctl.c), so that the others would hang with it. Next time that one is asked last.
+    private func details(of links: [Link], depth: LinkDetails.Depth) async -> [LinkDetails] {
+        var found = [LinkDetails](repeating: LinkDetails(), count: links.count)
+        var silent: String?
+        let turns = links.map { suspects.firstIndex(of: $0.name) ?? -1 }
+        let order = links.indices.sorted { turns[$0] < turns[$1] }
+        for index in order {
+            let link = links[index]
+            let read = DriverRead(
+                device: link.name, hasCarrier: link.hasCarrier, isHardware: link.isHardware, depth: depth,
+                readsModule: configuration.readsModules)
+            if let silent {
+                let sentence = "Its driver was not asked, because that of \(silent) does not answer."
+                if link.isHardware { found[index].failures = [sentence] }
+            } else if let isolation, link.isHardware, depth == .full || link.hasCarrier {
+                suspects.removeAll { $0 == link.name }
+                switch await isolation.ask(read) {
+                case .success(let details): found[index] = details
+                case .failure(let silence):
+                    found[index].failures = [silence.sentence]
+                    suspects.append(link.name)
+                    silent = Printable.clean(link.name, limit: 16)
+                }
+            } else {
+                found[index] = LinkDetails(of: read, from: kernel)
+            }
+        }
+        return found
     }
 
     private func fastestMate(of link: Link, in topology: LinkTopology) -> UInt32? {

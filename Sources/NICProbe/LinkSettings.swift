@@ -2,8 +2,8 @@ internal import LinuxAccess
 
 /// Speed and duplex, what this end offers and what the other one does (ETHTOOL_GLINKSETTINGS, struct
 /// ethtool_link_settings of linux/ethtool.h).
-struct LinkSettings: Equatable, Sendable {
-    enum Duplex: UInt8, Sendable {
+struct LinkSettings: Codable, Equatable, Sendable {
+    enum Duplex: UInt8, Codable, Sendable {
         case half = 0
         case full = 1
     }

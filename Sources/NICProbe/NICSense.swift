@@ -4,19 +4,22 @@ package import ProbeRuntime
 package struct NICSense: Sense {
     package let name = "nic"
     package let source = "rtnetlink"
+    /// What it hands to processes of their own.
+    package static let reads: [any DeviceRead.Type] = [DriverRead.self]
 
     private let kernel: any NetworkKernel
     private let reader: LinkReader
 
     /// Listens when it returns: what happens from then on is heard by `wakes`, in the network namespace of the thread that
     /// calls this.
-    package init(_ configuration: NICConfiguration = NICConfiguration()) {
-        self.init(configuration, kernel: SystemNetworkKernel())
+    /// - Parameter isolation: nil: every driver is asked in this process.
+    package init(_ configuration: NICConfiguration = NICConfiguration(), isolation: DeviceIsolation? = nil) {
+        self.init(configuration, kernel: SystemNetworkKernel(), isolation: isolation)
     }
 
-    init(_ configuration: NICConfiguration, kernel: some NetworkKernel) {
+    init(_ configuration: NICConfiguration, kernel: some NetworkKernel, isolation: DeviceIsolation? = nil) {
         self.kernel = kernel
-        reader = LinkReader(configuration, kernel: kernel)
+        reader = LinkReader(configuration, kernel: kernel, isolation: isolation)
     }
 
     package func read(_ request: SenseRequest) async -> SenseResult {

@@ -2,8 +2,8 @@ internal import Glibc
 internal import HealthModel
 
 /// What a module measures of itself, with the limits that its maker wrote into it.
-struct OpticLevels: Equatable, Sendable {
-    struct Level: Equatable, Sendable {
+struct OpticLevels: Codable, Equatable, Sendable {
+    struct Level: Codable, Equatable, Sendable {
         var value: Double
         /// nil where the maker wrote none that can be true (all zero, or upside down).
         var limits: QuantityLimits?

@@ -5,7 +5,7 @@ internal import LinuxAccess
 /// CAP_NET_ADMIN only: dev_ethtool() of net/ethtool/ioctl.c lists what anybody may ask and these are not in it; netlink's
 /// ETHTOOL_MSG_MODULE_EEPROM_GET has GENL_UNS_ADMIN_PERM (net/ethtool/netlink.c).
 enum OpticModule {
-    enum Answer: Equatable {
+    enum Answer: Codable, Equatable {
         /// There is no module, or the driver cannot read one.
         case none
         case notPermitted
@@ -74,7 +74,7 @@ enum OpticModule {
 }
 
 /// Who made a module, and for what.
-struct OpticIdentity: Equatable, Sendable {
+struct OpticIdentity: Codable, Equatable, Sendable {
     var vendor: String
     var part: String
     var serial: String

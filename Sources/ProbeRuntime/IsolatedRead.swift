@@ -19,4 +19,19 @@ package enum IsolatedAnswer: Equatable, Sendable {
     case silent(isStuck: Bool)
     /// The process of an earlier read still hangs in the kernel.
     case stillStuck
+
+    /// What it printed, or why there is nothing.
+    /// - Parameter name: of the device, printable.
+    package func output(of name: String, deadline: Duration) -> Result<[UInt8], DeviceSilence> {
+        switch self {
+        case .answered(let bytes): return .success(bytes)
+        case .failed(let why): return .failure(DeviceSilence(sentence: "\(name) could not be read: \(why)"))
+        case .silent(let isStuck):
+            let end = isStuck ? ", and its read hangs in the kernel." : "."
+            return .failure(
+                DeviceSilence(sentence: "\(name) did not answer within \(DisplayText.seconds(deadline))\(end)"))
+        case .stillStuck:
+            return .failure(DeviceSilence(sentence: "An earlier read of \(name) still hangs in the kernel."))
+        }
+    }
 }

@@ -26,9 +26,13 @@ package final class OwnProgramReader: IsolatedReader {
     private let run: Runner
 
     package init() {
+        // It has to find the libraries, and see the devices, that this process does (ld.so(8), umockdev-run(1)).
+        let environment = ["LD_LIBRARY_PATH", "LD_PRELOAD", "UMOCKDEV_DIR"].reduce(into: ChildProcess.environment) {
+            $0[$1] = Environment.value($1)
+        }
         run = { arguments, deadline, ended in
             await ChildProcess.runWithComplaint(
-                ChildProcess.ownProgram, arguments, deadline: deadline, whenStuckEnds: ended)
+                ChildProcess.ownProgram, arguments, deadline: deadline, environment: environment, whenStuckEnds: ended)
         }
     }
 

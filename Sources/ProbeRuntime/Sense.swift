@@ -21,11 +21,15 @@ package protocol Sense: Sendable {
 
     /// What the last reading gave has reached its reader.
     func delivered() async
+
+    /// An event is about to be asked for: a reading before it should end with what it has.
+    func hurry() async
 }
 
 extension Sense {
     package func beginAnew() async {}
     package func delivered() async {}
+    package func hurry() async {}
 }
 
 /// Why a sense is asked.

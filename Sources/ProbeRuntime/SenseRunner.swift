@@ -85,7 +85,10 @@ package actor SenseRunner {
         let events = await Task(executorPreference: SenseExecutor(name: "\(sense.name).events")) {
             sense.wakes()
         }.value
-        for await wake in events { woke(wake) }
+        for await wake in events {
+            await sense.hurry()
+            woke(wake)
+        }
     }
 
     /// A report if it is time for one.

@@ -48,6 +48,13 @@ struct ChipReading {
         return hwmon.measurement
     }
 
+    /// Of a chip that gave no answer at all.
+    func silent(_ sentence: String) -> Measurement {
+        ChipReading.failed(
+            HwmonFeature(chip: feature.chip, kind: feature.kind, index: feature.index, label: feature.label),
+            .silent(sentence))
+    }
+
     private static func failed(_ hwmon: HwmonFeature, _ error: ChipReadError) -> Measurement {
         var empty = hwmon
         empty.values = [:]

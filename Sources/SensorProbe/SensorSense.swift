@@ -5,7 +5,7 @@ package import ProbeRuntime
 
 /// Temperatures, fans, voltages, currents and power of the machine's hwmon chips, by libsensors.
 ///
-/// The library blocks while a chip's bus is slow, so it has an executor of its own.
+/// The library blocks while a chip's bus is slow, so each such chip is read by a process of its own.
 package actor SensorSense: Sense {
     package nonisolated let name = "sensors"
     package nonisolated let source = "/sys/class/hwmon"
@@ -18,7 +18,11 @@ package actor SensorSense: Sense {
     private let configuration: SensorConfiguration
     private let makeLibrary: @Sendable () -> any ChipLibrary
     private var library: (any ChipLibrary)?
+    private let isolation: DeviceIsolation?
+    /// What is read in this process.
     private var readings: [ChipReading] = []
+    /// What is not, by the kernel's name of the chip.
+    private var isolated: [String: [ChipReading]] = [:]
     private var failure: String?
     private var looksSinceScan = 0
     /// nil: chips must be looked for.
@@ -30,13 +34,21 @@ package actor SensorSense: Sense {
     private var fans = TurningFans()
     private var interval: AdaptiveInterval
 
-    package init(_ configuration: SensorConfiguration = SensorConfiguration()) {
-        self.init(configuration) {
+    /// What it hands to processes of their own.
+    package static let reads: [any DeviceRead.Type] = [ChipRead.self]
+
+    /// - Parameter isolation: nil: every chip is read in this process.
+    package init(_ configuration: SensorConfiguration = SensorConfiguration(), isolation: DeviceIsolation? = nil) {
+        self.init(configuration, isolation: isolation) {
             LibSensors(configurationFile: configuration.configurationFile, skippedChips: configuration.skippedChips)
         }
     }
 
-    init(_ configuration: SensorConfiguration, makeLibrary: @escaping @Sendable () -> any ChipLibrary) {
+    init(
+        _ configuration: SensorConfiguration, isolation: DeviceIsolation? = nil,
+        makeLibrary: @escaping @Sendable () -> any ChipLibrary
+    ) {
+        self.isolation = isolation
         self.configuration = configuration
         self.makeLibrary = makeLibrary
         interval = AdaptiveInterval(shortest: configuration.shortest, longest: configuration.longest)
@@ -55,7 +67,8 @@ package actor SensorSense: Sense {
             scan(library, fingerprint: library.fingerprint())
             measurements = measure(library, request, isRescan: true)
         }
-        return result(measurements ?? [], isSweep: isRescan || !request.namesDevices)
+        let others = await measureIsolated(isRescan ? .sweep : request)
+        return result((measurements ?? []) + others, isSweep: isRescan || !request.namesDevices)
     }
 
     // Not behind a chip that hangs: whoever tells of a new reader tells the other senses next.
@@ -94,7 +107,9 @@ package actor SensorSense: Sense {
     private func scan(_ library: any ChipLibrary, fingerprint: [String]) {
         let scan = library.scan()
         failure = scan.failure
-        readings = scan.features.map(ChipReading.init)
+        let all = scan.features.map(ChipReading.init)
+        isolated = isolation == nil ? [:] : Dictionary(grouping: all.filter(\.feature.mayHang), by: \.feature.device)
+        readings = all.filter { isolated[$0.feature.device] == nil }
         for index in readings.indices { readings[index].readLimits(library) }
         problems = scan.problems
         // After a failure the next look tries again.
@@ -113,6 +128,25 @@ package actor SensorSense: Sense {
             }
         }
         return measurements
+    }
+
+    private func measureIsolated(_ request: SenseRequest) async -> [Measurement] {
+        var devices = isolated.keys.sorted()
+        if case .devices(let names) = request { devices.removeAll { !names.contains($0) } }
+        let reads = devices.map {
+            ChipRead(
+                device: $0, configurationFile: configuration.configurationFile, skippedChips: configuration.skippedChips
+            )
+        }
+        let answers = await isolation?.ask(all: reads) ?? [:]
+        return answers.sorted { $0.key < $1.key }.flatMap { device, answer in
+            switch answer {
+            case .success([]):
+                isolated[device, default: []].map { $0.silent("The reader of \(device) did not find it.") }
+            case .success(let measurements): measurements.map { fans.completed($0) }
+            case .failure(let silence): isolated[device, default: []].map { $0.silent(silence.sentence) }
+            }
+        }
     }
 
     private func result(_ measurements: [Measurement], isSweep: Bool) -> SenseResult {

@@ -1,5 +1,4 @@
 internal import HealthModel
-internal import HealthPolicy
 
 /// A probe that crashes, under the real rule of the supervisor: back-off, and a breaker that outlasts the fault.
 struct SupervisedProbe {

@@ -7,12 +7,19 @@ struct FileSystems {
     let configuration: SystemConfiguration
     /// Mounts that were seen writable: "254:0 27" (device and mount, so that a new mount is a new start).
     private var seenWritable: Set<String> = []
+    /// What each said when it was last asked, by the same key.
+    private var answers: [String: Asked] = [:]
 
     init(_ configuration: SystemConfiguration) {
         self.configuration = configuration
     }
 
-    mutating func read() -> (measurements: [Measurement], problem: String?) {
+    private typealias Asked = Result<VolumeRead.Facts, DeviceSilence>
+
+    /// - Parameter isEvent: a host of containers has many of those; only what is newly mounted is worth a process then.
+    mutating func read(_ isolation: DeviceIsolation?, isEvent: Bool) async -> (
+        measurements: [Measurement], problem: String?
+    ) {
         let answer = KernelFile.answer(
             "\(configuration.proc)/self/mountinfo", limit: MountTable.limit, parse: MountTable.init)
         guard let table = answer.value else {
@@ -30,8 +37,16 @@ struct FileSystems {
             isForSpace.insert(mount.device)
             if !wanted.contains(where: { $0.device == mount.device }) { wanted.append(mount) }
         }
+        let asked = wanted.filter {
+            FileSystemKind.canBeAsked($0, in: table)
+                && ($0.type == "xfs" || isForSpace.contains($0.device) && !$0.isReadOnly)
+        }
+        let known = Set(asked.filter { isEvent && answers[$0.key] != nil }.map(\.point))
+        let new = await Self.ask(
+            VolumeRead.of(asked).filter { !$0.mayHang || !known.isSuperset(of: $0.points) }, isolation)
+        answers = asked.reduce(into: [:]) { $0[$1.key] = new[$1.point] ?? answers[$1.key] }
         let measurements = wanted.sorted { $0.point < $1.point }.map { mount in
-            measure(mount, in: table, intended: intended, withSpace: isForSpace.contains(mount.device))
+            measure(mount, answers[mount.key], intended: intended, withSpace: isForSpace.contains(mount.device))
         }
         seenWritable = seenWritable.intersection(table.mounts.map(\.key))
         for mount in wanted where !mount.isReadOnly { seenWritable.insert(mount.key) }
@@ -40,11 +55,24 @@ struct FileSystems {
         return (measurements, problem)
     }
 
-    private func measure(
-        _ mount: Mount, in table: MountTable, intended: FileSystemTable?, withSpace: Bool
-    ) -> Measurement {
+    /// - Returns: by mount point.
+    private static func ask(_ reads: [VolumeRead], _ isolation: DeviceIsolation?) async -> [String: Asked] {
+        let isolated = await isolation?.ask(all: reads.filter(\.mayHang)) ?? [:]
+        var answers: [String: Asked] = [:]
+        for read in reads {
+            switch isolated[read.device] ?? .success(read.answer()) {
+            case .success(let all): for (point, facts) in zip(read.points, all) { answers[point] = .success(facts) }
+            case .failure(let silence): for point in read.points { answers[point] = .failure(silence) }
+            }
+        }
+        return answers
+    }
+
+    /// - Parameter asked: nil for one that was not.
+    private func measure(_ mount: Mount, _ asked: Asked?, intended: FileSystemTable?, withSpace: Bool) -> Measurement {
         var mount = mount
-        if mount.type == "xfs", FileSystemKind.canBeAsked(mount, in: table), Self.hasStopped(mount.point) {
+        let facts = try? asked?.get()
+        if facts?.hasStopped == true {
             mount.superOptions.append("shutdown")
         }
         let name = Printable.clean(mount.point, limit: 128)
@@ -64,20 +92,13 @@ struct FileSystems {
         } else if mount.isReadOnly {
             draft.say(.readOnly)
         }
-        // What nobody can write to is full by design, as an image is.
-        if withSpace && !mount.isReadOnly { readSpace(of: mount, in: table, into: &draft) }
-        return draft.measurement
-    }
-
-    /// An XFS that stopped itself after an error answers EIO to stat(2), and to statvfs(3) as if nothing had happened; mountinfo
-    /// does not show it (seen with Linux 6.18).
-    private static func hasStopped(_ point: String) -> Bool {
-        do {
-            _ = try FileFacts.read(point)
-            return false
-        } catch {
-            return error.name == "EIO"
+        if case .failure(let silence) = asked {
+            draft.fail(.silent, silence.sentence)
+        } else if withSpace && !mount.isReadOnly {
+            // What nobody can write to is full by design, as an image is.
+            addSpace(of: mount, facts, to: &draft)
         }
+        return draft.measurement
     }
 
     /// The error by which a file system became read-only; nil if it is writable, or meant to be as it is, or if somebody made it
@@ -136,13 +157,12 @@ struct FileSystems {
         return name == ".." || name == "." ? nil : name
     }
 
-    private func readSpace(of mount: Mount, in table: MountTable, into draft: inout MeasurementDraft) {
-        guard FileSystemKind.canBeAsked(mount, in: table) else {
+    private func addSpace(of mount: Mount, _ facts: VolumeRead.Facts?, to draft: inout MeasurementDraft) {
+        guard let facts else {
             draft.measurement.notes.append("not asked for its space, because the answer may never come (\(mount.type))")
             return
         }
-        do {
-            let space = try FileSystemSpace.read(mount.point)
+        if let space = facts.space {
             guard space.total > 0 else {
                 draft.fail(.garbled, "\(mount.point) says that it has no size at all.")
                 return
@@ -151,7 +171,7 @@ struct FileSystems {
             draft.add(.spaceFreeBytes, .value(space.free), .bytes)
             // btrfs and zfs make inodes as they need them, and give 0.
             if space.inodes > 0 { draft.add(.inodesFree, .value(space.freeInodes / space.inodes * 100), .percent) }
-        } catch {
+        } else if let error = facts.failure {
             if error.name == "EIO" || error.name == "EUCLEAN" { draft.say(.fileSystemError) }
             draft.fail(error.isPermissionDenied ? .refused : .silent, "\(error)")
         }

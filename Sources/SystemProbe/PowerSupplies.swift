@@ -14,21 +14,36 @@ struct PowerSupplies {
         root = "\(sys)/class/power_supply"
     }
 
-    func read() -> [Measurement] {
+    func read(_ isolation: DeviceIsolation? = nil) async -> [Measurement] {
         let names = (try? KernelFile.names(in: root, limit: PowerSupplies.limit)) ?? []
-        return names.compactMap { name in
-            let path = "\(root)/\(name)"
-            let type = KernelFile.line("\(path)/type", limit: 32)
-            // The battery of a mouse does not feed the node.
-            guard type == "Battery" || type == "UPS", KernelFile.line("\(path)/scope") != "Device",
-                KernelFile.count("\(path)/present").value != 0
-            else { return nil }
-            return measure(Printable.clean(name, limit: 64), path)
+        // Its type is the one thing for which the kernel does not ask the driver (power_supply_sysfs.c).
+        let reads = names.filter { ["Battery", "UPS"].contains(KernelFile.line("\(root)/\($0)/type", limit: 32)) }
+            .map { BatteryRead(device: Printable.clean($0, limit: 64), path: "\(root)/\($0)") }
+        let answers = await isolation?.ask(all: reads) ?? [:]
+        return reads.compactMap { read in
+            switch answers[read.device] ?? .success(read.answer()) {
+            case .success(let measurement): measurement
+            case .failure(let silence):
+                Measurement(component: read.component, condition: .silent, message: silence.sentence)
+            }
         }
     }
+}
 
-    private func measure(_ name: String, _ path: String) -> Measurement {
-        var draft = MeasurementDraft(Component(kind: .battery, id: name, name: name))
+/// One battery, whose driver asks firmware or a device on USB.
+struct BatteryRead: DeviceRead {
+    static let kind = "battery"
+    var device: String
+    var path: String
+
+    var component: Component { Component(kind: .battery, id: device, name: device) }
+
+    /// nil for one that is not there, or does not feed the node, as that of a mouse.
+    func answer() -> Measurement? {
+        guard KernelFile.line("\(path)/scope") != "Device", KernelFile.count("\(path)/present").value != 0 else {
+            return nil
+        }
+        var draft = MeasurementDraft(component)
         draft.measurement.identity["vendor"] = KernelFile.line("\(path)/manufacturer", limit: 64)
         draft.measurement.identity["model"] = KernelFile.line("\(path)/model_name", limit: 64)
         let charge = KernelFile.answer("\(path)/capacity") { bytes -> Double? in

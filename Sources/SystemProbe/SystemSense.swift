@@ -13,6 +13,7 @@ package actor SystemSense: Sense {
     /// In the place of a device's name: the table of mounts.
     private static let mounts = "mounts"
 
+    private let isolation: DeviceIsolation?
     private let kernel: KernelState
     private let supplies: PowerSupplies
     private let mountTable: String
@@ -22,13 +23,19 @@ package actor SystemSense: Sense {
     private var memory = ChangeMemory()
     private var interval: AdaptiveInterval
 
-    package init(_ configuration: SystemConfiguration = SystemConfiguration()) {
-        self.init(configuration, clock: KernelClock.read)
+    /// What it hands to processes of their own.
+    package static let reads: [any DeviceRead.Type] = [VolumeRead.self, BatteryRead.self]
+
+    /// - Parameter isolation: nil: everything is read in this process.
+    package init(_ configuration: SystemConfiguration = SystemConfiguration(), isolation: DeviceIsolation? = nil) {
+        self.init(configuration, isolation: isolation, clock: KernelClock.read)
     }
 
     init(
-        _ configuration: SystemConfiguration, clock: @escaping @Sendable () throws(SystemCallError) -> KernelClock
+        _ configuration: SystemConfiguration, isolation: DeviceIsolation? = nil,
+        clock: @escaping @Sendable () throws(SystemCallError) -> KernelClock
     ) {
+        self.isolation = isolation
         source = configuration.proc
         kernel = KernelState(proc: configuration.proc)
         supplies = PowerSupplies(sys: configuration.sys)
@@ -45,10 +52,14 @@ package actor SystemSense: Sense {
         if case .devices(let devices) = request { names = devices }
         let isSweep = names == nil
         let isOfMounts = names?.contains(SystemSense.mounts) ?? true
-        let (mounted, problem) = isOfMounts ? fileSystems.read() : ([], nil)
+        let isOfBatteries = names != [SystemSense.mounts]
+        async let batteries = isOfBatteries ? supplies.read(isolation) : []
+        var systems = fileSystems
+        let (mounted, problem) = isOfMounts ? await systems.read(isolation, isEvent: !isSweep) : ([], nil)
+        fileSystems = systems
         var measurements = mounted
         if isSweep { measurements += [kernel.read(), ClockState.measurement(clock)] }
-        if names != [SystemSense.mounts] { measurements += supplies.read() }
+        measurements += await batteries
         let isWhole = isSweep && (problem == nil || !mounted.isEmpty)
         let hasMoved = memory.update(measurements, isWhole: isWhole)
         let isTight = measurements.contains(where: SystemSense.isTight)

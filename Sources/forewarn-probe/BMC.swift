@@ -31,6 +31,10 @@ struct BMC: AsyncParsableCommand {
     }
 
     func run() async throws {
+        if once { try await read() } else { try await StartBrake().run(read) }
+    }
+
+    private func read() async throws {
         let command: ProbeCommand
         do {
             let configuration =
@@ -43,6 +47,6 @@ struct BMC: AsyncParsableCommand {
             throw ExitCode(ProbeExit.configuration)
         }
         let code = once ? await command.once(pretty: pretty, passes: passes) : await command.serve()
-        throw ExitCode(code)
+        guard code == ProbeExit.success else { throw ExitCode(code) }
     }
 }

@@ -1,4 +1,8 @@
 internal import ArgumentParser
+internal import NICProbe
+internal import ProbeRuntime
+internal import SensorProbe
+internal import SystemProbe
 
 @main
 struct ForewarnProbe: AsyncParsableCommand {
@@ -8,4 +12,12 @@ struct ForewarnProbe: AsyncParsableCommand {
             BMC.self, Disk.self, Host.self, Extensions.self, Sensors.self, NIC.self, Memory.self, System.self,
             Events.self,
         ])
+
+    static func main() async {
+        let arguments = CommandLine.arguments.dropFirst()
+        guard arguments.first == DeviceIsolation.command else { return await main(nil) }
+        // Past the parser, which costs more than the read.
+        let kinds = SensorSense.reads + NICSense.reads + SystemSense.reads
+        exit(withError: ExitCode(DeviceIsolation.serve(Array(arguments.dropFirst()), kinds: kinds)))
+    }
 }

@@ -30,9 +30,11 @@ struct SenseOptions: ParsableArguments {
     }
 
     func run(_ make: (AgentConfiguration.Configuration) throws -> [SenseRunner]) async throws {
-        let configuration = try configuration()
-        let command = SenseCommand(try make(configuration), socketPath: configuration.paths.probeSocket)
-        if once { throw ExitCode(await command.once(pretty: pretty)) }
-        await command.serve()
+        func command() throws -> SenseCommand {
+            let configuration = try configuration()
+            return SenseCommand(try make(configuration), socketPath: configuration.paths.probeSocket)
+        }
+        if once { throw ExitCode(try await command().once(pretty: pretty)) }
+        try await StartBrake().run { try await command().serve() }
     }
 }

@@ -33,7 +33,7 @@ extension AgentConfiguration.Configuration {
         var configuration = SensorConfiguration()
         configuration.longest = senses.sensors.interval
         configuration.shortest = min(configuration.shortest, configuration.longest)
-        return runner(SensorSense(configuration), senses.sensors)
+        return runner(SensorSense(configuration, isolation: isolation(senses.sensors)), senses.sensors)
     }
 
     func nicRunner() -> SenseRunner {
@@ -42,7 +42,7 @@ extension AgentConfiguration.Configuration {
         if let path = nic.corosyncPath { configuration.corosyncPath = path }
         configuration.quietInterval = nic.schedule.interval
         configuration.movingInterval = min(configuration.movingInterval, nic.schedule.interval)
-        return runner(NICSense(configuration), nic.schedule)
+        return runner(NICSense(configuration, isolation: isolation(nic.schedule)), nic.schedule)
     }
 
     func memoryRunner() -> SenseRunner {
@@ -57,8 +57,11 @@ extension AgentConfiguration.Configuration {
         configuration.longest = senses.system.schedule.interval
         configuration.shortest = min(configuration.shortest, configuration.longest)
         configuration.writes = senses.system.writes
-        return runner(SystemSense(configuration), senses.system.schedule)
+        return runner(SystemSense(configuration, isolation: isolation(senses.system.schedule)), senses.system.schedule)
     }
+
+    /// A device is given up early enough for the others to be reported within the sense's deadline.
+    private func isolation(_ schedule: Schedule) -> DeviceIsolation { DeviceIsolation(deadline: schedule.deadline / 2) }
 
     private func runner(_ sense: any Sense, _ schedule: Schedule) -> SenseRunner {
         SenseRunner(

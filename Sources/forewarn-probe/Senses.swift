@@ -16,7 +16,7 @@ struct Disk: AsyncParsableCommand {
     @Option(help: .hidden)
     var readDevice: String?
 
-    /// With it, of a drive that nothing is known to use.
+    /// With it, of a drive that was not seen at work.
     @Flag(help: .hidden)
     var unused = false
 

@@ -34,7 +34,7 @@ struct BMCPlanTests {
         #expect(budget.wait(for: 10, at: after(20)) == .zero)
         #expect(budget.wait(for: 11, at: after(20)) == .seconds(40))
         #expect(budget.wait(for: 80, at: after(20)) == .seconds(50))
-        // More than the budget is asked once nothing else was asked for a minute.
+        // More than the budget is never left.
         #expect(budget.wait(for: 1000, at: after(20)) == .seconds(50))
         #expect(budget.left(at: after(60)) == 70)
         #expect(budget.left(at: after(70)) == 100)
@@ -250,6 +250,17 @@ extension RealBMC {
             }
         }
 
+        @Test("a budget that could not fetch the SDR anew is told at the start", arguments: [60, 6000])
+        func warned(perMinute: Int) async throws {
+            try await TestBMC.with { bmc in
+                _ = try await bmc.probe().report()
+                let command = ProbeCommand(
+                    target: bmc.target(), deadline: .seconds(5), interval: .seconds(10), requestsPerMinute: perMinute,
+                    socketPath: "")
+                #expect((command.budgetWarning != nil) == (perMinute == 60))
+            }
+        }
+
         @Test("an entry is reported once in several passes")
         func entryOnce() async throws {
             try await TestBMC.with { bmc in
@@ -288,21 +299,22 @@ extension RealBMC {
             }
         }
 
-        @Test("when the budget is used up it says so and asks nothing")
-        func exhausted() async throws {
+        @Test("no more than the budget is asked, also for the SDR and a long log", arguments: [60, 100, 160, 200, 400])
+        func exhausted(perMinute: Int) async throws {
             try await TestBMC.with { bmc in
+                for _ in 0..<60 { try bmc.addEntry(type: 0x0C, number: 11, event: 0x6F, data: 0xA0) }
                 let relay = try UDPRelay(to: bmc.simulator.address)
                 defer { relay.stop() }
                 let probe = try BMCProbe(
                     bmc.target(address: relay.address), deadline: .seconds(5), interval: .seconds(1),
-                    requestsPerMinute: 60)
-                _ = await probe.read(.sweep)
-                relay.behave(.forward)
-                let result = await probe.read(.sweep)
-                #expect(result.outcome.code == "budget")
+                    requestsPerMinute: perMinute)
+                var result = await probe.read(.sweep)
+                #expect(result.readings.contains { if case .selEntry = $0 { true } else { false } })
+                #expect(result.readings.contains { if case .sensor = $0 { true } else { false } } == (perMinute > 100))
+                for _ in 0..<40 where result.outcome.status != .failed { result = await probe.read(.sweep) }
+                #expect(result.outcome.code == "budget" && result.next > .seconds(5))
                 #expect(result.outcome.message?.contains("bmc.requests_per_minute") == true)
-                #expect(result.next > .seconds(30))
-                #expect(relay.requests == 0)
+                #expect(relay.requests <= perMinute)
             }
         }
     }

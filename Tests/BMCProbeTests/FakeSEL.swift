@@ -24,6 +24,8 @@ final class FakeSEL: SELSource {
     var holes: Set<UInt16> = []
     /// Ids that lead back to an earlier record.
     var loops: [UInt16: UInt16] = [:]
+    /// So often Get SEL Info is still answered.
+    var infosLeft = Int.max
     private(set) var requests = 0
 
     /// Adds an event; `data` makes its content differ.
@@ -65,6 +67,8 @@ final class FakeSEL: SELSource {
 
     func selInfo() throws(BMCError) -> SELInfo {
         requests += 1
+        guard infosLeft > 0 else { throw BMCError(.timeout, "No answer.") }
+        infosLeft -= 1
         if answersNothing { return SELInfo(entries: 0, freeBytes: 0, lastAddition: 0, lastErase: 0, overflow: false) }
         return SELInfo(
             entries: claimedEntries ?? UInt16(entries.count), freeBytes: 0xFFFF,

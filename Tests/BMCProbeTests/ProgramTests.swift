@@ -140,15 +140,3 @@ extension RealBMC {
         }
     }
 }
-
-/// Programs of this package, as they were built with the tests.
-enum BuiltProgram {
-    static func path(_ name: String) throws -> String {
-        let bundle = try #require(
-            CommandLine.arguments.first { $0.contains(".xctest") }, "the tests run outside of a test bundle")
-        let directory = bundle[..<(bundle.lastIndex(of: "/") ?? bundle.startIndex)]
-        let path = "\(directory)/\(name)"
-        try #require(access(path, X_OK) == 0, "\(path) is not built")
-        return path
-    }
-}

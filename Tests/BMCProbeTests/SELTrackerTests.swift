@@ -300,6 +300,10 @@ struct SELTrackerTests {
         let old = [sel.add(1), sel.add(2)]
         _ = try fake.look()
         let new = [sel.add(3)]
+        // Also after an attempt that broke off between the two looks.
+        sel.infosLeft = 1
+        #expect(throws: BMCError.self) { try fake.look(restarts: true) }
+        sel.infosLeft = .max
         let (look, news) = try fake.look(restarts: true)
         #expect(look.status.change == .first)
         #expect(look.records == old)

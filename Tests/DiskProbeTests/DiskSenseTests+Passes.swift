@@ -1,4 +1,5 @@
 import HealthModel
+import LinuxAccess
 import ProbeRuntime
 import Testing
 
@@ -34,5 +35,51 @@ extension DiskSenseTests {
         #expect(await sense.read(.devices(["sdd"])).measurement("serial-A")?.states == [.removed])
         try fixture.put("/proc/self/mountinfo", "26 1 8:48 / /srv rw - xfs /dev/sdd rw\n")
         #expect(await sense.read(.due).measurement("serial-A")?.states == [.smartPassed])
+    }
+
+    @Test(arguments: [SenseRequest.sweep, .devices(["sdc"])])
+    func aPulledDriveIsToldWhileAnotherHangs(first: SenseRequest) async throws {
+        let fixture = try server()
+        let (begun, begin) = AsyncStream.makeStream(of: Void.self)
+        let (hang, end) = AsyncStream.makeStream(of: Void.self)
+        let well = try ChildAnswer.document(FakeReader.measurement())
+        let reader = OwnProgramReader { arguments, _, _ in
+            guard arguments.contains("/dev/sdc") else { return (.exited(code: 0, output: well), "") }
+            begin.finish()
+            for await _ in hang {}
+            return (.silent(isStuck: false), "")
+        }
+        let clock = HandClock()
+        let sense = DiskSense(
+            configuration: DiskConfiguration(tree: fixture.tree), reader: reader, smartctl: nil, eventPatience: .zero,
+            clock: { clock.now }, devices: { [] })
+        async let hurried = sense.read(first)
+        for await _ in begun {}
+        try pull("sda", host: 1, from: fixture)
+        if first == .sweep { await sense.hurry() }
+        #expect(await !hurried.sweep)
+        #expect(await sense.read(.devices(["sda", "sdb"])).drives.map(\.states) == [[.removed]])
+        end.finish()
+        let rest = await sense.read(.due)
+        #expect(rest.sweep && rest.measurement("serial-SDC")?.condition == .silent)
+        #expect(rest.drives.filter { $0.says(.smartPassed) }.map(\.component.id) == ["serial-SDB"])
+        // What it said may be older than its event.
+        clock.advance(60)
+        #expect(await sense.read(.due).measurement("serial-SDB") != nil)
+    }
+
+    @Test func aDriveThatWasLeftAsleepIsReadWhenItIsSeenAtWork() async throws {
+        let (fixture, reader, clock) = (try server(), FakeReader(), HandClock())
+        try reader.set("serial-SDA", Measurement(component: FakeReader.measurement().component, condition: .asleep))
+        try fixture.put("/sys/class/block/sda/stat", "1 0 8 0 5 0 16 0 0 0 0\n")
+        let sense = sense(fixture, reader, clock: clock)
+        _ = await sense.read(.sweep)
+        reader.forget()
+        clock.advance(30)
+        _ = await sense.read(.due)
+        try fixture.put("/sys/class/block/sda/stat", "2 0 16 0 5 0 16 0 0 0 0\n")
+        _ = await sense.read(.devices(["drbd"]))
+        _ = await sense.read(.due)
+        #expect(reader.calls.map(\.arguments) == [["disk", "--read-device", "/dev/sda"]])
     }
 }

@@ -43,8 +43,8 @@ import Testing
         #expect(result.sweep && result.outcome == .complete)
         #expect(
             Set(reader.calls.map(\.arguments)) == [
-                ["disk", "--read-device", "/dev/sda"], ["disk", "--read-device", "/dev/sdb"],
-                // Nothing is known to use it.
+                // Mounted or not, none was seen at work.
+                ["disk", "--read-device", "/dev/sda", "--unused"], ["disk", "--read-device", "/dev/sdb", "--unused"],
                 ["disk", "--read-device", "/dev/sdc", "--unused"],
             ])
         #expect(Set(reader.devices).count == 3)

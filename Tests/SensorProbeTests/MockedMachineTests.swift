@@ -109,6 +109,32 @@ import Testing
             """, to: "sensors.conf")
         try run(tree, suite: "MockedChips")
     }
+
+    /// The built program, and an input whose open(2) waits in the kernel for a lease (fcntl(2)).
+    @Test(.enabled(if: isPossible, "umockdev is not installed"), arguments: [false, true])
+    func aChipThatBlocksIsSilentAndTheOthersAreRead(blocks: Bool) throws {
+        let tree = try FixtureTree()
+        try tree.write(Self.devices.replacing("name=nvme", with: "name=lm75"), to: "chips.umockdev")
+        try tree.write("", to: "forewarn.toml")
+        let script = """
+            import fcntl, os, signal, subprocess, sys
+            signal.signal(signal.SIGIO, signal.SIG_IGN)
+            held = open(os.environ["UMOCKDEV_DIR"] + "/sys/class/hwmon/hwmon1/fan1_input")
+            if sys.argv[1] == "true": fcntl.fcntl(held, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+            sys.exit(subprocess.call(sys.argv[2:]))
+            """
+        let (text, code) = try ChildProgram([
+            "umockdev-run", "--device", "\(tree.root)/chips.umockdev", "--", "python3", "-c", script, "\(blocks)",
+            BuiltProgram.path("forewarn-probe"), "sensors", "--once", "--config", "\(tree.root)/forewarn.toml",
+        ]).finish()
+        try #require(code == 0, "\(text)")
+        let report = try JSONDecoder().decode(ProbeReport.self, from: Data(text.utf8))
+        var found: [String: HealthModel.Measurement] = [:]
+        for case .measurement(let measurement) in report.readings { found[measurement.component.id] = measurement }
+        #expect(report.outcome == .complete)
+        #expect(found["nct6775-isa-0290/fan1"]?.condition == (blocks ? .silent : .answered))
+        #expect(found["lm75-isa-0000/temp1"]?[.input] == 38.85 && found["coretemp-isa-0000/temp1"]?[.input] == 42)
+    }
 }
 
 /// Runs in the child only.

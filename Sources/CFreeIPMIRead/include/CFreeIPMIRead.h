@@ -88,6 +88,10 @@ typedef struct {
 /// 0, or an error number.
 int fwbr_get_sel_info(fwbr_session *session, fwbr_sel_info *info);
 
+/// How many records of the SDR would have to be fetched: none while the cache at `path` is that of this BMC. At most two
+/// requests (Get SDR Repository Info, IPMI 2.0 section 33.9). 0, or an error number.
+int fwbr_sdr_missing(fwbr_session *session, const char *path, uint16_t *records);
+
 /// Get SEL Entry answered that there is no such record (completion code CBh).
 #define FWBR_NOT_PRESENT (-1)
 /// The answer was shorter than a record.

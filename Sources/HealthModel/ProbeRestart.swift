@@ -1,6 +1,6 @@
 /// When a supervised probe is started again: the wait doubles with each short life in a row; after some of them the breaker
 /// opens, and it is started only now and then. A long life begins anew.
-package struct ProbeRestart: Equatable, Sendable {
+package struct ProbeRestart: Codable, Equatable, Sendable {
     package static let first = Duration.seconds(1)
     package static let longest = Duration.seconds(30)
     /// A probe that lived as long has done its work.

@@ -1,0 +1,25 @@
+internal import HealthModel
+internal import ProbeRuntime
+
+/// All features of one chip, which may be behind a bus or firmware that does not answer.
+struct ChipRead: DeviceRead {
+    static let kind = "chip"
+    /// "hwmon3".
+    var device: String
+    var configurationFile: String?
+    var skippedChips: Set<String>
+
+    func answer() -> [Measurement] {
+        let library = LibSensors(configurationFile: configurationFile, skippedChips: skippedChips)
+        return library.scan().features.filter { $0.device == device }.compactMap { feature in
+            var reading = ChipReading(feature)
+            reading.readLimits(library)
+            return reading.measure(library)
+        }
+    }
+}
+
+extension ChipFeature {
+    /// These drivers read registers of the processor and wait for nothing (Documentation/hwmon/coretemp.rst, k10temp.rst).
+    var mayHang: Bool { !chip.hasPrefix("coretemp-") && !chip.hasPrefix("k10temp-") }
+}
