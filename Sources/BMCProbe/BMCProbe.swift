@@ -110,16 +110,17 @@ package actor BMCProbe {
         let asked = beginningsAsked
         let restarts = asked != beginningsRead
         let reader = reader
-        // Unstructured: a call in the library cannot be cancelled, and the report must not wait for it.
-        Task {
-            landed(await reader.pass(deadline: limit, restartsSEL: restarts, scope: scope), asked: asked)
-        }
         let timer = Task {
             try await Task.sleep(for: deadline)
             gaveUp(began)
         }
         defer { timer.cancel() }
-        return await withCheckedContinuation { waiting = $0 }
+        return await withCheckedContinuation { continuation in
+            waiting = continuation
+            // Unstructured: a call in the library cannot be cancelled, and the report must not wait for it. Begun in here, so that
+            // it cannot land before anybody waits.
+            Task { landed(await reader.pass(deadline: limit, restartsSEL: restarts, scope: scope), asked: asked) }
+        }
     }
 
     /// - Parameter asked: `beginningsAsked` when the pass began.

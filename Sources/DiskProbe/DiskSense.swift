@@ -186,15 +186,18 @@ package actor DiskSense: Sense {
 
     /// nil while it is still under way.
     private func endedRound(waits: Bool, atMost patience: Duration?) async -> Round? {
-        if waits, !isHurried, round?.results == nil {
-            let timer = Task {
-                guard let patience else { return }
+        var timer: Task<Void, any Error>?
+        // Asked in there: a task that prefers another executor lets other jobs of this actor run before it comes to the closure.
+        await withCheckedContinuation { continuation in
+            guard waits, !isHurried, round?.results == nil else { return continuation.resume() }
+            waiting = continuation
+            guard let patience else { return }
+            timer = Task {
                 try await Task.sleep(for: patience)
                 if !Task.isCancelled { waiting.take()?.resume() }
             }
-            await withCheckedContinuation { waiting = $0 }
-            timer.cancel()
         }
+        timer?.cancel()
         return round?.results == nil ? nil : round.take()
     }
 

@@ -62,9 +62,9 @@ extension DecisionLoop {
     }
 
     /// Beats between two full observations of a cluster in which nothing changes.
-    static let beatsBetweenViews = 4
+    static let beatsBetweenViews = 20
 
-    /// False only at rest, for a minute at most, and if the CIB says that nothing in it has changed: an idle pair is read
+    /// False only at rest, for so many beats at most, and if the CIB says that nothing in it has changed: an idle pair is read
     /// every few seconds for ever, and the full reading is most of what this agent costs. Nothing is decided on what was
     /// not read: the engine asks for a fresh view before it acts on one (`viewTimeToLive`).
     private func clusterIsWorthReading() async -> Bool {

@@ -82,4 +82,13 @@ extension DiskSenseTests {
         _ = await sense.read(.due)
         #expect(reader.calls.map(\.arguments) == [["disk", "--read-device", "/dev/sda"]])
     }
+
+    /// As the service runs it, with an executor that it prefers: then a round can end just before its pass begins to wait.
+    @Test func noPassWaitsForARoundThatHasEnded() async throws {
+        let fixture = try FixtureTree()
+        try fixture.scsiDisk("sda", host: 1, number: "8:0", serial: "A")
+        let limits = SenseLimits(shortest: .seconds(1), longest: .seconds(1), deadline: .seconds(30))
+        let runner = SenseRunner(sense(fixture, FakeReader()), limits: limits)
+        for _ in 0..<500 { try #require(await runner.once().outcome == .complete) }
+    }
 }

@@ -3,7 +3,7 @@ import HealthAgent
 import HealthModel
 import Testing
 
-/// What a pair at rest costs: a glance at the CIB's revision stands for a full observation, for a minute at most.
+/// What a pair at rest costs: a glance at the CIB's revision stands for a full observation, for twenty beats at most.
 @Suite struct RestTests {
     /// Two observations that showed the same state of the CIB.
     private func resting(mode: AgentSettings.Mode = .act) async -> AgentStage {
@@ -20,12 +20,12 @@ import Testing
         return stage.cluster.takeVerbs().filter { !$0.hasPrefix("say ") }
     }
 
-    @Test func anUnchangedClusterIsReadOnceInFourBeats() async {
+    @Test func anUnchangedClusterIsReadOnceInTwentyBeats() async {
         let stage = await resting()
         var seen: [[String]] = []
-        for _ in 0..<8 { seen.append(await beat(stage)) }
-        let glance = ["revision"]
-        #expect(seen == [glance, glance, glance, ["observe"], glance, glance, glance, ["observe"]])
+        for _ in 0..<40 { seen.append(await beat(stage)) }
+        let round = Array(repeating: ["revision"], count: 19) + [["observe"]]
+        #expect(seen == round + round)
         #expect(await stage.loop.status().cluster.ageMilliseconds == 0)
     }
 

@@ -12,7 +12,8 @@ from . import lab, profile
 from . import node as nodes
 from .shell import LabError, run, say
 
-SECONDS, SETTLE = 120, 45
+# So long that what comes every five minutes is in it: drives, fence devices, the full reading of the cluster.
+SECONDS, SETTLE = 300, 45
 LIMIT_CORE_PERCENT, LIMIT_PSS_MB, LIMIT_DIRTY_MB = 0.5, 90, 20
 PACKAGES = ("smartmontools", "collectd-core", "prometheus-node-exporter", "prometheus-ipmi-exporter", "curl")
 REPORT = profile.LAB / "footprint.json"
@@ -243,6 +244,6 @@ def judge(rows, seconds):
 def command(arguments):
     """`lab/lab footprint`: always a lab of its own."""
     try:
-        return measure(pathlib.Path(arguments.build).absolute(), arguments.seconds)
+        return measure(pathlib.Path(arguments.build).absolute(), arguments.seconds or SECONDS)
     finally:
         lab.down()

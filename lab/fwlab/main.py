@@ -85,7 +85,7 @@ def parser():
         "footprint",
         "measure what the agent costs on an idle node at the shipped schedules, beside other people's daemons",
         build,
-        (["--seconds"], {"type": int, "default": 120}),
+        (["--seconds"], {"type": int}),
     )
     verb("latency", "from a lost carrier, and a removed disk, to the finding in the daemon", build)
     verb(

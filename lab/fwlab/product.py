@@ -86,7 +86,7 @@ def configure(node, disk, mode="act", schedules="lab"):
     (etc / "forewarn.toml").write_text(configuration(node, mode=mode, schedules=schedules))
     secret(node, profile.PROBE_PASSWORD)
     fence_secret(node, profile.FENCE_PASSWORD)
-    extensions(etc)
+    extensions(etc, schedules)
     for name in ("forewarn", "forewarn-probe", "forewarn-actuator"):
         place = disk / name
         place.mkdir(parents=True, exist_ok=True)
@@ -105,13 +105,14 @@ echo '{"schema":"forewarn.probe/1","probe":"x-room","source":"room","sequence":1
 """
 
 
-def extensions(etc):
+def extensions(etc, schedules):
     """An extension of the lab's own, owned by root as the service demands."""
     place = etc / "probes.d"
     place.mkdir(exist_ok=True)
     place.chmod(0o755)
     script = place / "room"
-    script.write_text(ROOM.replace("\\\n", ""))
+    text = ROOM.replace("\\\n", "")
+    script.write_text(text if schedules == "lab" else text.replace("interval=5s ", ""))
     script.chmod(0o755)
 
 

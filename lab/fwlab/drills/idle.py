@@ -1,6 +1,6 @@
 """Nothing happens, and so nothing may happen."""
 
-from .. import cluster
+from .. import agent, cluster, profile
 
 
 def idle(drill):
@@ -17,5 +17,11 @@ def idle(drill):
         not found, f"{len(found)} transitions in {seconds} s of rest, the first: {found[0][1] if found else ''}"
     )
     drill.check(after == before, f"the CIB went from {before} to {after} in {seconds} s of rest")
+    # Quiet for the right reason: a sense without a device here would not be missed by anything else.
+    for node in profile.NODES:
+        senses = {sense["probe"]: sense for sense in agent.status(node).raw["assessment"]["senses"]}
+        for name in ("bmc", "disk", "memory", "nic", "sensors", "system"):
+            reports = name in senses and senses[name]["freshness"] not in ("never", "failed")
+            drill.check(reports and senses[name]["ageMilliseconds"] < 30_000, f"{name} on {node}: {senses.get(name)}")
     drill.note(f"0 transitions, CIB unchanged in {seconds} s")
     drill.close_gap()
