@@ -78,7 +78,8 @@ for name in forewarn forewarn-actuator forewarn-probe forewarn-disk forewarn-hos
 done
 getent group haclient >/dev/null || echo "haclient:x:$((id + 1)):" >>/etc/group
 mkdir -p /etc/forewarn/probes.d
-: >/etc/forewarn/forewarn.toml
+# An overlay is asked by a process of its own, which the sandbox has to allow.
+printf '[system]\nwrites = ["/var/lib"]\n' >/etc/forewarn/forewarn.toml
 printf '#!/bin/sh\n' >/etc/forewarn/probes.d/silent
 chmod 755 /etc/forewarn /etc/forewarn/probes.d /etc/forewarn/probes.d/silent
 cp "$UNITS_CHECK_BUILD"/{forewarnd,forewarn,forewarn-actuator,forewarn-probe} /usr/sbin/
@@ -104,9 +105,11 @@ printf 'Wants=%s.service\n' "${services[@]}" >>"$units/check.target"
     done
     # 3: it answers, and knows neither cluster nor health.
     code=0
-    forewarn status >/dev/null 2>&1 || code=$?
+    told=$(forewarn status 2>&1) || code=$?
     echo "forewarn status: exit code $code"
     [ $code = 3 ] || verdict=1
+    grep 'system: fresh' <<<"$told" || verdict=1
+    if grep 'read.silent/file-system' <<<"$told"; then verdict=1; fi
     # One that is killed waits before it begins again, and a person's restart does not.
     probe=forewarn-probe-host
     failures() { grep -o '"shortLives":[0-9]*' /run/$probe/life | cut -d: -f2 || true; }

@@ -59,7 +59,7 @@ package actor DiskSense: Sense {
         self.init(
             configuration: configuration, reader: reader, smartctl: smartctl, drbdsetup: drbdsetup,
             replicationEvents: replicationEvents,
-            eventPatience: .milliseconds(20), clock: { MonotonicClock.now() },
+            eventPatience: .milliseconds(5), clock: { MonotonicClock.now() },
             devices: { DeviceMonitor.devices(subsystems: DiskWake.subsystems) })
     }
 

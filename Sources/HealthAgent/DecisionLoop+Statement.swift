@@ -85,6 +85,8 @@ extension DecisionLoop {
     /// Nothing is under way, and nothing waits for an answer of the cluster.
     private var isAtRest: Bool {
         guard !isBusy, let decision, decision.alarms.isEmpty else { return false }
+        // A full reading is what ends the alarm of a power-off that failed.
+        guard !troubles.keys.contains(where: { $0.hasPrefix("fence ") }) else { return false }
         return decision.gate.isEmpty || recordedFor != nil
     }
 
