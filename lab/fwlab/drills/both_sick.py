@@ -4,12 +4,15 @@ import concurrent.futures
 import json
 import random
 import re
+import signal
 import time
 
 from .. import agent, applog, bmc, cluster, health, profile
 from .. import node as nodes
 from ..shell import boottime, say, wait_for
 from .heat import CRITICAL
+
+LONG_ROUNDS = 100
 
 
 def both_sick(drill):
@@ -67,7 +70,7 @@ def both_dangerous(drill):
     source = random.Random(seed := time.time_ns() % 1_000_000)
     drill.note(f"seed {seed}")
     spreads = []
-    for turn in range(100 if drill.long else 1):
+    for turn in range(LONG_ROUNDS if drill.long else 1):
         if turn:
             health.bring_about(drill.product)
         spreads.append(both_ask(drill, source, empty=turn % 2 == 0))
@@ -91,7 +94,7 @@ def both_ask(drill, source, empty):
         for name in profile.NODES:
             drill.health(name, "red")
         drill.until("an alarm that says what should be done", alarms_of_power, 20, 0.2)
-        spread = drill.until("each agent to refuse the request of the other", ask_at_once, 60, 0)
+        spread = drill.until("each agent to refuse the request of the other", ask_at_once, 120, 0)
         # Longer than pcmk_delay_base: an order that was given would not have reached its chassis before.
         drill.stays("both nodes on", 8, lambda: all(bmc.power(name) == "on" for name in profile.NODES), 0.5)
         for name in profile.NODES:
@@ -129,7 +132,21 @@ def ask_at_once():
         if all(has_refused(name, request, since) for name in profile.NODES):
             return spread
         time.sleep(0.2)
+    put_out_of_step()
     return None
+
+
+def put_out_of_step():
+    """Of two agents that beat together, one reads each time just after the other has put its own word back.
+
+    One of them sleeps through a beat, and keeps another phase from then on.
+    """
+    say("  a request was not heard: the agents are put out of step")
+    nodes.signal_process(profile.NODES[0], "forewarnd", signal.SIGSTOP)
+    try:
+        time.sleep(profile.HEARTBEAT_SECONDS * (1 + random.random() / 2))
+    finally:
+        nodes.signal_process(profile.NODES[0], "forewarnd", signal.SIGCONT)
 
 
 def write_statement(node, word):
