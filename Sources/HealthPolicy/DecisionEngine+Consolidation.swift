@@ -13,7 +13,8 @@ package enum EnvironmentPlan: String, Codable, Sendable, CaseIterable {
 extension DecisionEngine {
     /// A cause that both nodes of a whole pair see, with a peer that acts by itself; nil else.
     func sharedTrouble(_ input: DecisionInput) -> SharedCause? {
-        guard case .view(let view) = input.cluster, view.nodes.count == 2, let local = view.local,
+        guard input.assessment.hasEnvironmentFinding, case .view(let view) = input.cluster, view.nodes.count == 2,
+            let local = view.local,
             let peer = view.peers.first, Self.mayServe(local), Self.mayServe(peer),
             let word = peerKnowledge(of: peer.name, at: input.now).fresh
         else { return nil }

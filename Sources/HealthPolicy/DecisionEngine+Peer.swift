@@ -66,6 +66,7 @@ extension DecisionEngine {
     private mutating func switchOff(
         _ input: DecisionInput, _ view: ClusterView, _ decision: inout Decision
     ) -> Bool {
+        guard refusedSince?.isEmpty == false || anyPeerSays({ $0.powerOff != nil }) else { return false }
         for node in view.peers {
             guard let word = peerKnowledge(of: node.name, at: input.now).fresh, let request = word.powerOff else {
                 refusedSince?[node.name] = nil

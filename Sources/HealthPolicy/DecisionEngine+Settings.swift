@@ -36,6 +36,7 @@ extension DecisionEngine {
     /// What `crm_resource --ban` and `--move` leave behind is forgotten until the node fails, and then nothing may leave it.
     /// Any other constraint was meant.
     private static func boundWorkload(_ view: ClusterView) -> [String] {
+        guard view.constraints.contains(where: { $0.id.hasPrefix("cli-") }) else { return [] }
         let here = Set(Self.workload(on: view.localNode, in: view).map(\.id))
         let others = view.peers.filter { !$0.standby }.map(\.name)
         let left = view.constraints.filter { $0.id.hasPrefix("cli-") && !here.isDisjoint(with: $0.resources) }
@@ -57,6 +58,7 @@ extension DecisionEngine {
 
     /// A node was emptied, and then the one that was to serve was lost: the services wait for a word, and every node is well.
     private static func idleWorkload(_ view: ClusterView) -> [String] {
+        guard view.nodes.contains(where: \.standby) else { return [] }
         let names = view.unserved.map(\.id)
         guard !names.isEmpty, view.serving.isEmpty, view.quorate, !view.maintenanceMode,
             let node = view.nodes.first(where: { $0.online && $0.standby && !$0.pending })

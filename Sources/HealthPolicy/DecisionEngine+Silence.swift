@@ -7,16 +7,37 @@ extension DecisionEngine {
 
     mutating func trackSilence(_ input: DecisionInput) {
         guard case .view(let view) = input.cluster else { return }
-        let silent = view.nodes.filter { node in
-            node.name == view.localNode
+        var silent: [String: MonotonicInstant] = [:]
+        // By index: a node's view is large, and this is asked at every step.
+        for index in view.nodes.indices {
+            let name = view.nodes[index].name
+            let isSilent =
+                name == view.localNode
                 ? input.assessment.health == .unknown
-                : node.online && peerKnowledge(of: node.name, at: input.now).fresh == nil
-        }.map { ($0.name, unknownSince?[$0.name] ?? input.now) }
-        unknownSince = silent.isEmpty ? nil : Dictionary(silent) { first, _ in first }
-        let path = gateKeeper(input, view, source: view.localNode).fencePathProved(to: view.localNode)
+                : view.nodes[index].online
+                    && peers[name]?.isFresh(at: input.now, timeToLive: configuration.peerTimeToLive) != true
+            if isSilent { silent[name] = unknownSince?[name] ?? input.now }
+        }
+        unknownSince = silent.isEmpty ? nil : silent
         unprovedSince =
-            path.verdict == .yes || !view.stonithEnabled || !Self.isServed(without: view.localNode, in: view)
+            canBeFenced(input, view) || !view.stonithEnabled || !Self.isServed(without: view.localNode, in: view)
             ? nil : unprovedSince ?? input.now
+    }
+
+    /// The gate is asked only where a device or a peer gives a reason for doubt.
+    private func canBeFenced(_ input: DecisionInput, _ view: ClusterView) -> Bool {
+        let node = view.localNode
+        if view.fencePaths.contains(where: { $0.target == node }),
+            view.fencePaths.allSatisfy({ $0.proved || $0.target != node }), !anyPeerSays({ $0.cannotFence != nil })
+        {
+            return true
+        }
+        return gateKeeper(input, view, source: node).fencePathProved(to: node).verdict == .yes
+    }
+
+    /// Fresh or not.
+    @inline(__always) func anyPeerSays(_ condition: (PeerStatement) -> Bool) -> Bool {
+        peers.values.contains { $0.says(condition) }
     }
 
     /// The gate would be shut on the day on which this node fails.
@@ -27,7 +48,8 @@ extension DecisionEngine {
     }
 
     func silenceAlarms(_ input: DecisionInput, _ view: ClusterView) -> [String] {
-        (unknownSince ?? [:]).sorted { $0.key < $1.key }.compactMap { node, since in
+        guard let unknownSince else { return [] }
+        return unknownSince.sorted { $0.key < $1.key }.compactMap { node, since in
             let age = since.age(at: input.now)
             guard age >= Self.silencePatience else { return nil }
             let minutes = age.wholeMilliseconds / 60_000

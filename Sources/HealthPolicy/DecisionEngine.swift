@@ -101,10 +101,11 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     private func isAttentive(_ view: ClusterView, _ decision: Decision, at now: MonotonicInstant) -> Bool {
         if announced != nil || state.powerOff != nil || !decision.gate.isOpen && !decision.gate.isEmpty { return true }
         if decision.wanted.isEvacuation, !Self.workload(on: view.localNode, in: view).isEmpty { return true }
-        return view.peers.contains { node in
-            let word = peerKnowledge(of: node.name, at: now).fresh
-            return word?.powerOff != nil || word?.intent != nil || word?.rung == .evacuate
+        func isUnderWay(_ word: PeerStatement) -> Bool {
+            word.powerOff != nil || word.intent != nil || word.rung == .evacuate
         }
+        return anyPeerSays(isUnderWay)
+            && view.peers.contains { peerKnowledge(of: $0.name, at: now).fresh.map(isUnderWay) == true }
     }
 
     /// What our statement says now; the caller adds sequence number and mode. A request stands in it in mode act alone.
@@ -241,10 +242,10 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         }
         let local: String? = if case .view(let view) = input.cluster { view.localNode } else { nil }
         for statement in input.statements where statement.node != local {
-            if peers[statement.node] == nil {
-                peers[statement.node] = PeerTrack(statement.reading, at: statement.readAt)
+            if let index = peers.index(forKey: statement.node) {
+                peers.values[index].read(statement.reading, at: statement.readAt)
             } else {
-                peers[statement.node]?.read(statement.reading, at: statement.readAt)
+                peers[statement.node] = PeerTrack(statement.reading, at: statement.readAt)
             }
             countMove(of: statement, boot: input.boot)
         }
@@ -331,6 +332,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             view: view, now: input.now, boot: input.boot, configuration: configuration, source: source,
             targets: targets, state: state, replicas: input.assessment.replicas)
         keeper.replicationLinks = input.assessment.replicationLinks
+        guard anyPeerSays({ $0.hold == true }) else { return keeper }
         keeper.heldPeers = view.peers.map(\.name).filter {
             peerKnowledge(of: $0, at: input.now).statement?.hold == true
         }

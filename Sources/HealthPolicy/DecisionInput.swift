@@ -34,7 +34,7 @@ package struct DecisionInput: Codable, Equatable, Sendable {
 package enum ClusterKnowledge: Codable, Equatable, Sendable {
     /// Not asked yet.
     case never
-    case view(ClusterView)
+    indirect case view(ClusterView)
     /// The last attempt failed, one sentence.
     case unreachable(String)
 }

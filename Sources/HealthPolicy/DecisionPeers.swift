@@ -31,7 +31,8 @@ package enum StatementReading: Codable, Equatable, Sendable {
     case absent
     /// Not a statement of this version; the reason in words.
     case malformed(String)
-    case statement(PeerStatement)
+    /// In a box: it is passed on far more often than looked into.
+    indirect case statement(PeerStatement)
 }
 
 /// One peer's statements as they were seen to follow each other. Aged on our own clock only: the sender's time is not
@@ -104,13 +105,25 @@ struct PeerTrack: Codable, Equatable, Sendable {
         if let boot { leftBoots = leftBoots.suffix(15) + [boot] }
     }
 
+    /// Whether a statement stands there, fresh or not, of which this is true.
+    @inline(__always) func says(_ condition: (PeerStatement) -> Bool) -> Bool {
+        guard case .statement(let statement) = content else { return false }
+        return condition(statement)
+    }
+
+    /// When the statement that stands there did not stand there yet; nil if nothing proves that.
+    private var saidAfter: MonotonicInstant? { says { $0.boot == boot && $0.seq == sequence } ? provedAt : nil }
+
+    func isFresh(at now: MonotonicInstant, timeToLive: Duration) -> Bool {
+        saidAfter.map { $0.age(at: now) <= timeToLive } ?? false
+    }
+
     func knowledge(at now: MonotonicInstant, timeToLive: Duration) -> PeerKnowledge {
         switch content {
         case .absent: return .absent
         case .malformed(let text): return .malformed(text)
         case .statement(let statement):
-            guard statement.boot == boot, statement.seq == sequence, let provedAt else { return .unproven(statement) }
-            let age = provedAt.age(at: now)
+            guard let age = saidAfter?.age(at: now) else { return .unproven(statement) }
             return age > timeToLive ? .stale(statement, age: age) : .fresh(statement, age: age)
         }
     }

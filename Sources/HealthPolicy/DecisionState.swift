@@ -200,9 +200,9 @@ package struct DecisionState: Codable, Equatable, Sendable {
         // Words without an end, of a version that took them from a peer.
         moves.removeAll { ($0.nonce?.utf8.count ?? 0) > Self.longestWord }
         fenced.removeAll { $0.nonce.utf8.count > Self.longestWord }
-        moves = Array(moves.suffix(32))
-        fenced = Array(fenced.suffix(16))
-        answeredCauses = Array(answeredCauses.suffix(32))
-        evacuations = evacuations.map { Array($0.suffix(8)) }
+        if moves.count > 32 { moves = moves.suffix(32) }
+        if fenced.count > 16 { fenced = fenced.suffix(16) }
+        if answeredCauses.count > 32 { answeredCauses = answeredCauses.suffix(32) }
+        if let all = evacuations, all.count > 8 { evacuations = all.suffix(8) }
     }
 }

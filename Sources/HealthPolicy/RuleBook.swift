@@ -35,6 +35,8 @@ enum RuleBook {
         return table
     }()
 
+    private static let interpretations = rows.filter { if case .interpretation = $0.trigger { true } else { false } }
+
     private struct EventPlace: Hashable {
         let type: SensorType
         let eventType: EventType
@@ -58,7 +60,7 @@ enum RuleBook {
     }
 
     static func interpretationRule(known: Bool, _ state: SensorState) -> Rule? {
-        rows.first { rule in
+        interpretations.first { rule in
             guard case .interpretation(known, state) = rule.trigger else { return false }
             return true
         }

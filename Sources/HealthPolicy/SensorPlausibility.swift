@@ -49,13 +49,12 @@ extension SensorReading {
         guard value.isFinite else { return .suspect("\(name) gives no number") }
         // A fan at 0 that the BMC does not judge is a fan that is not there.
         if value == 0, state == .unknown { return .unreadable }
-        let words = Evidence.value(value, unit)
-        guard !isMargin, let range = PlausibleRange.row(for: unit ?? .unknown) else { return .plausible }
-        if value < range.lowest || value >= range.limit {
-            return .suspect("\(name) reads \(words), which no hardware has")
+        guard let range = PlausibleRange.row(for: unit ?? .unknown) else { return .plausible }
+        if value < range.lowest || value >= range.limit, !isMargin {
+            return .suspect("\(name) reads \(Evidence.value(value, unit)), which no hardware has")
         }
-        if range.sentinels.contains(value) {
-            return .suspect("\(name) reads exactly \(words), which a BMC gives for no value")
+        if range.sentinels.contains(value), !isMargin {
+            return .suspect("\(name) reads exactly \(Evidence.value(value, unit)), which a BMC gives for no value")
         }
         return .plausible
     }

@@ -123,14 +123,14 @@ extension SensorReading {
 extension String {
     /// The standard library has no substring search for a plain string below macOS 13's and Foundation's own.
     func contains(substring: String) -> Bool {
-        let needle = substring.utf8
-        let hay = utf8
-        guard let head = needle.first else { return true }
-        var rest = hay[...]
-        while let start = rest.firstIndex(of: head) {
-            if rest[start...].starts(with: needle) { return true }
-            rest = rest[start...].dropFirst()
+        var (text, word) = (self, substring)
+        return text.withUTF8 { hay in
+            word.withUTF8 { needle in
+                hay.count >= needle.count
+                    && (0...hay.count - needle.count).contains { start in
+                        needle.indices.allSatisfy { hay[start + $0] == needle[$0] }
+                    }
+            }
         }
-        return false
     }
 }

@@ -44,8 +44,11 @@ package enum SharedCause: String, Codable, Sendable, CaseIterable {
 }
 
 extension Assessment {
+    var hasEnvironmentFinding: Bool { findings.contains { $0.scope == .environment } }
+
     /// In one order.
     package var sharedCauses: [SharedCause] {
+        guard hasEnvironmentFinding else { return [] }
         let found = Set(findings.compactMap(SharedCause.of))
         return SharedCause.allCases.filter(found.contains)
     }

@@ -24,7 +24,7 @@ struct ClusterSide {
     }
 
     /// A statement with what only the checker may know of it.
-    enum StatementText {
+    indirect enum StatementText {
         case absent
         case forged(PeerStatement?)
         case said(PeerStatement, at: SimulatedTime)
