@@ -87,10 +87,16 @@ package struct Assessor: Sendable {
             let count = receivedMeasurements(
                 in: readings, of: report.probe, at: instant, sweep: complete && report.isSweep)
             // A look at the log between two sweeps shows that the BMC answers; a sweep has to show its sensors.
-            let others = readings.count { $0.tellsOfASensor || (!report.isSweep && $0.isOfTheLog) }
+            let tells = readings.contains { reading in
+                guard case .sensor(let sensor) = reading else { return !report.isSweep && reading.isOfTheLog }
+                return reading.tellsOfASensor
+                    && sensors[SensorKey(probe: report.probe, component: sensor.component)]?.suspicion == nil
+            }
+            // A node may have no drive, but no BMC is without a sensor.
+            let asked = readings.isEmpty && report.isSweep && report.probe == "bmc" ? 1 : readings.count
             sense.received(
                 report, at: instant, goodFor: configuration.timeToLive(of: report), believable: believable,
-                read: (others + count.read, readings.count), isMute: ProbeReport.offersNothing(readings))
+                read: (count.read + (tells ? 1 : 0), asked), isMute: ProbeReport.offersNothing(readings))
             senses[report.probe] = sense
             if sense.readCount > 0, !configuration.optionalProbes.contains(report.probe) {
                 relied.insert(report.probe)

@@ -159,17 +159,26 @@ extension Assessor {
             .map { JudgedFinding(finding: $0, lastRead: nil) }
     }
 
-    /// Half of all sensors gone is no inventory change that may pass for health.
+    /// Half of all sensors gone is no inventory change that may pass for health. Nor is it if they, or half of the analog
+    /// ones, went over to nonsense: a few at a time, no single report shows that.
     private func sensorsLostFinding() -> Finding? {
+        let enough = configuration.confirmReadings
+        let gone = sensors.values.filter { $0.readAt != nil && max($0.missed, $0.suspects) >= enough }
+        guard gone.count >= 2 else { return nil }
+        func isTooMany(_ count: Int, of all: Int) -> Bool { count >= 3 ? count * 2 >= all : count == 2 && all == 2 }
         let known = sensors.values.filter { $0.readAt != nil }
-        let gone = known.filter { $0.missed >= configuration.confirmReadings }
-        guard gone.count >= 3, gone.count * 2 >= known.count, let since = gone.compactMap(\.missedSince).max(),
+        let nonsense = gone.filter { $0.missed < enough }
+        guard
+            isTooMany(gone.count, of: known.count)
+                || isTooMany(nonsense.count(where: \.isAnalog), of: known.count(where: \.isAnalog)),
+            let since = gone.compactMap({ $0.missedSince ?? $0.suspectSince }).max(),
             let seen = gone.compactMap(\.readAt).max()
         else { return nil }
+        let words = nonsense.isEmpty ? "any more" : "that can be believed; nonsense ends by good readings alone"
         return Finding(
             rule: BMCRules.sensorsLost, component: Component(kind: .bmc, id: "sensors", name: "sensors"),
             confidence: .confirmed, firstSeen: since, lastSeen: seen,
-            evidence: ["\(gone.count) of \(known.count) sensors give nothing any more"])
+            evidence: ["\(gone.count) of \(known.count) sensors give nothing \(words)"])
     }
 
     private func logFinding() -> Finding? {

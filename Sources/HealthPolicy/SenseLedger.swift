@@ -12,7 +12,7 @@ struct SenseLedger: Sendable {
     private(set) var readingCount = 0
     /// Full passes since this process began.
     private(set) var sweepCount = 0
-    /// Readings of the last full pass that told something.
+    /// Readings of the last full pass that told something; all sensors count as one.
     private(set) var readCount = 0
     private var newestStatus: ProbeOutcome.Status?
     private var newestMessage: String?

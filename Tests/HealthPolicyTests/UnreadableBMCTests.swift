@@ -43,4 +43,33 @@ import Testing
         bench.sensors = []
         #expect(bench.passes(5).health == .unknown, "an empty list is no reading either")
     }
+
+    @Test(arguments: [2, 12])
+    func sensorsThatGoOverToNonsenseOneByOneAreNoHealth(count: Int) {
+        var bench = AssessorBench()
+        let well = (0..<count).map { SensorReading.temperature("T\($0)", 40, number: $0) }
+        let slots = (20..<40).map { SensorReading.driveSlot("Drive \($0)", number: $0) }
+        bench.sensors = well + slots
+        #expect(bench.pass().health == .green)
+        for index in 0..<count { bench.passes(2, .temperature("T\(index)", 255, number: index)) }
+        #expect(bench.assessment.health == .unknown)
+        #expect(bench.assessment.confirmedRules.contains("bmc.sensors-lost"))
+        bench.sensors = well + slots
+        #expect(bench.pass().health == .green)
+    }
+
+    @Test func nothingButNonsenseIsNoPass() {
+        var bench = AssessorBench()
+        bench.sensors = [.temperature("CPU Temp", 255), .inlet(255)]
+        #expect(bench.passes(3).health == .unknown)
+    }
+
+    @Test func anotherSenseDoesNotMakeUpForAnEmptySweep() {
+        var bench = MeasurementBench(requiredProbes: ["bmc"])
+        bench.find(MeasurementBench.drive("sda"))
+        bench.pass()
+        let assessment = bench.pass(only: [], probe: "bmc")
+        #expect(assessment.health == .unknown)
+        #expect(assessment.senses.first?.message == "The bmc probe reports, but none of its devices answers.")
+    }
 }
