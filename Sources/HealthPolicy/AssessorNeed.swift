@@ -174,23 +174,30 @@ extension Assessor {
         }
         let legs = judged.filter { $0.finding.penalty > 0 && $0.key != nil }
         let carried = measured.values.flatMap { $0.uses }.filter { key, _ in legs.contains { $0.key == key } }
-        return judged.map { judgement in
-            var judgement = judgement
-            let finding = judgement.finding
-            guard finding.penalty > 0, let thing = judgement.thing else { return judgement }
-            let isSaid = worst[thing]?.id != finding.id
-            let name = finding.component.name
-            // An array or bond that is short of the very part that is failing.
-            let isOfALeg = carried.contains { key, known in
-                key != judgement.key
-                    && known.use.carries.contains {
-                        $0.redundancy != nil && ($0.name == name || $0.name == finding.component.id)
-                    }
-                    && legs.contains { $0.key == key && $0.finding.penalty >= finding.penalty }
+        var left = worst.mapValues(\.penalty)
+        var result = judged
+        for index in judged.indices.sorted(by: { judged[$0].finding.id < judged[$1].finding.id }) {
+            let finding = judged[index].finding
+            guard finding.penalty > 0, let thing = judged[index].thing else { continue }
+            guard worst[thing]?.id == finding.id else {
+                result[index].finding.penalty = 0
+                continue
             }
-            if isSaid || isOfALeg { judgement.finding.penalty = 0 }
-            return judgement
+            // An array or bond that is short of the very part that is failing is let off what that part has taken. Each
+            // point once, or one more finding would make the score better.
+            let names = [finding.component.name, finding.component.id]
+            let members = carried.filter { key, known in
+                key != judged[index].key
+                    && known.use.carries.contains { $0.redundancy != nil && names.contains($0.name) }
+            }
+            let own = legs.filter { leg in members.contains { $0.key == leg.key } }
+            for leg in own.compactMap(\.thing).sorted() where leg != thing {
+                let points = min(result[index].finding.penalty, left[leg, default: 0])
+                result[index].finding.penalty -= points
+                left[leg, default: 0] -= points
+            }
         }
+        return result
     }
 }
 

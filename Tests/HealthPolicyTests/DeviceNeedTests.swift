@@ -248,4 +248,17 @@ import Testing
         bench.find(Bench.drive("sda"))
         #expect(bench.passes(3).score == HealthScore(points: 85), "its own points, now that no leg has any")
     }
+
+    @Test func aFindingOfTheCommonLegMakesTheScoreNoBetter() {
+        var bench = Bench()
+        let names = ["md0", "md1", "md2"]
+        for name in names {
+            bench.find(Measurement(component: Component(kind: .array, id: name, name: name), states: [.arrayDegraded]))
+        }
+        bench.find(Bench.drive("sda"))
+        bench.use("sda", names.map { Self.mirror(1, name: $0) })
+        #expect(bench.passes(3).score == HealthScore(points: 55))
+        bench.find(Bench.drive("sda", states: [.smartFailed, .memberFailed]))
+        #expect(bench.passes(3).score == HealthScore(points: 55))
+    }
 }
