@@ -76,7 +76,7 @@ package struct Assessor: Sendable {
             return
         }
         var sense = senses[report.probe] ?? SenseLedger(probe: report.probe)
-        let isNews = sense.newest.map { $0 < instant } ?? true
+        let isNews = sense.isNews(report, at: instant)
         let readings = report.outcome.status == .failed ? [] : report.readings
         let complete = report.outcome.status == .complete
         if isNews {

@@ -22,9 +22,21 @@ struct SenseLedger: Sendable {
     /// How long `lastGood` is good for, by the probe's word and the configuration's bound.
     private var goodFor = Duration.zero
     private var sweepGoodFor = Duration.zero
+    /// The last report that was dated after its arrival, by its own word.
+    private var ahead: (observedAt: MonotonicInstant, sequence: UInt64)?
 
     init(probe: String) {
         self.probe = probe
+    }
+
+    /// - Parameter instant: when it was observed, or when it arrived if that is earlier.
+    func isNews(_ report: ProbeReport, at instant: MonotonicInstant) -> Bool {
+        if let ahead {
+            if instant < report.observedAt, report.observedAt <= ahead.observedAt { return false }
+            // The same one again, now that its time has come.
+            if report.observedAt == ahead.observedAt, report.sequence == ahead.sequence { return false }
+        }
+        return newest.map { $0 < instant } ?? true
     }
 
     /// - Parameters:
@@ -36,6 +48,7 @@ struct SenseLedger: Sendable {
         read: (read: Int, of: Int), isMute: Bool = false
     ) {
         newest = instant
+        if instant < report.observedAt { ahead = (report.observedAt, report.sequence) }
         newestStatus = report.outcome.status
         newestMessage = report.outcome.message
         if report.outcome.status != .failed { readingCount = report.readings.count }

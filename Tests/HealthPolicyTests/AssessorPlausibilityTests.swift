@@ -181,4 +181,19 @@ import Testing
             #expect(bench.passes(3).findings.isEmpty)
         }
     }
+
+    @Test(arguments: [2, 3600])
+    func aReportFromTheFutureDoesNotConfirmItself(seconds: Int) {
+        var bench = AssessorBench()
+        bench.pass()
+        let hot = SensorReading.temperature("CPU Temp", 95)
+        let ahead = bench.clock.now.advanced(by: .seconds(seconds))
+        let report = bench.builder.report(at: ahead, sensors: bench.sensors.with(hot))
+        for _ in 1...3 {
+            let now = bench.clock.advance(by: .seconds(1))
+            bench.assessor.received(report, at: now)
+        }
+        #expect(bench.assessment.confirmedRules.isEmpty)
+        #expect(bench.pass(hot).health == .red, "an honest one counts")
+    }
 }
