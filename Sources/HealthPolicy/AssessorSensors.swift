@@ -5,9 +5,11 @@ extension Assessor {
     /// - Parameters:
     ///   - sweep: everything was asked, and not only what was due between two sweeps.
     ///   - complete: everything that was asked answered.
+    ///   - numbered: record and number tell one sensor from another, which in a tool's listing they do not.
     /// - Returns: false if the report as a whole cannot be believed; nothing of it is taken for a reading then.
     mutating func receivedSensors(
-        in readings: [Reading], of probe: String, at instant: MonotonicInstant, sweep: Bool, complete: Bool
+        in readings: [Reading], of probe: String, at instant: MonotonicInstant, sweep: Bool, complete: Bool,
+        numbered: Bool = true
     ) -> Bool {
         let complete = sweep && complete
         let sensorReadings = readings.compactMap { reading -> SensorReading? in
@@ -30,7 +32,8 @@ extension Assessor {
         if !sweep, ReportPlausibility.isAllExtreme(news.values.flatMap { $0 }) { return false }
         sicknesses[probe] = nil
         for (key, group) in groups.sorted(by: { $0.key < $1.key }) {
-            receivedSensor(group.sorted(by: SensorReading.precedes), key: key, at: instant, complete: complete)
+            receivedSensor(
+                group.sorted(by: SensorReading.precedes), key: key, at: instant, complete: complete, numbered: numbered)
         }
         if complete {
             for key in sensors.keys.sorted() where key.probe == probe && groups[key] == nil {
@@ -54,7 +57,7 @@ extension Assessor {
     }
 
     private mutating func receivedSensor(
-        _ readings: [SensorReading], key: SensorKey, at instant: MonotonicInstant, complete: Bool
+        _ readings: [SensorReading], key: SensorKey, at instant: MonotonicInstant, complete: Bool, numbered: Bool
     ) {
         guard let first = readings.first else { return }
         var record = sensors[key] ?? SensorRecord(first)
@@ -63,6 +66,7 @@ extension Assessor {
         for reading in readings.dropFirst() {
             verdict.merge(SensorVerdict(reading, wasPresent: record.wasPresent))
         }
+        if numbered, readings.count > 1 { verdict.suspectContradiction(in: readings, wasPresent: record.wasPresent) }
         switch verdict.quality {
         case .plausible:
             record.wasRead(at: instant)

@@ -33,6 +33,21 @@ struct SensorVerdict {
         if quality != .plausible { quality = other.quality }
     }
 
+    /// Readings of the very same sensor that are judged differently: which of them is true nobody can tell.
+    /// - Parameter readings: in the order of `SensorReading.precedes`.
+    mutating func suspectContradiction(in readings: [SensorReading], wasPresent: Bool) {
+        let judged = readings.map { (reading: $0, verdict: SensorVerdict($0, wasPresent: wasPresent)) }
+            .filter { $0.verdict.quality != .unreadable }
+        for (one, other) in zip(judged, judged.dropFirst()) {
+            guard one.reading.recordID == other.reading.recordID,
+                one.reading.sensorNumber == other.reading.sensorNumber,
+                one.verdict.quality != other.verdict.quality || one.verdict.bad.keys != other.verdict.bad.keys
+            else { continue }
+            quality = .suspect("one report says two different things of \(one.reading.name)")
+            return
+        }
+    }
+
     private mutating func judgeThresholds(_ reading: SensorReading, _ subject: SensorSubject, wasPresent: Bool) {
         let limits = BelievableThresholds(
             reading.thresholds, unit: reading.unit, isMargin: reading.isMargin, hasTurned: wasPresent)

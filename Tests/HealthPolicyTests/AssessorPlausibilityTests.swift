@@ -196,4 +196,21 @@ import Testing
         #expect(bench.assessment.confirmedRules.isEmpty)
         #expect(bench.pass(hot).health == .red, "an honest one counts")
     }
+
+    @Test func oneSensorThatSaysTwoThingsIsSuspect() {
+        var bench = AssessorBench()
+        var hot = SensorReading.temperature("CPU Temp", 95)
+        bench.sensors.append(hot)
+        let assessment = bench.passes(3)
+        #expect(assessment.confirmedRules == ["sensor.implausible"])
+        #expect(assessment.findings.first?.evidence == ["one report says two different things of CPU Temp"])
+        hot.recordID = 99
+        bench.sensors = ReportBuilder.nominalSensors() + [hot]
+        #expect(bench.passes(2).health == .red, "another record is another sensor")
+    }
+
+    @Test func inAFileSensorsMayShareTheirNumbers() {
+        let judged = SnapshotJudge.judge([.sensor(.fan("FAN", 8000)), .sensor(.fan("FAN", 400))])
+        #expect(judged.contains { $0.component.id == "all" })
+    }
 }
