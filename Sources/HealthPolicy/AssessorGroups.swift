@@ -5,11 +5,26 @@ extension Assessor {
     func groupFindings(at now: MonotonicInstant) -> [JudgedFinding] {
         guard sensors.values.contains(where: { !$0.tracks.tracks.isEmpty }) else { return [] }
         let limit = Set(sensors.keys.map(\.probe)).map { readingLimit(of: $0, at: now) }.min() ?? .zero
-        return [fansLost(), suppliesLost()].compactMap { judgement in
+        let groups = [fansLost(), suppliesLost()].compactMap(\.self)
+        guard !groups.isEmpty else { return [] }
+        let standing = rulesAfterRecovery()
+        return groups.map { judgement in
             var judgement = judgement
-            judgement?.limit = limit
+            judgement.limit = limit
+            if !standing.contains(judgement.finding.rule) { judgement.finding.isReceding = true }
             return judgement
         }
+    }
+
+    /// The rules of groups that would still hold if every finding whose newest reading was good were over.
+    private func rulesAfterRecovery() -> [String] {
+        var recovered = self
+        for (key, record) in sensors where record.tracks.tracks.contains(where: \.isReceding) {
+            // A supply without a presence bit is known by its fault alone, and still is one.
+            if worst(of: record, rules: PowerSupplyRules.lost) != nil { recovered.sensors[key]?.wasPresent = true }
+            recovered.sensors[key]?.tracks.remove(where: \.isReceding)
+        }
+        return [recovered.fansLost(), recovered.suppliesLost()].compactMap { $0?.finding.rule }
     }
 
     /// All fans, or at least two that are at least half: one of two is redundancy lost, and its own finding says so.
@@ -111,10 +126,9 @@ extension Assessor {
         else { return nil }
         let component = Component(kind: kind, id: "all", name: name)
         let evidence = [sentence] + parts.map(\.evidence).sorted()
-        var finding = Finding(
+        let finding = Finding(
             rule: rule, component: component, confidence: .confirmed, firstSeen: firstSeen, lastSeen: lastSeen,
             evidence: evidence)
-        if parts.allSatisfy(\.isReceding) { finding.isReceding = true }
         return JudgedFinding(finding: finding, lastRead: lastRead)
     }
 }

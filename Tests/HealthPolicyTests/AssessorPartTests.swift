@@ -195,4 +195,17 @@ import Testing
             #expect(assessment.health == health)
         }
     }
+
+    @Test func aGroupRecedesWhenEnoughOfItReadsWellAgain() throws {
+        func fan(_ number: Int, _ value: Double) -> SensorReading { .fan("FAN \(number)", value, number: number) }
+        var bench = AssessorBench()
+        bench.sensors = (1...4).map { fan($0, 8000) }
+        bench.pass()
+        let lost = bench.passes(2, fan(1, 200), fan(2, 200), fan(3, 200))
+        let rule = try #require(lost.findings.first { $0.component.id == "all" }).rule
+        #expect(bench.pass(fan(1, 8000)).finding(rule)?.isReceding == nil, "two are still lost")
+        let serious = bench.pass(fan(2, 8000)).findings.filter { $0.severity >= .failing }
+        #expect(serious.map(\.isReceding) == [true])
+        #expect(bench.pass(fan(2, 200)).finding(rule)?.isReceding == nil)
+    }
 }
