@@ -86,6 +86,7 @@ package struct Configuration: Equatable, Sendable {
     package enum Weakness: String, Sendable, CaseIterable {
         case noMargin = "no-margin"
         case noBudget = "no-budget"
+        case wideMargin = "wide-margin"
     }
 
     package struct Policy: Equatable, Sendable {

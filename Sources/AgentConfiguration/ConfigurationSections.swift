@@ -108,6 +108,11 @@ extension Configuration.Policy {
             scoreMargin > 0 || acknowledged.contains(.noMargin), [PolicyKeys.scoreMargin.path],
             "`score_margin` = 0 moves a service to a node that is no better, and back: use 1 or more, or say"
                 + " acknowledge = [\"no-margin\"].")
+        // A failing part takes 50 points, and no peer has more than 100.
+        reader.require(
+            scoreMargin <= 50 || acknowledged.contains(.wideMargin), [PolicyKeys.scoreMargin.path],
+            "`score_margin` above 50 keeps a service on a node with a failing part: use 50 or less, or say"
+                + " acknowledge = [\"wide-margin\"].")
         reader.require(
             movesPerDay != nil || acknowledged.contains(.noBudget), [PolicyKeys.movesPerDay.path],
             "`moves_per_day` = \"unlimited\" lets a fault that comes and goes move a service all day: use a number, or"

@@ -56,6 +56,7 @@ import Testing
         ),
         ("[policy]\ngroups = [\"fans\"]", "2:1: `groups` must be \"power-supplies=2\", \"fans=4\" or"),
         ("[policy]\ngroups = [\"data=3:sda,sdb\"]", "2:1: `groups` must be \"power-supplies=2\""),
+        ("[policy]\nscore_margin = 51", "2:1: `score_margin` above 50 keeps a service on a node with a failing part"),
         ("[policy]\nscore_margin = 0", "2:1: `score_margin` = 0 moves a service to a node that is no better, and back"),
         (
             "[policy]\nmoves_per_day = \"unlimited\"",

@@ -114,7 +114,8 @@ import Testing
     @Test func anotherMarginShutsTheGateThatWasOpen() async throws {
         let directory = try TemporaryDirectory()
         _ = try await Self.story(in: directory.path)
-        let answer = try Self.replay(directory.path, Self.shipped + "score_margin = 90\n", directory.path)
+        let answer = try Self.replay(
+            directory.path, Self.shipped + "score_margin = 90\nacknowledge = [\"wide-margin\"]\n", directory.path)
         #expect(answer.outcome == .differs)
         #expect(answer.lines.contains { $0.contains("then: announce -60000") }, "\(answer.lines)")
         #expect(answer.lines.contains { $0.contains("now:  ") && $0.contains("gate closed: peer-better") })
