@@ -65,7 +65,7 @@ package struct ReplicaState: Codable, Hashable, Sendable {
     /// One sentence.
     package var evidence: String
     package var observedAt: MonotonicInstant
-    /// This node has it in use; nil where that could not be read.
+    /// This node has it in use, as read last; nil where that could never be read.
     package var isPrimary: Bool?
     /// The copies on other nodes are whole, whatever the one here is like.
     package var isPeerCurrent: Bool?

@@ -25,6 +25,8 @@ package struct Assessor: Sendable {
     var sensors: [SensorKey: SensorRecord] = [:]
     /// By probe: what everything but a BMC's sensors measures.
     var measured: [String: MeasuredSense] = [:]
+    /// Replicated devices that were there, by name, kept across a restart: silence does not say that they are gone.
+    var knownReplicas: [String: AssessorMemory.Replica] = [:]
     let book: MeasurementBook
     /// What drives counted on the days before, kept across a restart in a file of its own.
     package var driveLedger = DriveLedger()

@@ -40,6 +40,11 @@ extension Assessor {
             forget(probe)
             lifted.append("the silent sense \(probe)")
         }
+        for (name, known) in knownReplicas.sorted(by: { $0.key < $1.key })
+        where measured[known.probe]?.replica(named: name) == nil {
+            knownReplicas[name] = nil
+            lifted.append("the silent replicated device \(name)")
+        }
         turnedAway = nil
         for finding in assess(at: now).findings
         where finding.confidence == .confirmed && finding.severity > .advisory && !remaining.contains(finding.id) {

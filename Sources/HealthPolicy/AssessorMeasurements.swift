@@ -19,6 +19,7 @@ extension Assessor {
             guard let measurement = pending[slot] else { continue }
             pending[slot] = nil
             let verdict = sense.update(slot) { $0.received(measurement, at: instant) }
+            if measurement.component.kind == .replica { sawReplica(sense.records[slot], of: probe) }
             let answered = measurement.condition == .answered
             // That a part was taken out, or that a link carries, is the kernel's own answer.
             let told = answered || measurement.says(.removed) || measurement.says(.carrierUp)
@@ -35,7 +36,10 @@ extension Assessor {
             }
             if today != nil { sense.update(slot) { foretell(measurement, &$0, of: probe, at: instant) } }
         }
-        if sweep { swept(&sense, at: instant) }
+        if sweep {
+            swept(&sense, at: instant)
+            forgetReplicas(goneFrom: sense, of: probe)
+        }
         if !ExtensionLimit.isExtension(probe) { receivedUses(in: readings, &sense, at: instant, sweep: sweep) }
         return (read, readings.count - bare)
     }

@@ -4,6 +4,14 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
     package var acknowledged: SELAcknowledgement
     /// Senses that once told something of this node.
     package var relied: Set<String>
+    /// Replicated devices that were there, by name; nil without any, and in what earlier versions wrote.
+    var replicas: [String: Replica]?
+
+    struct Replica: Codable, Equatable, Sendable {
+        var probe: String
+        /// Its last role; nil if it could never be read.
+        var isPrimary: Bool?
+    }
 
     package init(
         latches: [LatchedFinding] = [], acknowledged: SELAcknowledgement = .none, relied: Set<String> = []
@@ -19,17 +27,21 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         acknowledged = try container.decode(SELAcknowledgement.self, forKey: .acknowledged)
         // Not in what the first version wrote.
         relied = try container.decodeIfPresent(Set<String>.self, forKey: .relied) ?? []
+        replicas = try container.decodeIfPresent([String: Replica].self, forKey: .replicas)
     }
 }
 
 extension Assessor {
     package var memory: AssessorMemory {
-        AssessorMemory(latches: latches, acknowledged: acknowledged, relied: relied)
+        var memory = AssessorMemory(latches: latches, acknowledged: acknowledged, relied: relied)
+        if !knownReplicas.isEmpty { memory.replicas = knownReplicas }
+        return memory
     }
 
     package init(configuration: AssessorConfiguration, memory: AssessorMemory) {
         self.init(
             configuration: configuration, latches: memory.latches, acknowledged: memory.acknowledged,
             relied: memory.relied)
+        knownReplicas = memory.replicas ?? [:]
     }
 }

@@ -2,8 +2,8 @@ internal import HealthModel
 
 extension Assessor {
     /// What the senses say of replicated devices, in order of name; nothing of those that are gone. Those of a sense that fell
-    /// silent are still there, and nothing is known of them.
-    func replicas(fresh: Set<String>) -> [ReplicaState] {
+    /// silent are still there, in their last role, and whether they are in sync is not known.
+    func replicas(fresh: Set<String>, at now: MonotonicInstant) -> [ReplicaState] {
         var found: [ReplicaState] = []
         for (probe, sense) in measured where !ExtensionLimit.isExtension(probe) {
             // By index: a record is large, and hardly any is a replica.
@@ -11,10 +11,43 @@ extension Assessor {
             where sense.records[index].component.kind == .replica
                 && sense.records[index].missed < configuration.confirmReadings
             {
-                found.append(sense.records[index].replica(isFresh: fresh.contains(probe)))
+                var replica = sense.records[index].replica(isFresh: fresh.contains(probe))
+                if replica.isPrimary == nil { replica.isPrimary = knownReplicas[replica.name]?.isPrimary }
+                found.append(replica)
             }
         }
+        for (name, known) in knownReplicas where !found.contains(where: { $0.name == name }) {
+            found.append(
+                ReplicaState(
+                    name: name, sync: .unknown,
+                    evidence: "\(name) was there, and the \(known.probe) probe does not tell of it now; if it was "
+                        + "taken away for good, forewarn clear on this node lets it go",
+                    observedAt: now, isPrimary: known.isPrimary))
+        }
         return found.sorted { ($0.name, $0.evidence) < ($1.name, $1.evidence) }
+    }
+
+    mutating func sawReplica(_ record: MeasurementRecord, of probe: String) {
+        guard !ExtensionLimit.isExtension(probe) else { return }
+        let name = record.component.id
+        let isPrimary = record.readAt == nil ? knownReplicas[name]?.isPrimary : record.isSaid(.replicaPrimary)
+        knownReplicas[name] = AssessorMemory.Replica(probe: probe, isPrimary: isPrimary)
+    }
+
+    /// After a sweep. One that could not ask for the devices has no names for them, and does not say that any is gone.
+    mutating func forgetReplicas(goneFrom sense: MeasuredSense, of probe: String) {
+        for (name, known) in knownReplicas where known.probe == probe {
+            guard sense.replica(named: name)?.missed ?? .max >= configuration.confirmReadings,
+                !sense.records.contains(where: { $0.component.kind == .replica && $0.readAt == nil && $0.missed == 0 })
+            else { continue }
+            knownReplicas[name] = nil
+        }
+    }
+}
+
+extension MeasuredSense {
+    func replica(named name: String) -> MeasurementRecord? {
+        record(of: ComponentKey(Component(kind: .replica, id: name, name: name)))
     }
 }
 
@@ -94,5 +127,5 @@ extension MeasurementRecord {
             isSource: isSaid(.resyncSource) ? true : isSaid(.resyncTarget) ? false : nil)
     }
 
-    private func isSaid(_ state: StateName) -> Bool { replicaWords.contains(state.rawValue) }
+    fileprivate func isSaid(_ state: StateName) -> Bool { replicaWords.contains(state.rawValue) }
 }

@@ -97,8 +97,8 @@ extension GateKeeper {
         let isManaged = view.replicated.contains(where: \.isDRBD)
         return replicas.filter { replica in
             guard let isPrimary = replica.isPrimary else { return !isManaged }
-            // In a resync the source may have the only good copy, whoever uses it.
-            return [isPrimary, replica.isSource].contains(source == view.localNode)
+            // In a resync the source may have the only good copy, whoever uses it. An old role may have changed.
+            return (replica.sync == .unknown || [isPrimary, replica.isSource].contains(source == view.localNode))
                 && !view.replicated.contains { $0.device == replica.name }
         }
     }
