@@ -14,20 +14,24 @@ enum ReplicationReading {
     static func resources(in cib: CIBReading) -> [ReplicatedResource] {
         guard let section = cib.tree.element(at: ["configuration", "resources"]) else { return [] }
         var found: [ReplicatedResource] = []
-        // What is promoted is judged once, as the clone.
+        // What is promoted is judged as the clone, once for each member with a copy of its own.
         var inside: Set<String> = []
         for clone in section.descendants("clone") + section.descendants("master") where promotable(clone) {
             guard let id = clone["id"] else { continue }
-            let primitive = clone.descendants("primitive").first
-            inside.formUnion(clone.descendants("primitive").compactMap { $0["id"] })
-            let type = primitive.flatMap { agent($0, templates: section) }
-            let parameters = primitive.map { CIBReading.parameters(of: $0) } ?? [:]
-            found.append(
-                ReplicatedResource(
-                    id: id, why: "promotable clone", agent: type, primitive: primitive?["id"],
-                    device: parameters["drbd_resource"],
-                    // mysql-common.sh: a score of max_slave_lag less the seconds that it is behind.
-                    fullScore: type?.hasSuffix(":mysql") == true ? Int(parameters["max_slave_lag"] ?? "3600") : nil))
+            let members = clone.descendants("primitive")
+            inside.formUnion(members.compactMap { $0["id"] })
+            if members.isEmpty { found.append(ReplicatedResource(id: id, why: "promotable clone")) }
+            for (place, primitive) in members.enumerated() where place == 0 || hasCopy(primitive, in: cib, section) {
+                let type = agent(primitive, templates: section)
+                let parameters = CIBReading.parameters(of: primitive)
+                found.append(
+                    ReplicatedResource(
+                        id: id, why: "promotable clone", agent: type, primitive: primitive["id"],
+                        device: parameters["drbd_resource"],
+                        // mysql-common.sh: a score of max_slave_lag less the seconds that it is behind.
+                        fullScore: type?.hasSuffix(":mysql") == true ? Int(parameters["max_slave_lag"] ?? "3600") : nil)
+                )
+            }
         }
         for bundle in section.descendants("bundle") where bundle.children.contains(where: promotedBundle) {
             if let id = bundle["id"] { found.append(ReplicatedResource(id: id, why: "promotable clone")) }
@@ -40,6 +44,22 @@ enum ReplicationReading {
                 ReplicatedResource(id: id, why: why, agent: agent(primitive, templates: section), primitive: id))
         }
         return found
+    }
+
+    /// A member of a promotable group that is known to replicate, or shows that it is promoted. Any other never gives a promotion
+    /// score, and would close the gate for good.
+    private static func hasCopy(_ primitive: XMLTree, in cib: CIBReading, _ section: XMLTree) -> Bool {
+        let type = agent(primitive, templates: section)?.split(separator: ":").last?.lowercased() ?? ""
+        if type == "drbd" || databases.contains(type) { return true }
+        let isPromoted = primitive.descendants("op").contains {
+            $0["name"] == "promote" || ["Promoted", "Master"].contains($0["role"])
+        }
+        let score = "master-\(primitive["id"] ?? "")"
+        return isPromoted
+            || cib.nodeNames.contains { node in
+                [cib.transientAttributes(of: node), cib.permanentAttributes(of: node)].flatMap(\.keys)
+                    .contains { $0 == score || $0.hasPrefix("\(score):") }
+            }
     }
 
     /// Its data comes along with a file system that is bound to it, or with a replicated device, and those are judged by themselves

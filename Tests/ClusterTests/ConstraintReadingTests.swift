@@ -80,6 +80,21 @@ import Testing
         #expect(found.map(\.id) == judged)
     }
 
+    @Test func everyMemberOfAPromotedGroupWithACopyIsJudged() throws {
+        let text = """
+            <cib><configuration><resources><master id="all"><group id="g">
+            <primitive id="drbd" class="ocf" provider="linbit" type="drbd"/>
+            <primitive id="db" class="ocf" provider="heartbeat" type="pgsql"/>
+            <primitive id="mail" class="ocf" provider="heartbeat" type="MailTo"/>
+            <primitive id="own" class="ocf" provider="site" type="own">
+            <operations><op id="o" name="monitor" role="Promoted"/></operations></primitive>
+            </group></master></resources></configuration></cib>
+            """
+        let found = ReplicationReading.resources(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))
+        #expect(found.map(\.primitive) == ["drbd", "db", "own"])
+        #expect(found.map(\.id) == ["all", "all", "all"])
+    }
+
     @Test func aPromotedDeviceIsJudgedOnceAndByItsName() throws {
         let text = """
             <cib><configuration><crm_config/><nodes/><resources>
