@@ -34,6 +34,10 @@ extension Configuration {
         package var replication: [String: String]
         /// What smartctl does not find by itself.
         package var controllerDrives: [ControllerDrive]
+        /// Mounts that the workload uses though no resource of the cluster names them.
+        package var neededMounts: [String]
+        /// Mounts that are not needed even beside a resource that does not say where its data is.
+        package var unneededMounts: [String]
     }
 
     package struct NIC: Equatable, Sendable {
@@ -67,7 +71,9 @@ extension Configuration.Senses {
             interval: reader.value(SenseKeys.diskInterval), closeInterval: reader.value(SenseKeys.diskCloseInterval),
             deadline: reader.value(SenseKeys.diskDeadline), ignored: reader.value(SenseKeys.diskIgnored),
             alsoDrives: reader.value(SenseKeys.diskAlso), replication: Self.stacking(&reader),
-            controllerDrives: reader.value(SenseKeys.diskControllerDrives).compactMap { ControllerDrive($0) })
+            controllerDrives: reader.value(SenseKeys.diskControllerDrives).compactMap { ControllerDrive($0) },
+            neededMounts: reader.value(SenseKeys.diskNeededMounts),
+            unneededMounts: reader.value(SenseKeys.diskUnneededMounts))
         sensors = Configuration.Schedule(
             interval: reader.value(SenseKeys.sensorsInterval), deadline: reader.value(SenseKeys.sensorsDeadline))
         nic = Configuration.NIC(

@@ -20,6 +20,12 @@ enum SenseKeys {
     static let diskControllerDrives = Key<[String]>.names(
         "disk", "controller_drives", [], .controllerDrive,
         "Drives behind a RAID controller that `smartctl --scan` does not find. Only where smartctl is installed.")
+    static let diskNeededMounts = Key<[String]>.names(
+        "disk", "needed_mounts", [], .absolutePath,
+        "Mounts that the workload uses though no resource of the cluster names them.")
+    static let diskUnneededMounts = Key<[String]>.names(
+        "disk", "unneeded_mounts", [], .absolutePath,
+        "Mounts that are not needed even beside a resource that does not say where its data is.")
 
     // MARK: - sensors, memory
 
@@ -65,6 +71,7 @@ enum SenseKeys {
     static let all = [
         diskInterval.description, diskCloseInterval.description, diskDeadline.description, diskIgnored.description,
         diskAlso.description, diskReplication.description, diskControllerDrives.description,
+        diskNeededMounts.description, diskUnneededMounts.description,
         sensorsInterval.description, sensorsDeadline.description, nicInterval.description,
         nicDeadline.description, nicReplication.description, nicService.description, nicCorosync.description,
         memoryInterval.description, memoryDeadline.description, systemInterval.description,

@@ -45,7 +45,7 @@ package actor ClusterReader {
             nodes: monitor.nodes.map { NodeView($0, in: cib, statement: statements[$0.name]) },
             resources: CloneReach(cib).marked(monitor.resources),
             fencePaths: FencePathReading(cib: cib, monitor: monitor).paths(),
-            replicated: ReplicationReading.resources(in: cib),
+            replicated: ReplicationReading.resources(in: cib), paths: PathReading.paths(in: cib),
             constraints: ConstraintReading.constraints(in: cib), revision: CIBReading.revision(of: cib.tree))
     }
 

@@ -105,7 +105,7 @@ enum ReplicationReading {
         name.hasPrefix("master-") || name == "readable" || name.hasSuffix("-status") && !name.hasPrefix("#")
     }
 
-    private static func agent(_ primitive: XMLTree, templates section: XMLTree) -> String? {
+    static func agent(_ primitive: XMLTree, templates section: XMLTree) -> String? {
         let template = primitive["template"].flatMap { id in
             section.descendants("template").first { $0["id"] == id }
         }

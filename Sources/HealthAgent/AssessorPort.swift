@@ -8,6 +8,8 @@ package protocol AssessorPort: Sendable {
     mutating func clear(at now: MonotonicInstant) -> ClearResult
     /// Findings of these rules only advise.
     mutating func demote(_ rules: [String])
+    /// The cluster was read.
+    mutating func workloadUses(_ paths: WorkloadPaths?)
     /// What must outlive the daemon.
     var memory: AssessorMemory { get }
     /// What a drive's own tests said; nil of anything else.
@@ -30,6 +32,7 @@ extension AssessorPort {
 
 extension AssessorPort {
     package mutating func demote(_ rules: [String]) {}
+    package mutating func workloadUses(_ paths: WorkloadPaths?) {}
 }
 
 extension Assessor: AssessorPort {}

@@ -179,6 +179,7 @@ extension DecisionLoop {
             unchangedAt = nil
             cluster = .view(view)
             lastView = view
+            assessor.workloadUses(view.paths)
             hadEarlierLife = hadEarlierLife ?? StatementBook.speaks(view.local?.statement, from: time.boot)
             statements.read(view)
             // What was simulated before is not what is there now.

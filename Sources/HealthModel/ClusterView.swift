@@ -17,6 +17,8 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var fencePaths: [FencePath]
     /// Resources for which a move needs an answer about replicated data, and why.
     package var replicated: [ReplicatedResource]
+    /// nil in what earlier versions wrote.
+    package var paths: WorkloadPaths?
     /// What makes a change of health do nothing.
     package var constraints: [ConstraintView]
     /// Which state of the CIB this is, as `ActuatorVerb.revision` tells it; nil if the CIB did not say.
@@ -28,7 +30,7 @@ package struct ClusterView: Codable, Equatable, Sendable {
         observedAt: MonotonicInstant, localNode: String, dc: String?, quorate: Bool, maintenanceMode: Bool,
         transition: TransitionState, stonithEnabled: Bool, stonithAction: String?, symmetric: Bool,
         healthStrategy: String?, healthBase: Int?, nodes: [NodeView], resources: [ResourceView],
-        fencePaths: [FencePath], replicated: [ReplicatedResource],
+        fencePaths: [FencePath], replicated: [ReplicatedResource], paths: WorkloadPaths? = nil,
         constraints: [ConstraintView] = [], revision: String? = nil
     ) {
         self.observedAt = observedAt
@@ -46,6 +48,7 @@ package struct ClusterView: Codable, Equatable, Sendable {
         self.resources = resources
         self.fencePaths = fencePaths
         self.replicated = replicated
+        self.paths = paths
         self.constraints = constraints
         self.revision = revision
     }

@@ -31,6 +31,8 @@ package struct Assessor: Sendable {
     /// What drives counted on the days before, kept across a restart in a file of its own.
     package var driveLedger = DriveLedger()
     var today: NodeDay?
+    /// As the cluster said last; nil while it was never read.
+    private(set) var paths: WorkloadPaths?
     var log = LogRecord()
 
     package init(
@@ -63,6 +65,9 @@ package struct Assessor: Sendable {
 
     /// From now on the findings of these rules, and of no others, only advise.
     package mutating func demote(_ rules: [String]) { demoted = Set(rules) }
+
+    /// The cluster was read.
+    package mutating func workloadUses(_ paths: WorkloadPaths?) { self.paths = paths }
 
     /// Takes in one report. A report that is not newer than the one before is no second reading: only its log entries
     /// are looked at, because an entry that is lost is lost for good.

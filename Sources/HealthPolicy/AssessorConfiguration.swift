@@ -20,6 +20,10 @@ package struct AssessorConfiguration: Codable, Equatable, Sendable {
     package var replicationLinks: [String]?
     /// Groups that the hardware does not tell; nil in what earlier versions recorded.
     package var groups: [PartGroup]?
+    /// Paths that a person says the workload uses; nil without any.
+    package var neededMounts: [String]?
+    /// Mounts that a person says no resource uses without naming them; nil without any.
+    package var unneededMounts: [String]?
 
     /// Numbers below 1 become 1, and the window is never shorter than K.
     package init(

@@ -101,7 +101,7 @@ extension Assessor {
             guard serious.contains(key) || record.isDown else { continue }
             failing[key] = failing[key] == true || record.isDown
         }
-        let need = DeviceNeed(uses: uses, failing: failing)
+        let need = DeviceNeed(uses: uses, failing: failing, mounts: paths.map { MountNeed($0, configuration) })
         return raw.map { judgement in
             guard let key = judgement.key, judgement.finding.consequence != .corruptsData else { return judgement }
             var judgement = judgement
@@ -118,6 +118,7 @@ extension Assessor {
                 }
             case .unused:
                 judgement.finding.lower(to: .advisory, because: "nothing that is known to be used rests on it")
+            case .idle(let words): judgement.finding.lower(to: .advisory, because: words)
             case .spare(let words): judgement.finding.lower(to: .degraded, because: words)
             case .needed(let words):
                 if judgement.finding.rule == LinkRules.carrierLost, isOnlyLinkOfAService(key, uses) {

@@ -3,6 +3,8 @@ internal import HealthModel
 /// What losing a component would cost, from what depends on it and what else of it is failing at the same time.
 struct DeviceNeed: Sendable {
     private let uses: [ComponentKey: DeviceUse]
+    /// nil while the cluster was never read: every mount is needed.
+    private let mounts: MountNeed?
     /// Members of each group that are failing, by group.
     private var legs: [Group: [ComponentKey: Bool]] = [:]
     /// How many components are known to carry each group.
@@ -25,6 +27,8 @@ struct DeviceNeed: Sendable {
         case unknown
         /// Known to carry nothing that is known to be used.
         case unused
+        /// It carries only mounts that nobody would miss; the words say why.
+        case idle(String)
         /// Everything that it carries goes on without it; the words say why.
         case spare(String)
         /// Something would be lost.
@@ -32,8 +36,9 @@ struct DeviceNeed: Sendable {
     }
 
     /// - Parameter failing: components with a confirmed failing finding, and whether they are out of work already.
-    init(uses: [ComponentKey: DeviceUse], failing: [ComponentKey: Bool]) {
+    init(uses: [ComponentKey: DeviceUse], failing: [ComponentKey: Bool], mounts: MountNeed?) {
         self.uses = uses
+        self.mounts = mounts
         for (key, use) in uses {
             for carried in use.carries {
                 guard let redundancy = carried.redundancy else { continue }
@@ -48,16 +53,20 @@ struct DeviceNeed: Sendable {
     }
 
     func need(of key: ComponentKey) -> Need {
-        guard let use = uses[key] else { return .unknown }
-        let used = use.carries.filter(\.isUsed)
-        guard !used.isEmpty else { return .unused }
+        guard let use = uses[key] else { return need(ofFileSystem: key) }
+        let used = used(of: use)
+        guard !used.isEmpty else {
+            guard let mounts, let mount = use.carries.first(where: { $0.kind == .mount }) else { return .unused }
+            return .idle(mounts.words(ofIdle: mount.name))
+        }
+        let doubt = mounts?.doubt(of: use).map { "; \($0)" } ?? ""
         var words: Set<String> = []
         for carried in used {
             guard let shields = shields(of: carried, in: use, depth: 0) else {
-                return .needed("\(carried.words) rests on it alone")
+                return .needed("\(carried.words) rests on it alone\(doubt)")
             }
             if let broken = shields.filter({ !survives($0) }).min(by: { $0.name < $1.name }) {
-                return .needed(brokenWords(broken))
+                return .needed(brokenWords(broken) + doubt)
             }
             for shield in shields { words.insert(shieldWords(shield)) }
         }
@@ -67,6 +76,18 @@ struct DeviceNeed: Sendable {
     /// Whether `key` carries the array or bond of that name.
     func carries(_ key: ComponentKey, groupNamed name: String) -> Bool {
         uses[key]?.carries.contains { $0.redundancy != nil && $0.name == name } ?? false
+    }
+
+    private func used(of use: DeviceUse) -> [Carried] {
+        use.carries.filter { $0.isUsed && mounts?.isIdle($0, in: use) != true }
+    }
+
+    /// A file system fails with its drive, and is missed no more than that. Its name alone does not tell: it may be mounted twice.
+    private func need(ofFileSystem key: ComponentKey) -> Need {
+        guard let mounts, key.kind == ComponentKind.fileSystem.rawValue else { return .unknown }
+        let below = uses.values.filter { use in use.carries.contains { $0.kind == .mount && $0.name == key.id } }
+        guard !below.isEmpty, below.allSatisfy({ used(of: $0).isEmpty }) else { return .unknown }
+        return .idle(mounts.words(ofIdle: key.id))
     }
 
     // MARK: - Groups

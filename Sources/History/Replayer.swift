@@ -77,6 +77,7 @@ package struct Replayer: Sendable {
         case .view(let view):
             cluster = .view(view)
             summary.node = view.localNode
+            assessor.workloadUses(view.paths)
             previews = []
         case .unreachable(let message): cluster = .unreachable(message)
         case .statement(let statement): statements[statement.node] = statement
@@ -109,6 +110,7 @@ package struct Replayer: Sendable {
         engine = DecisionEngine(configuration: decision, resuming: chapter.engine)
         assessor = Assessor(configuration: assessing, memory: chapter.memory)
         assessor.demote(chapter.demoted)
+        if case .view(let view) = chapter.cluster { assessor.workloadUses(view.paths) }
         assessment = assessor.assess(at: instant)
         cluster = chapter.cluster
         statements = Dictionary(chapter.statements.map { ($0.node, $0) }, uniquingKeysWith: { $1 })

@@ -12,5 +12,9 @@ extension AssessorConfiguration {
             readingTimeToLive: policy.readingTimeToLive, longestTimeToLive: policy.longestReadingTimeToLive)
         replicationLinks = configuration.senses.nic.replication
         if !policy.groups.isEmpty { groups = policy.groups }
+        let disk = configuration.senses.disk
+        let needed = disk.neededMounts + configuration.senses.system.writes
+        if !needed.isEmpty { neededMounts = needed }
+        if !disk.unneededMounts.isEmpty { unneededMounts = disk.unneededMounts }
     }
 }

@@ -82,6 +82,8 @@ func problems(_ text: String) -> [String] {
             also = ["loop1"]
             replication = ["drbd0=sdb1", "drbd1=sdb2"]
             controller_drives = ["/dev/sda megaraid,8"]
+            needed_mounts = ["/data"]
+            unneeded_mounts = ["/mnt/usb-backup"]
             [sensors]
             interval = "31s"
             deadline = "3s"

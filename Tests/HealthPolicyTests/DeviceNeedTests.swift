@@ -29,6 +29,25 @@ import Testing
         #expect(assessment(nil).health == .red)
     }
 
+    @Test(arguments: [
+        ("/mnt/a", "/mnt/ab", false), ("/variant", "/dev/sdb", false), ("/mnt/a", "/mnt/a/db", true),
+        ("/mnt/a", "/mnt/", true), ("/mnt/a", "/dev/my-vg/a", true), ("/mnt/a", "/dev/mapper/my--vg-a", true),
+        ("/", "/data", true), ("/var/lib", "/data", true),
+    ])
+    func theClusterSaysWhichMountsAreNeeded(mount: String, path: String, isNeeded: Bool) {
+        var bench = Bench()
+        bench.find(Bench.drive("sda", states: [.smartFailed]))
+        bench.use(
+            "sda",
+            [Carried(kind: .mapper, name: "my--vg-a", on: []), Carried(kind: .mount, name: mount, on: ["my--vg-a"])])
+        bench.passes(3)
+        #expect(bench.assessment.health == .red)
+        bench.assessor.workloadUses(WorkloadPaths(named: [path]))
+        #expect(bench.assessment.health == (isNeeded ? .red : .green))
+        let words = bench.assessment.finding("drive.smart-failed")?.evidence.last ?? ""
+        #expect(words.contains("disk.needed_mounts") != isNeeded)
+    }
+
     @Test func aMirrorThatIsWholeMakesItDegraded() {
         let assessment = assessment([Self.mirror(), Carried(kind: .mount, name: "/srv")])
         #expect(assessment.health == .yellow)

@@ -61,6 +61,7 @@ struct ClusterModel: Sendable {
     var nodes: [String: Node]
     var services: [Service] = []
     var replicated: [ReplicatedResource] = []
+    var paths = WorkloadPaths()
     var quorate = true
     var maintenance = false
     var stonithEnabled = true

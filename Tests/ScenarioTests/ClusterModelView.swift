@@ -14,7 +14,8 @@ extension ClusterModel {
                     maintenance: node.maintenance, pending: node.pending, shutdown: false, isDC: name == dc,
                     transientHealth: node.transient, permanentHealth: node.permanent, otherHealthTotal: node.other,
                     standbyMark: node.standby?.mark, statement: node.statement, attributes: attributes(of: name))
-            }, resources: resources, fencePaths: fencePaths, replicated: replicated, constraints: constraints)
+            }, resources: resources, fencePaths: fencePaths, replicated: replicated, paths: paths,
+            constraints: constraints)
     }
 
     /// Promotion scores as `crm_master` writes them, and what a line of the case says.

@@ -117,6 +117,8 @@ extension World {
             case "free":
                 model.services[index].bans = [:]
                 model.services[index].prefers = [:]
+            case "names": model.paths.named.append(arguments(1)[0])
+            case "may-use-any-path": model.paths.untold.append(id)
             case "does-not-stop": model.services[index].failsToStop = true
             case "stops-again": model.services[index].failsToStop = false
             case "fails-on": model.services[index].failsOn.insert(arguments(1)[0])

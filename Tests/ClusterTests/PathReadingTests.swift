@@ -1,0 +1,25 @@
+import HealthModel
+import Testing
+
+@testable import Cluster
+
+@Suite struct PathReadingTests {
+    @Test func pathsAreToldAndSecretsAreNot() throws {
+        let text = """
+            <cib><configuration><resources>
+            <template id="t" class="ocf" provider="heartbeat" type="Filesystem"><instance_attributes>
+            <nvpair name="device" value="/dev/sdb1"/></instance_attributes></template>
+            <primitive id="fs" template="t"><instance_attributes><rule/>
+            <nvpair name="directory" value="/data"/></instance_attributes></primitive>
+            <primitive id="db" class="ocf" provider="heartbeat" type="mysql"><instance_attributes>
+            <nvpair name="datadir" value="/db"/><nvpair name="disk_passwd" value="/secret"/>
+            <nvpair name="pin" value="/secret"/><nvpair name="binary" value="/bin/db -p secret"/>
+            </instance_attributes></primitive>
+            <primitive id="web" class="systemd" type="nginx"/>
+            <primitive id="fence" class="stonith" type="fence_forewarn"/>
+            </resources></configuration></cib>
+            """
+        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))
+        #expect(paths == WorkloadPaths(named: ["/data", "/db", "/dev/sdb1"], untold: ["db", "web"]))
+    }
+}
