@@ -38,6 +38,7 @@ extension Assessor {
         sensors.flatMap { key, record -> [JudgedFinding] in
             guard !record.tracks.tracks.isEmpty else { return [] }
             return findings(of: record.tracks, limit: readingLimit(of: key.probe, at: now))
+                .map { weighedAgainstSecondSource($0, of: record, at: now) }
         }
     }
 

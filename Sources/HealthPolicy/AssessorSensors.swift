@@ -72,6 +72,9 @@ extension Assessor {
             record.wasRead(at: instant)
             if verdict.isPresent { record.wasPresent = true }
             record.trends.read(first, at: instant)
+            if !verdict.bad.isEmpty {
+                record.contradictedUpTo = readings.count == 1 ? SecondSource.ceiling(for: first) : nil
+            }
             apply(verdict, to: &record, key: key, at: instant)
         case .suspect(let sentence):
             record.wasSuspect(sentence, at: instant)

@@ -24,6 +24,9 @@ struct MeasurementRecord: Sendable {
     private(set) var replicaWords: [String] = []
     /// Of a drive: what its own tests said last.
     private(set) var tests: DriveTests?
+    /// Of a temperature inside a processor: what it read last.
+    private(set) var dieCelsius: Double?
+    private let isDie: Bool
     var tracks = TrackSet()
     private var counters = CounterBook()
     var trends = TrendSet()
@@ -32,6 +35,7 @@ struct MeasurementRecord: Sendable {
         self.component = component
         rows = shelf.rows
         watched = shelf.watched
+        isDie = SecondSource.chip(of: component) != nil
         seenAt = instant
     }
 
@@ -66,6 +70,7 @@ struct MeasurementRecord: Sendable {
                 serial = "\(number) \(measurement.identity["model"] ?? "")"
             }
             if component.kind == .drive { tests = DriveTests(measurement) }
+            if isDie { dieCelsius = measurement.quantities.first { $0.name == .input && $0.unit == .celsius }?.value }
             trends.read(measurement, at: instant)
         }
         return MeasurementVerdict(

@@ -23,6 +23,8 @@ struct SensorRecord: Sendable {
     var suspicion: String?
     /// Its presence bit was set in an earlier pass, or the fan was seen turning.
     var wasPresent = false
+    /// Celsius up to which a `SecondSource` contradicts its newest bad reading; nil if none does.
+    var contradictedUpTo: Double?
     var tracks = TrackSet()
     var trends = TrendSet()
 

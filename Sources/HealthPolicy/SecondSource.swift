@@ -1,0 +1,85 @@
+internal import HealthModel
+
+/// A processor's temperature is read twice: by the BMC, and by the kernel from the processor itself. Where the BMC calls
+/// critical what the kernel finds cool, one of them is wrong: worth a look, and no move. In any doubt the BMC's word stands.
+enum SecondSource {
+    /// Our own reader of hwmon; an extension contradicts nothing.
+    static let probe = "sensors"
+    /// Celsius below the BMC's critical threshold. More than the largest offset between a package's control temperature and
+    /// its die in the table of Linux drivers/hwmon/k10temp.c (27).
+    static let distance = 30.0
+    /// Celsius. A running processor that reads less has a sensor or a driver that is wrong.
+    static let coldest = 10.0
+
+    /// "CPU Temp", "CPU1_TEMP", "02-CPU 1". One word more ("CPU1 VR Temp", "CPU Margin") may be another thing.
+    static func isDie(_ component: Component) -> Bool {
+        guard component.kind == .temperature else { return false }
+        let fillers: Set<Substring> = ["temp", "temperature", "die", "package", "pkg"]
+        let words = component.name.lowercased().split { !$0.isLetter }.filter { !fillers.contains($0) }
+        return words == ["cpu"] || words == ["proc"] || words == ["processor"]
+    }
+
+    /// The most celsius that contradict this reading; nil if nothing does.
+    static func ceiling(for reading: SensorReading) -> Double? {
+        guard reading.unit == .celsius, isDie(reading.component) else { return nil }
+        let limits = BelievableThresholds(reading.thresholds, unit: .celsius, isMargin: false)
+        return limits[.upperCritical].map { $0 - distance }
+    }
+
+    /// "coretemp-isa-0000" for a temperature inside a processor; nil for everything else.
+    static func chip(of component: Component) -> Substring? {
+        guard component.kind == .temperature, component.id.hasPrefix("coretemp-") || component.id.hasPrefix("k10temp-")
+        else { return nil }
+        return component.id.prefix { $0 != "/" }
+    }
+
+    /// Of both drivers temp1 is the package as a whole (Documentation/hwmon/coretemp.rst, k10temp.rst).
+    static func isPackage(_ component: Component) -> Bool { component.id.hasSuffix("/temp1") }
+}
+
+extension Assessor {
+    /// The finding of a BMC's sensor, only degraded if the processors contradict it. That takes as many points as the
+    /// warning which it hides.
+    func weighedAgainstSecondSource(
+        _ judged: JudgedFinding, of record: SensorRecord, at now: MonotonicInstant
+    ) -> JudgedFinding {
+        let finding = judged.finding
+        guard finding.severity == .failing, !finding.latched, finding.consequence != .corruptsData,
+            record.subject == .temperature, record.tracks[finding.rule]?.rule.family == "temperature.high",
+            let ceiling = record.contradictedUpTo,
+            let hottest = hottestProcessor(since: finding.firstSeen, at: now), hottest.celsius <= ceiling
+        else { return judged }
+        var judged = judged
+        judged.finding.severity = .degraded
+        judged.finding.consequence = .none
+        if finding.penalty > 0 { judged.finding.penalty = ScoreTable.penalty(.degraded, finding.scope) }
+        judged.finding.evidence.append(
+            "hwmon contradicts it: \(hottest.name) reads \(Evidence.value(hottest.celsius, .celsius)), "
+                + "and no processor reads more")
+        judged.finding.advice = "Compare the BMC's reading with the processor's own; one of them is wrong."
+        return judged
+    }
+
+    /// nil unless every processor is known to be well: nothing tells which of them a BMC's sensor means.
+    private func hottestProcessor(
+        since: MonotonicInstant, at now: MonotonicInstant
+    ) -> (name: String, celsius: Double)? {
+        let limit = readingLimit(of: SecondSource.probe, at: now)
+        var chips: Set<Substring> = []
+        var packages = 0
+        var all: [(name: String, celsius: Double)] = []
+        for record in measured[SecondSource.probe]?.records ?? [] {
+            guard let chip = SecondSource.chip(of: record.component) else { continue }
+            guard record.condition == .answered, record.missed == 0, record.tracks.tracks.isEmpty,
+                let readAt = record.readAt, readAt >= since, readAt.age(at: now) <= limit,
+                let celsius = record.dieCelsius, celsius >= SecondSource.coldest
+            else { return nil }
+            chips.insert(chip)
+            if SecondSource.isPackage(record.component) { packages += 1 }
+            all.append((record.component.name, celsius))
+        }
+        let sockets = sensors.values.count { $0.readAt != nil && SecondSource.isDie($0.component) }
+        guard packages == chips.count, packages >= sockets else { return nil }
+        return all.max { ($0.celsius, $0.name) < ($1.celsius, $1.name) }
+    }
+}

@@ -1,0 +1,72 @@
+import HealthModel
+import HealthPolicy
+import HealthTestKit
+import Testing
+
+@Suite struct SecondSourceTests {
+    private var bench = AssessorBench()
+
+    /// The kernel reads one temperature of each processor now.
+    @discardableResult
+    private mutating func read(
+        _ values: [Double], driver: String = "coretemp", index: Int = 1, probe: String = "sensors"
+    ) -> Assessment {
+        let now = bench.clock.now
+        let readings = values.enumerated().map { place, value in
+            Reading.measurement(
+                HwmonFeature(
+                    chip: "\(driver)-isa-000\(place)", kind: .temperature, index: index, values: ["input": value]
+                )
+                .measurement)
+        }
+        bench.assessor.received(
+            ProbeReport(
+                probe: probe, source: "hwmon", sequence: 1, observedAt: now, wallTime: 0, durationMilliseconds: 1,
+                outcome: .complete, readings: readings), at: now)
+        return bench.assessor.assess(at: now)
+    }
+
+    @Test(arguments: [85.0, 95, 101]) mutating func whatIsContradictedCountsAsTheWarning(celsius: Double) throws {
+        bench.passes(3, .temperature("CPU Temp", celsius))
+        let assessment = read([40, 60])
+        let finding = try #require(assessment.findings.first)
+        #expect(assessment.health == .yellow && assessment.score?.points == 85)
+        #expect(finding.consequence == .none)
+        let says = finding.evidence.contains { $0.hasPrefix("hwmon contradicts it: coretemp-isa-0001 temp1 reads 60") }
+        #expect(says == (celsius > 90))
+    }
+
+    @Test(arguments: [[], [61], [40, 94], [0], [40, 3_892_314]] as [[Double]])
+    mutating func everyProcessorHasToBeCool(values: [Double]) {
+        bench.passes(3, .temperature("CPU Temp", 95))
+        #expect(read(values).health == .red)
+    }
+
+    @Test(arguments: ["CPU1 VR Temp", "CPU Margin", "CPU1 DIMM Temp", "Temp"])
+    mutating func anotherThingIsNotContradicted(name: String) {
+        bench.passes(3, .temperature(name, 95, number: 40))
+        #expect(read([40, 40]).health == .red)
+    }
+
+    @Test(arguments: [("nct6793", 1, "sensors"), ("coretemp", 2, "sensors"), ("coretemp", 1, "x-mine")])
+    mutating func anotherSourceDoesNotContradict(driver: String, index: Int, probe: String) {
+        bench.passes(3, .temperature("CPU Temp", 95))
+        #expect(read([40], driver: driver, index: index, probe: probe).health == .red)
+    }
+
+    @Test mutating func aProcessorThatTheKernelDoesNotShowMayBeHot() {
+        bench.passes(3, .temperature("CPU2 Temp", 95, number: 40))
+        #expect(read([40]).health == .red)
+    }
+
+    @Test mutating func aReadingOfBeforeSaysNothing() {
+        read([40])
+        #expect(bench.passes(3, .temperature("CPU Temp", 95)).health == .red)
+    }
+
+    @Test mutating func aStaleReadingSaysNothing() {
+        bench.passes(3, .temperature("CPU Temp", 95))
+        #expect(read([40], driver: "k10temp").health == .yellow)
+        #expect(bench.passes(11).health == .red)
+    }
+}
