@@ -25,21 +25,7 @@ extension World {
                 OperatorRequest(node: words[words.startIndex], reason: words.last), owner: "root"
             ) { transcript.say(node, "verdict: \($0.message)") }
             wake(node)
-        case "clear", "drain":
-            guard let node = words.first, let loop = station(node)?.loop else { throw fail("no such agent") }
-            let request = OperatorRequest(node: node, reason: "test", dryRun: head == "drain")
-            let transcript = transcript
-            let emit: ProgressSink = { line in
-                let gate = (line.gate ?? []).filter { $0.verdict != .yes }
-                    .map { "\n\($0.verdict.rawValue): \($0.question): \($0.evidence)" }.joined()
-                transcript.say(node, "\(head) \(line.event.rawValue): \(line.message)\(gate)")
-            }
-            if head == "clear" {
-                await loop.clear(request, owner: "root", emit)
-            } else {
-                await loop.drain(request, owner: "root", emit)
-            }
-            wake(node)
+        case "clear", "drain", "undrain", "hold", "unhold": try await order(head, Array(words), fail)
         default:
             if scenario.nodes.contains(head) {
                 try await nodeEvent(head, Array(words), fail)
@@ -49,6 +35,39 @@ extension World {
                 throw fail("\(head) is no node, no service and no word of the format")
             }
         }
+    }
+
+    /// A person's command, given on the node that it is for.
+    private mutating func order(_ verb: String, _ words: [String], _ fail: Failing) async throws {
+        guard let node = words.first, let loop = station(node)?.loop else { throw fail("no such agent") }
+        let isLive = verb == "drain" && words == [node, "now"]
+        let duration = verb == "hold" && words.count == 3 && words[1] == "for" ? words[2] : nil
+        guard words.count == 1 || isLive || duration != nil else { throw fail("too many words for \(verb)") }
+        let request = OperatorRequest(
+            node: node, reason: "test", duration: duration, dryRun: verb == "drain" && !isLive)
+        let transcript = transcript
+        let emit: ProgressSink = { line in
+            // An order waits in real time, while the cluster's stands still: the watching ends, and what was done stands.
+            guard line.event != .progress else {
+                withUnsafeCurrentTask { task in if let task { task.cancel() } }
+                return
+            }
+            let gate = (line.gate ?? []).filter { $0.verdict != .yes }
+                .map { "\n\($0.verdict.rawValue): \($0.question): \($0.evidence)" }.joined()
+            transcript.say(node, "\(verb) \(line.event.rawValue): \(line.message)\(gate)")
+        }
+        await withDiscardingTaskGroup { group in
+            group.addTask {
+                switch verb {
+                case "clear": await loop.clear(request, owner: "root", emit)
+                case "drain": await loop.drain(request, owner: "root", emit)
+                case "undrain": await loop.undrain(request, owner: "root", emit)
+                case "hold": await loop.hold(request, owner: "root", emit)
+                default: await loop.unhold(request, owner: "root", emit)
+                }
+            }
+        }
+        wake(node)
     }
 
     func station(_ name: String) -> Station? { stations.first { $0.name == name } }
