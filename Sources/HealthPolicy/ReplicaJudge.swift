@@ -35,6 +35,16 @@ struct ReplicaJudge: Sendable {
         return ReplicaVerdict(verdict, state.evidence, age: state.observedAt.age(at: now))
     }
 
+    /// What the judges read of a node whose copy is in sync; each looks at its own.
+    static func attributesInSync(of resource: ReplicatedResource) -> [String: String] {
+        let primitive = resource.primitive ?? resource.id
+        var attributes = [
+            "\(primitive)-data-status": "STREAMING|SYNC", "\(primitive)-status": "HS:sync", readable: "1",
+        ]
+        attributes["master-\(primitive)"] = "INFINITY"
+        return attributes
+    }
+
     // MARK: - The judges
 
     /// DRBD: by its own status where this node reads it, else by the resource agent's promotion score: 10000 means local

@@ -41,6 +41,18 @@ struct WhatIfStage {
         bench.passes(5)
     }
 
+    /// The disk sense tells of the DRBD device r0.
+    mutating func readReplica(_ states: [StateName]) {
+        let replica = Measurement(component: Component(kind: .replica, id: "r0", name: "r0"), states: states)
+        for _ in 0..<5 {
+            bench.passes(1)
+            let report = ProbeReport(
+                probe: "disk", source: "test", sequence: UInt64(now.nanoseconds / 1_000_000_000), observedAt: now,
+                wallTime: 0, durationMilliseconds: 1, outcome: .complete, readings: [.measurement(replica)])
+            bench.assessor.received(report, at: report.observedAt)
+        }
+    }
+
     var whatIf: WhatIf {
         var agent = a
         agent.observe(pair, at: now)
@@ -93,7 +105,7 @@ struct WhatIfStage {
             b.run(&pair, at: now)
             pair.transient["node-b"] = 0
         case .fencePathProved: pair.fencingProved = true
-        case .replicaInSync: pair.replicated = []
+        case .replicaInSync: readReplica([.replicaInSync, .replicaPeerCurrent, .replicaPrimary])
         case .replicationLinkWorks: a.assessment.replicationLinks = []
         case .holdLifted: a.engine.setHold(nil)
         case .peerHoldLifted:

@@ -166,4 +166,39 @@ import Testing
         #expect(whatIf.partsLeftOut > 400)
         #expect(whatIf.answers.contains { $0.prospect.wanted == .powerOff })
     }
+
+    @Test func aDeviceThatResyncsIsWaitedFor() {
+        var stage = WhatIfStage()
+        stage.pair.replicated = [
+            ReplicatedResource(id: "data", why: "promotable clone", agent: "ocf:linbit:drbd", device: "r0")
+        ]
+        stage.readReplica([.resyncSource, .replicaPrimary])
+        stage.read(.temperature("CPU Temp", 95))
+        stage.turn()
+        let whatIf = stage.whatIf
+        #expect(whatIf.present.gate.closed.map(\.question) == [.replicaInSync])
+        let answer = whatIf.answers.first { $0.alternatives.contains([.replicaInSync]) }
+        #expect(answer?.prospect.does == .publishes(RungValue.evacuate), "\(words(whatIf))")
+        let done = stage.carryOut([.replicaInSync])
+        #expect(done == .publishes(RungValue.evacuate))
+    }
+
+    @Test func aReplicaInSyncMendsNoLink() {
+        var stage = WhatIfStage()
+        stage.pair.replicated = [ReplicatedResource(id: "db", why: "promotable clone", agent: "ocf:heartbeat:pgsql")]
+        stage.read(.temperature("CPU Temp", 95))
+        stage.turn()
+        var agent = stage.a
+        agent.observe(stage.pair, at: stage.now)
+        var input = agent.input(at: stage.now)
+        input.assessment.replicationLinks = [
+            ReplicationLink(name: "eth1", condition: .fails, evidence: "it is down", observedAt: stage.now)
+        ]
+        let situation = Situation(engine: agent.engine, assessor: nil, input: input, lastView: nil)
+        #expect(
+            situation.supposing([.replicaInSync]).prospect().gate.closed.map(\.question) == [.replicationLinkHealthy])
+        #expect(
+            situation.supposing([.replicaInSync, .replicationLinkWorks]).prospect().does
+                == .publishes(RungValue.evacuate))
+    }
 }

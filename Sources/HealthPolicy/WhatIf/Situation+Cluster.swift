@@ -20,6 +20,20 @@ extension Situation {
         }
     }
 
+    /// Devices and resource agents say what they say of a copy that has caught up. What never tells still does not.
+    mutating func bringReplicasInSync() {
+        for index in input.assessment.replicas.indices {
+            input.assessment.replicas[index].sync = .inSync
+            input.assessment.replicas[index].isSource = nil
+            input.assessment.replicas[index].evidence = "supposed"
+        }
+        guard let view else { return }
+        for resource in view.replicated {
+            let said = ReplicaJudge.attributesInSync(of: resource)
+            for peer in view.peers { change(peer.name) { $0.attributes.merge(said) { _, new in new } } }
+        }
+    }
+
     mutating func isWell(_ node: String, score: Int) {
         change(node) { view in
             if case .integer(let value) = view.transientHealth, value > RungValue.evacuate { return }

@@ -11,6 +11,8 @@ package struct Situation: Sendable {
     let lastView: ClusterView?
     /// Findings that are taken to be over, where they rest on no reading.
     private var ended: Set<String> = []
+    /// What is supposed of replication: no reading bears it out, so that it is said again of each new assessment.
+    private var replication: [Hypothesis] = []
 
     /// - Parameter input: what the last decision was made from; the cluster is taken to be as it was last read, and its
     ///   view and previews to be as young as the answer.
@@ -107,6 +109,7 @@ package struct Situation: Sendable {
     /// - Parameter hypotheses: time passes after everything else has happened, whatever their order.
     package func supposing(_ hypotheses: [Hypothesis]) -> Situation {
         var copy = self
+        copy.replication += hypotheses.filter { $0 == .replicaInSync || $0 == .replicationLinkWorks }
         for hypothesis in hypotheses where !hypothesis.isLater { copy.suppose(hypothesis) }
         if hypotheses.contains(where: \.isOfTheHardware) { copy.assess() }
         // So that the engine has seen it before time passes.
@@ -118,6 +121,7 @@ package struct Situation: Sendable {
     private mutating func assess() {
         guard let assessor else { return }
         input.assessment = assessor.assess(at: input.now, without: ended)
+        for hypothesis in replication { suppose(hypothesis) }
     }
 
     private mutating func suppose(_ hypothesis: Hypothesis) {
@@ -145,8 +149,11 @@ package struct Situation: Sendable {
         case .peerSpeaks(let node): say(of: node) { _ in }
         case .peerIsWell(let node, let score): isWell(node, score: score)
         case .peerEnvironmentEnds(let node): say(of: node) { $0.environment = nil }
-        case .replicaInSync: view?.replicated = []
-        case .replicationLinkWorks: input.assessment.replicationLinks = []
+        case .replicaInSync: bringReplicasInSync()
+        case .replicationLinkWorks:
+            for index in input.assessment.replicationLinks.indices {
+                input.assessment.replicationLinks[index].condition = .works
+            }
         case .fencePathProved(let node): proveFencing(of: node)
         case .holdLifted: engine.setHold(nil)
         case .peerHoldLifted(let node): say(of: node) { $0.hold = nil }
