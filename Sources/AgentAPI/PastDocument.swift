@@ -16,10 +16,13 @@ package struct PastDocument: Codable, Equatable, Sendable {
         /// Seconds since 1970: when it was found first, and when enough readings agreed.
         package var firstSeen: Double
         package var confirmedAt: Double?
+        /// Points that it took from the score; nil in what earlier versions wrote.
+        package var penalty: Int?
 
         package init(
             finding: String, rule: String, component: String, severity: String, confidence: String, scope: String,
-            consequence: String, latched: Bool, evidence: [String], firstSeen: Double, confirmedAt: Double?
+            consequence: String, latched: Bool, evidence: [String], firstSeen: Double, confirmedAt: Double?,
+            penalty: Int? = nil
         ) {
             self.finding = finding
             self.rule = rule
@@ -32,6 +35,7 @@ package struct PastDocument: Codable, Equatable, Sendable {
             self.evidence = evidence
             self.firstSeen = firstSeen
             self.confirmedAt = confirmedAt
+            self.penalty = penalty
         }
     }
 

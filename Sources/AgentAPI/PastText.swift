@@ -32,10 +32,11 @@ package enum PastText {
     private static func finding(_ found: PastDocument.Found) -> [String] {
         let latched = found.latched ? ", latched" : ""
         let confirmed = found.confirmedAt.map { ", confirmed at \(ExplainText.time($0))" } ?? ""
+        let points = found.penalty.map { ", \($0) points" } ?? ""
         let consequence = found.consequence == "none" ? "" : ", \(found.consequence)"
         return [
             "  \(found.component): \(found.severity) of the \(found.scope)\(consequence), \(found.confidence)\(latched), "
-                + "since \(ExplainText.time(found.firstSeen))\(confirmed) [\(found.finding)]"
+                + "since \(ExplainText.time(found.firstSeen))\(confirmed)\(points) [\(found.finding)]"
         ] + found.evidence.map { "      seen     \($0)" }
     }
 

@@ -13,6 +13,7 @@ struct Chronicle: Sendable {
 
     private var known: [String: Finding] = [:]
     private var health: NodeHealth?
+    private var points: Int?
     /// What the decision rests on, and the steps that were written down since it has been so: an action that is refused
     /// again and again alternates with the waiting in between.
     private var situation: String?
@@ -32,6 +33,10 @@ struct Chronicle: Sendable {
             if before == nil { notes.append(note(.firstBad, finding, finding.evidence.first ?? finding.rule)) }
             if finding.confidence == .confirmed, before?.confidence != .confirmed {
                 notes.append(note(.confirmed, finding, finding.evidence.first ?? finding.rule))
+            } else if let before, !Chronicle.weighsTheSame(before, finding) {
+                let words =
+                    "\(finding.severity.rawValue), \(finding.confidence.rawValue)\(finding.latched ? ", latched" : "")"
+                notes.append(note(.changed, finding, "\(finding.id) is now \(words), \(finding.penalty) points"))
             }
         }
         for finding in known.values.sorted(by: { $0.id < $1.id }) where present[finding.id] == nil {
@@ -48,8 +53,20 @@ struct Chronicle: Sendable {
                         detail: ["from": .string(before), "to": .string(assessment.health.rawValue), "score": score]))
             }
             health = assessment.health
+        } else if let score = assessment.score?.points, score != points {
+            notes.append(
+                Note(
+                    kind: .score, message: "This node is still \(assessment.health.rawValue), with \(score) points",
+                    detail: ["score": .integer(Int64(score))]))
         }
+        points = assessment.score?.points
         return notes
+    }
+
+    /// Evidence and times change with every reading, and are no transition.
+    private static func weighsTheSame(_ one: Finding, _ other: Finding) -> Bool {
+        one.severity == other.severity && one.confidence == other.confidence && one.scope == other.scope
+            && one.consequence == other.consequence && one.latched == other.latched && one.penalty == other.penalty
     }
 
     private func note(_ kind: JournalEntry.Kind, _ finding: Finding, _ message: String) -> Note {
@@ -60,6 +77,7 @@ struct Chronicle: Sendable {
                 "component": .string(finding.component.name), "severity": .string(finding.severity.rawValue),
                 "confidence": .string(finding.confidence.rawValue), "scope": .string(finding.scope.rawValue),
                 "consequence": .string(finding.consequence.rawValue), "latched": .bool(finding.latched),
+                "penalty": .integer(Int64(finding.penalty)),
                 "evidence": .array(finding.evidence.map(JSONValue.string)),
                 "observed_ms": .integer(finding.lastSeen.nanoseconds / 1_000_000),
             ])

@@ -52,6 +52,8 @@ struct JournalPast: Sendable {
     }
 
     private mutating func judge(_ kind: JournalEntry.Kind, _ entry: JournalDocument) {
+        // Earlier versions wrote no points, and a score only with a colour: the last one holds no longer.
+        if entry.detail["confidence"]?.string == "confirmed", entry.detail["penalty"]?.whole == nil { score = nil }
         switch kind {
         case .start:
             // Whatever is still there is written down again.
@@ -64,11 +66,12 @@ struct JournalPast: Sendable {
             otherwise = nil
             actions = []
         case .mode: mode = entry.detail["mode"]?.string
-        case .firstBad, .confirmed: find(entry, confirmed: kind == .confirmed)
+        case .firstBad, .confirmed, .changed: find(entry, confirmed: kind == .confirmed)
         case .gone: entry.detail["finding"]?.string.map { found[$0] = nil }
         case .health:
             health = entry.detail["to"]?.string ?? "unknown"
             score = entry.detail["score"]?.whole
+        case .score: score = entry.detail["score"]?.whole
         case .decision:
             decision = entry
             otherwise = nil
@@ -94,7 +97,8 @@ struct JournalPast: Sendable {
             latched: entry.detail["latched"]?.truth ?? false,
             evidence: JournalStore.unfolded(entry).detail["evidence"]?.strings ?? [],
             firstSeen: known?.firstSeen ?? entry.wallTime,
-            confirmedAt: known?.confirmedAt ?? (confirmed ? entry.wallTime : nil))
+            confirmedAt: known?.confirmedAt ?? (confirmed ? entry.wallTime : nil),
+            penalty: entry.detail["penalty"]?.whole)
     }
 
     // MARK: - The answer

@@ -165,6 +165,23 @@ import Testing
         #expect(await entries() == 1)
     }
 
+    @Test func scoreAndFindingsAreFollowedWithinOneColour() async throws {
+        let stage = await AgentStage()
+        await stage.settle()
+        var heat = Judge.heat()
+        stage.judge.say(.red, [heat])
+        await stage.pass(.seconds(10))
+        (heat.severity, heat.latched, heat.penalty) = (.failed, true, 70)
+        stage.judge.say(.red, [heat])
+        await stage.pass(.seconds(20))
+        let then = try #require(await past(stage, stage.clock.time.wall()))
+        #expect(then.score == 30)
+        let found = try #require(then.findings.first)
+        #expect(found.severity == "failed" && found.latched && found.penalty == 70)
+        #expect(await stage.journal.count(.changed) == 1)
+        #expect(await stage.journal.count(.score) == 1)
+    }
+
     /// The action ends after the time that is asked for.
     @Test func anActionThatWasBegunIsToldToItsEnd() async throws {
         let stage = await AgentStage()
