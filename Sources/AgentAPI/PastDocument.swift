@@ -46,6 +46,10 @@ package struct PastDocument: Codable, Equatable, Sendable {
     package var begins: Double
     /// When the daemon had started that ran then; nil if the journal begins later than it.
     package var startedAt: Double?
+    /// The daemon did not run then: when it had stopped.
+    package var stoppedAt: Double?
+    /// The daemon ended without a word some time after this, and may not have run then: all else is as of this time.
+    package var lastSignOfLife: Double?
     /// nil where the journal does not say.
     package var mode: String?
     package var health: String

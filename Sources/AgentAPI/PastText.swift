@@ -1,10 +1,22 @@
 /// What stood at a time that is over, for a person.
 package enum PastText {
     package static func lines(_ past: PastDocument) -> [String] {
+        let head = "\(past.node) at \(ExplainText.time(past.at)) UTC: "
+        let journal = ["Journal around that time (UTC)"] + past.journal.map { entry($0, past.at) }
+        if let stopped = past.stoppedAt {
+            return [head + "unknown; the daemon was not running, it had stopped at \(ExplainText.time(stopped))"]
+                + journal
+        }
         let score = past.score.map { ", score \($0)" } ?? ""
-        var lines = [
-            "\(past.node) at \(ExplainText.time(past.at)) UTC: \(past.health)\(score); mode \(past.mode ?? "unknown")"
-        ]
+        let state = "\(past.health)\(score); mode \(past.mode ?? "unknown")"
+        var lines = [head + state]
+        if let last = past.lastSignOfLife {
+            lines = [
+                head
+                    + "the daemon may not have been running; last sign of life at \(ExplainText.time(last)), then a start without a stop",
+                "As of that sign: \(state)",
+            ]
+        }
         lines += past.alarms.map { "ALARM  \($0)" }
         if let started = past.startedAt { lines.append("The daemon had run since \(ExplainText.time(started))") }
         if let hold = past.hold { lines.append("Hold: \(ExplainText.time(hold.wallTime)) \(hold.message)") }
@@ -24,9 +36,7 @@ package enum PastText {
             lines.append("Alarms of the hour before (whether one was over by then is not written down)")
             lines += past.alarmsSaid.map { entry($0, past.at) }
         }
-        lines.append("Journal around that time (UTC)")
-        lines += past.journal.map { entry($0, past.at) }
-        return lines
+        return lines + journal
     }
 
     private static func finding(_ found: PastDocument.Found) -> [String] {
@@ -46,9 +56,10 @@ package enum PastText {
         let wanted = decision.detail["wanted"]?.string ?? "unknown"
         let held = decision.detail["held"]?.string ?? "unknown"
         let isDone = decision.detail["carried_out"] == .bool(true) || decision.detail["carried_out"]?.string == "true"
+        let title = past.lastSignOfLife == nil ? "Decision in force" : "Last decision written down"
         let only = isDone || step == "wait" ? "" : ", only recorded"
         var lines = [
-            "Decision in force, of \(ExplainText.time(decision.wallTime)): \(step)\(only)",
+            "\(title), of \(ExplainText.time(decision.wallTime)): \(step)\(only)",
             "  why      \(decision.message)", "  rung     \(held), \(wanted) called for",
         ]
         if !past.gate.isEmpty {

@@ -152,6 +152,10 @@ package actor DecisionLoop {
         await noteMode()
     }
 
+    package func stopped() async {
+        await recorder.note(.stop, node: localNode, "forewarnd stopped", [:])
+    }
+
     // MARK: - What is known
 
     var localNode: String { lastView?.localNode ?? settings.node ?? "this node" }

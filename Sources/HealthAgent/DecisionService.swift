@@ -26,6 +26,7 @@ package struct DecisionService: Service {
             }
         }
         notifier.stopping()
+        await loop.stopped()
     }
 
     private func work(_ group: inout DiscardingTaskGroup) async {

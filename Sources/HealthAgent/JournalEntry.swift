@@ -11,6 +11,7 @@ package struct JournalEntry: Equatable, Sendable {
         }
 
         package static let start = Kind(rawValue: "start")
+        package static let stop = Kind(rawValue: "stop")
         package static let mode = Kind(rawValue: "mode")
         package static let firstBad = Kind(rawValue: "reading.first-bad")
         package static let confirmed = Kind(rawValue: "finding.confirmed")

@@ -7,6 +7,7 @@ struct JournalPast: Sendable {
     private(set) var begins: Double?
 
     private var started: JournalDocument?
+    private var stoppedAt: Double?
     private var mode: String?
     private var health = "unknown"
     private var score: Int?
@@ -55,9 +56,10 @@ struct JournalPast: Sendable {
         // Earlier versions wrote no points, and a score only with a colour: the last one holds no longer.
         if entry.detail["confidence"]?.string == "confirmed", entry.detail["penalty"]?.whole == nil { score = nil }
         switch kind {
-        case .start:
+        case .start, .stop:
             // Whatever is still there is written down again.
-            started = entry
+            started = kind == .start ? entry : nil
+            stoppedAt = kind == .stop ? entry.wallTime : nil
             mode = entry.detail["mode"]?.string
             health = "unknown"
             score = nil
@@ -110,7 +112,7 @@ struct JournalPast: Sendable {
             (order.firstIndex(of: found.severity) ?? order.count, found.finding)
         }
         let decision = decision.map(JournalStore.unfolded)
-        return PastDocument(
+        var document = PastDocument(
             node: node, at: at, begins: begins, startedAt: started?.wallTime, mode: mode, health: health, score: score,
             findings: found.values.sorted { rank($0) < rank($1) }, decision: decision,
             gate: decision?.detail["gate"]?.answers ?? [],
@@ -119,6 +121,11 @@ struct JournalPast: Sendable {
             hold: hold.map(JournalStore.unfolded), actions: actions.map(JournalStore.unfolded),
             journal: (before + after).map(JournalStore.unfolded),
             changes: otherwise.map(JournalStore.unfolded)?.detail["changes"]?.strings ?? [])
+        document.stoppedAt = stoppedAt
+        if stoppedAt == nil, after.first?.kind == JournalEntry.Kind.start.rawValue {
+            document.lastSignOfLife = before.last?.wallTime
+        }
+        return document
     }
 }
 

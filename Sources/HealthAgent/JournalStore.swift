@@ -17,9 +17,10 @@ package struct JournalStore: JournalPort {
         if case .object(let members) = entry.detail {
             for (key, value) in members { detail[key] = JournalStore.text(value) }
         }
-        journal.note(
-            JournalRecord(
-                at: entry.at, wall: entry.wallTime, kind: entry.kind.rawValue, message: entry.message, detail: detail))
+        let record = JournalRecord(
+            at: entry.at, wall: entry.wallTime, kind: entry.kind.rawValue, message: entry.message, detail: detail)
+        // The process ends after its last entry, and would take along what still waits.
+        if entry.kind == .stop { _ = await journal.keep(record) } else { journal.note(record) }
         let status = journal.status
         if let message = status.message { throw JournalTrouble(message: message, lost: status.lost) }
     }

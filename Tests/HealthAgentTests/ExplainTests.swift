@@ -182,6 +182,22 @@ import Testing
         #expect(await stage.journal.count(.score) == 1)
     }
 
+    @Test(arguments: [true, false]) func nothingIsInForceBetweenTwoLives(stops: Bool) async throws {
+        let stage = await AgentStage()
+        await stage.loop.started()
+        await stage.settle()
+        if stops { await stage.loop.stopped() }
+        stage.clock.advance(.seconds(600))
+        await stage.loop.started()
+        let then = try #require(await past(stage, stage.clock.time.wall() - 300))
+        let text = PastText.lines(then)
+        #expect(text[0].contains(stops ? "was not running" : "last sign of life at"))
+        #expect(!text.contains { $0.hasPrefix("Decision in force") })
+        #expect((then.decision == nil) == stops)
+        let again = try #require(await past(stage, stage.clock.time.wall()))
+        #expect(again.stoppedAt == nil && again.lastSignOfLife == nil)
+    }
+
     /// The action ends after the time that is asked for.
     @Test func anActionThatWasBegunIsToldToItsEnd() async throws {
         let stage = await AgentStage()

@@ -43,6 +43,7 @@ import Testing
             try await tasks.waitForAll()
         }
         #expect(await stage.journal.count(.start) == 1)
+        #expect(await stage.journal.count(.stop) == 1)
         // A stop changes nothing in the cluster.
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("publish -6") || $0.hasPrefix("standby") })
     }
