@@ -6,7 +6,7 @@ enum StatementReason {
     /// Findings that are named; of the rest only how many there are.
     private static let named = 2
     /// Closed for a moment while something goes on.
-    private static let passing: [GateQuestion] = [.clusterReachable, .noTransition, .everythingMoves]
+    private static let passing: [GateQuestion] = [.clusterReachable, .noTransition]
 
     /// "evacuate: CPU Temp temperature.upper-critical; stopped by peer-agent-fresh"; nil where nothing is wrong. Nothing in
     /// it counts: what stands is the same text.
@@ -17,7 +17,9 @@ enum StatementReason {
         }
         let more = causes.count > named ? " and \(causes.count - named) more" : ""
         let why = causes.isEmpty ? "" : ": " + causes.prefix(named).joined(separator: ", ") + more
-        let shut = decision.gate.closed.map(\.question).filter { !passing.contains($0) }
+        // A simulation that failed is tried again; its no lasts until a person changes something.
+        let shut = decision.gate.closed.filter { $0.question != .everythingMoves || $0.verdict == .no }.map(\.question)
+            .filter { !passing.contains($0) }
         let stopped = shut.isEmpty ? "" : "; stopped by " + shut.map(\.rawValue).joined(separator: ", ")
         return plain(decision.wanted.rawValue + why + stopped)
     }
