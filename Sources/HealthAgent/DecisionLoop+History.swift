@@ -47,7 +47,7 @@ extension DecisionLoop {
             .chapter(
                 HistoryChapter(
                     boot: time.boot, node: localNode, mode: settings.mode.rawValue, isStart: isStart, engine: engine,
-                    memory: assessor.memory, demoted: ledger.demoted, day: NodeDay(wall: wall, boot: time.boot)?.day,
+                    memory: assessor.memory, demoted: ledger.belowFloor, day: NodeDay(wall: wall, boot: time.boot)?.day,
                     wall: wall - Double(now.nanoseconds) / 1e9, assessor: history.assessor,
                     cluster: clusterWithoutWords,
                     statements: statements.all, previews: previews)), at: now)

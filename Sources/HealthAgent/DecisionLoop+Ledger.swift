@@ -38,8 +38,8 @@ extension DecisionLoop {
     private func judge(_ number: Int, _ verdict: DecisionLedger.Verdict, owner: String) async -> DecisionLedger.Entry? {
         let before = Set(ledger.demoted)
         guard let entry = ledger.judge(number, verdict) else { return nil }
-        assessor.demote(ledger.demoted)
-        record(.demoted(ledger.demoted))
+        assessor.demote(ledger.belowFloor)
+        record(.demoted(ledger.belowFloor))
         troubles["demoted"] = Self.demotion(ledger)
         await recorder.note(
             .verdict, node: localNode,
@@ -100,11 +100,19 @@ extension DecisionLoop {
 
     /// A rule that demoted itself says so for as long as it is so.
     static func demotion(_ ledger: DecisionLedger) -> String? {
-        let words = ledger.demoted.compactMap { rule in
-            ledger.tallies[rule].map { "\(rule) (right in \($0.right) of \($0.total))" }
+        func sentence(_ beginning: String, _ rules: [String]) -> [String] {
+            let words = rules.compactMap { rule in
+                ledger.tallies[rule].map { "\(rule) (right in \($0.right) of \($0.total))" }
+            }
+            return words.isEmpty ? [] : ["\(beginning): \(words.joined(separator: ", "))"]
         }
-        return words.isEmpty
-            ? nil : "By their verdicts these rules only advise now and move nothing: \(words.joined(separator: ", "))"
+        let demoted = ledger.demoted
+        let sentences =
+            sentence("By their verdicts these rules only advise now and move nothing", demoted)
+            + sentence(
+                "These rules were wrong more often than right, but what can corrupt data still leads to a power-off",
+                ledger.belowFloor.filter { !demoted.contains($0) })
+        return sentences.isEmpty ? nil : sentences.joined(separator: ". ")
     }
 }
 

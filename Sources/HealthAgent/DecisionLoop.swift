@@ -99,7 +99,7 @@ package actor DecisionLoop {
         lastMode = state.mode
         ledger = state.ledger ?? DecisionLedger()
         var assessor = makeAssessor(state.assessor)
-        assessor.demote(ledger.demoted)
+        assessor.demote(ledger.belowFloor)
         self.assessor = assessor
         assessment = assessor.assess(at: time.now())
         turnedAt = time.now()

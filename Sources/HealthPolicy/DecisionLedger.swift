@@ -145,9 +145,17 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     }
 
     /// Rules that were wrong too often, in order.
-    package var demoted: [String] {
+    package var belowFloor: [String] {
         tallies.filter { $0.value.total >= Self.demotionVerdicts && $0.value.precision < Self.demotionPrecision }
             .map(\.key).sorted()
+    }
+
+    /// Those of them that only advise: what can corrupt data is acted on whatever its record.
+    package var demoted: [String] {
+        belowFloor.filter { id in
+            let rule = RuleBook.rule(id) ?? MeasurementBook.standard.rows.first { $0.rule.id == id }?.rule
+            return rule?.consequence != .corruptsData
+        }
     }
 }
 

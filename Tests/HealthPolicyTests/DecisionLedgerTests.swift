@@ -93,4 +93,10 @@ import Testing
         #expect(!ledger.isNews(causes: ["x.y/fan/1", "x.y/fan/2"], moves: true))
         #expect(ledger.isNews(causes: ["x.y/fan/2"], moves: true))
     }
+
+    @Test(arguments: ["memory.uncorrectable-error", "memory.edac-uncorrected"])
+    func whatCorruptsDataIsNotCalledDemoted(rule: String) {
+        let ledger = ledger(Array(repeating: .falseAlarm, count: 4), rule: rule)
+        #expect(ledger.belowFloor == [rule] && ledger.demoted.isEmpty)
+    }
 }
