@@ -9,7 +9,7 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var causes: [String]
         package var rules: [String]
         package var value: Int
-        /// false: it was only recorded.
+        /// false: it was only recorded, or stopped.
         package var carriedOut: Bool
         package var outcome: String?
         /// "true", "false" or nil: nobody said yet.
@@ -19,10 +19,12 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var rung: String?
         package var evidence: [String]?
         package var gate: [String]?
+        /// The answers that kept it from beginning, by question; nil where the gate let it pass.
+        package var stoppedBy: [String: String]?
 
         package init(
             number: Int, wall: Int64, causes: [String], rules: [String], value: Int, carriedOut: Bool, outcome: String?,
-            verdict: String?, rung: String?, evidence: [String]?, gate: [String]?
+            verdict: String?, rung: String?, evidence: [String]?, gate: [String]?, stoppedBy: [String: String]?
         ) {
             self.number = number
             self.wall = wall
@@ -35,6 +37,7 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
             self.rung = rung
             self.evidence = evidence
             self.gate = gate
+            self.stoppedBy = stoppedBy
         }
     }
 
@@ -63,13 +66,24 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
     /// Oldest first.
     package var entries: [Entry]
     package var rules: [Rule]
+    /// The number of the entry that was stopped and is still called for.
+    package var waiting: Int?
+    /// How many older entries are no longer kept, and the time of the newest of them where that is known.
+    package var forgotten: Int?
+    package var forgottenUntil: Int64?
 
-    package init(node: String, mode: String, wall: Int64, entries: [Entry], rules: [Rule]) {
+    package init(
+        node: String, mode: String, wall: Int64, entries: [Entry], rules: [Rule], waiting: Int?, forgotten: Int?,
+        forgottenUntil: Int64?
+    ) {
         schema = LedgerDocument.currentSchema
         self.node = node
         self.mode = mode
         self.wall = wall
         self.entries = entries
         self.rules = rules
+        self.waiting = waiting
+        self.forgotten = forgotten
+        self.forgottenUntil = forgottenUntil
     }
 }

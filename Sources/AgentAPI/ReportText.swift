@@ -4,20 +4,33 @@ internal import FoundationEssentials
 package enum ReportText {
     /// - Parameter seconds: how far back.
     package static func lines(_ ledger: LedgerDocument, since seconds: Int64) -> [String] {
-        let entries = ledger.entries.filter { ledger.wall - $0.wall <= seconds }
+        let entries = ledger.entries.filter { ledger.wall - $0.wall <= seconds || $0.number == ledger.waiting }
         let made = entries.count(where: \.carriedOut)
+        let stopped = entries.count { $0.stoppedBy != nil }
+        let besides = stopped == 0 ? "" : ", stopped by the gate \(stopped) times"
         var lines = [
             "\(ledger.node), mode \(ledger.mode), last \(words(seconds)): evacuated \(made) times, would have "
-                + "evacuated \(entries.count - made) times more"
+                + "evacuated \(entries.count - made - stopped) times more\(besides)"
         ]
+        let until = ledger.forgottenUntil ?? ledger.entries.first?.wall ?? ledger.wall
+        if let forgotten = ledger.forgotten, forgotten > 0, ledger.wall - until <= seconds {
+            let time = Date(timeIntervalSince1970: Double(until)).formatted(.iso8601)
+            lines.append(
+                "Not complete: \(forgotten) entries up to \(time) are no longer kept, and not counted; see forewarn explain --at"
+            )
+        }
         for entry in entries {
             let time = Date(timeIntervalSince1970: Double(entry.wall)).formatted(.iso8601)
-            let done = entry.carriedOut ? "evacuated (\(entry.outcome ?? "no outcome"))" : "only recorded"
+            let undone = entry.stoppedBy == nil ? "only recorded" : "stopped by the gate"
+            let done = entry.carriedOut ? "evacuated (\(entry.outcome ?? "no outcome"))" : undone
             let verdict = entry.verdict.map { "\($0) alarm" } ?? "no verdict yet"
             lines.append("  \(entry.number)  \(time)  \(done), \(verdict): \(entry.causes.joined(separator: ", "))")
             lines += (entry.evidence ?? []).map { "      seen     \($0)" }
             if let rung = entry.rung { lines.append("      rung     \(rung)") }
-            if let gate = entry.gate { lines.append("      gate     yes to \(gate.joined(separator: ", "))") }
+            lines += (entry.stoppedBy ?? [:]).map { "      stopped  \($0.key): \($0.value)" }.sorted()
+            if let gate = entry.gate, !gate.isEmpty {
+                lines.append("      gate     yes to \(gate.joined(separator: ", "))")
+            }
         }
         guard !ledger.rules.isEmpty else { return lines }
         lines.append("Rules by their verdicts")

@@ -13,8 +13,34 @@ extension DecisionLoop {
         case .requestPowerOff: break
         default: return
         }
-        guard ledger.isNews(causes: decision.causes, moves: moves) else { return }
         let causes = assessment.findings.filter { decision.causes.contains($0.id) }
+        if ledger.isNews(causes: decision.causes, moves: moves) {
+            addEntry(decision, causes: causes, value: value)
+        } else {
+            ledger.passed(
+                value: value, wall: Int64(time.wall()), grounds: DecisionLedger.Grounds(decision, causes: causes))
+        }
+    }
+
+    /// Likewise one that is called for and cannot begin.
+    func enterIfStopped(_ decision: Decision) {
+        var closed = decision.gate.closed
+        if case .unreachable(let message) = cluster { closed = [GateAnswer(.clusterReachable, .no, message)] }
+        let causes = assessment.findings.filter { decision.causes.contains($0.id) }
+        guard !closed.isEmpty, !causes.isEmpty else { return }
+        if ledger.isNews(causes: decision.causes, moves: false) {
+            let carries = lastView.map { !DecisionEngine.workload(on: $0.localNode, in: $0).isEmpty } ?? false
+            guard carries || decision.wanted == .powerOff else { return }
+            addEntry(
+                decision, causes: causes,
+                value: LadderChoice.wanted(by: assessment)?.evacuateValue ?? RungValue.evacuate)
+        } else if ledger.waiting == nil {
+            return
+        }
+        ledger.stopped(by: closed)
+    }
+
+    private func addEntry(_ decision: Decision, causes: [Finding], value: Int) {
         let marks = causes.prefix(DecisionLedger.causeLimit).compactMap { cause in
             assessor.tests(of: cause.component).map { (cause.component.id, $0.hours) }
         }
@@ -60,13 +86,13 @@ extension DecisionLoop {
                     number: entry.number, wall: entry.wall, causes: entry.causes, rules: entry.rules,
                     value: entry.value, carriedOut: entry.carriedOut, outcome: entry.outcome,
                     verdict: entry.verdict?.rawValue, rung: entry.grounds?.rung.rawValue,
-                    evidence: entry.grounds?.evidence, gate: entry.grounds?.gate)
+                    evidence: entry.grounds?.evidence, gate: entry.grounds?.gate, stoppedBy: entry.grounds?.stoppedBy)
             },
             rules: ledger.tallies.sorted { $0.key < $1.key }.map { rule, tally in
                 LedgerDocument.Rule(
                     rule: rule, right: tally.right, wrong: tally.wrong, precision: tally.precision,
                     demoted: ledger.demoted.contains(rule))
-            })
+            }, waiting: ledger.waiting?.number, forgotten: ledger.forgotten, forgottenUntil: ledger.forgottenUntil)
     }
 
     /// A person says whether an alarm was true. `node` of the request is the entry's number, `reason` the verdict.

@@ -127,6 +127,8 @@ extension DecisionLoop {
         if !next.wanted.isEvacuation {
             if assessment.health != .unknown, !assessment.suspectsFailure { ledger.calmed() }
             troubles["state-move"] = nil
+        } else {
+            enterIfStopped(next)
         }
         guard let note = chronicle.decided(next, carriedOut: carriedOut) else { return }
         otherwiseDue = time.now().advanced(by: Self.restBeforeOtherwise)

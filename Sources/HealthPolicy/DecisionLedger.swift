@@ -1,6 +1,6 @@
 package import HealthModel
 
-/// Every evacuation that was decided, made or only recorded, with the rules that called for it, and what a person said
+/// Every evacuation that was decided, made, only recorded or stopped by the gate, with the rules that called for it, and what a person said
 /// of it later: whether the alarm was true.
 package struct DecisionLedger: Codable, Equatable, Sendable {
     package enum Verdict: String, Codable, Sendable, CaseIterable {
@@ -37,6 +37,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         package var evidence: [String]
         /// The questions of the gate that were answered yes.
         package var gate: [String]
+        /// The answers that have kept it from beginning, by question; nil where the gate let it pass.
+        package var stoppedBy: [String: String]?
 
         package init(_ decision: Decision, causes: [Finding]) {
             rung = decision.wanted
@@ -68,6 +70,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     package private(set) var entries: [Entry] = []
     package private(set) var tallies: [String: Tally] = [:]
+    /// Seconds since 1970 of the newest entry that is gone; nil for none, and in what earlier versions wrote.
+    package private(set) var forgottenUntil: Int64?
     private var last = 0
     private var incident: Incident?
 
@@ -88,9 +92,35 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         return (incident.isCarriedOut && moves) || (!causes.isEmpty && Set(causes).isDisjoint(with: entry.causes))
     }
 
+    /// How many entries are gone.
+    package var forgotten: Int { last - entries.count }
+
+    /// The entry of what is called for now, if the gate has not let it pass.
+    package var waiting: Entry? {
+        incident != nil && entries.last?.grounds?.stoppedBy != nil ? entries.last : nil
+    }
+
+    /// The gate stops what `waiting` stands for, or what has just been entered. Each question keeps its first answer: numbers in
+    /// it count up, and every change is written to the disk.
+    package mutating func stopped(by closed: [GateAnswer]) {
+        guard var grounds = entries.last?.grounds else { return }
+        let answers = closed.map { ($0.question.rawValue, String($0.evidence.prefix(120))) }
+        let all = (grounds.stoppedBy ?? [:]).merging(answers) { first, _ in first }
+        grounds.stoppedBy = all
+        grounds.gate.removeAll { all[$0] != nil }
+        entries[entries.count - 1].grounds = grounds
+    }
+
+    /// The gate lets pass what it had stopped. Causes and rules stay: a verdict may have been counted for them.
+    package mutating func passed(value: Int, wall: Int64, grounds: Grounds) {
+        guard var entry = waiting else { return }
+        (entry.value, entry.wall, entry.grounds) = (value, wall, grounds)
+        entries[entries.count - 1] = entry
+    }
+
     /// The evacuation of the newest entry was tried.
     package mutating func tried(_ outcome: ActionOutcome) {
-        guard let open = incident, !open.isCarriedOut else { return }
+        guard let open = incident, !open.isCarriedOut, waiting == nil else { return }
         ended(open.number, as: outcome.status.rawValue)
         incident?.isCarriedOut = outcome.succeeded
     }
@@ -111,7 +141,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
                 number: last, wall: wall, causes: Array(causes.prefix(Self.causeLimit)),
                 rules: Array(rules.prefix(Self.causeLimit)), value: value, carriedOut: carriedOut, outcome: nil,
                 verdict: nil, testMarks: testMarks.isEmpty ? nil : testMarks, grounds: grounds))
-        if entries.count > Self.entryLimit { entries.removeFirst(entries.count - Self.entryLimit) }
+        while entries.count > Self.entryLimit { forgottenUntil = entries.removeFirst().wall }
         return last
     }
 
@@ -141,6 +171,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     /// - Returns: whether there was anything to forget.
     package mutating func forgetEntries() -> Bool {
         defer { entries = [] }
+        forgottenUntil = entries.last?.wall ?? forgottenUntil
         return !entries.isEmpty
     }
 
