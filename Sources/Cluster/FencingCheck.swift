@@ -15,6 +15,9 @@ enum FencingCheck {
             return "\(target) is not online: to fence a node that is lost is Pacemaker's own affair."
         }
         guard view.quorate else { return "This partition has no quorum." }
+        guard view.keepsMajority(without: target) else {
+            return "Without \(target) no majority of the nodes would be left: bring another node back first."
+        }
         guard !view.maintenanceMode else { return "The cluster is in maintenance mode." }
         guard !node.maintenance else { return "\(target) is in maintenance mode." }
         guard view.stonithEnabled else { return "stonith-enabled is false." }

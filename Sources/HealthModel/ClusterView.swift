@@ -68,13 +68,20 @@ package struct ClusterView: Codable, Equatable, Sendable {
         nodes.filter { $0.online && !$0.unclean && !$0.standby && !$0.pending && !$0.shutdown }
     }
 
+    /// Whether a majority is left without this node, and without those that may be switched off at the same time. A pair has
+    /// `two_node` or a third vote (votequorum(5)).
+    package func keepsMajority(without name: String) -> Bool {
+        let staying = nodes.count { $0.name != name && $0.online && !$0.unclean && $0.standbyMark?.owner != "agent" }
+        return nodes.count <= 2 || staying * 2 > nodes.count
+    }
+
     /// A cluster on a quiet machine is read in some 100 ms.
     package static let slow = Duration.milliseconds(500)
 
     /// How old it may become before nothing is decided on it any more. A node that is starved by heat or a dying disk reads
     /// its cluster slowly and is the one that has to be left: it gets four times as long as that took, ten seconds at most.
     package func timeToLive(atLeast limit: Duration) -> Duration {
-        max(limit, min((readIn ?? .zero) * 4, .seconds(10)))
+        readIn.map { max(limit, min($0 * 4, .seconds(10))) } ?? limit
     }
 }
 

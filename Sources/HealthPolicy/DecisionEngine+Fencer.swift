@@ -60,7 +60,10 @@ extension DecisionEngine {
     private func objection(_ input: DecisionInput, _ view: ClusterView) -> (why: String, passes: Bool)? {
         guard view.stonithAction == "off" else { return ("stonith-action is not off", false) }
         let keeper = gateKeeper(input, view, source: view.localNode)
-        let shut = [keeper.quorate(), keeper.notInMaintenance(), keeper.fencePathProved(to: view.localNode)].closed
+        let shut = [
+            keeper.quorate(without: view.localNode), keeper.notInMaintenance(),
+            keeper.fencePathProved(to: view.localNode),
+        ].closed
         if let answer = shut.first { return (answer.evidence, true) }
         let others = view.peers.filter { $0.online && !$0.unclean }
         let objections = others.compactMap { objection(of: $0, at: input.now) }

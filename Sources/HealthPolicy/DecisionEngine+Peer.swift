@@ -89,6 +89,7 @@ extension DecisionEngine {
             let keeper = gateKeeper(input, view, source: view.localNode)
             var gate = keeper.answers(to: LadderStep.of(.powerOff).gate) { question in
                 switch question {
+                case .quorate: keeper.quorate(without: node.name)
                 case .selfGreen: selfGreen(input, view)
                 case .targetVacated: targetVacated(node, view, request, mode: word.mode)
                 case .fencePathProved: gateKeeper(input, view, source: node.name).fencePathProved(to: node.name)

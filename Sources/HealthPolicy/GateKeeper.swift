@@ -84,6 +84,14 @@ package struct GateKeeper: Sendable {
             : GateAnswer(.quorate, .no, "the partition has no quorum", ageMilliseconds: viewAge)
     }
 
+    /// Before a power-off: a cluster that loses its quorum by it stops everything (I1).
+    package func quorate(without node: String) -> GateAnswer {
+        guard view.quorate, !view.keepsMajority(without: node) else { return quorate() }
+        return GateAnswer(
+            .quorate, .no, "without \(node) no majority of the nodes would be left, and everything would stop",
+            ageMilliseconds: viewAge)
+    }
+
     package func notInMaintenance() -> GateAnswer {
         if view.maintenanceMode {
             return GateAnswer(.notInMaintenance, .no, "the cluster is in maintenance mode", ageMilliseconds: viewAge)
@@ -228,7 +236,9 @@ package struct GateKeeper: Sendable {
                 "\(names) could not switch \(node) off by its own newest tests; its status says why",
                 ageMilliseconds: targets.compactMap(\.ageMilliseconds).max())
         }
-        if let way = paths.fencingLevels(\.level).first(where: { $0.allSatisfy(\.proved) }) {
+        if let way = (paths.count == 1 ? [paths] : paths.fencingLevels(\.level)).first(where: {
+            $0.allSatisfy(\.proved)
+        }) {
             return GateAnswer(
                 .fencePathProved, .yes, way.map(\.evidence).joined(separator: " "), ageMilliseconds: viewAge)
         }

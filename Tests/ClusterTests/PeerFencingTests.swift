@@ -1,7 +1,8 @@
-import Cluster
 import FoundationEssentials
 import HealthModel
 import Testing
+
+@testable import Cluster
 
 @Suite final class PeerFencingTests {
     static let fence = ["stonith_admin", "--fence", "node-b", "--timeout", "30", "--delay=-1"]
@@ -105,6 +106,16 @@ import Testing
         let runner = try runner()
         #expect(try await fencing(runner).powerOff(target, nonce: "abc", reason: "memory").status == .refused)
         #expect(runner.writes.isEmpty)
+    }
+
+    /// I1: one node of three stops everything.
+    @Test(arguments: [false, true]) func neverTheVoteThatTheQuorumNeeds(thirdIsOnline: Bool) async throws {
+        var view = try await Fixture.reader(runner()).observe()
+        var third = try #require(view.local)
+        (third.name, third.online) = ("node-c", thirdIsOnline)
+        view.nodes.append(third)
+        let refusal = FencingCheck.refusal(toFence: "node-b", nonce: "abc", in: view)
+        #expect(thirdIsOnline ? refusal == nil : refusal?.contains("no majority") == true)
     }
 
     @Test func oneForACause() async throws {

@@ -136,4 +136,22 @@ import Testing
         #expect(plan.action?.kind == .liftStandby(node: "node-b", markID: "d1"))
         #expect(plan.action?.reason == "undrain by kim")
     }
+
+    /// Our own power-off leaves a node so.
+    @Test(arguments: [false, true]) func aThirdNodeThatIsGoneIsNoTargetUnlessItIsUnclean(unclean: Bool) throws {
+        var a = SimulatedAgent(node: "node-a", configuration: DecisionConfiguration())
+        let now = MonotonicInstant(nanoseconds: 1)
+        a.observe(SimulatedPair(), at: now)
+        let input = a.input(at: now)
+        guard case .view(var view) = input.cluster else {
+            Issue.record("the cluster was not read")
+            return
+        }
+        var third = try #require(view.peers.first)
+        (third.name, third.online, third.unclean) = ("node-c", false, unclean)
+        view.nodes.append(third)
+        let keeper = a.engine.gateKeeper(input, view, source: "node-a")
+        #expect(keeper.peerOnline().verdict == (unclean ? .no : .yes))
+        #expect(keeper.quorate(without: "node-a").verdict == .no, "one of three has no quorum")
+    }
 }
