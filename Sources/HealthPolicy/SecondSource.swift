@@ -11,6 +11,9 @@ enum SecondSource {
     /// Celsius. A running processor that reads less has a sensor or a driver that is wrong.
     static let coldest = 10.0
 
+    /// For so long a reading from before the finding counts: hwmon is read every 30 s at rest, and a BMC's word is confirmed sooner.
+    static let patience = Duration.seconds(35)
+
     /// "CPU Temp", "CPU1_TEMP", "02-CPU 1". One word more ("CPU1 VR Temp", "CPU Margin") may be another thing.
     static func isDie(_ component: Component) -> Bool {
         guard component.kind == .temperature else { return false }
@@ -44,10 +47,14 @@ extension Assessor {
         _ judged: JudgedFinding, of record: SensorRecord, at now: MonotonicInstant
     ) -> JudgedFinding {
         let finding = judged.finding
+        let began = record.tracks.tracks.map(\.firstSeen).min() ?? finding.firstSeen
+        // What is about to stop waits for nobody, unless the sensor was contradicted at a lower level already.
+        let waits = finding.consequence == .none && finding.firstSeen.age(at: now) < SecondSource.patience
+        let since = waits ? began.advanced(by: .zero - SecondSource.patience) : began
         guard finding.severity == .failing, !finding.latched, finding.consequence != .corruptsData,
             record.subject == .temperature, record.tracks[finding.rule]?.rule.family == "temperature.high",
             let ceiling = record.contradictedUpTo,
-            let hottest = hottestProcessor(since: finding.firstSeen, at: now), hottest.celsius <= ceiling
+            let hottest = hottestProcessor(since: since, at: now), hottest.celsius <= ceiling
         else { return judged }
         var judged = judged
         judged.finding.severity = .degraded
@@ -78,6 +85,7 @@ extension Assessor {
             if SecondSource.isPackage(record.component) { packages += 1 }
             all.append((record.component.name, celsius))
         }
+        guard packages > 0 else { return nil }
         let sockets = sensors.values.count { $0.readAt != nil && SecondSource.isDie($0.component) }
         guard packages == chips.count, packages >= sockets else { return nil }
         return all.max { ($0.celsius, $0.name) < ($1.celsius, $1.name) }

@@ -59,14 +59,32 @@ import Testing
         #expect(read([40]).health == .red)
     }
 
-    @Test mutating func aReadingOfBeforeSaysNothing() {
+    @Test(arguments: [(40.0, NodeHealth.yellow), (94, .red)])
+    mutating func aCoolReadingOfBeforeCountsUntilTheNext(next: Double, health: NodeHealth) {
         read([40])
-        #expect(bench.passes(3, .temperature("CPU Temp", 95)).health == .red)
+        #expect(bench.passes(2, .temperature("CPU Temp", 95)).health == .yellow)
+        #expect(read([next]).health == health)
+    }
+
+    @Test mutating func theNextReadingIsNotAwaitedForEver() {
+        read([40])
+        #expect(bench.passes(11, .temperature("CPU Temp", 95)).health == .red)
+    }
+
+    @Test mutating func whatIsAboutToStopDoesNotWait() {
+        read([40])
+        #expect(bench.passes(2, .temperature("CPU Temp", 101)).health == .red)
     }
 
     @Test mutating func aStaleReadingSaysNothing() {
         bench.passes(3, .temperature("CPU Temp", 95))
         #expect(read([40], driver: "k10temp").health == .yellow)
         #expect(bench.passes(11).health == .red)
+    }
+
+    @Test mutating func aSensorThatWasContradictedIsNotBelievedForReadingMore() {
+        bench.passes(2, .temperature("CPU Temp", 95))
+        read([40])
+        #expect(bench.passes(2, .temperature("CPU Temp", 101)).health == .yellow)
     }
 }
