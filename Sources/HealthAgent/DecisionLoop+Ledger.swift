@@ -35,7 +35,10 @@ extension DecisionLoop {
                 decision, causes: causes,
                 value: LadderChoice.wanted(by: assessment)?.evacuateValue ?? RungValue.evacuate)
         } else if ledger.waiting == nil {
-            return
+            // Announced, and then the gate closed.
+            guard case .act(let action) = decision.step, case .withdraw = action.kind,
+                ledger.entries.last?.outcome == nil
+            else { return }
         }
         ledger.stopped(by: closed)
     }

@@ -19,8 +19,9 @@ package struct JournalStore: JournalPort {
         }
         let record = JournalRecord(
             at: entry.at, wall: entry.wallTime, kind: entry.kind.rawValue, message: entry.message, detail: detail)
+        journal.note(record)
         // The process ends after its last entry, and would take along what still waits.
-        if entry.kind == .stop { _ = await journal.keep(record) } else { journal.note(record) }
+        if entry.kind == .stop { journal.finish() }
         let status = journal.status
         if let message = status.message { throw JournalTrouble(message: message, lost: status.lost) }
     }

@@ -89,6 +89,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     /// has come back.
     package func isNews(causes: [String], moves: Bool) -> Bool {
         guard let incident, let entry = entries.last else { return true }
+        // What opened the gate is what a verdict has to count for.
+        if moves, waiting != nil, causes.first != entry.causes.first { return true }
         return (incident.isCarriedOut && moves) || (!causes.isEmpty && Set(causes).isDisjoint(with: entry.causes))
     }
 
@@ -111,7 +113,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         entries[entries.count - 1].grounds = grounds
     }
 
-    /// The gate lets pass what it had stopped. Causes and rules stay: a verdict may have been counted for them.
+    /// The gate lets pass what it had stopped.
     package mutating func passed(value: Int, wall: Int64, grounds: Grounds) {
         guard var entry = waiting else { return }
         (entry.value, entry.wall, entry.grounds) = (value, wall, grounds)
@@ -141,7 +143,11 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
                 number: last, wall: wall, causes: Array(causes.prefix(Self.causeLimit)),
                 rules: Array(rules.prefix(Self.causeLimit)), value: value, carriedOut: carriedOut, outcome: nil,
                 verdict: nil, testMarks: testMarks.isEmpty ? nil : testMarks, grounds: grounds))
-        while entries.count > Self.entryLimit { forgottenUntil = entries.removeFirst().wall }
+        while entries.count > Self.entryLimit {
+            // A fault that comes and goes before a shut gate must not push out what was done.
+            let gone = entries.remove(at: entries.dropLast().firstIndex { $0.grounds?.stoppedBy != nil } ?? 0)
+            forgottenUntil = max(gone.wall, forgottenUntil ?? gone.wall)
+        }
         return last
     }
 

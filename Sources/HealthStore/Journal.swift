@@ -95,6 +95,13 @@ package final class Journal: Sendable {
         }
     }
 
+    /// For a process that is about to end: blocks until what was noted is written, a second at most.
+    package func finish() {
+        let written = DispatchSemaphore(value: 0)
+        queue.async { written.signal() }
+        _ = written.wait(timeout: .now() + 1)
+    }
+
     /// Puts a record into the tail; false if too many wait for the disk already.
     private func remember(_ record: JournalRecord, isWaiting: Bool) -> Bool {
         memory.withLock { memory in

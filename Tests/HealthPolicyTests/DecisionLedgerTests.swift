@@ -1,4 +1,6 @@
+import HealthModel
 import HealthPolicy
+import HealthTestKit
 import Testing
 
 @Suite struct DecisionLedgerTests {
@@ -98,5 +100,18 @@ import Testing
     func whatCorruptsDataIsNotCalledDemoted(rule: String) {
         let ledger = ledger(Array(repeating: .falseAlarm, count: 4), rule: rule)
         #expect(ledger.belowFloor == [rule] && ledger.demoted.isEmpty)
+    }
+
+    @Test func whatWasStoppedMakesRoomFirstAndAnswersForItsOwnCause() {
+        var pair = SimulatedPair()
+        var agent = SimulatedAgent(node: "node-a", configuration: DecisionConfiguration())
+        let grounds = DecisionLedger.Grounds(agent.turn(&pair, at: MonotonicInstant(nanoseconds: 1)), causes: [])
+        var ledger = DecisionLedger()
+        for wall: Int64 in 0..<40 {
+            ledger.decided(causes: ["a"], rules: [], value: 0, carriedOut: wall == 0, wall: wall, grounds: grounds)
+            if wall > 0 { ledger.stopped(by: [GateAnswer(.budget, .no, "spent")]) }
+        }
+        #expect(ledger.entries.first?.number == 1 && ledger.forgottenUntil == 8)
+        #expect(ledger.isNews(causes: ["b", "a"], moves: true) && !ledger.isNews(causes: ["a"], moves: true))
     }
 }
