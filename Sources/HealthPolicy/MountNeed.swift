@@ -53,7 +53,10 @@ struct MountNeed: Sendable {
 
     private func isNamed(_ mount: String, in use: DeviceUse) -> Bool {
         let point = Self.path(mount)
-        guard let top = point.first, !Self.system.contains(top) else { return true }
+        // A person's word counts for /srv/backup, and not for /srv itself.
+        guard let top = point.first, !Self.system.contains(top) || point.count > 1 && isDisowned(mount) else {
+            return true
+        }
         return named.contains { path in
             path.starts(with: point) || point.starts(with: path)
                 || use.carries.contains { Self.names(path, device: $0.name) }

@@ -155,7 +155,8 @@ func problems(_ text: String) -> [String] {
                 disk: .init(
                     interval: .seconds(420), closeInterval: .seconds(30), deadline: .seconds(21), ignored: ["sdq"],
                     alsoDrives: ["loop1"], replication: ["drbd0": "sdb1", "drbd1": "sdb2"],
-                    controllerDrives: [#require(ControllerDrive("/dev/sda megaraid,8"))]),
+                    controllerDrives: [#require(ControllerDrive("/dev/sda megaraid,8"))], neededMounts: ["/data"],
+                    unneededMounts: ["/mnt/usb-backup"]),
                 sensors: .init(interval: .seconds(31), deadline: .seconds(3)),
                 nic: .init(
                     schedule: .init(interval: .seconds(32), deadline: .seconds(4)), replication: ["eth1"],
