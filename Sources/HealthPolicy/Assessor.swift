@@ -167,6 +167,8 @@ struct SensorKey: Hashable, Comparable, Sendable {
         id = component.id
     }
 
+    func hash(into hasher: inout Hasher) { hasher.combine(id) }
+
     static func < (left: SensorKey, right: SensorKey) -> Bool {
         (left.probe, left.kind, left.id) < (right.probe, right.kind, right.id)
     }

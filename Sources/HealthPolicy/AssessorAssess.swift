@@ -29,8 +29,11 @@ extension Assessor {
                     message: "No probe has reported yet.")
             ]
         }
-        return senses.values.sorted { $0.probe < $1.probe }
-            .map { sense in
+        // A closure that sorts would copy the whole assessor.
+        let senses = senses
+        return senses.indices.sorted { senses.keys[$0] < senses.keys[$1] }
+            .map { index in
+                let sense = senses.values[index]
                 var status = sense.status(
                     at: now, fresh: fresh.contains(sense.probe), timeToLive: configuration.readingTimeToLive)
                 let isSilent = status.freshness == .never || status.freshness == .stale
@@ -45,7 +48,7 @@ extension Assessor {
     /// The probes whose word is fresh: they report in time, went over everything not too long ago, and do not leave out
     /// half of what they know.
     func freshSenses(at now: MonotonicInstant) -> Set<String> {
-        var fresh: Set<String> = []
+        var fresh = Set<String>(minimumCapacity: senses.count)
         for sense in senses.values where sense.isFresh(at: now, sweepLimit: sweepLimit(of: sense.probe)) {
             let limit = configuration.longestTimeToLive
             if let measured = measured[sense.probe],
@@ -88,7 +91,7 @@ extension Assessor {
     /// Bad news first: what is latched, and what is confirmed by readings that are young enough, is red whatever else
     /// cannot be told. Then everything that cannot be told. Only then the milder colours.
     private func health(of judged: [JudgedFinding], complete: Bool, at now: MonotonicInstant) -> NodeHealth {
-        let everComplete = hasEverySense { $0.lastSweep != nil }
+        var everComplete: Bool { hasEverySense { $0.lastSweep != nil } }
         let confirmed = judged.filter { $0.finding.confidence == .confirmed }
         let isRed = confirmed.contains { judgement in
             let finding = judgement.finding

@@ -16,14 +16,23 @@ struct JudgedFinding {
 }
 
 extension Assessor {
+    private typealias Sensors = [[SensorKey: SensorRecord].Index]
+
     /// All findings, worst first, then by id.
     func judgedFindings(at now: MonotonicInstant, fresh: Set<String>) -> [JudgedFinding] {
-        var all =
-            trackFindings(at: now) + latchFindings() + suspicionFindings() + groupFindings(at: now) + bmcFindings()
-            + turnedAwayFindings(at: now)
-        let known = Set(all.map(\.finding.id))
-        all += waitingFindings().filter { !known.contains($0.finding.id) }
-        all += trendFindings(at: now)
+        // Hardly any has something to say, and each is large.
+        let notable = sensors.indices.filter { !sensors.values[$0].isQuiet }
+        var all = trackFindings(notable, at: now)
+        if !latched.isEmpty { all += latchFindings() }
+        if !suspicions.isEmpty { all += suspicionFindings() }
+        if !notable.isEmpty { all += groupFindings(at: now) }
+        all += bmcFindings(notable)
+        all += turnedAwayFindings(at: now)
+        if !log.waiting.isEmpty {
+            let known = Set(all.map(\.finding.id))
+            all += waitingFindings().filter { !known.contains($0.finding.id) }
+        }
+        all += trendFindings(notable, at: now)
         all += measuredFindings(at: now, fresh: fresh)
         for index in all.indices { all[index].finding.advise(if: demoted) }
         return all.sorted { left, right in
@@ -34,8 +43,9 @@ extension Assessor {
         }
     }
 
-    private func trackFindings(at now: MonotonicInstant) -> [JudgedFinding] {
-        sensors.flatMap { key, record -> [JudgedFinding] in
+    private func trackFindings(_ notable: Sensors, at now: MonotonicInstant) -> [JudgedFinding] {
+        notable.flatMap { index -> [JudgedFinding] in
+            let (key, record) = sensors[index]
             guard !record.tracks.tracks.isEmpty else { return [] }
             return findings(of: record.tracks, limit: readingLimit(of: key.probe, at: now))
                 .map { weighedAgainstSecondSource($0, of: record, at: now) }
@@ -68,9 +78,10 @@ extension Assessor {
     }
 
     /// What drifts into a threshold.
-    private func trendFindings(at now: MonotonicInstant) -> [JudgedFinding] {
-        sensors.values.flatMap { record in
-            findings(of: record.trends, component: record.component, subject: record.subject, at: now)
+    private func trendFindings(_ notable: Sensors, at now: MonotonicInstant) -> [JudgedFinding] {
+        notable.flatMap { index in
+            let record = sensors.values[index]
+            return findings(of: record.trends, component: record.component, subject: record.subject, at: now)
         }
     }
 
@@ -128,7 +139,7 @@ extension Assessor {
     }
 
     /// What is wrong with the BMC's answers rather than with the hardware.
-    private func bmcFindings() -> [JudgedFinding] {
+    private func bmcFindings(_ notable: Sensors) -> [JudgedFinding] {
         var findings: [Finding] = []
         for (probe, sickness) in sicknesses {
             findings.append(
@@ -137,7 +148,8 @@ extension Assessor {
                     confidence: .confirmed, firstSeen: sickness.firstSeen, lastSeen: sickness.lastSeen,
                     evidence: [sickness.sentence]))
         }
-        for record in sensors.values {
+        for index in notable {
+            let record = sensors.values[index]
             if let sentence = record.suspicion, let since = record.suspectSince, let seen = record.suspectSeen {
                 let confirmed = record.suspects >= configuration.confirmReadings
                 findings.append(
@@ -156,8 +168,9 @@ extension Assessor {
                         evidence: ["\(record.component.name) gave nothing in the last \(record.missed) passes"]))
             }
         }
-        return (findings + [sensorsLostFinding(), logFinding()].compactMap { $0 })
-            .map { JudgedFinding(finding: $0, lastRead: nil) }
+        if notable.count > 1, let lost = sensorsLostFinding() { findings.append(lost) }
+        if let log = logFinding() { findings.append(log) }
+        return findings.map { JudgedFinding(finding: $0, lastRead: nil) }
     }
 
     /// Half of all sensors gone is no inventory change that may pass for health. Nor is it if they, or half of the analog

@@ -3,11 +3,18 @@ internal import HealthModel
 extension Assessor {
     /// What the measurements make, after it was asked who needs the component, and with each fault's points taken once.
     func measuredFindings(at now: MonotonicInstant, fresh: Set<String>) -> [JudgedFinding] {
+        guard !measured.values.allSatisfy({ isQuiet($0, at: now) }) else { return [] }
         let raw = measured.sorted { $0.key < $1.key }.flatMap { probe, sense in
             rawFindings(of: sense, probe: probe, fresh: fresh.contains(probe), at: now)
         }
         guard !raw.isEmpty else { return [] }
         return onceOnly(weighed(merged(raw), fresh: fresh, at: now))
+    }
+
+    /// Whether `rawFindings` has nothing to say of it.
+    private func isQuiet(_ sense: MeasuredSense, at now: MonotonicInstant) -> Bool {
+        sense.refused == 0 && sense.overdue(at: now, limit: configuration.longestTimeToLive) == 0
+            && sense.records.allSatisfy { $0.missed == 0 && $0.tracks.tracks.isEmpty && $0.trends.isQuiet }
     }
 
     private func rawFindings(

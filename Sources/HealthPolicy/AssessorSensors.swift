@@ -17,8 +17,9 @@ extension Assessor {
             return sensor
         }
         let groups = Dictionary(grouping: sensorReadings) { SensorKey(probe: probe, component: $0.component) }
-        let news = groups.filter { key, _ in (sensors[key]?.suspects ?? 0) < configuration.confirmReadings }
-        if let sentence = ReportPlausibility.sickness(in: news.sorted { $0.key < $1.key }.flatMap(\.value)) {
+        let ordered = groups.sorted { $0.key < $1.key }
+        let news = ordered.filter { (sensors[$0.key]?.suspects ?? 0) < configuration.confirmReadings }.flatMap(\.value)
+        if let sentence = ReportPlausibility.sickness(in: news) {
             let since = sicknesses[probe]?.firstSeen ?? instant
             sicknesses[probe] = Sickness(sentence: sentence, firstSeen: since, lastSeen: instant)
             forgetSuspicions(of: probe)
@@ -29,14 +30,15 @@ extension Assessor {
         if sicknesses[probe] != nil, !seesEnough { return false }
         // And where all that it was asked reads an extreme, only a sweep tells whether the BMC is ill or its fans stand
         // still.
-        if !sweep, ReportPlausibility.isAllExtreme(news.values.flatMap { $0 }) { return false }
+        if !sweep, ReportPlausibility.isAllExtreme(news) { return false }
         sicknesses[probe] = nil
-        for (key, group) in groups.sorted(by: { $0.key < $1.key }) {
+        for (key, group) in ordered {
             receivedSensor(
-                group.sorted(by: SensorReading.precedes), key: key, at: instant, complete: complete, numbered: numbered)
+                group.count == 1 ? group : group.sorted(by: SensorReading.precedes), key: key, at: instant,
+                complete: complete, numbered: numbered)
         }
         if complete {
-            for key in sensors.keys.sorted() where key.probe == probe && groups[key] == nil {
+            for key in sensors.keys.filter({ $0.probe == probe && groups[$0] == nil }) {
                 sensors[key]?.wasMissed(at: instant)
                 sensors[key]?.tracks.update { $0.wasUnreadable() }
             }
@@ -62,7 +64,7 @@ extension Assessor {
         guard let first = readings.first else { return }
         var record = sensors[key] ?? SensorRecord(first)
         record.wasSeen(first)
-        var verdict = SensorVerdict(first, wasPresent: record.wasPresent)
+        var verdict = SensorVerdict(first, subject: record.subject, wasPresent: record.wasPresent)
         for reading in readings.dropFirst() {
             verdict.merge(SensorVerdict(reading, wasPresent: record.wasPresent))
         }

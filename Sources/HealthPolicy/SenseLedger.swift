@@ -32,7 +32,9 @@ struct SenseLedger: Sendable {
     /// - Parameter instant: when it was observed, or when it arrived if that is earlier.
     func isNews(_ report: ProbeReport, at instant: MonotonicInstant) -> Bool {
         if let ahead {
-            if instant < report.observedAt, report.observedAt <= ahead.observedAt { return false }
+            if instant < report.observedAt, report.observedAt <= ahead.observedAt, report.sequence <= ahead.sequence {
+                return false
+            }
             // The same one again, now that its time has come.
             if report.observedAt == ahead.observedAt, report.sequence == ahead.sequence { return false }
         }
@@ -69,9 +71,10 @@ struct SenseLedger: Sendable {
     }
 
     /// - Parameter sweepLimit: how old the last pass over everything may be while reports of what was due keep coming.
-    func isFresh(at now: MonotonicInstant, sweepLimit: Duration) -> Bool {
+    func isFresh(at now: MonotonicInstant, sweepLimit: @autoclosure () -> Duration) -> Bool {
         guard let lastGood, let lastSweep else { return false }
-        return lastGood.age(at: now) <= goodFor && lastSweep.age(at: now) <= max(sweepGoodFor, sweepLimit)
+        let age = lastSweep.age(at: now)
+        return lastGood.age(at: now) <= goodFor && (age <= sweepGoodFor || age <= sweepLimit())
     }
 
     /// How old a single reading may be to count as evidence.

@@ -92,6 +92,12 @@ enum ReportPlausibility {
     /// together. Or all temperatures at exactly the same value at or below 0 or at or above 100 celsius.
     /// `readings` are those of sensors that were not implausible all along: an unconnected input is no news.
     static func sickness(in readings: [SensorReading]) -> String? {
+        func isOdd(_ celsius: Double) -> Bool { celsius <= 0 || celsius >= 100 || !celsius.isFinite }
+        guard
+            readings.contains(where: {
+                $0.isExtreme || $0.component.kind == .temperature && $0.value.map(isOdd) == true
+            })
+        else { return nil }
         let analog = readings.filter { $0.value != nil && $0.quality != .unreadable }
         let extreme = analog.filter(\.isExtreme)
         if extreme.count >= 3, extreme.count * 2 >= analog.count, Set(extreme.map(\.component.kind)) != [.fan] {
@@ -99,7 +105,7 @@ enum ReportPlausibility {
         }
         let temperatures = analog.filter { $0.component.kind == .temperature && !$0.isMargin }.compactMap(\.value)
         if temperatures.count >= 3, let first = temperatures.first, temperatures.allSatisfy({ $0 == first }),
-            first <= 0 || first >= 100 || !first.isFinite
+            isOdd(first)
         {
             return "all \(temperatures.count) temperatures read exactly \(Evidence.value(first, .celsius))"
         }

@@ -27,6 +27,11 @@ struct SensorRecord: Sendable {
     var contradictedUpTo: Double?
     var tracks = TrackSet()
     var trends = TrendSet()
+    private var name: String?
+    private var entity: String?
+
+    /// No finding comes of it.
+    var isQuiet: Bool { missed == 0 && suspects == 0 && tracks.tracks.isEmpty && trends.isQuiet }
 
     init(_ reading: SensorReading) {
         component = reading.component
@@ -37,10 +42,14 @@ struct SensorRecord: Sendable {
     }
 
     mutating func wasSeen(_ reading: SensorReading) {
+        // What its names mean is looked up when they change.
+        if name != reading.name || entity != reading.entity || component.name != reading.component.name {
+            (name, entity) = (reading.name, reading.entity)
+            subject = reading.subject
+            supply = SensorSubject.supply(name: reading.name, entity: reading.entity)
+        }
         component = reading.component
         sensorNumber = reading.sensorNumber
-        subject = reading.subject
-        supply = SensorSubject.supply(name: reading.name, entity: reading.entity)
         if let value = reading.value {
             isAnalog = true
             if subject == .fan, value > 0 { wasPresent = true }

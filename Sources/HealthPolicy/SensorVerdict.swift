@@ -12,15 +12,20 @@ struct SensorVerdict {
 
     /// - Parameter wasPresent: the sensor said so in an earlier pass.
     init(_ reading: SensorReading, wasPresent: Bool) {
+        self.init(reading, subject: reading.subject, wasPresent: wasPresent)
+    }
+
+    /// - Parameter subject: that of the reading, from who knows it already.
+    init(_ reading: SensorReading, subject: SensorSubject?, wasPresent: Bool) {
         quality = reading.quality
         guard quality == .plausible else { return }
-        let type = SensorType(words: reading.sensorType, kind: reading.component.kind)
-        if reading.eventType == .threshold, let subject = reading.subject {
+        var type: SensorType? { SensorType(words: reading.sensorType, kind: reading.component.kind) }
+        if reading.eventType == .threshold, let subject {
             judgeThresholds(reading, subject, wasPresent: wasPresent)
         } else if let type, reading.eventType ?? .sensorSpecific != .threshold {
             judgeEvents(reading, type, wasPresent: wasPresent)
         }
-        if bad.isEmpty, holding.isEmpty { judgeInterpretation(reading, known: type != nil) }
+        if bad.isEmpty, holding.isEmpty, reading.state != .nominal { judgeInterpretation(reading, known: type != nil) }
         // Nothing wrong was seen, and nothing that can be called nominal either.
         if bad.isEmpty, reading.state == .unknown, reading.value == nil { quality = .unreadable }
     }
