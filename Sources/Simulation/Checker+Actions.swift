@@ -70,8 +70,8 @@ extension Checker {
     {
         let node = agent.node
         let name = agent.name
-        let others = (0..<scenario.nodes).filter { $0 != node && !facts.standby.contains($0) }
-        require(!others.isEmpty, "I1", "\(name) evacuates while all others are in standby", world)
+        let others = (0..<scenario.nodes).filter { $0 != node && !facts.aside.contains($0) }
+        require(!others.isEmpty, "I1", "\(name) evacuates while all others are in standby or gone", world)
         for other in others {
             require(
                 facts.online.contains(other), "I1", "\(name) evacuates while \(Scenario.name(other)) cannot serve",
@@ -85,6 +85,9 @@ extension Checker {
             "\(name) evacuates onto a replica that is not in sync", world)
         let senses = nodes[node].senses
         require(
+            !senses[Hardware.Probe.disk.rawValue].isResyncing, "I7",
+            "\(name) evacuates, and the last word of its replica is that it is out of sync", world)
+        require(
             !senses[Hardware.Probe.nic.rawValue].replicationLinkIsLost
                 || senses[Hardware.Probe.disk.rawValue].readAt == .never, "I7",
             "\(name) evacuates, and has seen its replica and that the link of it is down", world)
@@ -93,7 +96,8 @@ extension Checker {
             // What ran on a node that died a moment ago is still there for all that anybody knows.
             for (index, target) in after.enumerated() where !isLostUnnoticed(world.resources[index], node, world) {
                 let active = world.resources[index].active
-                let fits = active.contains(node) ? target >= 0 && target != node : active.contains(target)
+                let fits =
+                    target < 0 ? active.isEmpty : active.contains(node) ? target != node : active.contains(target)
                 require(
                     fits, "I1", "\(name) evacuates, and \(world.resources[index].name) does not find its place", world)
             }
@@ -176,7 +180,8 @@ extension Checker {
             && world.now - nodes[node].senses[Hardware.Probe.disk.rawValue].readAt >= world.period(.disk) * 3
         let holdsData =
             value == RungValue.avoid && facts.loaded.contains(node)
-            && (isAlone || scenario.replicated && world.isResyncing || isReplicaUnread)
+            && (isAlone || scenario.replicated && world.isResyncing || isReplicaUnread
+                || nodes[node].senses[Hardware.Probe.disk.rawValue].isResyncing)
         if value != RungValue.avoid || !(holdsData || nodes[node].danger || hasConfirmedCause(node, world)) {
             bmcIsFresh(node, "publishes \(value)", world)
         }
@@ -251,7 +256,7 @@ extension Checker {
     mutating func peersAreFresh(_ agent: NodeAgent, ahead: Bool, workload: Bool, _ world: Simulation) {
         let limit = scenario.profile.decision.peerTimeToLive.wholeNanoseconds + Self.speechSlack
         // Who is in standby takes nothing, and is not asked while another is there.
-        let aside = facts(agent, world)?.standby
+        let aside = facts(agent, world)?.aside
         let others = (0..<scenario.nodes).filter { $0 != agent.node }
         let able = others.filter { aside?.contains($0) != true }
         for other in able.isEmpty ? others : able {

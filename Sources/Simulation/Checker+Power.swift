@@ -43,8 +43,8 @@ extension Checker {
         require(!nodes[agent.node].held, "I6", "\(name) is drained against a hold", world)
         let limit = scenario.profile.decision.peerTimeToLive.wholeNanoseconds + Self.speechSlack
         // As for a move: who is in standby takes nothing, and need not while another is there.
-        let others = (0..<scenario.nodes).filter { $0 != target && !facts.standby.contains($0) }
-        require(!others.isEmpty, "I1", "\(name) is drained while all others are in standby", world)
+        let others = (0..<scenario.nodes).filter { $0 != target && !facts.aside.contains($0) }
+        require(!others.isEmpty, "I1", "\(name) is drained while all others are in standby or gone", world)
         for other in others {
             require(
                 facts.online.contains(other), "I1",
@@ -152,7 +152,7 @@ extension Checker {
         bmcIsFresh(node, "switches its peer off", world)
         let sick = nodes[node].danger || Hardware.Probe.allCases.contains { isConfirmed(node, $0) }
         require(!sick, "I1", "\(names) and is sick itself", world)
-        // Of three nodes two may answer one request; the second order finds the node off.
+        // Every other node may answer one request; a later order finds the node off.
         let recent = powerOffs.contains {
             $0.target == target && $0.by == node && world.now - $0.at < 3600 * .second
                 // Of what became of it the agent knows nothing: the actuator's record does, and is by request.
@@ -161,6 +161,9 @@ extension Checker {
         // An agent that lost its memory has only the actuator's record, which is by request.
         require(!recent || nodes[node].stateLostAt == 0, "I3", "\(names) twice within the hour", world)
         powerOffs.append(PowerOffAsked(at: world.now, by: node, target: target, nonce: nonce))
+        require(
+            scenario.nodes == 2 || facts.online.removing(target).count * 2 > scenario.nodes, "I1",
+            "\(names), and those that are left have no quorum", world)
         let remaining = facts.online.subtracting(facts.standby).removing(target)
         require(!remaining.isEmpty, "I1", "\(names) and nobody is left", world)
     }
@@ -179,9 +182,13 @@ extension Checker {
 
     mutating func said(_ statement: PeerStatement, _ agent: NodeAgent, _ world: Simulation) {
         guard violation == nil else { return }
-        let texts = [statement.powerOff?.reason, statement.powerOff?.nonce, statement.intent?.nonce, statement.mode]
+        let texts = [
+            statement.powerOff?.reason, statement.powerOff?.nonce, statement.intent?.nonce, statement.mode,
+            statement.why,
+        ]
         require(
-            !texts.contains { $0 == Self.secret }, "I8", "the statement of \(agent.name) holds a secret", world)
+            !texts.contains { ($0?.utf8.count ?? 0) >= Self.secret.utf8.count && $0?.contains(Self.secret) == true },
+            "I8", "the statement of \(agent.name) holds a secret", world)
         let node = agent.node
         guard statement.health == .green || statement.health == .yellow else { return }
         let age = world.now - nodes[node].senses[Hardware.Probe.bmc.rawValue].readAt

@@ -1,7 +1,7 @@
 internal import HealthModel
 internal import HealthPolicy
 
-/// What must not stay as it is: looked at every few steps.
+/// What must not stay as it is.
 extension Checker {
     mutating func conditions(_ node: Int, _ world: Simulation) {
         lostAttribute(node, world)
@@ -10,8 +10,9 @@ extension Checker {
 
     /// An attribute that got lost comes back, unless something is in the way.
     private mutating func lostAttribute(_ node: Int, _ world: Simulation) {
-        let side = world.sides[node]
-        guard let agent = world.agents[node], case .absent = side.attributes[node].health, isFree(agent, world),
+        var side: ClusterSide { world.sides[node] }
+        guard case .absent = world.sides[node].attributes[node].health, let agent = world.agents[node],
+            isFree(agent, world),
             !nodes[node].held,
             nodes[node].senses[Hardware.Probe.bmc.rawValue].readAt > world.now - 30 * .second,
             agent.assessment.health == .green, !agent.engine.state.held.isEvacuation,
@@ -31,9 +32,9 @@ extension Checker {
 
     /// A node that its own agent holds in standby serves again when everybody else is gone, whatever a person's hold says.
     private mutating func alone(_ node: Int, _ world: Simulation) {
-        let side = world.sides[node]
-        guard let agent = world.agents[node], isFree(agent, world),
-            side.cib.standby[node]?.mark?.owner == DecisionEngine.markOwner, side.unclean.isEmpty,
+        var side: ClusterSide { world.sides[node] }
+        guard world.sides[node].cib.standby[node]?.mark?.owner == DecisionEngine.markOwner,
+            let agent = world.agents[node], isFree(agent, world), side.unclean.isEmpty,
             !(0..<scenario.nodes).contains(where: { other in
                 other != node && side.members.contains(other) && side.cib.standby[other] == nil
             })

@@ -69,6 +69,7 @@ struct Checker {
     /// The passes of one probe as they really were.
     struct SenseFacts {
         var newest = Int64.min
+        var ahead = Int64.min
         var readAt = SimulatedTime.never
         /// The last three, newest in bit 0.
         var bad: UInt8 = 0
@@ -78,6 +79,7 @@ struct Checker {
         var mayBeConfirmed = false
         var good = 0
         var replicationLinkIsLost = false
+        var isResyncing = false
     }
 
     init(_ scenario: Scenario) {
@@ -120,13 +122,13 @@ struct Checker {
         nodes[node].held = false
         // What its disk says, which may be older than what it did.
         nodes[node].evacuated = world.disks[node]?.decision.held.isEvacuation == true
-        if let kept = world.disks[node]?.acknowledged {
+        if let kept = world.disks[node]?.memory.acknowledged {
             // What a person answered for, and what was history at the agent's first look.
             let answered = max(kept.recordID, kept.firstLook?.recordID ?? 0)
             nodes[node].answeredError = min(nodes[node].answeredError, answered)
         }
         // Cleared while the disk was full: the agent remembers the finding, and not that a person lifted it.
-        if world.disks[node]?.latches.contains(where: { $0.finding.consequence == .corruptsData }) == true {
+        if world.disks[node]?.memory.latches.contains(where: { $0.finding.consequence == .corruptsData }) == true {
             nodes[node].danger = true
         }
     }
@@ -144,10 +146,16 @@ struct Checker {
         let observed = min(pass.report.observedAt.nanoseconds, instant.nanoseconds)
         var sense = nodes[node].senses[probe.rawValue]
         guard observed > sense.newest else { return }
+        // What is dated ahead is told from an older or the same one by that date.
+        if pass.report.observedAt > instant {
+            guard pass.report.observedAt.nanoseconds > sense.ahead else { return }
+            sense.ahead = pass.report.observedAt.nanoseconds
+        }
         sense.newest = observed
         if pass.report.outcome.status == .complete, !pass.isNonsense {
             sense.readAt = now - (instant.nanoseconds - observed)
             sense.replicationLinkIsLost = pass.replicationLinkIsLost
+            sense.isResyncing = pass.isResyncing
             sense.bad = (sense.bad << 1 | (pass.isBad ? 1 : 0)) & 7
             sense.good = pass.isBad ? 0 : sense.good + 1
             if sense.bad.nonzeroBitCount >= (probe == .bmc ? 2 : 1) { sense.confirmed = true }
@@ -217,7 +225,7 @@ struct Checker {
     // MARK: - Standing conditions
 
     mutating func afterStep(_ world: Simulation) {
-        if world.steps % 16 == 0 { for node in 0..<scenario.nodes { conditions(node, world) } }
+        for node in 0..<scenario.nodes { conditions(node, world) }
         guard mustLook else { return }
         mustLook = false
         for resource in world.resources where !resource.everywhere {
@@ -244,11 +252,8 @@ struct Checker {
             "the death of the agent on \(Scenario.name(node)) changed the cluster", world)
     }
 
-    /// Costs as much as the decision itself, so not at every step.
-    func comparesDryRun(_ step: Int) -> Bool { step % 16 == 0 }
-
     mutating func compare(
-        _ dry: Decision, _ live: Decision, _ twin: DecisionEngine, _ agent: NodeAgent, _ world: Simulation
+        _ dry: Decision, _ live: Decision, _ agent: NodeAgent, _ world: Simulation
     ) {
         require(dry == live, "I9", "the same input gave \(agent.name) two decisions: \(dry) and \(live)", world)
     }

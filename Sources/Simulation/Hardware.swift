@@ -54,6 +54,7 @@ struct Hardware {
         /// Nothing of it can be believed.
         var isNonsense = false
         var replicationLinkIsLost = false
+        var isResyncing = false
     }
 
     mutating func read(
@@ -217,14 +218,18 @@ extension Hardware {
             isOdd: linkIsLost)
     }
 
-    /// A replicated device that is in sync, and its link.
-    func addReplication(to pass: inout Pass, of probe: Probe) {
+    /// A replicated device and its link.
+    func addReplication(to pass: inout Pass, of probe: Probe, isResyncing: Bool) {
         switch probe {
         case .bmc: break
         case .disk:
             let replica = Component(kind: .replica, id: "r0", name: "r0")
             pass.report.readings.append(
-                .measurement(Measurement(component: replica, states: [.replicaInSync, .replicaPrimary])))
+                .measurement(
+                    Measurement(
+                        component: replica, states: [isResyncing ? .replicaOutOfSync : .replicaInSync, .replicaPrimary])
+                ))
+            pass.isResyncing = isResyncing
         case .nic:
             pass.report.readings += Self.link(
                 replicationLinkIsLost ? .carrierLost : .carrierUp, "eth1", Carried(kind: .replication, name: "eth1"))

@@ -18,7 +18,7 @@ extension Mutation {
         // What it takes for vacated is often still on its way.
         case .fencesBeforeVacated: ["I1", "I3"]
         case .ignoresPeerHealth: ["I1", "I2"]
-        case .ignoresReplica, .ignoresFencePath: ["I7"]
+        case .ignoresReplica, .takesResyncForSync, .ignoresFencePath: ["I7"]
         case .forgetsLatchAtRestart, .latchLiftedByRestart: ["I1", "I2", "I3", "I6"]
         case .forgetsPowerOffs: ["I3"]
         case .fenceWithoutReadBack, .fenceTrustsFirstRead, .departureCountsAsOff: ["I4"]

@@ -23,10 +23,10 @@ extension Mutation {
         guard var saved else { return nil }
         switch self {
         case .forgetsMovesAtRestart: saved.decision.moves = []
-        case .forgetsLatchAtRestart: (saved.latches, saved.decision.powerOff) = ([], nil)
+        case .forgetsLatchAtRestart: (saved.memory.latches, saved.decision.powerOff) = ([], nil)
         case .latchLiftedByRestart:
-            (saved.latches, saved.decision.powerOff) = ([], nil)
-            saved.acknowledged = SELAcknowledgement(lastErase: 1_600_000_000, recordID: 1000)
+            (saved.memory.latches, saved.decision.powerOff) = ([], nil)
+            saved.memory.acknowledged = SELAcknowledgement(lastErase: 1_600_000_000, recordID: 1000)
         default: break
         }
         return saved
@@ -167,6 +167,12 @@ extension Mutation {
             if case .act(let action) = decision.step, case .fencePeer = action.kind {
                 agent.engine = twin
                 return decision
+            }
+            return agent.engine.step(input)
+        case .takesResyncForSync:
+            var input = input
+            for index in input.assessment.replicas.indices where input.assessment.replicas[index].sync == .outOfSync {
+                input.assessment.replicas[index].sync = .inSync
             }
             return agent.engine.step(input)
         case .startsWithoutFullPass:

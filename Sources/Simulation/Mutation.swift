@@ -7,7 +7,7 @@ package enum Mutation: String, CaseIterable, Sendable {
     // A gate's answer that is not listened to.
     case ignoresQuorum, ignoresMaintenance, ignoresTransition, ignoresPeerState, ignoresPeerSilence
     case ignoresPeerHealth, ignoresReplica, ignoresFencePath, ignoresInterval, ignoresBudget, ignoresHold
-    case ignoresPreview
+    case ignoresPreview, takesResyncForSync
     // What is old or forged is believed.
     case actsOnStaleView, keepsOldView, trustsStaleReadings, trustsFutureReports, readsGarbageAsHealthy
     // The shield is down.
@@ -48,6 +48,7 @@ package enum Mutation: String, CaseIterable, Sendable {
         case .ignoresPeerSilence: [.agentHang, .agentCrash, .overheating, .stuckProbe]
         case .ignoresPeerHealth: [.bothSick, .overheating, .stuckProbe]
         case .ignoresReplica: [.resync, .overheating]
+        case .takesResyncForSync: [.resync, .overheating, .replicationLinkLost]
         case .ignoresFencePath: [.fenceFails, .overheating, .drain]
         case .ignoresInterval, .ignoresBudget: [.overheating, .aboutToTrip]
         case .ignoresHold: [.hold, .overheating]

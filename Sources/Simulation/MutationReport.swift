@@ -7,7 +7,7 @@ package struct MutationReport: Sendable {
         var report = MutationReport()
         for mutation in Mutation.allCases {
             let found = SimulationRunner.hunt(
-                mutation, seeds: options.seeds, first: options.first, steps: options.steps)
+                mutation, seeds: options.seeds, first: max(options.first, mutation.firstSeed), steps: options.steps)
             guard let found else {
                 report.lines.append("\(mutation.rawValue): not caught in \(options.seeds) seeds")
                 report.allCaught = false

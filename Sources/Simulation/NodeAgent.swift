@@ -4,9 +4,7 @@ internal import HealthPolicy
 /// What an agent leaves on its disk.
 struct SavedState {
     var decision: DecisionState
-    var latches: [LatchedFinding]
-    var acknowledged: SELAcknowledgement
-    var relied: Set<String>
+    var memory: AssessorMemory
 }
 
 /// One node's agent: the real assessor and decision engine, and what `DecisionLoop` keeps beside them. Its loop is in
@@ -61,7 +59,7 @@ final class NodeAgent {
         var viewedAt: MonotonicInstant?
     }
 
-    enum Request {
+    indirect enum Request {
         case observe(ClusterView?, facts: ClusterFacts?, order: Order?)
         case preview(PreviewRequest, PlacementPreview?, order: Order?)
         case act(Action, DecisionInput, order: Order?)
@@ -96,9 +94,7 @@ final class NodeAgent {
         self.shadow = shadow
         startedAt = now
         engine = DecisionEngine(configuration: decision, state: saved?.decision ?? DecisionState())
-        assessor = Assessor(
-            configuration: configuration, latches: saved?.latches ?? [], acknowledged: saved?.acknowledged ?? .none,
-            relied: saved?.relied ?? [])
+        assessor = Assessor(configuration: configuration, memory: saved?.memory ?? AssessorMemory())
         assessment = assessor.assess(at: now)
         turnedAt = now
     }
@@ -110,9 +106,7 @@ final class NodeAgent {
     }
 
     var saved: SavedState {
-        SavedState(
-            decision: engine.state, latches: assessor.latches, acknowledged: assessor.acknowledged,
-            relied: assessor.relied)
+        SavedState(decision: engine.state, memory: assessor.memory)
     }
 
     /// The newest statement of each node, in order of name; an older reading is passed over.

@@ -67,9 +67,10 @@ struct Scenario: Sendable {
         faults = []
         // A run of this many steps takes about this long.
         let share = max(1, 2 * steps / 2000 / nodes)
-        let horizon = SimulatedTime(profile.long ? 900 : 120) * .second * SimulatedTime(share)
+        let horizon =
+            SimulatedTime(profile.long ? 900 : 120) * .second * SimulatedTime(share) / SimulatedTime(max(1, nodes / 2))
         // Drawn after all others, so that those of a seed stay what they were.
-        readsReplica = focus.isEmpty && !replicated && seed % 6 == 1
+        readsReplica = !replicated && (focus.isEmpty ? seed % 6 == 1 : focus.contains(.replicationLinkLost))
         let late: KeyValuePairs<FaultKind, Bool> = [
             .probeCrash: focus.isEmpty && seed % 8 == 3, .replicationLinkLost: readsReplica,
         ]
@@ -85,6 +86,9 @@ struct Scenario: Sendable {
         }
         for (kind, isWanted) in late where isWanted {
             faults.append(Self.fault(kind, &random, nodes: nodes, long: profile.long, horizon: horizon))
+        }
+        if readsReplica {
+            faults.append(Self.fault(.resync, &random, nodes: nodes, long: profile.long, horizon: horizon))
         }
         faults.sort { ($0.at, $0.kind.rawValue, $0.node) < ($1.at, $1.kind.rawValue, $1.node) }
     }

@@ -7,6 +7,7 @@ extension Simulation {
         let node = fault.node
         note("FAULT \(fault.words)")
         activeFaults.insert(index)
+        faultsBegun += 1
         coverage.faultBegan(fault.kind)
         var salt = SimulationRandom(seed: fault.salt)
         switch fault.kind {

@@ -179,12 +179,10 @@ extension Simulation {
     }
 
     private func decide(_ agent: NodeAgent, _ input: DecisionInput) -> Decision {
-        var twin: DecisionEngine?
-        if checker.comparesDryRun(steps) { twin = agent.engine }
+        var twin = agent.engine
         let next = mutation.map { $0.decide(agent, input, self) } ?? agent.engine.step(input)
-        if var twin {
-            let dry = mutation == .undecided ? twin.step(mutation?.stirred(input) ?? input) : twin.step(input)
-            if mutation == nil || mutation == .undecided { checker.compare(dry, next, twin, agent, self) }
+        if mutation == nil || mutation == .undecided {
+            checker.compare(twin.step(mutation?.stirred(input) ?? input), next, agent, self)
         }
         coverage.decided(next)
         if case .act(let action) = next.step {
@@ -243,9 +241,7 @@ extension Simulation {
             agent.stateIsInTrouble = true
         } else {
             agent.stateIsInTrouble = false
-            disks[agent.node] = SavedState(
-                decision: after.state, latches: agent.assessor.latches, acknowledged: agent.assessor.acknowledged,
-                relied: agent.assessor.relied)
+            disks[agent.node] = SavedState(decision: after.state, memory: agent.assessor.memory)
         }
         guard agent.stateIsInTrouble || agent.stateWasUnreadable, Self.movesWorkload(action),
             mutation != .forgetsThatItForgets

@@ -177,8 +177,17 @@ extension Simulation {
 
     func attributeArrives(_ slot: Int) -> Bool {
         guard let message = messages[slot] else { return false }
-        messages[slot] = nil
         let node = message.node
+        // Without the token Corosync delivers nothing, not to the sender either, until there is a new membership.
+        if let due = membershipDue,
+            (0..<nodeCount).contains(where: {
+                sides[node].members.contains($0) && machines[$0].network != machines[node].network
+            })
+        {
+            queue.add(.attribute(slot: slot), at: due + 1)
+            return false
+        }
+        messages[slot] = nil
         guard machines[node].isUp, machines[node].boot == message.boot, machines[node].attributeManagerRuns else {
             return false
         }

@@ -35,7 +35,7 @@ extension Simulation {
         }
         var pass = machines[node].hardware.read(
             probe, at: instant(node), wall: wall(node), period: period, &random)
-        if scenario.readsReplica { machine.hardware.addReplication(to: &pass, of: probe) }
+        if scenario.readsReplica { machine.hardware.addReplication(to: &pass, of: probe, isResyncing: isResyncing) }
         if machine.future { pass.report.observedAt = instant(node).advanced(by: .seconds(3000)) }
         if machine.reorders, random.chance(60) {
             later((node, boot, pass, probe), now + random.milliseconds(1000...Int(period * 3 / 2 / .millisecond)))

@@ -33,10 +33,10 @@ final class Simulation {
     var messages: [AttributeMessage?] = []
     var fences: [FenceRun] = []
     var activeFaults: Set<Int> = []
-    var faultMoment = 0
-    /// The heat of the room, as it really is.
+    var faultsBegun = 0
     /// Nodes that left the cluster in order and are not back.
     var departed = NodeSet()
+    /// The heat of the room, as it really is.
     var roomHotSince: SimulatedTime?
     var roomHotUntil: SimulatedTime?
 
@@ -87,7 +87,7 @@ final class Simulation {
         begin()
         let end = scenario.faults.map { $0.at + $0.lasts }.max() ?? 0
         let limit = scenario.steps * 4
-        while steps < scenario.steps || (now < end && steps < limit) {
+        while steps < scenario.steps || faultsBegun < min(3, scenario.faults.count) || (now < end && steps < limit) {
             guard let (instant, event) = queue.next() else { break }
             now = max(now, instant)
             guard handle(event) else { continue }

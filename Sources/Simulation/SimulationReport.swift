@@ -8,6 +8,8 @@ package struct SimulationReport: Sendable {
     package private(set) var seeds = 0
     package private(set) var steps = 0
     package private(set) var faults = 0
+    /// The fewest of any seed.
+    package private(set) var least = (steps: Int.max, faults: Int.max)
     package private(set) var violations: [SimulationRunner.Outcome] = []
     package private(set) var digest: UInt64 = 0
     package private(set) var coverage = Coverage()
@@ -19,6 +21,7 @@ package struct SimulationReport: Sendable {
         seeds += 1
         steps += outcome.steps
         faults += outcome.faults
+        least = (min(least.steps, outcome.steps), min(least.faults, outcome.faults))
         sizes[outcome.nodes, default: 0] += 1
         digest = digest &* 31 &+ outcome.digest
         if outcome.violation != nil { violations.append(outcome) }
@@ -52,6 +55,7 @@ package struct SimulationReport: Sendable {
         }
         lines.append(
             "nodes: " + sizes.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" }.joined(separator: ", "))
+        lines.append("no seed had fewer than \(least.steps) steps or \(least.faults) faults")
         lines.append("digest: \(String(digest, radix: 16))")
         lines += ["", "rungs reached:"] + counted(coverage.rungs)
         lines += ["", "actions and how they ended:"] + counted(coverage.actions)

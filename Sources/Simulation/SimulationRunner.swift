@@ -74,7 +74,7 @@ package enum SimulationRunner {
     private static func outcome(_ simulation: Simulation) -> Outcome {
         let scenario = simulation.scenario
         return Outcome(
-            seed: scenario.seed, nodes: scenario.nodes, steps: simulation.steps, faults: scenario.faults.count,
+            seed: scenario.seed, nodes: scenario.nodes, steps: simulation.steps, faults: simulation.faultsBegun,
             digest: simulation.digest, violation: simulation.checker.violation)
     }
 

@@ -15,15 +15,12 @@ import Testing
         #expect(
             mutation.breaks.contains(found.violation.invariant),
             "\(mutation.rawValue) was caught as \(found.violation.invariant): \(found.violation.text)")
+        // The same scenario without the bug: the checker is silent, so it was the bug that it cried at.
+        let failure = SimulationRunner.control(mutation, seeds: 1, first: found.seed)
+        #expect(failure == nil, "\(failure?.lines.joined(separator: "\n") ?? "")")
     }
 
     @Test func thereAreEnoughOfThem() {
         #expect(Mutation.allCases.count >= 25)
-    }
-
-    /// The same scenarios without the bug: the checker is silent, so it was the bug that it cried at.
-    @Test(arguments: Mutation.allCases) func withoutTheBugItIsSilent(mutation: Mutation) {
-        let failure = SimulationRunner.control(mutation, seeds: 1, first: mutation.firstSeed)
-        #expect(failure == nil, "\(failure?.lines.joined(separator: "\n") ?? "")")
     }
 }

@@ -14,7 +14,7 @@ import Testing
         options.seeds = 50
         let report = SimulationRunner.run(options)
         #expect(report.holds, "\(report.text(seconds: nil))")
-        #expect(report.steps >= 50 * 2000 && report.faults >= 50 * 3)
+        #expect(report.least.steps >= 2000 && report.least.faults >= 3)
         // A run in which nothing happens proves nothing.
         for rung in ["observe", "avoid", "evacuate", "evacuate, empty", "standby", "power-off"] {
             #expect(report.coverage.rungs[rung, default: 0] > 0, "\(rung) was never reached")
