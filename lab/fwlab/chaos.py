@@ -48,7 +48,7 @@ def command(arguments):
     seed = arguments.seed if arguments.seed is not None else random.SystemRandom().randrange(10**6)
     steps = []
     try:
-        lab.up(build, own_clocks=True)
+        lab.up(build, for_chaos=True)
         steps = go(seed, arguments.minutes * 60, arguments.steps)
     finally:
         with contextlib.suppress(LabError):

@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from . import bmc, network, profile
 from . import node as nodes
-from .shell import LabError, run
+from .shell import LabError, run, wait_for
 
 # Ended with SIGKILL or held with SIGSTOP. The first list is ours: whatever happens to it, Pacemaker has no reason to
 # stop anything or to switch a node off.
@@ -98,12 +98,22 @@ def cut(text, indexes, mild):
 
 
 def fill_disk(node):
-    """The state directory stands on a file system without room. What is open stays open, as on a real one."""
-    script = (
-        f"mount -t tmpfs -o size=16k,mode=755 tmpfs {STATE} && chown forewarn:forewarn {STATE}"
-        f" && head -c 1M /dev/zero >{STATE}/full 2>/dev/null; mountpoint -q {STATE}"
-    )
-    enter(node, script)
+    """Takes every free block from under the daemon. As on a real disk, a file can still fill up its last block."""
+    place = nodes.state_directory(node)
+    if not place.is_mount():
+        raise LabError(f"{place} is no file system of its own; the machine's is not filled")
+
+    def refused():
+        run(["dd", "if=/dev/zero", f"of={place}/filler", "bs=1M", "oflag=append", "conv=notrunc"], check=False)
+        words = ["env", "LC_ALL=C", "dd", "if=/dev/zero", f"of={STATE}/filler.proof", "count=1"]
+        return "No space left" in nodes.enter(node, words, check=False).stderr
+
+    wait_for(f"a write to {STATE} on {node} to fail", refused, 5)
+
+
+def free_disk(node):
+    for path in nodes.state_directory(node).glob("filler*"):
+        path.unlink()
 
 
 def clock_offset(seconds):
@@ -138,7 +148,7 @@ HARDWARE = (
 AGENT = (
     *(killed(name, True) for name in OURS),
     *(stopped(name, True) for name in OURS),
-    Fault("state disk full", fill_disk, lambda node: enter(node, f"umount -l {STATE}"), True),
+    Fault("state disk full", fill_disk, free_disk, True),
     clock_offset(-3600),
     clock_offset(86400),
 )

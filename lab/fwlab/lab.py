@@ -32,11 +32,11 @@ def remembered():
         raise LabError("the lab is not up; run: lab/lab up") from None
 
 
-def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="lab", own_clocks=False):
+def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="lab", for_chaos=False):
     """Brings up the BMCs, both nodes and the service.
 
     `stock`: no agents, for work on the lab itself. `schedules`: "lab", or "shipped" for the defaults of the product.
-    `own_clocks`: each node has a wall clock that can be set.
+    `for_chaos`: each node has a wall clock that can be set and a state disk that can be filled.
     """
     if found := preflight.problem():
         raise LabError(found)
@@ -64,9 +64,11 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
     # docs/install.md has a minute.
     document = cib.document(fence, "60s" if schedules == "shipped" else "10s")
     for name in profile.NODES:
+        if for_chaos:
+            nodes.mount_state_disk(name)
         nodes.prepare(name, build, binaries, document, schedules)
         shutil.copy2(profile.RUN / "bin/fence_trivial", nodes.directory(name) / "layer/usr/sbin/fence_trivial")
-        if own_clocks:
+        if for_chaos:
             library = nodes.directory(name) / "layer/usr/sbin/wall-clock.so"
             run(["gcc", "-O2", "-Wall", "-shared", "-fPIC", "-o", library, profile.LAB / "node/wall-clock.c"])
     tell("lab: power on node-a and node-b")
@@ -104,6 +106,9 @@ def down(keep_logs=True):
         OWNER.unlink(missing_ok=True)
     if keep_logs:
         save_logs()
+    for place in map(nodes.state_directory, profile.NODES):
+        if place.is_mount():
+            run(["umount", "--lazy", place])
     for path in profile.RUN.glob("*"):
         if path.name != "last":
             shutil.rmtree(path) if path.is_dir() and not path.is_symlink() else path.unlink()

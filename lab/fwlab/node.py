@@ -49,6 +49,16 @@ def directory(node):
     return profile.RUN / node
 
 
+def state_directory(node):
+    return directory(node) / "disk/forewarn"
+
+
+def mount_state_disk(node):
+    """A file system that is soon filled. Mounted outside the node, so that it outlives a crash."""
+    state_directory(node).mkdir(parents=True, exist_ok=True)
+    run(["mount", "-t", "tmpfs", "-o", "size=128m", "tmpfs", state_directory(node)])
+
+
 def init(node):
     return Recorded(directory(node) / "init.pid")
 
