@@ -28,6 +28,8 @@ class Step:
     power_offs: int = 0
     back_ms: int | None = None
     failure: str | None = None
+    # Drawn, but the node was off or the process gone.
+    missed: list = dataclasses.field(default_factory=list)
 
 
 def plan(seed):
@@ -84,17 +86,10 @@ def go(seed, seconds, limit):
 
 
 def one(number, chosen, held, began, client):
-    words = [f"{fault.name} on {node}" for fault, node in chosen]
-    step = Step(number, words, held)
+    step = Step(number, [], held)
     since, wall = boottime(), time.time()
     try:
-        for fault, node in chosen:
-            with contextlib.suppress(LabError):  # on a node that is off there is nothing to break
-                fault.begin(node)
-        time.sleep(held)
-        for fault, node in reversed(chosen):
-            with contextlib.suppress(LabError):
-                fault.end(node)
+        struck = inject(step, chosen)
         check_writer(began)
         power_on()
         step.back_ms = back(client)
@@ -102,15 +97,30 @@ def one(number, chosen, held, began, client):
         step.starts = len(applog.starts(since))
         offs = [order for name in profile.NODES for order in bmc.power_orders(name, wall) if order[2] == "power 0"]
         step.power_offs = len(offs)
-        if offs and all(fault.mild for fault, _ in chosen):
+        if offs and all(fault.mild for fault in struck):
             raise LabError("a node was switched off although nothing had happened that calls for it")
     except LabError as error:
         step.failure = str(error)
+    words = step.faults + [f"MISSED: {word}" for word in step.missed]
     say(
         f"  {number:3}  {'; '.join(words)} ({held:g} s): starts {step.starts}, power-offs {step.power_offs}, "
         f"answering {step.back_ms} ms after"
     )
     return step
+
+
+def inject(step, chosen):
+    """Begins, holds and ends the faults of a step; those that struck."""
+    struck = []
+    with contextlib.ExitStack() as endings:
+        for fault, node in chosen:
+            # Also of one that was begun by half.
+            endings.callback(faults.attempt, fault.end, node)
+            if faults.attempt(fault.begin, node):
+                struck.append(fault)
+            (step.faults if fault in struck else step.missed).append(f"{fault.name} on {node}")
+        time.sleep(step.held_seconds)
+    return struck
 
 
 def check_writer(began):
@@ -179,7 +189,7 @@ def report(seed, steps):
     say(
         f"chaos: seed {seed}, {len(steps)} steps, {len(kinds)} of {len(faults.FAULTS)} kinds of fault, "
         f"{sum(step.starts for step in steps)} starts, {sum(step.power_offs for step in steps)} power-offs, "
-        f"{len(failed)} violations; {REPORT}"
+        f"{sum(len(step.missed) for step in steps)} faults missed, {len(failed)} violations; {REPORT}"
     )
     for step in failed:
         say(f"  step {step.number} ({'; '.join(step.faults)}): {step.failure}")

@@ -1,9 +1,12 @@
 """The faults of `lab/lab chaos`: each is begun on a node and ended again, and says what it may bring about."""
 
+import contextlib
 import dataclasses
 import os
+import pathlib
 import signal
 import struct
+import time
 from collections.abc import Callable
 
 from . import bmc, network, profile
@@ -29,6 +32,10 @@ PACEMAKER = (
 STATE = "/var/lib/forewarn"
 
 
+class Gone(LabError):
+    """What a fault was to strike is not there at this moment."""
+
+
 @dataclasses.dataclass(frozen=True)
 class Fault:
     """`begin` and `end` take a node's name. A mild fault gives nobody a reason to switch a node off."""
@@ -52,13 +59,46 @@ def stopped(process, mild):
     )
 
 
-def hit(node, process, number):
-    """A signal to every process of that name; one that is not there at this moment is no error of the lab's."""
-    for pid in nodes.processes(node, process):
+def attempt(action, node):
+    """Begins or ends a fault. False if the process is gone or the node off; any other failure is a LabError."""
+    try:
+        action(node)
+    except Gone:
+        return False
+    except (LabError, OSError) as error:
         try:
+            # A node that is losing its power cannot be entered a moment before it reads off.
+            wait_for(f"{node} to be off", lambda: not nodes.running(node), 3)
+        except LabError:
+            raise LabError(f"the lab could not begin or end a fault on {node}: {error}") from None
+        return False
+    return True
+
+
+def hit(node, process, number):
+    """A signal to every process of that name."""
+    reached = False
+    for pid in nodes.processes(node, process):
+        with contextlib.suppress(ProcessLookupError):
             os.kill(pid, number)
-        except ProcessLookupError:
-            pass
+            reached = True
+    if not reached:
+        raise Gone(f"no {process} runs on {node}")
+
+
+def need_running(node):
+    if not nodes.running(node):
+        raise Gone(f"{node} is off")
+
+
+def crash(node):
+    need_running(node)
+    nodes.power(node, "crash")
+
+
+def hang_bmc(node):
+    bmc.hang(node)
+    wait_for(f"the BMC of {node} to stand still", lambda: bmc.is_stopped(node), 10)
 
 
 def sensor(name, value, mild=True):
@@ -76,20 +116,16 @@ def every_sensor(raw):
 def links(*indexes):
     """The switch drops the node's links; management is number 2."""
 
-    def order(node, *words):
+    def drop(node):
+        need_running(node)
         for index in indexes:
-            name = f"v{node[-1]}{index}"
-            # A node that was switched off meanwhile has no link to take out.
-            run(["ip", "-n", profile.SWITCH, "link", "set", name, *(word.format(index) for word in words)], check=False)
-
-    bridges = network.BRIDGES
+            run(["ip", "-n", profile.SWITCH, "link", "set", f"v{node[-1]}{index}", "nomaster"])
 
     def join(node):
         for index in indexes:
-            name = f"v{node[-1]}{index}"
-            run(["ip", "-n", profile.SWITCH, "link", "set", name, "master", bridges[index]], check=False)
+            run(["ip", "-n", profile.SWITCH, "link", "set", f"v{node[-1]}{index}", "master", network.BRIDGES[index]])
 
-    return lambda node: order(node, "nomaster"), join
+    return drop, join
 
 
 def cut(text, indexes, mild):
@@ -121,16 +157,24 @@ def clock_offset(seconds):
 
     def step(node, offset):
         octets = "".join(f"\\{byte:03o}" for byte in struct.pack("q", offset))
-        enter(node, f"printf '{octets}' 1<>/run/lab/clock")
+        nodes.enter(node, ["sh", "-c", f"printf '{octets}' 1<>/run/lab/clock"])
+        before = int(time.time())
+        read = int(nodes.enter(node, ["env", "LD_PRELOAD=/usr/sbin/wall-clock.so", "date", "+%s"]).stdout)
+        if not before <= read - offset <= time.time():
+            raise LabError(f"the clock of {node} is off by {read - before:+} s, not by {offset:+} s")
+        wait_for(f"the daemons of {node} to go by its clock", lambda: follow_clock(node), 10)
 
     return Fault(f"clock off by {seconds:+} s", lambda node: step(node, seconds), lambda node: step(node, 0), True)
 
 
-def enter(node, script):
+def follow_clock(node):
+    pids = nodes.processes(node, "forewarnd") + nodes.processes(node, "pacemaker-controld")
     try:
-        nodes.enter(node, ["sh", "-c", script], check=False, timeout=15)
-    except LabError:
-        pass  # the node has been switched off meanwhile
+        # A process that has ended and is not yet reaped has no maps at all.
+        maps = [pathlib.Path(f"/proc/{pid}/maps").read_text() for pid in pids]
+    except OSError:
+        return False
+    return all("/lab/clock" in text for text in maps if text)
 
 
 # By where they strike; a step draws the place first, so that what is rarely said is not rarely tried.
@@ -143,7 +187,7 @@ HARDWARE = (
     sensor("PSU1 Status", "0x2"),
     every_sensor(0),
     every_sensor(255),
-    Fault("BMC hangs", bmc.hang, bmc.resume, True),
+    Fault("BMC hangs", hang_bmc, bmc.resume, True),
 )
 AGENT = (
     *(killed(name, True) for name in OURS),
@@ -163,6 +207,6 @@ NETWORK = (
     cut("ring 1 cut", (1,), True),
     cut("both rings cut", (0, 1), False),
 )
-NODE = (Fault("node crashes", lambda node: nodes.power(node, "crash"), lambda _node: None, False),)
+NODE = (Fault("node crashes", crash, lambda _node: None, False),)
 PLACES = {HARDWARE: 4, AGENT: 3, CLUSTER: 2, NETWORK: 3, NODE: 1}
 FAULTS = tuple(fault for place in PLACES for fault in place)
