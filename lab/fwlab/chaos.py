@@ -15,6 +15,8 @@ from .shell import LabError, boottime, say, wait_for
 REPORT = profile.LAB / "chaos.json"
 # How long the service may be away once the fault has ended: fencing, a boot of the simulated node and a start.
 BACK_SECONDS = 60
+# How long a power-off is waited for after a memory error.
+POWER_OFF_SECONDS = 30
 # After so many steps everything is brought to rest, as a person would after a bad day.
 REST_EVERY = 8
 
@@ -93,6 +95,8 @@ def one(number, chosen, held, began, client):
         check_writer(began)
         power_on()
         step.back_ms = back(client)
+        if faults.MEMORY in struck:
+            repair(dict(chosen)[faults.MEMORY], wall, client)
         check_writer(began)
         step.starts = len(applog.starts(since))
         offs = [order for name in profile.NODES for order in bmc.power_orders(name, wall) if order[2] == "power 0"]
@@ -113,7 +117,8 @@ def inject(step, chosen):
     """Begins, holds and ends the faults of a step; those that struck."""
     struck = []
     with contextlib.ExitStack() as endings:
-        for fault, node in chosen:
+        # A BMC that hangs already would log no memory error.
+        for fault, node in sorted(chosen, key=lambda pair: pair[0] != faults.MEMORY):
             # Also of one that was begun by half.
             endings.callback(faults.attempt, fault.end, node)
             if faults.attempt(fault.begin, node):
@@ -121,6 +126,17 @@ def inject(step, chosen):
             (step.faults if fault in struck else step.missed).append(f"{fault.name} on {node}")
         time.sleep(step.held_seconds)
     return struck
+
+
+def repair(node, wall, client):
+    """Sees a memory error to its end, so that its power-off does not fall into a later step."""
+    # None is demanded: a peer that is unwell, or has fenced within the hour, rightly refuses.
+    deadline = time.monotonic() + POWER_OFF_SECONDS
+    while time.monotonic() < deadline and not any(order[2] == "power 0" for order in bmc.power_orders(node, wall)):
+        time.sleep(0.2)
+    power_on()
+    back(client)
+    health.bring_about(True)
 
 
 def check_writer(began):

@@ -177,6 +177,18 @@ def follow_clock(node):
     return all("/lab/clock" in text for text in maps if text)
 
 
+def spoil_memory(node):
+    def logged():
+        return bmc.ipmitool(node, "sel", "list").stdout.count("Uncorrectable ECC")
+
+    # In a list, for none is an answer too.
+    [before] = wait_for(f"the SEL of {node}", lambda: [logged()], 15)
+    bmc.add_sel(node, bmc.UNCORRECTABLE_MEMORY)
+    wait_for(f"the memory error in the SEL of {node}", lambda: logged() > before, 15)
+
+
+# It has no end: the finding is latched until a person clears it.
+MEMORY = Fault("uncorrectable memory error", spoil_memory, lambda _node: None, False)
 # By where they strike; a step draws the place first, so that what is rarely said is not rarely tried.
 HARDWARE = (
     sensor("CPU Temp", 88),
@@ -188,6 +200,7 @@ HARDWARE = (
     every_sensor(0),
     every_sensor(255),
     Fault("BMC hangs", hang_bmc, bmc.resume, True),
+    MEMORY,
 )
 AGENT = (
     *(killed(name, True) for name in OURS),
@@ -200,7 +213,11 @@ CLUSTER = (
     # execd ends all monitors with it and controld leaves the cluster with it: a reason for Pacemaker to fence.
     *(killed(name, name in PACEMAKER[:3]) for name in PACEMAKER),
     *(stopped(name, False) for name in PACEMAKER),
+    # Without pacemakerd a daemon that ends is not started again.
+    killed("pacemakerd", False),
+    stopped("pacemakerd", False),
     killed("corosync", False),
+    stopped("corosync", False),
 )
 NETWORK = (
     cut("management network cut", (2,), True),

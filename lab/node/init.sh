@@ -92,6 +92,7 @@ for _ in $(seq 100); do
     corosync-cfgtool -s >/dev/null 2>&1 && break
     sleep 0.1
 done
-pacemakerd -f &
+# Killed, it is started again after a second, as by pacemaker.service, and adopts the daemons that it finds.
+while pacemakerd -f; [ $? = 137 ]; do sleep 1; done &
 trap '' HUP
 while :; do wait -n 2>/dev/null || sleep 1; done
