@@ -19,6 +19,15 @@ BACK_SECONDS = 60
 POWER_OFF_SECONDS = 30
 # After so many steps everything is brought to rest, as a person would after a bad day.
 REST_EVERY = 8
+# Every run begins with these, however short it is and however slow the machine: (faults on one node, seconds).
+OPENING = (
+    (["forewarnd killed"], 2),
+    # The heat gives the daemon something to write down.
+    (["state disk full", "CPU Temp at 97"], 9),
+    (["forewarn-actuator killed", "forewarn-probe killed"], 2),
+    (["pacemaker-attrd killed"], 2),
+    (["both rings cut"], 9),
+)
 
 
 @dataclasses.dataclass
@@ -37,6 +46,10 @@ class Step:
 def plan(seed):
     """The endless sequence of steps of a seed: (list of (fault, node), seconds that they last)."""
     dice = random.Random(seed)
+    named = {fault.name: fault for fault in faults.FAULTS}
+    for names, held in OPENING:
+        node = dice.choice(profile.NODES)
+        yield [(named[name], node) for name in names], held
     while True:
         count = 1 if dice.random() < 0.7 else 2
         places = dice.choices(list(faults.PLACES), list(faults.PLACES.values()), k=count)
@@ -69,7 +82,7 @@ def go(seed, seconds, limit):
     try:
         health.bring_about(True)
         for chosen, held in plan(seed):
-            if time.monotonic() > until or (limit and len(steps) >= limit):
+            if (time.monotonic() > until and len(steps) >= len(OPENING)) or (limit and len(steps) >= limit):
                 break
             steps.append(one(len(steps) + 1, chosen, held, began, client))
             if steps[-1].failure:
