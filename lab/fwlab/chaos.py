@@ -197,8 +197,7 @@ def back(client):
     began = boottime()
     wait_for("the service to answer", lambda: client.answers(began), BACK_SECONDS, 0.05)
     answered = boottime()
-    wait_for("both nodes online, the cluster at rest", at_rest, BACK_SECONDS, 0.2)
-    wait_for("both agents to answer", lambda: all(agent.status(name).raw for name in profile.NODES), BACK_SECONDS, 0.2)
+    wait_for("both nodes online, the cluster at rest, both agents answering", at_rest, 2 * BACK_SECONDS, 0.2)
     return round((answered - began) / 1e6)
 
 
@@ -207,7 +206,14 @@ def at_rest():
     for name in profile.NODES:
         if owes_nothing(name):
             press(name)
-    return cluster.view().online == set(profile.NODES) and all(cluster.idle(name) for name in profile.NODES)
+    return all(
+        # A node that comes back while its fencing is delayed looks online and idle, and is switched off all the same.
+        not cluster.fencing_pending(name)
+        and cluster.view(name).online == set(profile.NODES)
+        and cluster.idle(name)
+        and agent.status(name).raw
+        for name in profile.NODES
+    ) and all(nodes.running(name) for name in profile.NODES)
 
 
 def report(seed, steps):

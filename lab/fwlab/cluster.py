@@ -143,6 +143,12 @@ def fenced(node, ask=None):
     return nodes.enter(ask or living(), words, check=False).stdout.count('status="success"')
 
 
+def fencing_pending(ask):
+    """The fencer of `ask` has an order that it has not carried out yet."""
+    words = ["stonith_admin", "--history", "*", "--verbose", "--output-as=xml"]
+    return 'status="pending"' in nodes.enter(ask, words, timeout=15).stdout
+
+
 def cleanup():
     """Forgets failed actions; a drill that breaks a fence device leaves some."""
     nodes.enter(living(), ["crm_resource", "--cleanup"], timeout=30, check=False)
