@@ -10,6 +10,7 @@ package protocol AssessorPort: Sendable {
     mutating func demote(_ rules: [String])
     /// The cluster was read.
     mutating func workloadUses(_ paths: WorkloadPaths?)
+    var paths: WorkloadPaths? { get }
     /// What must outlive the daemon.
     var memory: AssessorMemory { get }
     /// What a drive's own tests said; nil of anything else.
@@ -33,6 +34,7 @@ extension AssessorPort {
 extension AssessorPort {
     package mutating func demote(_ rules: [String]) {}
     package mutating func workloadUses(_ paths: WorkloadPaths?) {}
+    package var paths: WorkloadPaths? { nil }
 }
 
 extension Assessor: AssessorPort {}

@@ -50,7 +50,7 @@ extension DecisionLoop {
                     memory: assessor.memory, demoted: ledger.belowFloor, day: NodeDay(wall: wall, boot: time.boot)?.day,
                     wall: wall - Double(now.nanoseconds) / 1e9, assessor: history.assessor,
                     cluster: clusterWithoutWords,
-                    statements: statements.all, previews: previews)), at: now)
+                    statements: statements.all, previews: previews, paths: assessor.paths)), at: now)
     }
 
     private var clusterWithoutWords: ClusterKnowledge {

@@ -32,7 +32,7 @@ package struct Assessor: Sendable {
     package var driveLedger = DriveLedger()
     var today: NodeDay?
     /// As the cluster said last; nil while it was never read.
-    private(set) var paths: WorkloadPaths?
+    package private(set) var paths: WorkloadPaths?
     var log = LogRecord()
 
     package init(

@@ -1,3 +1,4 @@
+package import HealthModel
 package import HealthPolicy
 
 /// All that has to be known to go on from here: after a start, after a gap, and at the beginning of each file.
@@ -21,11 +22,14 @@ package struct HistoryChapter: Codable, Equatable, Sendable {
     package var cluster: ClusterKnowledge
     package var statements: [NodeStatement]
     package var previews: [PreviewKnowledge]
+    /// What the cluster said last of its workload, also while it is unreachable.
+    package var paths: WorkloadPaths?
 
     package init(
         boot: String, node: String, mode: String, isStart: Bool, engine: DecisionEngine, memory: AssessorMemory,
         demoted: [String], day: Int?, wall: Double, assessor: AssessorConfiguration?,
-        cluster: ClusterKnowledge = .never, statements: [NodeStatement] = [], previews: [PreviewKnowledge] = []
+        cluster: ClusterKnowledge = .never, statements: [NodeStatement] = [], previews: [PreviewKnowledge] = [],
+        paths: WorkloadPaths? = nil
     ) {
         self.boot = boot
         self.node = node
@@ -41,5 +45,6 @@ package struct HistoryChapter: Codable, Equatable, Sendable {
         self.cluster = cluster
         self.statements = statements
         self.previews = previews
+        self.paths = paths
     }
 }

@@ -9,7 +9,7 @@ package struct Replayer: Sendable {
     private let assessing: AssessorConfiguration
 
     var engine: DecisionEngine
-    private var assessor: Assessor
+    private(set) var assessor: Assessor
     private var day: NodeDay?
     private var boot = ""
     private var assessment: Assessment
@@ -110,6 +110,7 @@ package struct Replayer: Sendable {
         engine = DecisionEngine(configuration: decision, resuming: chapter.engine)
         assessor = Assessor(configuration: assessing, memory: chapter.memory)
         assessor.demote(chapter.demoted)
+        assessor.workloadUses(chapter.paths)
         if case .view(let view) = chapter.cluster { assessor.workloadUses(view.paths) }
         assessment = assessor.assess(at: instant)
         cluster = chapter.cluster

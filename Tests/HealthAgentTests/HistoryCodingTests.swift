@@ -6,6 +6,14 @@ import Testing
 
 /// A history says the same after it was written and read; and whatever stands in its place is refused.
 @Suite struct HistoryCodingTests {
+    @Test func aChapterWithoutAViewKnowsTheWorkload() {
+        var chapter = Self.chapter(isStart: false)
+        chapter.paths = WorkloadPaths(named: ["/data"])
+        var replayer = Replayer(decision: DecisionConfiguration(), assessor: AssessorConfiguration())
+        _ = replayer.take(HistoryEntry(at: Self.instant(0), event: .chapter(chapter)))
+        #expect(replayer.assessor.paths == chapter.paths)
+    }
+
     /// Reports as probes send them: most readings say the same again, some other numbers, few anything else.
     static func story() -> [HistoryEntry] {
         var entries: [HistoryEntry] = [.init(at: instant(0), event: .chapter(chapter(isStart: true)))]
