@@ -44,7 +44,8 @@ enum PathReading {
                 }
             }
         }
-        return WorkloadPaths(named: named.sorted(), untold: untold.sorted())
+        return WorkloadPaths(
+            named: named.sorted(), untold: untold.sorted(), addresses: AddressReading.addresses(in: section))
     }
 
     /// A command line is none: its arguments may be secret.

@@ -4,10 +4,36 @@ package struct DeviceUse: Codable, Hashable, Sendable {
     package var component: Component
     /// Every layer above it, nearest first, then by name.
     package var carries: [Carried]
+    /// Of a link and those that lie on it; nil without any. With them, empty `carries` do not say that it is unused.
+    package var networks: [LinkNetwork]?
 
-    package init(component: Component, carries: [Carried]) {
+    package init(component: Component, carries: [Carried], networks: [LinkNetwork]? = nil) {
         self.component = component
         self.carries = carries
+        self.networks = networks
+    }
+}
+
+/// An address of this machine, and the network that it lies in.
+package struct LinkNetwork: Codable, Hashable, Sendable {
+    /// The interface that has it.
+    package var link: String
+    /// 4 or 16 bytes, in network order.
+    package var address: [UInt8]
+    package var bits: Int
+
+    package init(link: String, address: [UInt8], bits: Int) {
+        self.link = link
+        self.address = address
+        self.bits = bits
+    }
+
+    package func contains(_ other: [UInt8]) -> Bool {
+        guard other.count == address.count, bits > 0, bits <= address.count * 8 else { return false }
+        return (0..<bits).allSatisfy { bit in
+            let difference: UInt8 = address[bit / 8] ^ other[bit / 8]
+            return difference.leadingZeroBitCount > bit % 8
+        }
     }
 }
 

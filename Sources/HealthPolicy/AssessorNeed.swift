@@ -166,9 +166,10 @@ extension Assessor {
         for (probe, sense) in measured.sorted(by: { $0.key < $1.key }) where fresh.contains(probe) {
             for (key, known) in sense.uses where known.at.age(at: now) <= configuration.longestTimeToLive {
                 uses[key, default: DeviceUse(component: known.use.component, carries: [])].carries += known.use.carries
+                if let networks = known.use.networks { uses[key]?.networks = networks }
             }
         }
-        return uses
+        return withServices(uses)
     }
 
     /// One fault, seen by several rules, readers or through its array, takes points once: where it is worst.

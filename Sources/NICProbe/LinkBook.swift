@@ -9,12 +9,14 @@ struct LinkBook {
         var carried: [Carried]
         /// The bond that it was a member of.
         var bond: String?
+        var networks: [LinkNetwork]?
     }
 
     private struct Known {
         var name: String
         var carried: [Carried]
         var bond: String?
+        var networks: [LinkNetwork]?
         /// Whether it is missed when it goes. Software without a role went because somebody took it away.
         var isMissed: Bool
     }
@@ -46,7 +48,7 @@ struct LinkBook {
             speeds[index] = nil
             // Made anew under its name between two lists: a driver that was loaded again.
             guard one.isMissed, !names.contains(one.name) else { continue }
-            let gone = Removed(name: one.name, carried: one.carried, bond: one.bond)
+            let gone = Removed(name: one.name, carried: one.carried, bond: one.bond, networks: one.networks)
             fresh.append(gone)
             if removed.count < Self.limit { removed[one.name] = gone }
         }
@@ -65,6 +67,7 @@ struct LinkBook {
                 bond: link.master.flatMap { topology.links[$0] }.flatMap {
                     ["bond", "team"].contains($0.kind) ? $0.name : nil
                 },
+                networks: topology.networks(link),
                 // A virtual function that is set up has a link-local address, and may be given to a guest at any time.
                 isMissed: (!carried.isEmpty || topology.hasGivenAddress(link))
                     && (link.isHardware || topology.hasRole(link)))
@@ -84,7 +87,9 @@ extension LinkBook.Removed {
                 + " Look at its device.",
             states: [.removed])
         var readings: [Reading] = [.measurement(measurement)]
-        if !carried.isEmpty { readings.append(.use(DeviceUse(component: component, carries: carried))) }
+        if !carried.isEmpty || networks != nil {
+            readings.append(.use(DeviceUse(component: component, carries: carried, networks: networks)))
+        }
         return readings
     }
 }

@@ -136,9 +136,10 @@ actor LinkReader {
             measurements.append(measurement)
             readings.append(.measurement(measurement))
             let carried = topology.carries(link)
+            let networks = topology.networks(link)
             // Where it is not sure, nothing is said, rather than "unused".
-            if !carried.isEmpty || topology.isUnused(link) {
-                readings.append(.use(DeviceUse(component: measurement.component, carries: carried)))
+            if !carried.isEmpty || networks != nil || topology.isUnused(link) {
+                readings.append(.use(DeviceUse(component: measurement.component, carries: carried, networks: networks)))
             }
         }
         return (readings, measurements)

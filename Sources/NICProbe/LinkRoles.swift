@@ -50,6 +50,8 @@ struct LinkRoles {
         }
     }
 
+    var namesService: Bool { selectors.contains { $0.kind == .service } }
+
     /// What this link itself is named for, rings first.
     func carried(by link: Link, with addresses: [LinkAddress]) -> [Carried] {
         var found: [Carried] = []

@@ -105,6 +105,19 @@ struct LinkTopology {
         return found
     }
 
+    /// Where the cluster's addresses are looked for; none if the configuration names the service's links.
+    func networks(_ link: Link) -> [LinkNetwork]? {
+        guard !roles.namesService else { return nil }
+        var found: [LinkNetwork] = []
+        for one in [link] + uppers(of: link) {
+            for own in addresses[one.index] ?? [] where !own.isLinkLocal {
+                found.append(LinkNetwork(link: one.name, address: own.address, bits: Int(own.prefixLength)))
+            }
+        }
+        // A report is bounded.
+        return found.isEmpty ? nil : Array(found.prefix(256))
+    }
+
     private func ownRoles(of link: Link) -> [Carried] {
         roles.carried(by: link, with: addresses[link.index] ?? [])
     }

@@ -91,7 +91,7 @@ struct MeasurementTable {
         }
         return [
             use.component.kind.rawValue, clean(use.component.name),
-            carries.isEmpty ? "nothing" : carries.joined(separator: ", "),
+            carries.isEmpty ? (use.networks == nil ? "nothing" : "addresses") : carries.joined(separator: ", "),
         ]
     }
 

@@ -4,6 +4,19 @@ import Testing
 @testable import Cluster
 
 @Suite struct PathReadingTests {
+    @Test(arguments: ["Started", "Stopped"]) func addressesAreToldUnlessStopped(role: String) throws {
+        let text = """
+            <cib><configuration><resources><group id="g">
+            <meta_attributes><nvpair name="target-role" value="\(role)"/></meta_attributes>
+            <primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes>
+            <nvpair name="ip" value="10.0.0.5"/><nvpair name="nic" value="eth0:1"/></instance_attributes></primitive>
+            </group></resources></configuration></cib>
+            """
+        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))
+        let address = ServiceAddress(name: "10.0.0.5", address: [10, 0, 0, 5], link: "eth0")
+        #expect(paths == WorkloadPaths(addresses: role == "Started" ? [address] : nil))
+    }
+
     @Test func pathsAreToldAndSecretsAreNot() throws {
         let text = """
             <cib><configuration><resources>

@@ -107,6 +107,27 @@ import Testing
         #expect(bench.pass().health == .yellow)
     }
 
+    @Test func theClustersAddressNamesTheLinkOfTheService() {
+        func health(lost: [UInt8], other: [UInt8], named: String? = nil) -> NodeHealth {
+            var bench = Bench(book: .standard)
+            let service = ServiceAddress(name: "10.0.0.5", address: [10, 0, 0, 5], link: named)
+            bench.assessor.workloadUses(WorkloadPaths(addresses: [service]))
+            for (name, address) in [("eth0", lost), ("eth1", other)] {
+                let component = Component(kind: .nic, id: name, name: name)
+                bench.find(Measurement(component: component, states: [name == "eth0" ? .carrierLost : .carrierUp]))
+                bench.uses[name] = DeviceUse(
+                    component: component, carries: [], networks: [LinkNetwork(link: name, address: address, bits: 23)])
+            }
+            return bench.passes(6).health
+        }
+        #expect(health(lost: [10, 0, 1, 1], other: [10, 0, 2, 1]) == .red)
+        #expect(health(lost: [10, 0, 2, 1], other: [10, 0, 1, 1]) == .yellow)
+        #expect(health(lost: [10, 0, 0, 5], other: [10, 0, 0, 2]) == .red)
+        #expect(health(lost: [10, 0, 0, 1], other: [10, 0, 0, 5]) == .yellow)
+        #expect(health(lost: [10, 0, 0, 1], other: [10, 0, 0, 2]) == .yellow)
+        #expect(health(lost: [10, 0, 0, 1], other: [10, 0, 0, 2], named: "eth0") == .red)
+    }
+
     @Test func twoFailingDrivesOfTwoMirrorsAreDegraded() {
         let assessment = assessment(
             and: Bench.drive("sdb", states: [.smartFailed]), [Self.mirror()],

@@ -42,7 +42,10 @@ import Testing
     }
 
     static func use(_ name: String, in result: SenseResult) -> [Carried]? {
-        for case .use(let use) in result.readings where use.component.id == name { return use.carries }
+        for case .use(let use) in result.readings where use.component.id == name {
+            // Networks alone do not say what it carries.
+            return use.carries.isEmpty && use.networks != nil ? nil : use.carries
+        }
         return nil
     }
 
@@ -64,6 +67,17 @@ import Testing
         #expect(bond.identity["bond-active"] == "eno1" && bond.identity["bond-mode"] == "active-backup")
         #expect(bond[.bondLinkFailures] == 1)
         #expect(Self.measurement("eno2", in: result)?.identity["bond-role"] == "backup")
+    }
+
+    @Test func networksAreToldUnlessTheServiceIsNamed() async {
+        let kernel = Self.pair()
+        kernel.change { $0.addresses.append(Frame.address(10, [169, 254, 0, 1])) }
+        for service in [[], ["eno1"]] as [[String]] {
+            let result = await Self.sense(kernel, service: service).read(.sweep)
+            var links: [String] = []
+            for case .use(let use) in result.readings { links += (use.networks ?? []).map(\.link) }
+            #expect(links == [String](repeating: "bond0.5", count: service.isEmpty ? 4 : 0))
+        }
     }
 
     @Test func aLostMemberIsSaidOfTheMemberAndOfTheBond() async throws {

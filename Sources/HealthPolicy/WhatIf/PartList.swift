@@ -107,7 +107,8 @@ struct PartList: Sendable {
     private static func members(_ assessor: Assessor, at now: MonotonicInstant) -> [[Hypothesis.Part]] {
         var groups: [String: [Hypothesis.Part]] = [:]
         for (probe, sense) in assessor.measured where !ExtensionLimit.isExtension(probe) {
-            let isKnown = !sense.uses.isEmpty
+            let uses = assessor.withServices(sense.uses.mapValues { $0.use })
+            let isKnown = !uses.isEmpty
             for record in sense.records where !record.isDown && record.missed == 0 && record.readAt != nil {
                 let component = record.component
                 let manner: Hypothesis.Manner
@@ -116,7 +117,7 @@ struct PartList: Sendable {
                 case .nic: manner = .linkFails
                 default: continue
                 }
-                let use = sense.uses[ComponentKey(component)]?.use
+                let use = uses[ComponentKey(component)]
                 // What carries nothing moves nothing; where nothing is known of it, it is judged as it stands.
                 if isKnown, use?.carries.isEmpty ?? true { continue }
                 let carried = use?.carries.filter { $0.redundancy != nil && ($0.kind == .array || $0.kind == .bond) }

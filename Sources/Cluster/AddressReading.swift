@@ -1,0 +1,31 @@
+internal import HealthModel
+internal import LinuxAccess
+
+/// The addresses that the cluster's services are reached at.
+enum AddressReading {
+    private static let parameter = [
+        "ocf:heartbeat:IPaddr": "ip", "ocf:heartbeat:IPaddr2": "ip", "ocf:heartbeat:IPv6addr": "ipv6addr",
+    ]
+
+    static func addresses(in section: XMLTree) -> [ServiceAddress]? {
+        let found = section.children.flatMap { addresses(of: $0, in: section) }
+        return found.isEmpty ? nil : found
+    }
+
+    private static func addresses(of resource: XMLTree, in section: XMLTree) -> [ServiceAddress] {
+        let sources = [resource] + section.children("template").filter { $0["id"] == resource["template"] }
+        let options = sources.flatMap { $0.children("meta_attributes") }.flatMap { $0.children("nvpair") }
+        let role = options.first { $0["name"] == "target-role" }
+        guard role?["value"]?.lowercased() != "stopped" else { return [] }
+        if ["group", "clone", "master"].contains(resource.name) {
+            return resource.children.flatMap { addresses(of: $0, in: section) }
+        }
+        func value(_ name: String) -> String? { sources.compactMap { CIBReading.parameters(of: $0)[name] }.first }
+        guard resource.name == "primitive", let agent = ReplicationReading.agent(resource, templates: section),
+            let text = parameter[agent].flatMap(value), let address = InternetAddress.parse(text)
+        else { return [] }
+        // "eth0:1" is a label on eth0.
+        let link = value("nic")?.split(separator: ":").first.map { String($0) }
+        return [ServiceAddress(name: text, address: address, link: link)]
+    }
+}

@@ -1,0 +1,28 @@
+internal import HealthModel
+
+extension Assessor {
+    /// With the cluster's addresses on the links that carry them, and without links of which only networks are known.
+    func withServices(_ uses: [ComponentKey: DeviceUse]) -> [ComponentKey: DeviceUse] {
+        let networks = uses.values.flatMap { $0.networks ?? [] }
+        guard !networks.isEmpty else { return uses }
+        var result = uses
+        for service in paths?.addresses ?? [] {
+            guard let link = Self.link(of: service, among: networks) else { continue }
+            for (key, use) in uses where use.networks?.contains(where: { $0.link == link }) == true {
+                result[key]?.carries.append(Carried(kind: .service, name: service.name))
+            }
+        }
+        return result.filter { $0.value.networks == nil || !$0.value.carries.isEmpty }
+    }
+
+    /// The one that the resource names, that has the address, or that has the narrowest network around it. Of two that are
+    /// as good neither: a guess would move the workload for a link that it does not use.
+    private static func link(of service: ServiceAddress, among networks: [LinkNetwork]) -> String? {
+        if let link = service.link { return link }
+        let holding = networks.filter { $0.address == service.address }
+        let around = networks.filter { $0.contains(service.address) }
+        let bits = around.map(\.bits).max()
+        let best = holding.isEmpty ? around.filter { $0.bits == bits } : holding
+        return Set(best.map(\.link)).count == 1 ? best.first?.link : nil
+    }
+}
