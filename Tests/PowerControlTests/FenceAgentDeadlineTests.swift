@@ -65,11 +65,20 @@ struct FenceAgentDeadlineTests {
         #expect(log.next() == nil)
     }
 
+    /// Whether a socket in its network is connected to port 53 (proc(5), net/udp).
+    private func asksForAName(_ process: pid_t) -> Bool {
+        guard let file = fopen("/proc/\(process)/net/udp", "re") else { return false }
+        defer { fclose(file) }
+        var bytes = [UInt8](repeating: 0, count: 4096)
+        let count = fread(&bytes, 1, 4096, file)
+        return String(decoding: bytes[..<count], as: UTF8.self).contains(":0035 01 ")
+    }
+
     /// Told to end, it does not wait for the rest of a long deadline.
     @Test func aSignalEndsWhatHangs() async throws {
         let agent = try start(["-o", "off", "--power-timeout=600", "-v"])
         // The agent is the first process of its namespace, the one child of unshare.
-        while !agent.errorsSoFar.contains("username=u"), agent.isRunning { await breathe() }
+        while !children(of: agent.process).contains(where: asksForAName), agent.isRunning { await breathe() }
         for process in children(of: agent.process) { kill(process, SIGTERM) }
         let result = await agent.wait()
         #expect(result.code == 1)
