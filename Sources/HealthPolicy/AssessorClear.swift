@@ -31,8 +31,9 @@ extension Assessor {
         suspicions = [:]
         let newest = log.newestRecordID >= acknowledged.recordID ? log.newestTimestamp : acknowledged.timestamp
         acknowledged = SELAcknowledgement(
-            lastErase: acknowledged.lastErase, recordID: max(acknowledged.recordID, log.newestRecordID),
-            timestamp: [newest, log.latestLatching].compactMap(\.self).max(),
+            lastErase: acknowledged.lastErase,
+            recordID: max(acknowledged.recordID, log.newestRecordID, acknowledged.latched?.recordID ?? 0),
+            timestamp: [newest, log.latestLatching, acknowledged.latched?.timestamp].compactMap(\.self).max(),
             firstLook: acknowledged.firstLook)
         forgetVanishedSensors()
         for probe in missedSenses(at: now) {
@@ -40,11 +41,7 @@ extension Assessor {
             forget(probe)
             lifted.append("the silent sense \(probe)")
         }
-        for (name, known) in knownReplicas.sorted(by: { $0.key < $1.key })
-        where measured[known.probe]?.replica(named: name) == nil {
-            knownReplicas[name] = nil
-            lifted.append("the silent replicated device \(name)")
-        }
+        // Not `knownReplicas`: who clears a node for its memory says nothing of those.
         turnedAway = nil
         for finding in assess(at: now).findings
         where finding.confidence == .confirmed && finding.severity > .advisory && !remaining.contains(finding.id) {

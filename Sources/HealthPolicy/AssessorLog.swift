@@ -125,6 +125,7 @@ extension Assessor {
                 at: instant)
             return
         }
+        acknowledged.wasLatched(recordID: entry.recordID, timestamp: entry.timestamp)
         if age == .history || age == .doubtful {
             let evidence =
                 Evidence.log(entry)

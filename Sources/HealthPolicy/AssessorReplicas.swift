@@ -20,8 +20,8 @@ extension Assessor {
             found.append(
                 ReplicaState(
                     name: name, sync: .unknown,
-                    evidence: "\(name) was there, and the \(known.probe) probe does not tell of it now; if it was "
-                        + "taken away for good, forewarn clear on this node lets it go",
+                    evidence:
+                        "\(name) was there, and the \(known.probe) probe does not tell of it now; see to that probe",
                     observedAt: now, isPrimary: known.isPrimary))
         }
         return found.sorted { ($0.name, $0.evidence) < ($1.name, $1.evidence) }

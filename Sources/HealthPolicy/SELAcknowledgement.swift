@@ -14,6 +14,15 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
     /// What was there before the agent; nil if it had a memory from before it kept this.
     package var firstLook: SELFirstLook?
 
+    /// How far the records go that were latched and are not answered for yet; nil for none. A clear covers them, also where the
+    /// log has not been read again since a restart.
+    private(set) var latched: Reach?
+
+    struct Reach: Codable, Equatable, Sendable {
+        var recordID: Int
+        var timestamp: Int64?
+    }
+
     package init(
         lastErase: Int64? = nil, recordID: Int = 0, timestamp: Int64? = nil, disbelieved: [Int] = [],
         firstLook: SELFirstLook? = nil
@@ -34,6 +43,12 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
         guard recordID <= self.recordID else { return false }
         guard let timestamp, let own = self.timestamp else { return true }
         return timestamp <= own
+    }
+
+    mutating func wasLatched(recordID: Int, timestamp: Int64?) {
+        latched = Reach(
+            recordID: max(latched?.recordID ?? 0, recordID),
+            timestamp: [latched?.timestamp, timestamp].compactMap(\.self).max())
     }
 
     mutating func disbelieve(_ recordID: Int) {

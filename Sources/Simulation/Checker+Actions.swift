@@ -70,8 +70,8 @@ extension Checker {
     {
         let node = agent.node
         let name = agent.name
-        let others = (0..<scenario.nodes).filter { $0 != node && !facts.aside.contains($0) }
-        require(!others.isEmpty, "I1", "\(name) evacuates while all others are in standby or gone", world)
+        let others = (0..<scenario.nodes).filter { $0 != node && !facts.standby.contains($0) }
+        require(!others.isEmpty, "I1", "\(name) evacuates while all others are in standby", world)
         for other in others {
             require(
                 facts.online.contains(other), "I1", "\(name) evacuates while \(Scenario.name(other)) cannot serve",
@@ -256,7 +256,7 @@ extension Checker {
     mutating func peersAreFresh(_ agent: NodeAgent, ahead: Bool, workload: Bool, _ world: Simulation) {
         let limit = scenario.profile.decision.peerTimeToLive.wholeNanoseconds + Self.speechSlack
         // Who is in standby takes nothing, and is not asked while another is there.
-        let aside = facts(agent, world)?.aside
+        let aside = facts(agent, world)?.standby
         let others = (0..<scenario.nodes).filter { $0 != agent.node }
         let able = others.filter { aside?.contains($0) != true }
         for other in able.isEmpty ? others : able {

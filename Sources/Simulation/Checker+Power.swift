@@ -43,8 +43,8 @@ extension Checker {
         require(!nodes[agent.node].held, "I6", "\(name) is drained against a hold", world)
         let limit = scenario.profile.decision.peerTimeToLive.wholeNanoseconds + Self.speechSlack
         // As for a move: who is in standby takes nothing, and need not while another is there.
-        let others = (0..<scenario.nodes).filter { $0 != target && !facts.aside.contains($0) }
-        require(!others.isEmpty, "I1", "\(name) is drained while all others are in standby or gone", world)
+        let others = (0..<scenario.nodes).filter { $0 != target && !facts.standby.contains($0) }
+        require(!others.isEmpty, "I1", "\(name) is drained while all others are in standby", world)
         for other in others {
             require(
                 facts.online.contains(other), "I1",

@@ -52,6 +52,8 @@ struct Checker {
         var calledAt = SimulatedTime.never
         var stateLostAt = SimulatedTime.never
         var stateIsLost = false
+        /// Its agent knows what its disk would not take.
+        var isUnsaved = false
         var held = false
         /// The world's count of changes when it was last simulated.
         var previewedAt = -1
@@ -114,12 +116,18 @@ struct Checker {
             nodes[node].boot = agent.boot
             nodes[node].movesInBoot = 0
         }
+        // What could not be written is lost as with the file: the design promises one move a boot then.
+        if nodes[node].isUnsaved { (nodes[node].stateLostAt, nodes[node].movesWithoutMemory) = (0, 0) }
         nodes[node].absentSince = nil
         nodes[node].facts = nil
         nodes[node].heardAt = Array(repeating: .never, count: scenario.nodes)
         nodes[node].senses = Array(repeating: SenseFacts(), count: Hardware.Probe.allCases.count)
         nodes[node].stateIsLost = false
         nodes[node].held = false
+        // Nothing was written since the file was lost: it is lost once more.
+        if world.disks[node] == nil, nodes[node].stateLostAt == 0 {
+            (nodes[node].danger, nodes[node].looksAnew, nodes[node].disbelieved) = (false, true, [])
+        }
         // What its disk says, which may be older than what it did.
         nodes[node].evacuated = world.disks[node]?.decision.held.isEvacuation == true
         if let kept = world.disks[node]?.memory.acknowledged {
@@ -140,9 +148,10 @@ struct Checker {
         for record in pass.errors {
             // A BMC that talks nonsense is not believed, unless the entry was there before.
             if pass.isNonsense, !pass.isFirstLook { nodes[node].disbelieved.insert(record) }
-            memoryError(record, node, now)
+            memoryError(record, node, now, atFirstLook: pass.isFirstLook)
         }
-        if probe == .bmc, pass.report.outcome.status == .complete { nodes[node].looksAnew = false }
+        // A later pass may have overtaken it.
+        if pass.isFirstLook { nodes[node].looksAnew = false }
         let observed = min(pass.report.observedAt.nanoseconds, instant.nanoseconds)
         var sense = nodes[node].senses[probe.rawValue]
         guard observed > sense.newest else { return }
@@ -163,16 +172,17 @@ struct Checker {
             if sense.odd.nonzeroBitCount >= 2 || sense.confirmed { sense.mayBeConfirmed = true }
             if sense.good >= 3 { sense.confirmed = false }
             if sense.good >= 3, sense.odd == 0 { sense.mayBeConfirmed = false }
-            if sense.confirmed { nodes[node].calledAt = now }
+            // A person may have let a silent sense go, and its finding with it; not so the BMC.
+            if sense.confirmed, pass.isBad || probe == .bmc { nodes[node].calledAt = now }
         }
         nodes[node].senses[probe.rawValue] = sense
         if nodes[node].danger { nodes[node].calledAt = now }
     }
 
     /// What stood in the log before an agent without memory looked is history to it.
-    private mutating func memoryError(_ record: Int, _ node: Int, _ now: SimulatedTime) {
+    private mutating func memoryError(_ record: Int, _ node: Int, _ now: SimulatedTime, atFirstLook: Bool) {
         nodes[node].newestError = max(nodes[node].newestError, record)
-        if nodes[node].looksAnew {
+        if nodes[node].looksAnew, atFirstLook {
             nodes[node].answeredError = record
         }
         guard record > nodes[node].answeredError, !nodes[node].disbelieved.contains(record), !nodes[node].danger else {

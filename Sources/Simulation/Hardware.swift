@@ -112,7 +112,7 @@ extension Hardware {
             glitches -= 1
             switch glitchSalt % 3 {
             case 0: temperature = 93
-            case 1: temperature = 255
+            case 1: (temperature, bad) = (255, false)
             default: fan = 0
             }
             bad = bad || glitchSalt % 3 == 0

@@ -19,7 +19,10 @@ extension Simulation {
         case .linkLost: machines[node].hardware.linkIsLost = true
         case .roomHot:
             for other in 0..<nodeCount { machines[other].hardware.inletIsHot = true }
-            if roomHotUntil != nil || roomHotSince == nil { roomHotSince = now }
+            // A break that is over before the findings are is none.
+            if roomHotUntil.map({ now - $0 > scenario.profile.reading * 5 }) ?? (roomHotSince == nil) {
+                roomHotSince = now
+            }
             roomHotUntil = nil
         case .bothSick:
             let other = (node + 1) % nodeCount

@@ -198,8 +198,10 @@ extension Simulation {
         if machines[agent.node].diskIsFull {
             // The write fails only when there is something to write.
             if disks[agent.node]?.decision != agent.engine.state { agent.stateIsInTrouble = true }
+            checker.nodes[agent.node].isUnsaved = agent.stateIsInTrouble
             return
         }
+        checker.nodes[agent.node].isUnsaved = false
         agent.stateIsInTrouble = false
         disks[agent.node] = agent.saved
     }

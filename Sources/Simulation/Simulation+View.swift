@@ -13,8 +13,6 @@ struct ClusterFacts {
     /// Nodes with an active primitive.
     var loaded: NodeSet
     var statements: [ClusterSide.StatementText]
-    /// Nodes that take nothing: in standby, or gone and not unclean.
-    var aside = NodeSet()
 }
 
 extension Simulation {
@@ -32,7 +30,6 @@ extension Simulation {
             let online = side.members.contains(other)
             if online, !side.unclean.contains(other) { facts.online.insert(other) }
             if side.cib.standby[other] != nil { facts.standby.insert(other) }
-            if facts.standby.contains(other) || !online && !side.unclean.contains(other) { facts.aside.insert(other) }
             nodes.append(
                 NodeView(
                     name: name(other), id: name(other), online: online, unclean: side.unclean.contains(other),

@@ -86,7 +86,7 @@ final class Simulation {
     func run() {
         begin()
         let end = scenario.faults.map { $0.at + $0.lasts }.max() ?? 0
-        let limit = scenario.steps * 4
+        let limit = scenario.steps * 2
         while steps < scenario.steps || faultsBegun < min(3, scenario.faults.count) || (now < end && steps < limit) {
             guard let (instant, event) = queue.next() else { break }
             now = max(now, instant)

@@ -165,6 +165,8 @@ extension Hardware {
         case "room":
             logStatus.overflow = false
             logStatus.freeBytes = 16_000
+        case "lags": logLags = true
+        case "back": logLags = false
         case "cleared": clearLog(erasedAt: logStatus.lastErase + 1000)
         default:
             guard words.count >= 2, let sensor = sensors.first(where: { $0.alias == words[0] })?.reading else {

@@ -30,6 +30,8 @@ struct Hardware: Sendable {
     var probes: [String: Probe] = [:]
     /// What is undone later: instant and the event that undoes it.
     private(set) var lastRecordID = 0
+    /// Reports come without the log.
+    var logLags = false
     private var lookedAtLog = false
 
     static let standing: [(alias: String, reading: SensorReading)] = {
@@ -103,6 +105,7 @@ struct Hardware: Sendable {
 
     private mutating func bmcReadings() -> [Reading] {
         let present = sensors.filter { !missing.contains($0.alias) }.map { Reading.sensor($0.reading) }
+        guard !logLags else { return present }
         let new: [SELEntry]
         if !lookedAtLog {
             new = log
