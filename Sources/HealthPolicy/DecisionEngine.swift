@@ -317,9 +317,13 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         let own = input.statements.first { $0.node == view.localNode }?.reading
         let unreached: [String] = if case .statement(let word) = own { word.cannotFence ?? [] } else { [] }
         // One in standby takes nothing, as a node for the quorum alone; where it is the only other one it is asked all the same.
-        // One that is off is asked too, unless a person set it aside: it may have made a move that was not heard of (I3).
+        // One that is off or silent is asked too, unless a person set it aside: it may have moved unheard (I3).
         let others = view.nodes.filter { $0.name != source }
-        let able = others.filter { !$0.standby || !$0.online && $0.standbyMark?.owner == Self.markOwner }
+        let able = others.filter { node in
+            !node.standby
+                || node.standbyMark?.owner == Self.markOwner && node.name != view.localNode
+                    && (!node.online || peerKnowledge(of: node.name, at: input.now).fresh == nil)
+        }
         let targets = (able.isEmpty ? others : able).map { node in
             node.name == view.localNode
                 ? GateKeeper.Target(
