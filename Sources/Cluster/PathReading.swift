@@ -44,8 +44,12 @@ enum PathReading {
                 }
             }
         }
-        return WorkloadPaths(
-            named: named.sorted(), untold: untold.sorted(), addresses: AddressReading.addresses(in: section))
+        // An address that is banned from a node is no reason to leave that one, and could not leave the other.
+        let banned = ConstraintReading.constraints(in: cib).filter { $0.kind == .ban }.flatMap(\.resources)
+        let bound = section.descendants("primitive").filter { banned.contains($0["id"] ?? "") }
+            .flatMap { CIBReading.parameters(of: $0).values }
+        let addresses = AddressReading.addresses(in: section)?.filter { !bound.contains($0.name) }
+        return WorkloadPaths(named: named.sorted(), untold: untold.sorted(), addresses: addresses)
     }
 
     /// A command line is none: its arguments may be secret.

@@ -71,7 +71,9 @@ package struct ClusterView: Codable, Equatable, Sendable {
     /// Whether a majority is left without this node, and without those that may be switched off at the same time. A pair has
     /// `two_node` or a third vote (votequorum(5)).
     package func keepsMajority(without name: String) -> Bool {
-        let staying = nodes.count { $0.name != name && $0.online && !$0.unclean && $0.standbyMark?.owner != "agent" }
+        let staying = nodes.count {
+            $0.name != name && $0.online && !$0.unclean && !($0.standby && $0.standbyMark?.owner == "agent")
+        }
         return nodes.count <= 2 || staying * 2 > nodes.count
     }
 

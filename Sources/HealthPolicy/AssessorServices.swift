@@ -15,14 +15,14 @@ extension Assessor {
         return result.filter { $0.value.networks == nil || !$0.value.carries.isEmpty }
     }
 
-    /// The one that the resource names, that has the address, or that has the narrowest network around it. Of two that are
-    /// as good neither: a guess would move the workload for a link that it does not use.
+    /// The one that the resource names, or that has the narrowest network around the address. Of two that are as good neither,
+    /// also where one holds it: the standby could not tell, and would look better for the same dead switch.
     private static func link(of service: ServiceAddress, among networks: [LinkNetwork]) -> String? {
         if let link = service.link { return link }
         let holding = networks.filter { $0.address == service.address }
-        let around = networks.filter { $0.contains(service.address) }
+        let around = networks.filter { $0.address != service.address && $0.contains(service.address) }
         let bits = around.map(\.bits).max()
-        let best = holding.isEmpty ? around.filter { $0.bits == bits } : holding
+        let best = holding + around.filter { $0.bits == bits }
         return Set(best.map(\.link)).count == 1 ? best.first?.link : nil
     }
 }

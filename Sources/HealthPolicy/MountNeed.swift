@@ -54,7 +54,9 @@ struct MountNeed: Sendable {
     private func isNamed(_ mount: String, in use: DeviceUse) -> Bool {
         let point = Self.path(mount)
         // A person's word counts for /srv/backup, and not for /srv itself.
-        guard let top = point.first, !Self.system.contains(top) || point.count > 1 && isDisowned(mount) else {
+        guard let top = point.first,
+            !Self.system.contains(top) || unneeded.contains(where: { $0.count > 1 && point.starts(with: $0) })
+        else {
             return true
         }
         return named.contains { path in

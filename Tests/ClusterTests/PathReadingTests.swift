@@ -17,6 +17,17 @@ import Testing
         #expect(paths == WorkloadPaths(addresses: role == "Started" ? [address] : nil))
     }
 
+    @Test func anAddressThatIsBannedFromANodeIsNotTold() throws {
+        let text = """
+            <cib><configuration><resources><group id="g">
+            <primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes>
+            <nvpair name="ip" value="10.0.0.5"/></instance_attributes></primitive></group></resources>
+            <constraints><rsc_location id="l" rsc="g" node="a" score="-INFINITY"/></constraints></configuration></cib>
+            """
+        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))
+        #expect(paths?.addresses == [])
+    }
+
     @Test func pathsAreToldAndSecretsAreNot() throws {
         let text = """
             <cib><configuration><resources>

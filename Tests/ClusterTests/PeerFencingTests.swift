@@ -113,6 +113,8 @@ import Testing
         var view = try await Fixture.reader(runner()).observe()
         var third = try #require(view.local)
         (third.name, third.online) = ("node-c", thirdIsOnline)
+        // Left behind by a standby that a person has lifted.
+        third.standbyMark = view.peers.first?.standbyMark
         view.nodes.append(third)
         let refusal = FencingCheck.refusal(toFence: "node-b", nonce: "abc", in: view)
         #expect(thirdIsOnline ? refusal == nil : refusal?.contains("no majority") == true)

@@ -122,7 +122,8 @@ import Testing
         }
         #expect(health(lost: [10, 0, 1, 1], other: [10, 0, 2, 1]) == .red)
         #expect(health(lost: [10, 0, 2, 1], other: [10, 0, 1, 1]) == .yellow)
-        #expect(health(lost: [10, 0, 0, 5], other: [10, 0, 0, 2]) == .red)
+        #expect(health(lost: [10, 0, 0, 5], other: [10, 0, 0, 2]) == .yellow)
+        #expect(health(lost: [10, 0, 0, 5], other: [10, 0, 2, 1]) == .red)
         #expect(health(lost: [10, 0, 0, 1], other: [10, 0, 0, 5]) == .yellow)
         #expect(health(lost: [10, 0, 0, 1], other: [10, 0, 0, 2]) == .yellow)
         #expect(health(lost: [10, 0, 0, 1], other: [10, 0, 0, 2], named: "eth0") == .red)
