@@ -74,6 +74,8 @@ package actor SenseRunner {
     /// The reports have a new reader, with another number.
     package func beginAnew(reader: Int) async {
         self.reader = reader
+        // Twice: a reading may begin while the sense is told, and is the first that this reader gets.
+        schedule.beganAnew()
         await sense.beginAnew()
         schedule.beganAnew()
         nudge()
