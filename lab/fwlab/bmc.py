@@ -233,15 +233,21 @@ def nominal(name):
         write(directory(name) / "sensors" / path.name, path.read_text())
 
 
+# The console echoes byte by byte, and ipmi_sim dies of SIGPIPE if its client is gone before the last: so it is the one
+# that ends the connection.
+CONSOLE = """
+import socket, sys
+channel = socket.create_connection((sys.argv[1], int(sys.argv[2])), 20)
+channel.sendall(sys.argv[3].encode() + bytes([10]))
+channel.shutdown(socket.SHUT_WR)
+sys.stdout.write(channel.makefile(encoding="latin-1").read())
+"""
+
+
 def console(name, command):
     """One command on the simulator's console; for what is not a sensor (SEL entries)."""
-    script = (
-        "import socket,sys,time\ns=socket.create_connection((sys.argv[1],int(sys.argv[2])),5)\n"
-        "s.settimeout(1)\ns.sendall((sys.argv[3]+'\\n').encode())\ntime.sleep(.1)\n"
-        "sys.stdout.write(s.recv(4096).decode('latin-1'))"
-    )
     return network.in_switch(
-        ["/usr/bin/python3", "-I", "-c", script, profile.BMCS[name], str(profile.CONSOLE_PORT), command], timeout=10
+        ["/usr/bin/python3", "-I", "-c", CONSOLE, profile.BMCS[name], str(profile.CONSOLE_PORT), command], timeout=30
     )
 
 

@@ -173,17 +173,17 @@ def parent(pid):
 
 
 def sample(pid):
-    """(own CPU in s with nanoseconds, waited-for children's CPU in s by ticks, voluntary switches)."""
-    own = 0
+    """(own CPU in s with nanoseconds, waited-for children's CPU in s by ticks, switches of living threads)."""
+    # The process's own clock, as clock_getcpuclockid(3) names it: a sum over its threads lacks those that have ended.
+    own = time.clock_gettime(~pid << 3 | 2)
     switches = 0
     for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
         with contextlib.suppress(OSError):
-            own += int((task / "schedstat").read_text().split()[0])
             for line in (task / "status").read_text().splitlines():
                 if line.startswith("voluntary_ctxt_switches"):
                     switches += int(line.split()[1])
     fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    return own / 1e9, (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK"), switches
+    return own, (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK"), switches
 
 
 def row(pid, before, seconds):
