@@ -49,6 +49,7 @@ actor BMCReader {
     private nonisolated let end = PassEnd()
     private var hasRested = false
     private var tracker = SELTracker()
+    private var decoded: (file: FileFacts, table: SDRTable)?
     /// A session status of "success" says nothing about a failure and costs the BMC half a session until that times
     /// out: it is not asked again before.
     private var nextDiagnosis = MonotonicInstant(nanoseconds: 0)
@@ -115,7 +116,7 @@ actor BMCReader {
         if case .failure(let error) = samples, error.code.endsPass {
             return BMCPass(sensors: .failure(error), sel: nil, effort: effort)
         }
-        var table = cache?.table() ?? SDRTable([])
+        var table = currentTable()
         for (record, thresholds) in ownThresholds {
             if let answer = thresholds.answer, let sensor = cache?.sensor(record: record, with: answer) {
                 table.replace(sensor)
@@ -139,6 +140,16 @@ actor BMCReader {
             sensors: samples?.flatMap { Self.readings($0, table: table, mapping: mapping) }, sel: sel, effort: effort)
     }
 
+    /// Empty without a valid cache. Decoded once for each file: libfreeipmi builds an object for every field that it is asked.
+    private func currentTable() -> SDRTable {
+        let file = try? FileFacts.read(target.cachePath)
+        if let decoded, decoded.file == file { return decoded.table }
+        decoded = nil
+        guard let file, let table = SDRCacheFile(path: target.cachePath)?.table() else { return SDRTable([]) }
+        decoded = (file, table)
+        return table
+    }
+
     // MARK: - Before the first request
 
     private func checkDevice() throws(BMCError) {
@@ -159,7 +170,7 @@ actor BMCReader {
     /// The library cannot be stopped while it fetches the SDR, so the price of the sensors is found out before they are asked for.
     private func afford(_ scope: BMCScope, _ effort: inout BMCEffort) -> Result<Void, BMCError> {
         let cache = SDRCacheFile(path: target.cachePath)
-        let table = cache?.table() ?? SDRTable([])
+        let table = currentTable()
         let sensors = (scope.records ?? table.readable).reduce(0) {
             $0 + Int(table.sensor(record: UInt16(truncatingIfNeeded: $1))?.shareCount ?? 1)
         }

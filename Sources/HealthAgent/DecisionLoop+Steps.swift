@@ -98,7 +98,7 @@ extension DecisionLoop {
         var findings: [String]
         var hold: DecisionState.OperatorHold?
         /// What the peers say of themselves, without what changes with every beat.
-        var peers: [String]
+        var peers: [String: PeerKnowledge]
         /// The state of the CIB; of a cluster that does not rest, the instant at which it was seen.
         var cluster: String?
     }
@@ -110,7 +110,9 @@ extension DecisionLoop {
             findings: assessment.findings.filter { $0.confidence == .confirmed }.map { "\($0.id) \($0.latched)" }
                 .sorted(),
             hold: engine.state.hold,
-            peers: (lastView?.peers ?? []).map { $0.name + engine.peerKnowledge(of: $0.name, at: now).gist },
+            peers: (lastView?.peers ?? []).reduce(into: [:]) {
+                $0[$1.name] = engine.peerKnowledge(of: $1.name, at: now).gist
+            },
             cluster: settledRevision ?? (lastView?.observedAt).map { "seen at \($0.nanoseconds)" })
     }
 
@@ -244,18 +246,15 @@ extension DecisionLoop {
 
 extension PeerKnowledge {
     /// Everything of it but ages and the sequence number.
-    fileprivate var gist: String {
-        let freshness: String
-        switch self {
-        case .absent: return " absent"
-        case .malformed(let why): return " malformed \(why)"
-        case .unproven: freshness = "unproven"
-        case .stale: freshness = "stale"
-        case .fresh: freshness = "fresh"
+    fileprivate var gist: PeerKnowledge {
+        guard var timeless = statement else { return self }
+        timeless.seq = 0
+        timeless.why = nil
+        return switch self {
+        case .absent, .malformed: self
+        case .unproven: .unproven(timeless)
+        case .stale: .stale(timeless, age: .zero)
+        case .fresh: .fresh(timeless, age: .zero)
         }
-        var timeless = statement
-        timeless?.seq = 0
-        timeless?.why = nil
-        return " \(freshness) \(String(describing: timeless))"
     }
 }
