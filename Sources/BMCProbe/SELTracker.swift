@@ -76,6 +76,8 @@ struct SELTracker {
     private var seenEarlier: Set<SELRecord> = []
     private var anchor: SELRecord?
     private var entryCount = 0
+    /// So often a log may still count records and show none, before the count is taken for what is wrong.
+    private var emptyLooksLeft = 10
     /// The log as it was when it was last read to its end.
     private var info: SELInfo?
     private var changedAt: MonotonicInstant?
@@ -168,6 +170,12 @@ struct SELTracker {
 
     /// All of the first look is old, up to as many entries as there were when it began.
     private mutating func absorbFirst(_ batch: Batch, remaining: Int, info current: SELInfo) -> Step {
+        if batch.isComplete, batch.records.isEmpty, entryCount == 0, current.entries > 0, emptyLooksLeft > 0 {
+            // To end the look here would make news of the whole log.
+            emptyLooksLeft -= 1
+            phase = .first(remaining: nil)
+            return .done(change: .first, new: [], isComplete: false)
+        }
         entryCount += batch.records.count
         // A record where there should be none: the count is not to be trusted, so everything up to the end is old.
         let left = remaining == 0 && !batch.records.isEmpty ? Int.max : remaining - min(remaining, batch.records.count)

@@ -58,7 +58,7 @@ extension Assessor {
                 && log.plausibility.isBelievable(entry, sensorCount: sensors.keys.count { $0.probe == probe })
             wasAsserted(
                 entry, rule: rule, component: place.component, sensor: place.sensor, trusted: trusted,
-                age: age, at: instant)
+                age: age == .old && !believable ? .unwitnessed : age, at: instant)
         }
     }
 
@@ -74,7 +74,7 @@ extension Assessor {
         }
         guard !sweep else { return readings }
         let isNews = readings.contains { reading in
-            if case .selStatus(let status) = reading { status.change == .appended } else { false }
+            if case .selStatus(let status) = reading { [.appended, .cleared].contains(status.change) } else { false }
         }
         guard isNews else { return readings }
         return readings.filter { reading in
@@ -95,6 +95,18 @@ extension Assessor {
         /// New to the probe, with the id of an old one and no later time: a record that could not be read before, or a new one
         /// in a log that uses its ids again. Worth a person's look, and no power-off.
         case doubtful
+        /// Old, and told by a BMC that talks nonsense: it may have ended the node's last run, or be nonsense too.
+        case unwitnessed
+
+        /// Why it makes no more than a degraded finding; nil if it counts in full.
+        var reservation: String? {
+            switch self {
+            case .news, .old: nil
+            case .history: "older than Forewarn's first look"
+            case .doubtful: "which cannot be told from an old entry"
+            case .unwitnessed: "read while the BMC could not be believed"
+            }
+        }
     }
 
     /// nil for what a person has answered for.
@@ -126,10 +138,8 @@ extension Assessor {
             return
         }
         acknowledged.wasLatched(recordID: entry.recordID, timestamp: entry.timestamp)
-        if age == .history || age == .doubtful {
-            let evidence =
-                Evidence.log(entry)
-                + (age == .history ? ", older than Forewarn's first look" : ", which cannot be told from an old entry")
+        if let reservation = age.reservation {
+            let evidence = "\(Evidence.log(entry)), \(reservation)"
             if latched[id] == nil {
                 latched[id] = LatchedFinding(history: rule, component: component, evidence: evidence, at: instant)
             } else {

@@ -57,10 +57,10 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
         if disbelieved.count > SELAcknowledgement.disbelievedLimit { disbelieved.removeFirst() }
     }
 
-    /// A log that was erased has no acknowledged entries. One that is empty with the erase time that it had may only have
-    /// forgotten them for a moment: if they come back they are history, and switch no repaired node off.
+    /// A log that was erased has no acknowledged entries. It may only have forgotten them for a moment, or lost one other
+    /// record: if they come back they are history by their time, and switch no repaired node off.
     mutating func logWasErased(lastErase: Int64) {
-        if lastErase == self.lastErase, let timestamp { firstLook?.reach(recordID, timestamp) }
+        if let timestamp { firstLook?.reach(recordID, timestamp) }
         self = SELAcknowledgement(lastErase: lastErase, firstLook: firstLook)
     }
 }

@@ -376,4 +376,22 @@ struct SELTrackerTests {
         }
         #expect(reported.count == 50)
     }
+
+    @Test("a first record that is denied once does not make the log new")
+    func firstRecordDenied() throws {
+        let records = [sel.add(1), sel.add(2)]
+        sel.holes = [1]
+        #expect(try fake.look().shortfall != nil)
+        sel.holes = []
+        let look = try fake.look()
+        #expect(look.status.change == .first && look.records == records)
+    }
+
+    @Test("an empty log with a wrong count is followed in the end")
+    func emptyWithACount() throws {
+        sel.claimedEntries = 5
+        for _ in 0..<11 { _ = try fake.look() }
+        sel.add(1)
+        #expect(try fake.look().status.change == .appended)
+    }
 }

@@ -262,4 +262,39 @@ import Testing
         let assessment = bench.pass(entries: [.uncorrectableMemoryError(8, .deassertion)])
         #expect(assessment.rules == ["memory.uncorrectable-error"])
     }
+
+    /// After a first look at an empty log.
+    private func installed() -> AssessorBench {
+        var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
+        bench.pass(status: .status(.first))
+        return bench
+    }
+
+    @Test(arguments: [(1_700_000_000, false), (1_700_001_000, true)] as [(Int64, Bool)])
+    func aRecordDeletedDuringTheRepairSwitchesNobodyOff(timestamp: Int64, isAnother: Bool) {
+        var bench = installed()
+        #expect(bench.pass(entries: [.uncorrectableMemoryError(7)]).health == .red)
+        _ = bench.assessor.clear(at: bench.clock.now)
+        var restarted = AssessorBench(latches: bench.assessor.latches, acknowledged: bench.assessor.acknowledged)
+        let found = restarted.pass(
+            entries: [.uncorrectableMemoryError(7, timestamp: timestamp)],
+            status: .status(.first, lastErase: 1_700_000_900))
+        #expect(found.health == (isAnother ? .red : .yellow))
+    }
+
+    @Test func whatStandsInALogThatBeganAnewWaitsForTheSweepToo() {
+        var bench = installed()
+        let looked = bench.look(entries: [.uncorrectableMemoryError(1)], status: .status(.cleared, entries: 1))
+        #expect(looked.health == .unknown)
+        #expect(bench.pass().health == .red)
+    }
+
+    @Test func aRestartDoesNotMakeAnIllBMCBelievable() {
+        var bench = AssessorBench(acknowledged: installed().assessor.acknowledged)
+        let well = bench.sensors
+        for reading in AssessorPlausibilityTests.nonsense(255) { bench.sensors = bench.sensors.with(reading) }
+        #expect(bench.pass(entries: [.uncorrectableMemoryError(7)], status: .status(.first)).health != .red)
+        bench.sensors = well
+        #expect(bench.passes(9).health == .yellow)
+    }
 }
