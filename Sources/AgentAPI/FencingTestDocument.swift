@@ -9,6 +9,8 @@ package struct FencingTestDocument: Codable, Equatable, Sendable {
         package var works: Bool
         /// Why it does not, one sentence.
         package var failure: String?
+        /// No GUID is enrolled, so that the test did not prove whose BMC answered. nil is no.
+        package var lacksIdentity: Bool?
     }
 
     /// nil from a daemon of an earlier version.
@@ -27,7 +29,9 @@ package struct FencingTestDocument: Codable, Equatable, Sendable {
         works = test.works
         ageMilliseconds = test.testedAt.age(at: now).wholeMilliseconds
         ways = test.ways.map {
-            Way(device: $0.device, level: $0.level, works: $0.failure == nil, failure: $0.failure)
+            Way(
+                device: $0.device, level: $0.level, works: $0.failure == nil, failure: $0.failure,
+                lacksIdentity: $0.lacksIdentity)
         }
         levels = test.levels.count
     }
@@ -47,6 +51,9 @@ package enum FencingTestText {
             .map { $0.device == FencingTest.Way.watchdog ? "the watchdog, as configured and not tried" : $0.device }
             .joined(separator: ", ")
         let rest = broken.isEmpty ? (test.levels > 1 ? "" : "; there is no second way") : "; \(broken)"
-        return "fencing   if \(test.target) died now, this node could switch it off (\(sound)\(rest))\(ago)"
+        let doubt =
+            test.ways.contains { $0.works && $0.lacksIdentity == true }
+            ? "; that the BMC is its own is NOT proved without a GUID from forewarn bmc enrol \(test.target)" : ""
+        return "fencing   if \(test.target) died now, this node could switch it off (\(sound)\(rest))\(ago)\(doubt)"
     }
 }

@@ -32,6 +32,7 @@ package actor FencingTester {
         var test = FencingTest(target: node, testedAt: clock.now(), ways: FencingWays(cib: cib).ways(to: node))
         for index in test.ways.indices {
             test.ways[index].failure = await failure(of: test.ways[index].device, for: node, in: cib)
+            if lacksIdentity(test.ways[index].device, in: cib) { test.ways[index].lacksIdentity = true }
         }
         // Without a topology Pacemaker turns to the watchdog by itself, after every device has failed.
         let isLastResort = test.ways.allSatisfy { $0.level == nil && $0.device != FencingTest.Way.watchdog }
@@ -40,6 +41,13 @@ package actor FencingTester {
         }
         recent[node] = test
         return test
+    }
+
+    private func lacksIdentity(_ device: String, in cib: CIBReading) -> Bool {
+        cib.primitives.contains {
+            $0["id"] == device && $0["type"] == "fence_forewarn"
+                && CIBReading.parameters(of: $0)["bmc_identity"]?.hasPrefix("none") ?? true
+        }
     }
 
     /// Of two nodes that no longer hear each other a watchdog ends neither (sbd(8)).

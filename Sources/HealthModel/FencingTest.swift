@@ -12,6 +12,8 @@ package struct FencingTest: Codable, Equatable, Sendable {
         package var level: Int?
         /// Why it does not work, one sentence; nil if it does.
         package var failure: String?
+        /// It is ours and has no GUID enrolled: the BMC that answered may be another server's. nil is no.
+        package var lacksIdentity: Bool?
 
         package init(device: String, level: Int?, failure: String?) {
             self.device = device

@@ -157,6 +157,11 @@ package struct BMCOperations {
             throw OperationsError(
                 "The BMC does not say whether the power is on or off; fencing \(choice.node) would fail.")
         }
+        if power == .off {
+            tell(
+                "If \(choice.node) runs, this BMC is another server's or lies, and must not fence it: check cable and address."
+            )
+        }
         guard powerOff != nil else {
             tell("\(choice.node) could be fenced. Nothing was switched.")
             return

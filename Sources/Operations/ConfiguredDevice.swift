@@ -16,6 +16,8 @@ struct ConfiguredDevice {
     /// Instance attributes by their present names, of which the first one of a name counts; values as bytes, because some are
     /// secrets.
     private(set) var options: [String: [UInt8]] = [:]
+    /// Its own target-role is Stopped, so that the fencer does not use it.
+    private var isDisabled = false
 
     init(id: String, type: String) {
         self.id = id
@@ -77,6 +79,8 @@ struct ConfiguredDevice {
                     if let name = tag.text("name"), let value = tag.attributes["value"] { set[name] = value }
                 // Whether the set holds is not ours to say.
                 case ["primitive", "instance_attributes", "rule"]: isConditional = true
+                case ["primitive", "meta_attributes", "nvpair"] where tag.text("name") == "target-role":
+                    current?.isDisabled = tag.text("value")?.lowercased() == "stopped"
                 default: break
                 }
             }
@@ -172,8 +176,10 @@ struct ConfiguredDevice {
 
     private var hasHosts: Bool { options["pcmk_host_list"] != nil || options["pcmk_host_map"] != nil }
 
-    /// fence_kdump(8) waits for word of a crash kernel.
-    var switchesOff: Bool { type != "fence_kdump" }
+    /// As far as the configuration tells. fence_kdump(8) only waits for word of a crash kernel.
+    func switchesOff(_ node: String) -> Bool {
+        type != "fence_kdump" && !isDisabled && (!goesByList || targets.contains(node))
+    }
 
     /// Up to which Pacemaker draws a delay by chance, for any node.
     var randomDelay: Duration { text("pcmk_delay_max").flatMap { ClusterTime.duration($0) } ?? .zero }

@@ -63,7 +63,9 @@ struct SurvivalCheck {
     /// priorities of what runs where (Pacemaker Explained, "Cluster Options": at least twice the longest fixed delay). The
     /// fixed delay decides where both carry the same.
     private func split() -> [Row] {
-        var rows: [Row] = []
+        var rows = plan.nodes.filter { node in !countsOnWatchdog && !devices.contains { $0.switchesOff(node) } }.map {
+            Row(isGood: false, text: "No fence device that is enabled switches \($0) off: docs/install.md has one.")
+        }
         let delays = plan.nodes.map { node in
             firstDevices(for: node).map { $0.delay(for: node) }.min() ?? .zero
         }
@@ -132,12 +134,13 @@ struct SurvivalCheck {
         let levels = plan.levels.filter { $0.isMeant(for: node) }
         let named =
             levels.isEmpty ? devices.filter { $0.targets.contains(node) }.map { [$0.id] } : levels.map(\.devices)
-        let able = devices.filter { $0.switchesOff && (!$0.goesByList || $0.targets.contains(node)) }
+        let able = devices.filter { $0.switchesOff(node) }
         let known = Set(able.map(\.id) + ["watchdog"])
         let real = named.filter { $0 != ["watchdog"] && known.isSuperset(of: $0) }
         let ways = Set(real.map { Set($0.map { means(to: node, by: $0) }) })
         let watchdog = countsOnWatchdog && (levels.isEmpty || named.contains(["watchdog"]))
-        if ways.count + (watchdog ? 1 : 0) > 1 {
+        let areApart = ways.contains { way in watchdog || ways.contains { $0.isDisjoint(with: way) } }
+        if areApart {
             return Row(isGood: true, text: "There is a second way to fence \(node) when its BMC dies with it.")
         }
         return Row(

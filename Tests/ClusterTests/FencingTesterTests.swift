@@ -129,4 +129,16 @@ import Testing
         runner.answer(query("fence-a"), .done)
         #expect(try await tester(runner).test("node-b").works == works)
     }
+
+    @Test(
+        arguments: [(nil, true), ("none/4753/3842/35", true), ("a123456789abcdefa12345677f000001/4753/3842/35", nil)]
+            as [(String?, Bool?)])
+    func withoutAnEnrolledGUIDNoIdentityIsProved(pin: String?, lacks: Bool?) async throws {
+        let option = pin.map { #"name="bmc_identity" value="\#($0)"/><nvpair "# } ?? ""
+        let runner = try Fixture.runner("healthy") {
+            $0.replacing("fence_ipmilan") { "fence_forewarn" }.replacing(#"name="ip""#) { option + #"name="ip""# }
+        }
+        runner.answer(query("fence-b"), .done)
+        #expect(try await tester(runner).test("node-b").ways.map(\.lacksIdentity) == [lacks])
+    }
 }

@@ -87,4 +87,10 @@ import Testing
         let line = FencingTestText.line(FencingTestDocument(test, at: Self.start))
         #expect(line.contains("as configured and not tried; fence-b does not work"))
     }
+
+    @Test func theStatusSaysWhatWasNotProved() {
+        var unproved = test(0)
+        unproved.ways[0].lacksIdentity = true
+        #expect(FencingTestText.line(FencingTestDocument(unproved, at: Self.start)).hasSuffix("bmc enrol node-b"))
+    }
 }

@@ -249,6 +249,8 @@ import Testing
             result = run { try $0.testFence(choice, powerOff: "node-a") }
             #expect(result.failure == nil)
             #expect(!bmc.isPoweredOn)
+            result = run { try $0.testFence(choice, powerOff: nil) }
+            #expect(result.lines.contains { $0.hasPrefix("If node-a runs, this BMC is another server's") })
         }
     }
 

@@ -254,4 +254,23 @@ import Testing
             """
         #expect(try check(configuration(levels: levels)).rows(for: "node-a").last?.isGood == false)
     }
+
+    @Test(arguments: [("pdu", "Started", true), ("pdu", "Stopped", false), ("fence-node-a,pdu", "Started", false)])
+    func aSecondWayIsEnabledAndDoesWithoutTheFirst(second: String, role: String, isGood: Bool) throws {
+        let pdu = """
+            <primitive id="pdu" class="stonith" type="fence_apc"><meta_attributes id="m">
+            <nvpair id="r" name="target-role" value="\(role)"/></meta_attributes></primitive>
+            """
+        let levels = """
+            <fencing-level id="1" target="node-a" index="1" devices="fence-node-a"/>
+            <fencing-level id="2" target="node-a" index="2" devices="\(second)"/>
+            """
+        #expect(try check(configuration(levels: levels, more: pdu)).rows(for: "node-a").last?.isGood == isGood)
+    }
+
+    @Test func aNodeThatNobodyCanFenceWinsEverySplit() throws {
+        let whole = try check(configuration(options: ["priority-fencing-delay": "6s"], delay: "3s", priority: 10))
+        let rows = SurvivalCheck(plan: whole.plan, devices: whole.devices.dropLast()).rows(for: "node-a")
+        #expect(rows.first?.text.contains("switches node-b off") == true && !rows.contains { $0.isGood })
+    }
 }
