@@ -14,6 +14,11 @@ extension GateKeeper {
         var hasJudged = false
         var oldest = viewAge
         for resource in view.replicated {
+            // A DRBD device may be up without its resource.
+            if isDisabled(resource), !replicas.contains(where: { $0.name == resource.device }) {
+                yes.append("\(resource.id) is disabled and runs nowhere")
+                continue
+            }
             // What another node has in use has its good copy there, and does not move. DRBD may use the copy of its peer.
             if !resource.isDRBD, let user = users(of: resource).first, !users(of: resource).contains(source) {
                 yes.append("\(resource.id) is in use on \(user)")
@@ -80,6 +85,11 @@ extension GateKeeper {
         return GateAnswer(
             .replicationLinkHealthy, worst.condition == .fails ? .no : .unknown, "\(worst.name): \(worst.evidence)",
             ageMilliseconds: age(worst))
+    }
+
+    private func isDisabled(_ resource: ReplicatedResource) -> Bool {
+        let instances = view.resources.filter { $0.id == resource.id || $0.clone == resource.id }
+        return !instances.isEmpty && instances.allSatisfy { $0.isOff == true && $0.nodes.isEmpty }
     }
 
     /// The nodes that use its data: where a clone is promoted, or anything else is active.

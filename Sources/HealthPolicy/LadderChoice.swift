@@ -23,12 +23,11 @@ package struct LadderChoice: Equatable, Sendable {
             return LadderChoice(rung: .avoid, evacuateValue: RungValue.evacuate, causes: confirmed)
         case .red:
             let causes = confirmed.filter { $0.severity >= .failing && $0.scope == .node }
-            if causes.contains(where: { $0.consequence == .corruptsData }) {
-                return LadderChoice(rung: .powerOff, evacuateValue: RungValue.evacuate, causes: causes)
-            }
+            let isDangerous = causes.contains { $0.consequence == .corruptsData }
             let ahead = causes.contains { $0.consequence == .imminentStop }
             return LadderChoice(
-                rung: .evacuate, evacuateValue: ahead ? RungValue.evacuateAhead : RungValue.evacuate, causes: causes)
+                rung: isDangerous ? .powerOff : .evacuate,
+                evacuateValue: ahead ? RungValue.evacuateAhead : RungValue.evacuate, causes: causes)
         }
     }
 }

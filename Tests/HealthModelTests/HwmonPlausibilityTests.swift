@@ -99,4 +99,11 @@ import Testing
         #expect(made[.input] == 55)
         #expect(made.quantities.first?.unit == .celsius)
     }
+
+    @Test(arguments: [(109.0, true), (127, false), (3_892_314, false)])
+    func whatTheProcessorTellsABoardChipIsNoOpenThermistor(celsius: Double, isBelieved: Bool) {
+        let belief = HwmonPlausibility(
+            feature("nct6779-isa-0290", .temperature, ["input": celsius, "crit": 100], label: "PECI Agent 0"))
+        #expect(isBelieved ? belief.input == celsius : belief.states == [.unconnected])
+    }
 }

@@ -1,0 +1,34 @@
+import HealthModel
+import HealthPolicy
+import HealthTestKit
+import Testing
+
+/// What must not keep a workload on failing hardware.
+@Suite struct NeedlessStayTests {
+    @Test func badMemoryDoesNotHoldANodeThatIsAboutToStop() {
+        var world = DecisionScenarioTests.World()
+        world.b.assessment = Assessments.of(.red)
+        world.rounds(3)
+        var memory = Assessments.of(.red, consequence: .corruptsData).findings[0]
+        memory.id = "test.bad/memory"
+        world.a.assessment = Assessments.of(.red, score: 0, consequence: .imminentStop)
+        world.a.assessment.findings.append(memory)
+        world.rounds(10)
+        #expect(world.pair.service == "node-b", "\(world.a.decisions.last?.reason ?? "")")
+        #expect(world.pair.online["node-a"] == true, "a red node switches nobody off")
+    }
+
+    @Test(arguments: [(true, [], true), (true, ["node-a"], false), (false, [], false)] as [(Bool, [String], Bool)])
+    func aDisabledDatabaseNeedsNoReplica(isOff: Bool, nodes: [String], isOpen: Bool) {
+        let world = DecisionScenarioTests.World()
+        var view = world.pair.view(of: "node-a", at: world.now)
+        var database = view.resources[0]
+        (database.id, database.nodes, database.isOff) = ("db", nodes, isOff)
+        view.resources.append(database)
+        view.replicated = [ReplicatedResource(id: "db", why: "database")]
+        let keeper = GateKeeper(
+            view: view, now: world.now, boot: "boot-1", configuration: DecisionConfiguration(), source: "node-a",
+            targets: [], state: DecisionState(), replicas: [])
+        #expect((keeper.replicaInSync().verdict == .yes) == isOpen)
+    }
+}
