@@ -7,18 +7,26 @@ enum AddressReading {
         "ocf:heartbeat:IPaddr": "ip", "ocf:heartbeat:IPaddr2": "ip", "ocf:heartbeat:IPv6addr": "ipv6addr",
     ]
 
-    static func addresses(in section: XMLTree) -> [ServiceAddress]? {
-        let found = section.children.flatMap { addresses(of: $0, in: section) }
+    /// Without those that are no reason to leave `node`: banned from it, or from every other one.
+    static func addresses(in section: XMLTree, of cib: CIBReading, for node: String) -> [ServiceAddress]? {
+        let bans = ConstraintReading.constraints(in: cib).filter { $0.kind == .ban }
+        let bound = Set(bans.flatMap(\.resources)).filter { id in
+            let barred = bans.filter { $0.resources.contains(id) }.compactMap(\.node)
+            return barred.contains(node) || cib.nodeNames.allSatisfy { $0 == node || barred.contains($0) }
+        }
+        let found = section.children.flatMap { addresses(of: $0, in: section, without: bound) }
         return found.isEmpty ? nil : found
     }
 
-    private static func addresses(of resource: XMLTree, in section: XMLTree) -> [ServiceAddress] {
+    private static func addresses(of resource: XMLTree, in section: XMLTree, without bound: Set<String>)
+        -> [ServiceAddress]
+    {
         let sources = [resource] + section.children("template").filter { $0["id"] == resource["template"] }
         let options = sources.flatMap { $0.children("meta_attributes") }.flatMap { $0.children("nvpair") }
         let role = options.first { $0["name"] == "target-role" }
-        guard role?["value"]?.lowercased() != "stopped" else { return [] }
+        guard role?["value"]?.lowercased() != "stopped", !bound.contains(resource["id"] ?? "") else { return [] }
         if ["group", "clone", "master"].contains(resource.name) {
-            return resource.children.flatMap { addresses(of: $0, in: section) }
+            return resource.children.flatMap { addresses(of: $0, in: section, without: bound) }
         }
         func value(_ name: String) -> String? { sources.compactMap { CIBReading.parameters(of: $0)[name] }.first }
         guard resource.name == "primitive", let agent = ReplicationReading.agent(resource, templates: section),

@@ -1,14 +1,21 @@
 package import HealthModel
+internal import LinuxAccess
 
 /// Reads the cluster. Holds no state but the name of this node.
 package actor ClusterReader {
     private let runner: any CommandRunner
     private let now: @Sendable () -> MonotonicInstant
+    private let hasQuorumDevice: @Sendable () -> Bool
     private var localNode: (name: String, askedAt: MonotonicInstant)?
     /// For so long the name stands: the one of before may be that of the other node now.
     private static let nameTimeToLive = Duration.seconds(60)
 
-    package init(runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant) {
+    /// - Parameter hasQuorumDevice: nil to ask Corosync's configuration at each observation.
+    package init(
+        runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant,
+        hasQuorumDevice: (@Sendable () -> Bool)? = nil
+    ) {
+        self.hasQuorumDevice = hasQuorumDevice ?? { TotemTimes.read().hasQuorumDevice }
         self.runner = runner
         self.now = now
     }
@@ -37,16 +44,18 @@ package actor ClusterReader {
             localNode = nil
         }
         let statements = try StatementReading.parse(answers.2)
+        let local = try await localName()
         return ClusterView(
-            observedAt: observedAt, localNode: try await localName(), dc: monitor.dc, quorate: monitor.quorate,
+            observedAt: observedAt, localNode: local, dc: monitor.dc, quorate: monitor.quorate,
             maintenanceMode: monitor.maintenanceMode, transition: await transition(of: monitor.dc, since: observedAt),
             stonithEnabled: monitor.stonithEnabled, stonithAction: cib.options["stonith-action"],
             symmetric: monitor.symmetric, healthStrategy: cib.health.strategy, healthBase: cib.health.base,
             nodes: monitor.nodes.map { NodeView($0, in: cib, statement: statements[$0.name]) },
             resources: CloneReach(cib).marked(monitor.resources),
             fencePaths: FencePathReading(cib: cib, monitor: monitor).paths(),
-            replicated: ReplicationReading.resources(in: cib), paths: PathReading.paths(in: cib),
-            constraints: ConstraintReading.constraints(in: cib), revision: CIBReading.revision(of: cib.tree))
+            replicated: ReplicationReading.resources(in: cib), paths: PathReading.paths(in: cib, for: local),
+            constraints: ConstraintReading.constraints(in: cib), revision: CIBReading.revision(of: cib.tree),
+            hasQuorumDevice: hasQuorumDevice())
     }
 
     /// Which state of the CIB stands now: one command, a quarter of the processor time of an observation.

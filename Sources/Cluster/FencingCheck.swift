@@ -15,9 +15,7 @@ enum FencingCheck {
             return "\(target) is not online: to fence a node that is lost is Pacemaker's own affair."
         }
         guard view.quorate else { return "This partition has no quorum." }
-        guard view.keepsMajority(without: target) else {
-            return "Without \(target) no majority of the nodes would be left: bring another node back first."
-        }
+        if let risk = view.quorumRisk(without: target) { return "See `corosync-quorumtool -s`: \(risk)." }
         guard !view.maintenanceMode else { return "The cluster is in maintenance mode." }
         guard !node.maintenance else { return "\(target) is in maintenance mode." }
         guard view.stonithEnabled else { return "stonith-enabled is false." }
@@ -29,7 +27,7 @@ enum FencingCheck {
         guard node.standby else { return "\(target) is not in standby." }
         guard let mark = node.standbyMark else { return "The standby of \(target) has no mark of Forewarn." }
         // A person's drain has a mark too, and another cause another one: neither asks for this power-off.
-        guard mark.owner == "agent", mark.id == nonce else {
+        guard mark.owner == StandbyMark.agentOwner, mark.id == nonce else {
             return "The standby of \(target) was set by \(mark.displayName) for another cause (\(mark.reason))."
         }
         let active = view.resources.filter { $0.isWorkload && $0.nodes.contains(target) }.map(\.id)

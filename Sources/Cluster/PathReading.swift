@@ -18,7 +18,7 @@ enum PathReading {
     ]
     private static let secretWords = ["pass", "pw", "secret", "token", "key", "cred", "auth"]
 
-    static func paths(in cib: CIBReading) -> WorkloadPaths? {
+    static func paths(in cib: CIBReading, for node: String) -> WorkloadPaths? {
         guard let section = cib.tree.element(at: ["configuration", "resources"]) else { return nil }
         var named: Set<String> = []
         var untold = Set(section.children("bundle").compactMap { $0["id"] })
@@ -44,11 +44,7 @@ enum PathReading {
                 }
             }
         }
-        // An address that is banned from a node is no reason to leave that one, and could not leave the other.
-        let banned = ConstraintReading.constraints(in: cib).filter { $0.kind == .ban }.flatMap(\.resources)
-        let bound = section.descendants("primitive").filter { banned.contains($0["id"] ?? "") }
-            .flatMap { CIBReading.parameters(of: $0).values }
-        let addresses = AddressReading.addresses(in: section)?.filter { !bound.contains($0.name) }
+        let addresses = AddressReading.addresses(in: section, of: cib, for: node)
         return WorkloadPaths(named: named.sorted(), untold: untold.sorted(), addresses: addresses)
     }
 

@@ -4,6 +4,8 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var localNode: String
     package var dc: String?
     package var quorate: Bool
+    /// Corosync is configured with one. Whether it votes at present only root can ask. nil in what earlier versions wrote.
+    package var hasQuorumDevice: Bool?
     /// The cluster option maintenance-mode, or stop-all-resources.
     package var maintenanceMode: Bool
     package var transition: TransitionState
@@ -31,12 +33,13 @@ package struct ClusterView: Codable, Equatable, Sendable {
         transition: TransitionState, stonithEnabled: Bool, stonithAction: String?, symmetric: Bool,
         healthStrategy: String?, healthBase: Int?, nodes: [NodeView], resources: [ResourceView],
         fencePaths: [FencePath], replicated: [ReplicatedResource], paths: WorkloadPaths? = nil,
-        constraints: [ConstraintView] = [], revision: String? = nil
+        constraints: [ConstraintView] = [], revision: String? = nil, hasQuorumDevice: Bool? = nil
     ) {
         self.observedAt = observedAt
         self.localNode = localNode
         self.dc = dc
         self.quorate = quorate
+        self.hasQuorumDevice = hasQuorumDevice
         self.maintenanceMode = maintenanceMode
         self.transition = transition
         self.stonithEnabled = stonithEnabled
@@ -68,13 +71,21 @@ package struct ClusterView: Codable, Equatable, Sendable {
         nodes.filter { $0.online && !$0.unclean && !$0.standby && !$0.pending && !$0.shutdown }
     }
 
-    /// Whether a majority is left without this node, and without those that may be switched off at the same time. A pair has
-    /// `two_node` or a third vote (votequorum(5)).
-    package func keepsMajority(without name: String) -> Bool {
+    /// Why the quorum may go with this node, and with those that may be switched off at the same time; nil if it stays.
+    ///
+    /// A pair has `two_node` or a quorum device (votequorum(5)). A device that is down shows nowhere in Pacemaker while all
+    /// nodes are there, so its vote is expected and not counted on.
+    package func quorumRisk(without name: String) -> String? {
         let staying = nodes.count {
-            $0.name != name && $0.online && !$0.unclean && !($0.standby && $0.standbyMark?.owner == "agent")
+            $0.name != name && $0.online && !$0.unclean
+                && !($0.standby && $0.standbyMark?.owner == StandbyMark.agentOwner)
         }
-        return nodes.count <= 2 || staying * 2 > nodes.count
+        let device = hasQuorumDevice == true ? 1 : 0
+        let votes = nodes.count + device
+        guard votes > 2, staying * 2 <= votes else { return nil }
+        return (staying + device) * 2 > votes
+            ? "without \(name) everything would stop unless the quorum device votes, which only root can see"
+            : "without \(name) no majority of the nodes would be left, and everything would stop"
     }
 
     /// A cluster on a quiet machine is read in some 100 ms.
@@ -162,6 +173,8 @@ package enum AttributeReading: Codable, Equatable, Sendable {
 /// `owner=agent;reason=memory;since=1700000000;until=0;id=1f2e`.
 package struct StandbyMark: Codable, Hashable, Sendable {
     package static let attributeName = "forewarn-standby"
+    /// The `owner` of a standby that no person asked for.
+    package static let agentOwner = "agent"
 
     /// `agent`, or `user.` and the login name of the person who asked for a drain: nobody's name makes them the agent.
     package var owner: String

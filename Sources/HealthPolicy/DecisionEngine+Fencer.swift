@@ -43,8 +43,11 @@ extension DecisionEngine {
         if state.putOff?.cause != own.cause || own.requested { state.putOff = own }
         decision.reason = "\(view.localNode) does not ask to be switched off: \(why)"
         if !passes || hasLasted {
+            let remedy =
+                view.quorumRisk(without: view.localNode) == nil
+                ? "see to that, or" : "only if corosync-quorumtool -s shows more total votes than the quorum,"
             decision.alarms.append(
-                "\(view.localNode) should be switched off (\(own.cause)), and nobody would do it: \(why); see to that, or "
+                "\(view.localNode) should be switched off (\(own.cause)), and nobody would do it: \(why); \(remedy) "
                     + "switch it off by hand: stonith_admin --fence \(view.localNode)")
         }
         if state.powerOff != nil, hasLasted {

@@ -251,5 +251,5 @@ extension DecisionEngine {
     }
 
     /// The owner of marks that the agent sets by itself.
-    package static let markOwner = "agent"
+    package static let markOwner = StandbyMark.agentOwner
 }

@@ -86,10 +86,8 @@ package struct GateKeeper: Sendable {
 
     /// Before a power-off: a cluster that loses its quorum by it stops everything (I1).
     package func quorate(without node: String) -> GateAnswer {
-        guard view.quorate, !view.keepsMajority(without: node) else { return quorate() }
-        return GateAnswer(
-            .quorate, .no, "without \(node) no majority of the nodes would be left, and everything would stop",
-            ageMilliseconds: viewAge)
+        guard view.quorate, let risk = view.quorumRisk(without: node) else { return quorate() }
+        return GateAnswer(.quorate, .no, risk, ageMilliseconds: viewAge)
     }
 
     package func notInMaintenance() -> GateAnswer {

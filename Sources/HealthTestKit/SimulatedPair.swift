@@ -25,6 +25,7 @@ package struct SimulatedPair: Sendable {
     package var transition = TransitionState.idle
     package var fencingProved = true
     package var stonithAction = "off"
+    package var hasQuorumDevice = false
     /// Every move of the service: from, to.
     package var moves: [(from: String?, to: String?)] = []
 
@@ -97,7 +98,7 @@ package struct SimulatedPair: Sendable {
                     proved: fencingProved, since: nil,
                     evidence: fencingProved ? "the monitor succeeds" : "the monitor of fence-\(target) failed")
             },
-            replicated: replicated)
+            replicated: replicated, hasQuorumDevice: hasQuorumDevice)
     }
 
     package func reading(at now: MonotonicInstant) -> [NodeStatement] {

@@ -43,5 +43,7 @@ enum Fixture {
     static let clock = ActuatorClock(
         now: { MonotonicInstant(nanoseconds: 5_000_000_000) }, wallSeconds: { 1_795_386_836 }, pause: { _ in })
 
-    static func reader(_ runner: ScriptedRunner) -> ClusterReader { ClusterReader(runner: runner, now: clock.now) }
+    static func reader(_ runner: ScriptedRunner, hasQuorumDevice: Bool = false) -> ClusterReader {
+        ClusterReader(runner: runner, now: clock.now, hasQuorumDevice: { hasQuorumDevice })
+    }
 }

@@ -12,20 +12,22 @@ import Testing
             <nvpair name="ip" value="10.0.0.5"/><nvpair name="nic" value="eth0:1"/></instance_attributes></primitive>
             </group></resources></configuration></cib>
             """
-        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))
+        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))), for: "a")
         let address = ServiceAddress(name: "10.0.0.5", address: [10, 0, 0, 5], link: "eth0")
         #expect(paths == WorkloadPaths(addresses: role == "Started" ? [address] : nil))
     }
 
-    @Test func anAddressThatIsBannedFromANodeIsNotTold() throws {
+    @Test(arguments: [("ab", "a", false), ("ab", "b", false), ("abc", "a", false), ("abc", "c", true)])
+    func anAddressIsToldWhereItCanRunAndLeave(nodes: String, banned: String, isTold: Bool) throws {
+        let members = nodes.map { "<node uname='\($0)'/>" }.joined()
         let text = """
-            <cib><configuration><resources><group id="g">
+            <cib><configuration><nodes>\(members)</nodes><resources><group id="g">
             <primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes>
             <nvpair name="ip" value="10.0.0.5"/></instance_attributes></primitive></group></resources>
-            <constraints><rsc_location id="l" rsc="g" node="a" score="-INFINITY"/></constraints></configuration></cib>
+            <constraints><rsc_location id="l" rsc="g" node="\(banned)" score="-INFINITY"/></constraints></configuration></cib>
             """
-        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))
-        #expect(paths?.addresses == [])
+        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))), for: "a")
+        #expect((paths?.addresses != nil) == isTold)
     }
 
     @Test func pathsAreToldAndSecretsAreNot() throws {
@@ -43,7 +45,7 @@ import Testing
             <primitive id="fence" class="stonith" type="fence_forewarn"/>
             </resources></configuration></cib>
             """
-        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))
+        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))), for: "a")
         #expect(paths == WorkloadPaths(named: ["/data", "/db", "/dev/sdb1"], untold: ["db", "web"]))
     }
 }

@@ -120,6 +120,12 @@ import Testing
         #expect(thirdIsOnline ? refusal == nil : refusal?.contains("no majority") == true)
     }
 
+    /// I1: a pair is quorate while its quorum device is down, and one node alone is not.
+    @Test func aQuorumDeviceIsNotCountedOn() async throws {
+        let view = try await Fixture.reader(runner(), hasQuorumDevice: true).observe()
+        #expect(FencingCheck.refusal(toFence: "node-b", nonce: "abc", in: view)?.contains("quorum device") == true)
+    }
+
     @Test func oneForACause() async throws {
         let runner = try runner()
         _ = try await fencing(runner).powerOff("node-b", nonce: "abc", reason: "memory")

@@ -8,7 +8,7 @@ import Testing
     typealias World = DecisionScenarioTests.World
 
     enum Objection: CaseIterable {
-        case shadow, held, silent, yellow, quorum, maintenance, fencePath, reboots
+        case shadow, held, silent, yellow, quorum, quorumDevice, maintenance, fencePath, reboots
 
         var words: String {
             switch self {
@@ -17,6 +17,7 @@ import Testing
             case .silent: "the agent on node-b is not heard"
             case .yellow: "node-b is yellow"
             case .quorum: "quor"
+            case .quorumDevice: "unless the quorum device votes"
             case .maintenance: "maintenance"
             case .fencePath: "the monitor of fence-node-a failed"
             case .reboots: "stonith-action is not off"
@@ -34,6 +35,7 @@ import Testing
         case .silent: break
         case .yellow: world.b.assessment = Assessments.of(stands ? .yellow : .green)
         case .quorum: world.pair.quorate = !stands
+        case .quorumDevice: world.pair.hasQuorumDevice = stands
         case .maintenance: world.pair.maintenance = stands
         case .fencePath: world.pair.fencingProved = !stands
         case .reboots: world.pair.stonithAction = stands ? "reboot" : "off"
@@ -67,6 +69,7 @@ import Testing
         #expect(world.pair.online["node-a"] == true)
         #expect(last?.reason.contains(objection.words) == true, "\(last?.reason ?? "")")
         #expect(last?.alarms.contains { $0.contains("nobody would do it") } == true)
+        #expect(last?.alarms.contains { $0.contains("only if corosync-quorumtool") } == (objection == .quorumDevice))
         set(objection, false, &world)
         world.rounds(6)
         #expect(world.pair.online["node-a"] == false, "\(world.a.decisions.last?.reason ?? "")")
