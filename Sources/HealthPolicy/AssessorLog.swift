@@ -138,6 +138,7 @@ extension Assessor {
             return
         }
         acknowledged.wasLatched(recordID: entry.recordID, timestamp: entry.timestamp)
+        if age == .unwitnessed { acknowledged.disbelieve(entry.recordID) }
         if let reservation = age.reservation {
             let evidence = "\(Evidence.log(entry)), \(reservation)"
             if latched[id] == nil {

@@ -8,7 +8,7 @@ extension DecisionEngine {
     ) {
         if choice.rung.isEvacuation {
             evacuate(
-                input, view, local, choice, value: evacuationValue(choice), &decision)
+                input, view, local, choice, value: evacuationValue(choice, local), &decision)
             return
         }
         guard LadderStep.of(state.held).dwell != nil, !hasYetToBegin(local) else {
@@ -51,8 +51,12 @@ extension DecisionEngine {
     }
 
     /// Never improved while evacuated.
-    private func evacuationValue(_ choice: LadderChoice) -> Int {
-        state.held.isEvacuation ? min(state.evacuateValue, choice.evacuateValue) : choice.evacuateValue
+    private func evacuationValue(_ choice: LadderChoice, _ local: NodeView) -> Int {
+        let stands = if case .integer(let value) = local.transientHealth { value <= RungValue.evacuate } else { false }
+        // A lower value needs the gate, for which the permanent mark of a dangerous node must not wait.
+        let isEnough = choice.rung == .powerOff && (stands || state.held.isEvacuation)
+        let wanted = isEnough ? RungValue.evacuate : choice.evacuateValue
+        return state.held.isEvacuation ? min(state.evacuateValue, wanted) : wanted
     }
 
     /// Observe and avoid: published only when `crm_simulate` shows that nothing moves because of it.

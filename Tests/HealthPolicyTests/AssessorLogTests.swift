@@ -296,5 +296,7 @@ import Testing
         #expect(bench.pass(entries: [.uncorrectableMemoryError(7)], status: .status(.first)).health != .red)
         bench.sensors = well
         #expect(bench.passes(9).health == .yellow)
+        var restarted = AssessorBench(latches: bench.assessor.latches, acknowledged: bench.assessor.acknowledged)
+        #expect(restarted.pass(entries: [.uncorrectableMemoryError(7)], status: .status(.first)).health == .yellow)
     }
 }

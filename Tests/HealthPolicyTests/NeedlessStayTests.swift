@@ -5,14 +5,29 @@ import Testing
 
 /// What must not keep a workload on failing hardware.
 @Suite struct NeedlessStayTests {
+    private var hotWithBadMemory: Assessment {
+        var memory = Assessments.of(.red, consequence: .corruptsData).findings[0]
+        memory.id = "test.bad/memory"
+        var assessment = Assessments.of(.red, score: 0, consequence: .imminentStop)
+        assessment.findings.append(memory)
+        return assessment
+    }
+
+    @Test func theMarkOfAnEvacuatedNodeWaitsForNoGate() {
+        var world = DecisionScenarioTests.World()
+        world.a.assessment = Assessments.of(.red)
+        world.rounds(3)
+        world.later(.seconds(60))
+        world.a.assessment = hotWithBadMemory
+        world.a.run(&world.pair, at: world.now)
+        #expect(world.pair.permanent["node-a"] == RungValue.evacuate)
+    }
+
     @Test func badMemoryDoesNotHoldANodeThatIsAboutToStop() {
         var world = DecisionScenarioTests.World()
         world.b.assessment = Assessments.of(.red)
         world.rounds(3)
-        var memory = Assessments.of(.red, consequence: .corruptsData).findings[0]
-        memory.id = "test.bad/memory"
-        world.a.assessment = Assessments.of(.red, score: 0, consequence: .imminentStop)
-        world.a.assessment.findings.append(memory)
+        world.a.assessment = hotWithBadMemory
         world.rounds(10)
         #expect(world.pair.service == "node-b", "\(world.a.decisions.last?.reason ?? "")")
         #expect(world.pair.online["node-a"] == true, "a red node switches nobody off")
