@@ -111,9 +111,10 @@ package struct Assessor: Sendable {
         }
         // Somebody else's program has no say in the BMC's log.
         guard !ExtensionLimit.isExtension(report.probe) else { return }
+        let waited = log.waiting[report.probe]?.entries.map(\.recordID) ?? []
         receivedLog(
             in: inTurn(readings, of: report.probe, at: instant, sweep: isNews && report.isSweep), of: report.probe,
-            at: instant, believable: sicknesses[report.probe] == nil, complete: complete)
+            at: instant, believable: sicknesses[report.probe] == nil, complete: complete, waited: waited)
     }
 
     /// No sense: it says nothing of this node's hardware. A sweep repeats what is known, without the peers that are gone.

@@ -4,9 +4,12 @@ extension Assessor {
     /// Takes in the SEL part of one report. Latching kinds count from whenever they are, unless acknowledged: a node that
     /// was powered off for bad memory must not come back healthy. Those from before the agent's first look are history: no
     /// more than degraded. The others count only while they are news.
-    /// - Parameter complete: the log was read to its end.
+    /// - Parameters:
+    ///   - complete: the log was read to its end.
+    ///   - waited: ids of the entries that an earlier look found appended.
     mutating func receivedLog(
-        in readings: [Reading], of probe: String, at instant: MonotonicInstant, believable: Bool, complete: Bool
+        in readings: [Reading], of probe: String, at instant: MonotonicInstant, believable: Bool, complete: Bool,
+        waited: [Int]
     ) {
         let entries = readings.compactMap { reading -> SELEntry? in
             guard case .selEntry(let entry) = reading else { return nil }
@@ -20,6 +23,9 @@ extension Assessor {
         // One log, one status; should a probe send two, the one that says more changed counts.
         let status = statuses.max { ($0.lastAddition, $0.entries) < ($1.lastAddition, $1.entries) }
         let change = statuses.contains { $0.change == .cleared } ? .cleared : status?.change
+        let followsIllness = log.followsIllness
+        let isReadThrough = status != nil && complete && log.waiting[probe] == nil
+        defer { log.followsIllness = !believable || followsIllness && !isReadThrough }
         if let status, let change {
             let isErased = acknowledged.lastErase.map { $0 != status.lastErase } ?? false
             // Records that go on from where the reader stood are the same log, whatever its erase time: one record can be
@@ -44,7 +50,8 @@ extension Assessor {
             judged.filter { $0.place.rule != nil && $0.entry.direction != .deassertion }.map(\.entry))
         for (entry, place) in judged {
             defer { note(entry, latches: place.rule?.logSuffices == true) }
-            guard let rule = place.rule, let age = age(of: entry, change, lastErase: status?.lastErase ?? 0) else {
+            let found = waited.contains(entry.recordID) ? .appended : change
+            guard let rule = place.rule, var age = age(of: entry, found, lastErase: status?.lastErase ?? 0) else {
                 continue
             }
             if entry.direction == .deassertion {
@@ -56,9 +63,10 @@ extension Assessor {
             let trusted =
                 (believable || change == .first) && !acknowledged.disbelieved.contains(entry.recordID)
                 && log.plausibility.isBelievable(entry, sensorCount: sensors.keys.count { $0.probe == probe })
+            if age == .old && !believable || [.old, .news].contains(age) && followsIllness { age = .unwitnessed }
             wasAsserted(
-                entry, rule: rule, component: place.component, sensor: place.sensor, trusted: trusted,
-                age: age == .old && !believable ? .unwitnessed : age, at: instant)
+                entry, rule: rule, component: place.component, sensor: place.sensor, trusted: trusted, age: age,
+                at: instant)
         }
     }
 
@@ -95,7 +103,7 @@ extension Assessor {
         /// New to the probe, with the id of an old one and no later time: a record that could not be read before, or a new one
         /// in a log that uses its ids again. Worth a person's look, and no power-off.
         case doubtful
-        /// Old, and told by a BMC that talks nonsense: it may have ended the node's last run, or be nonsense too.
+        /// Old, and told by a BMC that talks nonsense, or the first thing in its log afterwards: it may be true, or nonsense too.
         case unwitnessed
 
         /// Why it makes no more than a degraded finding; nil if it counts in full.
@@ -104,7 +112,7 @@ extension Assessor {
             case .news, .old: nil
             case .history: "older than Forewarn's first look"
             case .doubtful: "which cannot be told from an old entry"
-            case .unwitnessed: "read while the BMC could not be believed"
+            case .unwitnessed: "from a time in which the BMC could not be believed"
             }
         }
     }
@@ -130,7 +138,7 @@ extension Assessor {
         let id = FindingTrack.id(rule: rule, component: component)
         guard rule.logSuffices, trusted else {
             guard rule.logSuffices || ([.news, .doubtful].contains(age) && trusted) else { return }
-            if rule.logSuffices { acknowledged.disbelieve(entry.recordID) }
+            if rule.logSuffices { acknowledged.disbelieve(recordID: entry.recordID, timestamp: entry.timestamp) }
             guard suspicions[id] == nil else { return }
             suspicions[id] = LogSuspicion(
                 rule: rule, component: component, sensor: sensor, entry: entry, disbelieved: rule.logSuffices,
@@ -138,7 +146,7 @@ extension Assessor {
             return
         }
         acknowledged.wasLatched(recordID: entry.recordID, timestamp: entry.timestamp)
-        if age == .unwitnessed { acknowledged.disbelieve(entry.recordID) }
+        if age == .unwitnessed { acknowledged.disbelieve(recordID: entry.recordID, timestamp: entry.timestamp) }
         if let reservation = age.reservation {
             let evidence = "\(Evidence.log(entry)), \(reservation)"
             if latched[id] == nil {

@@ -51,7 +51,9 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
             timestamp: [latched?.timestamp, timestamp].compactMap(\.self).max())
     }
 
-    mutating func disbelieve(_ recordID: Int) {
+    /// The list is short, and ends with an erase or a clear while the record may stay in the log: so it is history as well.
+    mutating func disbelieve(recordID: Int, timestamp: Int64?) {
+        firstLook?.doubt(recordID, timestamp, lastErase: lastErase)
         guard !disbelieved.contains(recordID) else { return }
         disbelieved.append(recordID)
         if disbelieved.count > SELAcknowledgement.disbelievedLimit { disbelieved.removeFirst() }

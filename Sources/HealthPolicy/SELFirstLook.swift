@@ -21,6 +21,16 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
     /// The log's erase time then; nil once the log was seen to begin anew.
     package internal(set) var lastErase: Int64?
 
+    /// What an ill BMC wrote later is history too. It has a beginning, because its times may lie years ahead.
+    private var doubted: Span?
+
+    /// From the least to the greatest id and time of some records.
+    private struct Span: Codable, Equatable, Sendable {
+        var ids: ClosedRange<Int>
+        var times: ClosedRange<Int64>?
+        var lastErase: Int64?
+    }
+
     package init() {}
 
     mutating func saw(_ entries: [SELEntry], lastErase: Int64) {
@@ -35,12 +45,27 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
         self.timestamp = [self.timestamp, timestamp].compactMap(\.self).max()
     }
 
+    mutating func doubt(_ recordID: Int, _ timestamp: Int64?, lastErase: Int64?) {
+        let times = timestamp.map { doubted?.times?.widened(to: $0) ?? $0...$0 } ?? doubted?.times
+        doubted = Span(
+            ids: doubted?.ids.widened(to: recordID) ?? recordID...recordID, times: times, lastErase: lastErase)
+    }
+
     /// Whether a record of the log's beginning was there at the look. By the BMC's clock where both have a time, because
     /// the deletion of one record changes the erase time of all; by the erase time where there is none.
     func covers(_ entry: SELEntry, lastErase: Int64) -> Bool {
         guard progress == .over else { return true }
+        if let doubted, doubted.ids.contains(entry.recordID),
+            entry.timestamp.map({ doubted.times?.contains($0) == true }) ?? (lastErase == doubted.lastErase)
+        {
+            return true
+        }
         guard entry.recordID <= recordID else { return false }
         guard let time = entry.timestamp, let timestamp else { return lastErase == self.lastErase }
         return time <= timestamp
     }
+}
+
+extension ClosedRange {
+    fileprivate func widened(to value: Bound) -> Self { Swift.min(lowerBound, value)...Swift.max(upperBound, value) }
 }

@@ -55,6 +55,8 @@ struct LogRecord: Sendable {
     var latestLatching: Int64?
     var readIDs: Set<UInt16> = []
     var plausibility = SELPlausibility()
+    /// The BMC was ill, and its log was not judged since: what is found next may have been written then.
+    var followsIllness = false
     /// By probe, entries that would latch at once and were seen by a look: the sweep of the same probe that follows shows
     /// whether the BMC is ill.
     var waiting: [String: Waiting] = [:]

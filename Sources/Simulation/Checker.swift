@@ -44,6 +44,8 @@ struct Checker {
         var newestError = 0
         var answeredError = 0
         var disbelieved: Set<Int> = []
+        /// The newest pass that this life of its agent got of the BMC was nonsense.
+        var bmcWasIll = false
         /// Its agent has no memory and has not looked at the log yet.
         var looksAnew = false
         /// It asked for an evacuation and has not been well since.
@@ -119,6 +121,7 @@ struct Checker {
         // What could not be written is lost as with the file: the design promises one move a boot then.
         if nodes[node].isUnsaved { (nodes[node].stateLostAt, nodes[node].movesWithoutMemory) = (0, 0) }
         nodes[node].absentSince = nil
+        nodes[node].bmcWasIll = false
         nodes[node].facts = nil
         nodes[node].heardAt = Array(repeating: .never, count: scenario.nodes)
         nodes[node].senses = Array(repeating: SenseFacts(), count: Hardware.Probe.allCases.count)
@@ -146,8 +149,8 @@ struct Checker {
     ) {
         // An entry of the log is never too late: what is lost is lost for good.
         for record in pass.errors {
-            // A BMC that talks nonsense is not believed, unless the entry was there before.
-            if pass.isNonsense, !pass.isFirstLook { nodes[node].disbelieved.insert(record) }
+            // A BMC that talks nonsense is not believed, nor is what stands in its log when it has come to its senses.
+            if pass.isNonsense || nodes[node].bmcWasIll { nodes[node].disbelieved.insert(record) }
             memoryError(record, node, now, atFirstLook: pass.isFirstLook)
         }
         // A later pass may have overtaken it.
@@ -161,6 +164,7 @@ struct Checker {
             sense.ahead = pass.report.observedAt.nanoseconds
         }
         sense.newest = observed
+        if probe == .bmc, pass.report.outcome.status == .complete { nodes[node].bmcWasIll = pass.isNonsense }
         if pass.report.outcome.status == .complete, !pass.isNonsense {
             sense.readAt = now - (instant.nanoseconds - observed)
             sense.replicationLinkIsLost = pass.replicationLinkIsLost

@@ -93,6 +93,7 @@ import Testing
         bench.pass(status: .status(.first))
         bench.pass(entries: [.event(9, of: .processor(), typeCode: 7, offset: 0)])
         bench.sensors = ReportBuilder.nominalSensors()
+        bench.pass()
         bench.pass(entries: [.uncorrectableMemoryError(10)])
         #expect(bench.assessor.acknowledged.disbelieved == [9])
         let latches = try JSONDecoder().decode(

@@ -299,4 +299,64 @@ import Testing
         var restarted = AssessorBench(latches: bench.assessor.latches, acknowledged: bench.assessor.acknowledged)
         #expect(restarted.pass(entries: [.uncorrectableMemoryError(7)], status: .status(.first)).health == .yellow)
     }
+
+    /// Each of these ends the list of what was disbelieved, and the entry is still in the log at the next start.
+    @Test(arguments: ["empty for one look", "record deleted", "more than the list holds", "cleared unread"])
+    func whatAnIllBMCWroteNeverSwitchesANodeOff(then: String) {
+        var bench = installed()
+        for reading in AssessorPlausibilityTests.nonsense(255) { bench.sensors = bench.sensors.with(reading) }
+        let ids = then == "more than the list holds" ? 7...50 : 7...7
+        for id in ids { bench.pass(entries: [.uncorrectableMemoryError(id)]) }
+        if then == "empty for one look" { bench.pass(status: .status(.cleared)) }
+        if then == "cleared unread" {
+            bench = AssessorBench(latches: bench.assessor.latches, acknowledged: bench.assessor.acknowledged)
+            bench.pass(status: nil)
+            #expect(bench.assessor.clear(at: bench.clock.now) == .cleared(lifted: [], remaining: []))
+        }
+        var restarted = AssessorBench(latches: bench.assessor.latches, acknowledged: bench.assessor.acknowledged)
+        let status: SELStatus = then == "record deleted" ? .status(.first, lastErase: 1_700_000_900) : .status(.first)
+        #expect(restarted.pass(entries: [.uncorrectableMemoryError(7)], status: status).health == .yellow)
+        let real = SELEntry.uncorrectableMemoryError(51, timestamp: 1_700_005_000)
+        #expect(restarted.pass(entries: [real], status: nil).health == .red)
+    }
+
+    @Test(arguments: ["with the first sound sweep", "after a sweep without the log", "in pieces", "by a look"])
+    func whatAnIllBMCWroteLastSwitchesNobodyOff(found: String) {
+        var bench = installed()
+        let well = bench.sensors
+        for reading in AssessorPlausibilityTests.nonsense(255) { bench.sensors = bench.sensors.with(reading) }
+        bench.pass()
+        bench.sensors = well
+        let error = [SELEntry.uncorrectableMemoryError(7)]
+        if found == "in pieces" {
+            bench.pass(outcome: ProbeOutcome(status: .partial))
+        } else if found != "with the first sound sweep" {
+            bench.pass(status: nil)
+        }
+        if found == "by a look" {
+            bench.look(entries: error, status: .status(.appended, entries: 1))
+        } else {
+            bench.pass(entries: error, status: .status(.appended, entries: 1))
+        }
+        #expect(bench.passes(9).health == .yellow)
+        #expect(bench.pass(entries: [.uncorrectableMemoryError(8)], status: .status(.appended)).health == .red)
+    }
+
+    /// The log was erased unseen, and the BMC's clock went back.
+    @Test func whatALookFindsBelowTheAcknowledgedIsNotLost() {
+        var bench = AssessorBench(acknowledged: SELAcknowledgement(recordID: 7, timestamp: 1_700_000_500))
+        bench.pass(status: .status(.first))
+        bench.look(entries: [.uncorrectableMemoryError(3)], status: .status(.appended, entries: 1))
+        #expect(bench.pass().health == .yellow)
+    }
+
+    @Test func aTimeThatAnIllBMCMadeUpExcusesNoRealError() {
+        var bench = installed()
+        for reading in AssessorPlausibilityTests.nonsense(255) { bench.sensors = bench.sensors.with(reading) }
+        bench.pass(entries: [.uncorrectableMemoryError(900, timestamp: 4_000_000_000)])
+        var restarted = AssessorBench(latches: bench.assessor.latches, acknowledged: bench.assessor.acknowledged)
+        let erased = SELStatus.status(.first, lastErase: 1_700_000_900)
+        let real = SELEntry.uncorrectableMemoryError(3, timestamp: 1_700_001_000)
+        #expect(restarted.pass(entries: [real], status: erased).health == .red)
+    }
 }
