@@ -8,7 +8,7 @@ extension DecisionEngine {
     ) {
         if choice.rung.isEvacuation {
             evacuate(
-                input, view, local, choice, value: evacuationValue(choice, local), &decision)
+                input, view, local, choice, value: evacuationValue(choice, view, local), &decision)
             return
         }
         guard LadderStep.of(state.held).dwell != nil, !hasYetToBegin(local) else {
@@ -51,10 +51,12 @@ extension DecisionEngine {
     }
 
     /// Never improved while evacuated.
-    private func evacuationValue(_ choice: LadderChoice, _ local: NodeView) -> Int {
+    private func evacuationValue(_ choice: LadderChoice, _ view: ClusterView, _ local: NodeView) -> Int {
         let stands = if case .integer(let value) = local.transientHealth { value <= RungValue.evacuate } else { false }
-        // A lower value needs the gate, for which the permanent mark of a dangerous node must not wait.
-        let isEnough = choice.rung == .powerOff && (stands || state.held.isEvacuation)
+        // A lower value needs the gate, for which neither the mark of a dangerous node nor its power-off may wait.
+        let isEnough =
+            choice.rung == .powerOff && (stands || state.held.isEvacuation)
+            && (stands || !isMarked(local) || Self.workload(on: view.localNode, in: view).isEmpty)
         let wanted = isEnough ? RungValue.evacuate : choice.evacuateValue
         return state.held.isEvacuation ? min(state.evacuateValue, wanted) : wanted
     }

@@ -139,7 +139,8 @@ package struct GateKeeper: Sendable {
         return GateAnswer(.peerAgentFresh, .yes, "the peer's agent speaks", ageMilliseconds: oldest)
     }
 
-    /// - Parameter ahead: the source is about to stop by itself, so that a sick peer is still better than none.
+    /// - Parameter ahead: the source is about to stop by itself, so that a sick peer is still better than none, unless it can
+    ///   corrupt data.
     package func peerBetter(than own: Assessment, ahead: Bool) -> GateAnswer {
         guard let score = own.score?.points else {
             return GateAnswer(.peerBetter, .unknown, "the health of \(source) itself is unknown")
@@ -151,6 +152,15 @@ package struct GateKeeper: Sendable {
             let words = "\(target.node) is \(target.health.rawValue) with score \(other), \(source) has \(score)"
             if target.health == .red && !ahead {
                 return GateAnswer(.peerBetter, .no, words, ageMilliseconds: target.ageMilliseconds)
+            }
+            if ahead, case .integer(let mark)? = view.node(named: target.node)?.permanentHealth,
+                mark <= RungValue.permanentDangerous,
+                targets.allSatisfy({ $0.health == .red || evacuationStands(on: $0.node) })
+            {
+                return GateAnswer(
+                    .peerBetter, .no,
+                    "\(target.node) can corrupt data, and is no target until forewarn clear \(target.node)",
+                    ageMilliseconds: viewAge)
             }
             let limit = ahead ? RungValue.evacuateAhead : RungValue.evacuate
             switch standing(on: target.node) {

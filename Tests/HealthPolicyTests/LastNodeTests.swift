@@ -102,4 +102,17 @@ import Testing
         #expect(pair.online["node-a"] == true)
         #expect(well.decisions.contains { $0.alarms.contains { $0.contains("by its own newest tests") } })
     }
+
+    /// An outage can be mended; what bad memory writes into the data cannot.
+    @Test func notEvenANodeThatIsAboutToStopMovesOntoBadMemory() {
+        var world = DecisionScenarioTests.World()
+        world.a.assessment = Assessments.of(.yellow)
+        world.b.assessment = Assessments.of(.red, score: 30, consequence: .corruptsData)
+        world.rounds(5)
+        #expect(world.pair.permanent["node-b"] == RungValue.permanentDangerous && world.pair.online["node-b"] == true)
+        world.a.assessment = Assessments.of(.red, score: 20, consequence: .imminentStop)
+        world.rounds(5)
+        #expect(world.pair.service == "node-a")
+        #expect(world.a.decisions.last?.alarms.contains { $0.contains("forewarn clear node-b") } == true)
+    }
 }

@@ -46,4 +46,19 @@ import Testing
             targets: [], state: DecisionState(), replicas: [])
         #expect((keeper.replicaInSync().verdict == .yes) == isOpen)
     }
+
+    /// It was marked, came back into use with the only copy of the data, and gets hot then.
+    @Test func aMarkThatStandsDoesNotHoldANodeThatIsAboutToStop() {
+        var world = DecisionScenarioTests.World()
+        world.b.assessment = Assessments.of(.red)
+        world.rounds(3)
+        var state = world.a.engine.state
+        (state.held, state.evacuateValue) = (.evacuate, RungValue.evacuate)
+        world.a = SimulatedAgent(node: "node-a", configuration: DecisionScenarioTests.configuration, state: state)
+        world.pair.permanent["node-a"] = RungValue.permanentDangerous
+        world.pair.transient["node-a"] = RungValue.avoid
+        world.a.assessment = hotWithBadMemory
+        world.rounds(10)
+        #expect(world.pair.service == "node-b", "\(world.a.decisions.last?.reason ?? "")")
+    }
 }
