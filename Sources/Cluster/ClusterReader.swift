@@ -15,7 +15,7 @@ package actor ClusterReader {
         runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant,
         hasQuorumDevice: (@Sendable () -> Bool)? = nil
     ) {
-        self.hasQuorumDevice = hasQuorumDevice ?? { TotemTimes.read().hasQuorumDevice }
+        self.hasQuorumDevice = hasQuorumDevice ?? { TotemTimes.read().mayHaveQuorumDevice }
         self.runner = runner
         self.now = now
     }

@@ -26,7 +26,9 @@ struct FencePathReading {
                         to: target, by: id, on: nil,
                         refusal: "it names no node in pcmk_host_list or pcmk_host_map, so its targets are unknown")
                 }
-                if let refusal = Self.refusal(of: device, in: cib, of: monitor.nodes.map(\.name)) {
+                if let refusal = Self.refusal(of: device, in: cib, of: monitor.nodes.map(\.name))
+                    ?? Self.strayMonitor(of: device, for: target)
+                {
                     return path(to: target, by: id, on: nil, refusal: refusal)
                 }
                 return judge(device, id: id, target: target)
@@ -38,11 +40,29 @@ struct FencePathReading {
     static func targets(_ parameters: [String: String]) -> Set<String>? {
         let separators: (Character) -> Bool = { $0 == " " || $0 == "," || $0 == ";" || $0 == "\t" || $0 == "\n" }
         var names = Set(parameters["pcmk_host_list"]?.split(whereSeparator: separators).map(String.init) ?? [])
-        // "node-a:1,2;node-b:3" (Pacemaker Explained, "Special Meta-Attributes for Fencing Resources").
-        for entry in parameters["pcmk_host_map"]?.split(whereSeparator: { $0 == ";" || $0.isWhitespace }) ?? [] {
-            if let name = entry.split(whereSeparator: { $0 == ":" || $0 == "=" }).first { names.insert(String(name)) }
-        }
+        names.formUnion(hostMap(parameters).map(\.node))
         return names.isEmpty ? nil : names
+    }
+
+    /// "node-a:1,2;node-b:3" (Pacemaker Explained, "Special Meta-Attributes for Fencing Resources").
+    private static func hostMap(_ parameters: [String: String]) -> [(node: String, plug: String)] {
+        (parameters["pcmk_host_map"] ?? "").split { $0 == ";" || $0.isWhitespace }.compactMap { entry in
+            let parts = entry.split(maxSplits: 1) { $0 == ":" || $0 == "=" }.map(String.init)
+            return parts.first.map { ($0, parts.last ?? $0) }
+        }
+    }
+
+    /// With `port_as_ip` an "off" goes to the plug that Pacemaker adds for the node, and a monitor, which gets none, to `ip`.
+    ///
+    /// - Returns: why its success says nothing of this node; nil if both ask the same BMC.
+    static func strayMonitor(of device: XMLTree, for node: String) -> String? {
+        let parameters = CIBReading.parameters(of: device)
+        guard PacemakerBoolean.holds(parameters["port_as_ip"]), parameters["plug"] ?? parameters["port"] == nil
+        else { return nil }
+        let plug = hostMap(parameters).first { $0.node == node }?.plug ?? node
+        guard plug.lowercased() != (parameters["ip"] ?? parameters["ipaddr"])?.lowercased() else { return nil }
+        return
+            "its monitor does not ask \(plug), where an off of \(node) goes; give each node a fence device with its own ip"
     }
 
     /// Those of fence-agents and ours that talk to one BMC, at `ip`.
@@ -54,8 +74,8 @@ struct FencePathReading {
     /// The BMC that a device talks to; nil if it has one for each node, or none.
     private static func bmc(of device: XMLTree) -> String? {
         let parameters = CIBReading.parameters(of: device)
-        guard agentsOfOneBMC.contains(device["type"] ?? ""), !PacemakerBoolean.holds(parameters["port_as_ip"]),
-            let host = parameters["ip"] ?? parameters["ipaddr"]
+        let names = PacemakerBoolean.holds(parameters["port_as_ip"]) ? ["plug", "port"] : ["ip", "ipaddr"]
+        guard agentsOfOneBMC.contains(device["type"] ?? ""), let host = names.compactMap({ parameters[$0] }).first
         else { return nil }
         // `target` of fence_ipmilan is a controller behind the one that answers.
         return "\(host.lowercased()) \(parameters["ipport"] ?? "623") \(parameters["target"] ?? "")"

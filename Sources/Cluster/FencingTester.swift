@@ -71,6 +71,9 @@ package actor FencingTester {
         if let refusal = configured.flatMap({ FencePathReading.refusal(of: $0, in: cib, of: cib.nodeNames) }) {
             return "It is not used: \(refusal)."
         }
+        if let stray = configured.flatMap({ FencePathReading.strayMonitor(of: $0, for: node) }) {
+            return "Nothing tests it: \(stray)."
+        }
         let command = PacemakerCommand(
             .stonithAdmin, ["--query", device, "--timeout", String(timeoutSeconds)],
             deadline: .seconds(timeoutSeconds + 5))

@@ -84,7 +84,8 @@ package struct ClusterView: Codable, Equatable, Sendable {
         let votes = nodes.count + device
         guard votes > 2, staying * 2 <= votes else { return nil }
         return (staying + device) * 2 > votes
-            ? "without \(name) everything would stop unless the quorum device votes, which only root can see"
+            ? "without \(name) everything would stop unless the quorum device votes, which only root can see (without such a "
+                + "device, let everybody read /etc/corosync/corosync.conf)"
             : "without \(name) no majority of the nodes would be left, and everything would stop"
     }
 

@@ -1,9 +1,9 @@
 /// Corosync's own times, as its configuration has them.
 package struct TotemTimes {
-    private static let standardPath = "/etc/corosync/corosync.conf"
-
     private var token = Duration.seconds(3)
     private var consensus: Duration?
+    /// There is a configuration, and it is closed to this user.
+    private var isUnread = false
     package var hasQuorumDevice = false
     /// How long corosync may wait for the quorum device's word (corosync-qdevice(8)).
     package var quorumDeviceSync = Duration.seconds(30)
@@ -27,9 +27,18 @@ package struct TotemTimes {
     }
 
     /// Of this node; Corosync's defaults where its file cannot be read.
-    package static func read() -> TotemTimes {
-        TotemTimes(String(decoding: (try? TextFile.read(standardPath)) ?? [], as: UTF8.self))
+    package static func read(_ path: String = "/etc/corosync/corosync.conf") -> TotemTimes {
+        do {
+            return TotemTimes(String(decoding: try TextFile.read(path), as: UTF8.self))
+        } catch {
+            var defaults = TotemTimes("")
+            defaults.isUnread = !error.isNotFound
+            return defaults
+        }
     }
+
+    /// For who must not count on a vote that may be missing.
+    package var mayHaveQuorumDevice: Bool { hasQuorumDevice || isUnread }
 
     /// From a node's death until the others have a cluster without it.
     package var untilNoticed: Duration { token + (consensus ?? token * 6 / 5) }

@@ -12,6 +12,9 @@ struct BMCAddress: Hashable {
         self.port = port ?? BMCTarget.standardPort
     }
 
+    /// The same whatever the port and the protocol, and for a name and its address where that can be looked up here.
+    var controller: String { InternetAddress.find(host) ?? host }
+
     /// Whether both are one BMC, also where one has a name and the other an address; nil where a name cannot be looked up here.
     func isSame(as other: BMCAddress) -> Bool? {
         guard self != other else { return true }

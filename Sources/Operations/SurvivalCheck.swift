@@ -151,12 +151,12 @@ struct SurvivalCheck {
     }
 
     private enum Means: Hashable {
-        case address(BMCAddress)
+        case address(String)
         case device(String)
     }
 
     private func means(to node: String, by id: String) -> Means {
-        devices.first { $0.id == id }?.address(for: node).map { .address($0) } ?? .device(id)
+        devices.first { $0.id == id }?.address(for: node).map { .address($0.controller) } ?? .device(id)
     }
 
     /// Without a disk only: a node that still reaches its disk goes on, whatever the cluster assumes.

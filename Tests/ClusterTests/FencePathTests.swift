@@ -140,10 +140,23 @@ import Testing
         let paths = try await paths("healthy") { $0.replacing(list) { both } }.filter { $0.device == "fence-a" }
         #expect(paths.map(\.target).sorted() == ["node-a", "node-b"] && paths.allSatisfy { !$0.proved })
         #expect(paths.allSatisfy { $0.evidence.contains("its BMC is set for node-a and node-b (fence-a)") })
-        let each = try await self.paths("healthy") {
-            $0.replacing(list) { both + #"/><nvpair id="fa8" name="port_as_ip" value="1""# }
+    }
+
+    /// A monitor is given no plug: it asks `ip`, wherever an "off" would go.
+    @Test(arguments: [
+        (#"name="pcmk_host_list" value="node-a""#, false),
+        (#"name="pcmk_host_map" value="node-a:10.73.0.99""#, false),
+        (#"name="pcmk_host_map" value="node-a:10.73.0.11""#, true),
+        (#"name="pcmk_host_list" value="node-a"/><nvpair id="p" name="plug" value="10.73.0.99""#, true),
+        (#"name="pcmk_host_list" value="node-a node-b"/><nvpair id="p" name="plug" value="10.73.0.99""#, false),
+    ])
+    func withThePlugAsAddressOnlyTheBMCThatIsAskedIsProved(hosts: String, proved: Bool) async throws {
+        let paths = try await paths("healthy") {
+            $0.replacing(#"name="pcmk_host_list" value="node-a""#) {
+                hosts + #"/><nvpair id="fa8" name="port_as_ip" value="1""#
+            }
         }.filter { $0.device == "fence-a" }
-        #expect(each.contains { $0.proved })
+        #expect(try path("node-a", paths).proved == proved)
     }
 
     /// A device that was copied, and only its node changed.

@@ -141,4 +141,14 @@ import Testing
         runner.answer(query("fence-b"), .done)
         #expect(try await tester(runner).test("node-b").ways.map(\.lacksIdentity) == [lacks])
     }
+
+    @Test func aQueryOfAnotherBMCThanTheNodesProvesNothing() async throws {
+        let runner = try Fixture.runner("healthy") {
+            $0.replacing(#"name="pcmk_host_list" value="node-b""#) {
+                #"name="pcmk_host_map" value="node-b:10.73.0.99"/><nvpair id="p" name="port_as_ip" value="1""#
+            }
+        }
+        runner.answer(query("fence-b"), .done)
+        #expect(try await tester(runner).test("node-b").failures.first?.failure?.contains("10.73.0.99") == true)
+    }
 }

@@ -273,4 +273,21 @@ import Testing
         let rows = SurvivalCheck(plan: whole.plan, devices: whole.devices.dropLast()).rows(for: "node-a")
         #expect(rows.first?.text.contains("switches node-b off") == true && !rows.contains { $0.isGood })
     }
+
+    @Test(arguments: [("127.0.0.1", false), ("localhost", false), ("127.0.0.2", true)])
+    func anotherProtocolToTheSameBMCIsNoSecondWay(host: String, isGood: Bool) throws {
+        let redfish = """
+            <primitive id="redfish" class="stonith" type="fence_redfish"><instance_attributes id="r">
+            <nvpair id="r1" name="ip" value="\(host)"/><nvpair id="r2" name="ipport" value="443"/>
+            <nvpair id="r3" name="pcmk_host_list" value="node-a"/></instance_attributes></primitive>
+            """
+        let rows = try check(configuration(address: "127.0.0.1", more: redfish)).rows(for: "node-a")
+        #expect(rows.last?.isGood == isGood)
+    }
+
+    /// A directory stands for a file that is closed to this user: root may read every file.
+    @Test func aConfigurationThatCannotBeReadMayHaveAQuorumDevice() {
+        #expect(TotemTimes.read("/").mayHaveQuorumDevice && !TotemTimes.read("/").hasQuorumDevice)
+        #expect(!TotemTimes.read("/no/corosync.conf").mayHaveQuorumDevice)
+    }
 }
