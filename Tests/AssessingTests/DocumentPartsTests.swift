@@ -81,4 +81,16 @@ import Testing
             #expect(parts.count == 1, "\(variant.testDescription)")
         }
     }
+
+    /// `for d in /dev/nvme?; do nvme smart-log $d; done`
+    @Test func theSecondAnswerOfOneToolIsJudgedToo() {
+        func drive(_ name: String, _ warning: String) -> String {
+            "Smart Log for NVME device:\(name) namespace-id:ffffffff\ncritical_warning : \(warning)\ntemperature : 37 C\n"
+                + "available_spare : 100%\navailable_spare_threshold : 10%\npercentage_used : 1%\nmedia_errors : 0\n"
+        }
+        #expect(assessed(drive("nvme0", "0") + drive("nvme1", "0")).verdict == .healthy)
+        #expect(assessed(drive("nvme0", "0") + drive("nvme1", "0x4")).verdict == .failing)
+        let link = "NIC statistics:\n     rx_packets: 9000000\n     rx_crc_errors: "
+        #expect(assessed("\(link)0\n\(link)500000\n").verdict == .warning)
+    }
 }

@@ -198,4 +198,14 @@ import Testing
         let text = "NIC statistics:\n     rx_packets: 9000000000000000000\n     rx_crc_errors: 4611686018427387904\n"
         #expect(sentences(assessed(text)).contains("4611686018427387904"))
     }
+
+    @Test(
+        arguments: [
+            ("rx_crc_errors: 0", .healthy), ("rx_crc_errors: 5@0000", .unknown),
+            ("odd: 18446744073709551615", .unknown), ("rx_symbol_err_phy: 50000000", .warning),
+            ("rx_good_frames: 9000000\n     rx_fcs_err_frames: 500000", .warning),
+        ] as [(String, Verdict)])
+    func aDriversCountersAreWellOnlyIfTheySaySo(rows: String, verdict: Verdict) {
+        #expect(assessed("NIC statistics:\n     \(rows)\n").verdict == verdict)
+    }
 }

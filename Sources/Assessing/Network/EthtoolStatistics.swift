@@ -14,6 +14,7 @@ package enum EthtoolStatistics: ForeignFormat {
         var doubts = Doubts(about: link.component)
         var seen: Set<String> = []
         var rows = 0
+        var hasOnes = false
         for line in document.lines {
             guard let cut = line.cutAtLastColon else { continue }
             let name = cut.name.trimmingBlanks().lowercased()
@@ -22,8 +23,9 @@ package enum EthtoolStatistics: ForeignFormat {
                 continue
             }
             rows += 1
+            hasOnes = hasOnes || number >= 0x1p63
             guard seen.insert(name).inserted, let row = DriverCounter.row(for: name),
-                let value = doubts.counter(number, named: name)
+                let value = doubts.counter(in: cut.value.trimmingBlanks(), named: name)
             else { continue }
             // Drivers count one thing under two names (MAC and physical layer): the larger one counts, not the sum.
             if let known = link[row.quantity] {
@@ -34,6 +36,7 @@ package enum EthtoolStatistics: ForeignFormat {
             }
         }
         guard rows > 0 else { throw ForeignFormatError("\(document.name) holds no counter.") }
+        if hasOnes, link.quantities.isEmpty { doubts.add("none of its counters is known, and some read all ones") }
         link.say(.working)
         link.addReceiveErrorShare()
         // The counter of a queue has a colon within its name.
@@ -69,6 +72,7 @@ struct DriverCounter {
                 "rx_frame_check_sequence_errors", "rx_align_errors", "align_errors", "rx_crc_align_errors",
                 "rx_bad_fcs", "rx_fcs_error", "rx_crc_error", "rx_bad", "rx_crc_errors_ieee", "rx_bad_crc",
                 "rx_in_range_length_errors_crc", "in_fcs_error", "rx_dot3statsfcserrors", "rx_mac_error_frames",
+                "rx_fcs_err_frames", "fcserrors",
             ]),
         DriverCounter(
             quantity: .symbolErrors,
@@ -87,7 +91,7 @@ struct DriverCounter {
         DriverCounter(quantity: .transmitTimeouts, names: ["tx_timeout_count", "tx_timeout", "tx_watchdog_timeout"]),
         DriverCounter(
             quantity: .receivedPackets,
-            names: ["rx_packets", "rx_frames", "rx_good", "rx_good_packets", "rx_total_pkts"]),
+            names: ["rx_packets", "rx_frames", "rx_good", "rx_good_packets", "rx_total_pkts", "rx_good_frames"]),
         DriverCounter(
             quantity: .receivedPackets,
             names: [

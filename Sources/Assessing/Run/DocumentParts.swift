@@ -52,7 +52,9 @@ package enum DocumentParts {
                 continue
             }
             let end = bytes[offset...].firstIndex(of: 0x0A) ?? bytes.count
-            if let found = PartBeginning(bytes[offset..<min(end, offset + TextLines.lineLimit)]), found != current {
+            if let found = PartBeginning(bytes[offset..<min(end, offset + TextLines.lineLimit)]),
+                found != current || found.standsOnce
+            {
                 // A chip's name stands above the lines that tell it: after an empty line, or in the line before.
                 let chip = paragraph > cuts.last ?? 0 ? paragraph : previousLine
                 cuts.append(found == .sensors ? chip : offset)
@@ -120,6 +122,12 @@ private enum PartBeginning: Equatable {
         ["Controllers found:", "Logical device number", "Device #"],
         ["LSI Corporation SAS", "Avago Technologies SAS", "IR volume ", "Device is a Hard disk"],
     ]
+
+    /// Once in each answer of a tool that tells of one device: a second one is that of the next device.
+    var standsOnce: Bool {
+        guard case .prefixed(let prefix) = self else { return false }
+        return ["Smart Log for NVME device", "NIC statistics:", "Settings for ", "ethtool -m"].contains(prefix)
+    }
 
     init?(_ line: ArraySlice<UInt8>) {
         guard let first = line.first, line.count > 4 else { return nil }

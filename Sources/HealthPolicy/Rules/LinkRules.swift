@@ -60,7 +60,8 @@ enum LinkRules {
             .any([
                 .all([.atLeast(.receiveErrors, 1000), .atLeast(.receiveErrorShare, 100)]),
                 .all([.measured(.symbolErrors), .atLeast(.symbolErrors, 1000), .not(.says(.working))]),
-                grewInAnHour(.symbolErrors, by: 100),
+                // More than that rate makes in a year.
+                .inFile(.atLeast(.symbolErrors, 1_000_000)), grewInAnHour(.symbolErrors, by: 100),
             ]), family: "link.errors", rank: 1, advice: "Check cable, optic and switch port of this link.",
             source: "InfiniBand PortCounters, SymbolErrorCounter: more than 10 an hour is a bad link"),
         row(
