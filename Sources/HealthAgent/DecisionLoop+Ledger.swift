@@ -18,7 +18,8 @@ extension DecisionLoop {
             addEntry(decision, causes: causes, value: value)
         } else {
             ledger.passed(
-                value: value, wall: Int64(time.wall()), grounds: DecisionLedger.Grounds(decision, causes: causes))
+                value: value, wall: Int64(time.wall()), grounds: DecisionLedger.Grounds(decision, causes: causes),
+                isDone: settings.mode.allows(action))
         }
     }
 

@@ -113,9 +113,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         entries[entries.count - 1].grounds = grounds
     }
 
-    /// The gate lets pass what it had stopped.
-    package mutating func passed(value: Int, wall: Int64, grounds: Grounds) {
-        guard var entry = waiting else { return }
+    /// The gate lets pass what it had stopped, or what was only recorded is done now.
+    package mutating func passed(value: Int, wall: Int64, grounds: Grounds, isDone: Bool) {
+        let isUntried = incident != nil && entries.last?.carriedOut == false
+        guard waiting != nil || isDone && isUntried, var entry = entries.last else { return }
         (entry.value, entry.wall, entry.grounds) = (value, wall, grounds)
         entries[entries.count - 1] = entry
     }

@@ -24,7 +24,7 @@ struct PolicyChange: Codable, Equatable {
             ("score_margin", "\(decision.scoreMargin)"), ("move_interval", text(decision.moveInterval)),
             ("recovery_dwell", text(decision.recoveryDwell)),
             ("recovery_dwell_limit", text(decision.recoveryDwellLimit)),
-            ("recovery", decision.recoversByItself ? "dwell" : "clear"),
+            ("recovery", decision.recoversByItself ? "dwell" : "latched"),
             ("moves_per_day", decision.movesPerDay.map { "\($0)" } ?? "unlimited"),
             ("peer_time_to_live", text(decision.peerTimeToLive)), ("watch_interval", text(decision.watchInterval)),
             ("vacate_deadline", text(decision.vacateDeadline)), ("intent_settle", text(decision.intentSettle)),
@@ -39,6 +39,10 @@ struct PolicyChange: Codable, Equatable {
             ("reading_time_to_live", text(assessor.readingTimeToLive)),
             ("longest_reading_time_to_live", text(assessor.longestTimeToLive)),
             ("bmc required", "\(assessor.requiredProbes.contains("bmc"))"),
+            ("needed_mounts", "\(assessor.neededMounts ?? [])"),
+            ("unneeded_mounts", "\(assessor.unneededMounts ?? [])"),
+            ("replication", "\(assessor.replicationLinks ?? [])"),
+            ("groups", (assessor.groups ?? []).map { "\($0.name)=\($0.needed) \($0.parts)" }.joined(separator: ", ")),
         ]
     }
 

@@ -114,4 +114,13 @@ import Testing
         #expect(ledger.entries.first?.number == 1 && ledger.forgottenUntil == 8)
         #expect(ledger.isNews(causes: ["b", "a"], moves: true) && !ledger.isNews(causes: ["a"], moves: true))
     }
+
+    /// A week in shadow, then the mode is changed: `report` is to show the move of today.
+    @Test(arguments: [(false, 1), (true, 700_000)] as [(Bool, Int64)])
+    func whatWasOnlyRecordedIsDatedWhenItIsDone(isDone: Bool, wall: Int64) throws {
+        var ledger = ledger([.trueAlarm])
+        let decision = try #require(DecisionScenarioTests.World().a.decisions.last)
+        ledger.passed(value: -60_000, wall: 700_000, grounds: .init(decision, causes: []), isDone: isDone)
+        #expect(ledger.entries.map(\.wall) == [wall])
+    }
 }
