@@ -112,7 +112,9 @@ package struct BlockLayers: Sendable {
             let here = level.compactMap { name in
                 nodes[name].map { node in
                     let below = isBase ? [] : labels(below: name, among: reached, except: themselves ? [] : Set(names))
-                    return Carried(kind: node.kind, name: node.label, redundancy: node.redundancy, on: below)
+                    return Carried(
+                        kind: node.kind, name: node.label, redundancy: node.redundancy, on: below,
+                        isSpare: areSpares(reached, of: name) ? true : nil)
                 }
             }
             result += ((isBase && !themselves ? [] : here) + ends).sorted(by: BlockLayers.precedes)
@@ -120,6 +122,12 @@ package struct BlockLayers: Sendable {
             level = level.reduce(into: Set()) { $0.formUnion(nodes[$1]?.above ?? []) }.subtracting(seen)
         }
         return BlockLayers.onceEach(result + ends.sorted(by: BlockLayers.precedes))
+    }
+
+    /// Whether this is an array that counts on none of these devices yet; MD says "spare" also of one that it rebuilds.
+    private func areSpares(_ devices: Set<String>, of name: String) -> Bool {
+        let members = arrays.first { $0.name == name }?.members.filter { devices.contains($0.name) } ?? []
+        return !members.isEmpty && members.allSatisfy { $0.states.contains("spare") }
     }
 
     /// What this device stands on, of the devices that are told.

@@ -69,8 +69,11 @@ package struct Carried: Codable, Hashable, Sendable {
     /// Names of the layers that it lies on directly, among those of the same `DeviceUse`; empty for one that lies on the
     /// component itself. nil where the probe does not tell: then every group counts for everything above it.
     package var on: [String]?
+    /// The component is a hot spare of this group, or is being rebuilt: it is none of those that work. nil is no.
+    package var isSpare: Bool?
 
-    package init(kind: Kind, name: String, redundancy: Redundancy? = nil, on: [String]? = nil) {
+    package init(kind: Kind, name: String, redundancy: Redundancy? = nil, on: [String]? = nil, isSpare: Bool? = nil) {
+        self.isSpare = isSpare
         self.kind = kind
         self.name = name
         self.redundancy = redundancy

@@ -72,6 +72,7 @@ package struct HwmonFeature: Hashable, Sendable {
             kind: kind.componentKind, id: "\(chip)/\(feature)", name: "\(chip) \(label ?? feature)")
         let belief = HwmonPlausibility(self)
         var measurement = Measurement(component: component, identity: ["chip": chip], states: belief.states)
+        if HwmonPlausibility.digitalSources.contains(label ?? "") { measurement.identity["source"] = "processor" }
         if let input = belief.input {
             measurement.quantities = [Quantity(.input, input, kind.unit, limits: belief.limits)]
         }

@@ -24,7 +24,7 @@ package struct HwmonPlausibility: Equatable, Sendable {
     package static let openThermistor = 108.0
     /// Labels of what the processor tells a board chip over a bus: there is no thermistor that could be open.
     /// Source: drivers/hwmon/nct6775-core.c.
-    private static let digitalSources: Set<String> = ["PECI Agent 0", "PECI Agent 1", "TSI0_TEMP"]
+    static let digitalSources: Set<String> = ["PECI Agent 0", "PECI Agent 1", "TSI0_TEMP"]
     /// Half-open range of what a part of a running node can have. Source: Tjunction of silicon is at most 125.
     package static let possibleTemperatures = -40.0..<150.0
     /// Ends of a signed and of an unsigned byte (Documentation/hwmon/lm90.rst: 127 and -128 are an open diode).

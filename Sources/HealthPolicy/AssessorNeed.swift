@@ -130,14 +130,17 @@ extension Assessor {
             case .needed(let words):
                 if judgement.finding.rule == LinkRules.carrierLost, isOnlyLinkOfAService(key, uses) {
                     judgement.finding.raise(to: .failing)
-                    // A cable that is put in anew, or a switch that starts: until then it is a doubt, which the peer is told, so
-                    // that of two nodes at one switch none moves onto the other.
-                    if judgement.finding.firstSeen.age(at: now) < Self.carrierPatience {
-                        judgement.finding.confidence = .suspected
-                        judgement.finding.penalty = 0
-                    }
                 }
                 if judgement.finding.severity >= .failing { judgement.finding.evidence.append(words) }
+            }
+            // A cable that is put in anew, or a switch that starts: until then it is a doubt, which the peer is told, so that
+            // of two nodes at one switch none moves onto the other. What `explain` supposes lies ahead, and lasts.
+            let (rule, since) = (judgement.finding.rule, judgement.finding.firstSeen)
+            if rule == LinkRules.carrierLost || rule == LinkRules.bondDown, judgement.finding.severity >= .failing,
+                since <= now, since.age(at: now) < Self.carrierPatience
+            {
+                judgement.finding.confidence = .suspected
+                judgement.finding.penalty = 0
             }
             return judgement
         }
@@ -149,6 +152,10 @@ extension Assessor {
     private func isOnlyLinkOfAService(_ key: ComponentKey, _ uses: [ComponentKey: DeviceUse]) -> Bool {
         func services(_ use: DeviceUse?) -> Set<String> {
             Set((use?.carries ?? []).filter { $0.kind == .service }.map(\.name))
+        }
+        // Of a member its bond speaks, which may have lost the other one only now.
+        guard uses[key]?.carries.contains(where: { $0.kind == .bond && $0.name != key.id }) != true else {
+            return false
         }
         let others = uses.filter { other, _ in
             other != key

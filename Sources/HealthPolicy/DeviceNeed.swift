@@ -47,7 +47,9 @@ struct DeviceNeed: Sendable {
             }
             for group in Set(use.carries.filter { $0.redundancy != nil }.map(Group.init)) {
                 carriers[group, default: 0] += 1
-                if let isDown = failing[key] { legs[group, default: [:]][key] = isDown }
+                guard let isDown = failing[key] else { continue }
+                legs[group, default: [:]][key] =
+                    isDown || use.carries.contains { $0.isSpare == true && Group($0) == group }
             }
         }
     }

@@ -25,6 +25,10 @@ struct LinkMeasurement {
         if !details.failures.isEmpty, link.isAdministrativelyUp {
             result.condition = details.isRefused ? .refused : .silent
             result.message = details.failures.joined(separator: " ")
+        } else if link.hasCarrier, let packets = link.statistics?.receivedPackets, packets >> 63 != 0 {
+            // Of its own counters a driver may fill with ones those that it lacks; this one every card has.
+            result.condition = .garbled
+            result.message = "\(component.name) counts its packets as all ones; see whether the card has left its bus."
         }
         return result
     }

@@ -48,6 +48,16 @@ import Testing
         #expect(measurement[.arraySpares] == 1)
     }
 
+    @Test func theDriveThatIsRebuiltIsToldFromTheOneThatHasTheData() throws {
+        let fixture = try FixtureTree()
+        try disks(fixture, ["sda", "sdb"])
+        try fixture.array("md0", degraded: 1, action: "recover", members: ["sda": "in_sync", "sdb": "spare"])
+        for disk in ["sda", "sdb"] { try fixture.stack("md0", on: disk) }
+        let layers = BlockLayers(tree: fixture.tree)
+        #expect(layers.carried(by: ["sda"]).filter { $0.kind == .array }.map(\.isSpare) == [nil])
+        #expect(layers.carried(by: ["sdb"]).filter { $0.kind == .array }.map(\.isSpare) == [true])
+    }
+
     @Test func aCheckIsNoRebuild() throws {
         let fixture = try FixtureTree()
         try disks(fixture, ["sda", "sdb"])

@@ -70,6 +70,13 @@ import Testing
         #expect(assessment(of: out, [Self.mirror(1)]).health == .yellow)
     }
 
+    @Test func aDriveThatIsBeingRebuiltIsNotCountedTwiceWhereItIsSo() {
+        var rebuilt = Self.mirror(1)
+        rebuilt.isSpare = true
+        #expect(assessment([rebuilt], second: [Self.mirror(1)]).health == .yellow)
+        #expect(assessment([rebuilt, Self.mirror(1, name: "md1")], second: [Self.mirror(1)]).health == .red)
+    }
+
     @Test func twoFailingLegsOfOneMirrorAreFailing() {
         let assessment = assessment(and: Bench.drive("sdb", states: [.smartFailed]), [Self.mirror()])
         #expect(assessment.health == .red)

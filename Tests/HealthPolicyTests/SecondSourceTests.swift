@@ -1,7 +1,8 @@
 import HealthModel
-import HealthPolicy
 import HealthTestKit
 import Testing
+
+@testable import HealthPolicy
 
 @Suite struct SecondSourceTests {
     private var bench = AssessorBench()
@@ -86,5 +87,19 @@ import Testing
         bench.passes(2, .temperature("CPU Temp", 95))
         read([40])
         #expect(bench.passes(2, .temperature("CPU Temp", 101)).health == .yellow)
+    }
+
+    /// Load alone moves nothing, whichever chip tells of it.
+    @Test(
+        arguments: [("PECI Agent 0", 100, .yellow), ("PECI Agent 0", 110, .red), ("SYSTIN", 100, .red)]
+            as [(String, Double, NodeHealth)])
+    func aProcessorThatSlowsDownIsNotFailingForABoardChip(label: String, celsius: Double, health: NodeHealth) {
+        var bench = MeasurementBench(book: .standard)
+        bench.find(
+            HwmonFeature(
+                chip: "nct6776-isa-0290", kind: .temperature, index: 7, label: label,
+                values: ["input": celsius, "max": 80, "crit": 98]
+            ).measurement)
+        #expect(bench.passes(3).health == health)
     }
 }

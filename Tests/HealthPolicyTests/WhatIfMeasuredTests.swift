@@ -72,12 +72,18 @@ import Testing
         let bond = [Carried(kind: .bond, name: "bond0", redundancy: Redundancy(members: 2, working: 1, needed: 1))]
         var bench = Bench(requiredProbes: ["nic"], book: .standard, probe: "nic")
         bench.find(link("eth0", [.carrierLost]), link("eth1"), link("bond0", [.bondMemberDown]))
-        bench.use("eth0", kind: .nic, bond)
-        bench.use("eth1", kind: .nic, bond)
-        bench.use("bond0", kind: .nic, [Carried(kind: .service, name: "10.0.0.0/24")])
+        let service = [Carried(kind: .service, name: "10.0.0.0/24")]
+        bench.use("eth0", kind: .nic, bond + service)
+        bench.use("eth1", kind: .nic, bond + service)
+        bench.use("bond0", kind: .nic, service)
+        bench.passes(4)
+        bench.clock.advance(by: .seconds(30))
         bench.passes(4)
         #expect(evacuations(whatIf(bench)) == [["eth1"]])
         bench.find(link("eth1", [.carrierLost]), link("bond0", [.bondDown]))
+        bench.passes(3)
+        #expect(bench.assessment.health != .red, "its switch may be starting")
+        bench.clock.advance(by: .seconds(30))
         bench.passes(3)
         #expect(LadderChoice.wanted(by: bench.assessment)?.rung == .evacuate)
     }

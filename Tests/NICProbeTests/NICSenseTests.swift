@@ -351,6 +351,7 @@ import Testing
         let link = Self.measurement("eno1", in: await Self.sense(kernel).read(.sweep))
         #expect(link?[.transmittedPackets] != nil)
         #expect(link?[.receivedPackets] == nil)
+        #expect(link?.condition == .garbled)
     }
 
     @Test func eventsWakeForWhatIsNewAndLostEventsForEverything() async {

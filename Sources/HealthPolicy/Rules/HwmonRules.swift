@@ -7,9 +7,11 @@ enum HwmonRules {
 
     private static let isCritical = MeasurementCondition.any([.beyond(.input, .upperCritical), .says(.criticalAlarm)])
     /// Their critical limit is the one at which they slow down, as they are made to do under full load; the alarm stays set for
-    /// ever (Documentation/hwmon/coretemp.rst, k10temp.rst). The BMC knows the limits of the board.
+    /// ever (Documentation/hwmon/coretemp.rst, k10temp.rst). The BMC knows the limits of the board. A board chip that the
+    /// processor tells its temperature has that same limit, and is past it where no slowing down has helped.
     private static let isProcessor = MeasurementCondition.any([
         .identity("chip", contains: "coretemp"), .identity("chip", contains: "k10temp"),
+        .all([.identity("source", contains: "processor"), .below(.input, HwmonPlausibility.openThermistor)]),
     ])
 
     static let rows: [MeasurementRule] = [
