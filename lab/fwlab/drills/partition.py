@@ -2,7 +2,7 @@
 
 from .. import agent, bmc, cluster, health, network, profile
 from .. import node as nodes
-from ..shell import LabError, Violation, boottime
+from ..shell import LabError, Violation, boottime, wait_for
 
 
 def partition(drill):
@@ -24,11 +24,19 @@ def bring_service_to(node):
     source = cluster.active()
     if source == node:
         return
-    for order in ("drain", "undrain"):
-        done = agent.command(source, order, source, timeout=60)
-        if done.returncode != 0:
-            raise LabError(f"forewarn {order} {source} ended with {done.returncode}: {done.stderr.strip()[-300:]}")
+    # A peer that has just started on a busy machine may be unknown for a moment, and the drain is rightly refused.
+    wait_for("the drain", lambda: order("drain", source), 30, 1)
+    order("undrain", source)
     cluster.wait_settled()
+
+
+def order(verb, node):
+    """True, or an error with the command's last words."""
+    done = agent.command(node, verb, node, timeout=60)
+    if done.returncode != 0:
+        words = (done.stdout + done.stderr).strip()[-300:]
+        raise LabError(f"forewarn {verb} {node} ended with {done.returncode}: {words}")
+    return True
 
 
 def once(drill):
