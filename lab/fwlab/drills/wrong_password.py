@@ -41,6 +41,9 @@ def wrong_password(drill):
 @contextlib.contextmanager
 def exhausted(name):
     """Every session of a BMC is taken."""
+    # A handshake that a wrong password broke off keeps its place for half a minute, and would free it in the middle.
+    bmc.stop(name)
+    bmc.start(name)
     holder = subprocess.Popen(
         [
             "nsenter",
