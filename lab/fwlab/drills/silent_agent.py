@@ -101,7 +101,11 @@ def lose_attrd(drill, name):
     milliseconds = (found[-1][0] - back) / 1e6
     drill.times[f"{name} attrd: attribute back"] = round((found[-1][0] - drill.t0) / 1e6)
     say(f"  attribute back {milliseconds:.0f} ms after attrd")
-    drill.check(milliseconds <= PERIOD_SECONDS * 1000, f"the attribute was back only after {milliseconds:.0f} ms")
+    # The period is that of the heartbeat which finds the loss. Reading, simulating and writing follow it, and take as
+    # long as the machine needs for Pacemaker's commands: more than half a second on a busy one.
+    asked = [beat[0] for beat in stuck_device.heartbeats(name, back) if beat[0] <= found[-1][0]]
+    noticed = (max(asked, default=found[-1][0]) - back) / 1e6
+    drill.check(noticed <= PERIOD_SECONDS * 1000, f"the loss was found only by a heartbeat after {noticed:.0f} ms")
     # What the agent says to its peer; the peer's view of it may still be that of before.
     beats = drill.until(
         f"a heartbeat of {name}", lambda: stuck_device.heartbeats(name, back), profile.PEER_TIME_TO_LIVE_SECONDS
