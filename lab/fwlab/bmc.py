@@ -256,13 +256,19 @@ def add_sel(name, arguments):
 
 
 def power_orders(name, since=0.0):
-    """(wall time begun, wall time ended, order) of what the chassis was told, "power 0" for example."""
-    found = []
+    """(wall time begun, wall time ended, order) of what the chassis was told, "power 0" for example.
+
+    ipmi_sim answers only when the chassis is done, and obeys a datagram that was repeated meanwhile again: that is one
+    order. Another run of the fence agent cannot follow so soon, since the first takes 100 ms for its proof.
+    """
+    found, last = [], 0.0
     try:
         for line in (directory(name) / "chassis.log").read_text().splitlines():
             began, ended, order = line.split(" ", 2)
-            if float(began) >= since:
-                found.append((float(began), float(ended), order))
+            if found and found[-1][2] == order and float(began) - last < 0.1:
+                last = float(ended)
+            elif float(began) >= since:
+                found.append((float(began), last := float(ended), order))
     except FileNotFoundError:
         pass
     return found
