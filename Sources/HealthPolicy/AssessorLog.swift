@@ -41,6 +41,10 @@ extension Assessor {
         defer {
             if let change, change != .first || complete, acknowledged.firstLook?.progress == .begun {
                 acknowledged.firstLook?.progress = .over
+                if change == .first, let status {
+                    acknowledged.firstLook?.missed(
+                        status.entries - log.readIDs.count, lastAddition: status.lastAddition)
+                }
             }
         }
         guard !entries.isEmpty else { return }

@@ -21,15 +21,8 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
     /// The log's erase time then; nil once the log was seen to begin anew.
     package internal(set) var lastErase: Int64?
 
-    /// What an ill BMC wrote later is history too. It has a beginning, because its times may lie years ahead.
-    private var doubted: Span?
-
-    /// From the least to the greatest id and time of some records.
-    private struct Span: Codable, Equatable, Sendable {
-        var ids: ClosedRange<Int>
-        var times: ClosedRange<Int64>?
-        var lastErase: Int64?
-    }
+    /// What an ill BMC wrote later is history too.
+    private var doubts: SELDoubt?
 
     package init() {}
 
@@ -39,6 +32,15 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
         for entry in entries { reach(entry.recordID, entry.timestamp) }
     }
 
+    /// The log counts more records than could be read. They may be its newest, and readable some day: ids mostly count on
+    /// by one. Many more are a wrong count.
+    mutating func missed(_ count: Int, lastAddition: Int64) {
+        guard (1...8).contains(count) else { return }
+        // Below: since the BMC's start; all ones: unspecified (IPMI 2.0 section 37.1).
+        let isDate = (0x2000_0001..<0xFFFF_FFFF).contains(lastAddition)
+        reach(recordID + count, isDate ? lastAddition : nil)
+    }
+
     /// History goes at least as far as this record.
     mutating func reach(_ recordID: Int, _ timestamp: Int64?) {
         self.recordID = max(self.recordID, recordID)
@@ -46,26 +48,18 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
     }
 
     mutating func doubt(_ recordID: Int, _ timestamp: Int64?, lastErase: Int64?) {
-        let times = timestamp.map { doubted?.times?.widened(to: $0) ?? $0...$0 } ?? doubted?.times
-        doubted = Span(
-            ids: doubted?.ids.widened(to: recordID) ?? recordID...recordID, times: times, lastErase: lastErase)
+        var known = doubts ?? SELDoubt()
+        known.add(recordID, timestamp, lastErase: lastErase)
+        doubts = known
     }
 
     /// Whether a record of the log's beginning was there at the look. By the BMC's clock where both have a time, because
     /// the deletion of one record changes the erase time of all; by the erase time where there is none.
     func covers(_ entry: SELEntry, lastErase: Int64) -> Bool {
         guard progress == .over else { return true }
-        if let doubted, doubted.ids.contains(entry.recordID),
-            entry.timestamp.map({ doubted.times?.contains($0) == true }) ?? (lastErase == doubted.lastErase)
-        {
-            return true
-        }
+        if doubts?.covers(entry.recordID, entry.timestamp, lastErase: lastErase) == true { return true }
         guard entry.recordID <= recordID else { return false }
         guard let time = entry.timestamp, let timestamp else { return lastErase == self.lastErase }
         return time <= timestamp
     }
-}
-
-extension ClosedRange {
-    fileprivate func widened(to value: Bound) -> Self { Swift.min(lowerBound, value)...Swift.max(upperBound, value) }
 }

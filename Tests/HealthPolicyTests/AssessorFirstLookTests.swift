@@ -232,4 +232,15 @@ import Testing
         let new = SELEntry.uncorrectableMemoryError(3, timestamp: 1_700_000_900)
         #expect(bench.pass(entries: [new], status: .status(.appended)).health == .red)
     }
+
+    /// The log counted two records then, and gave one.
+    @Test(arguments: [(1_700_000_500, false), (1_700_000_501, true)] as [(Int64, Bool)])
+    func theNewestRecordIsNoNewsForHavingBeenUnreadable(timestamp: Int64, isNew: Bool) {
+        var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
+        bench.pass(
+            entries: [.uncorrectableMemoryError(1)], status: .status(.first, entries: 2, lastAddition: 1_700_000_500))
+        let found = bench.pass(
+            entries: [.uncorrectableMemoryError(2, timestamp: timestamp)], status: .status(.appended, entries: 2))
+        #expect(found.health == (isNew ? .red : .yellow))
+    }
 }
