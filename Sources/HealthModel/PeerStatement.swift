@@ -33,6 +33,8 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var cannotFence: [String]?
     /// It would switch a peer off although it is not green: what is wrong is explained by the peer, or by the plan. nil is no.
     package var fences: Bool?
+    /// It has a finding that can corrupt data. The mark in the nodes section says so only once it is evacuated. nil is no.
+    package var corrupts: Bool?
     /// Why it is as it is, for people only: at most `longestWhy` printable ASCII characters; nil where nothing is wrong.
     /// No decision reads it.
     package var why: String?

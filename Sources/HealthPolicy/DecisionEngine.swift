@@ -128,6 +128,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             hold: state.hold == nil ? nil : true,
             moved: lastOwnMove(input), environment: shared.isEmpty ? nil : shared.map(\.rawValue),
             consolidates: !shared.isEmpty && configuration.environmentPlan == .consolidate ? true : nil)
+        if LadderChoice.wanted(by: input.assessment)?.rung == .powerOff { statement.corrupts = true }
         // What a peer's replica has yet to catch up is cut off by its standby, and counts no more then.
         if input.assessment.health == .yellow, case .view(let view) = input.cluster,
             selfGreen(input, view, excusing: [ReplicaRules.disconnected, ReplicaRules.outOfSync]).verdict == .yes
@@ -362,7 +363,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
                 node: node, health: statement.health, score: statement.score,
                 evacuated: statement.rung.isEvacuation, silence: nil, ageMilliseconds: age.wholeMilliseconds,
                 environment: (statement.environment ?? []).compactMap(SharedCause.init(rawValue:)),
-                cannotFence: statement.cannotFence ?? [])
+                cannotFence: statement.cannotFence ?? [], corrupts: statement.corrupts == true)
         }
     }
 

@@ -32,10 +32,12 @@ package struct GateKeeper: Sendable {
         package var environment: [SharedCause]
         /// Nodes that it says it could not switch off.
         package var cannotFence: [String]
+        /// It says that it has a finding that can corrupt data.
+        package var corrupts: Bool
 
         package init(
             node: String, health: NodeHealth, score: Int?, evacuated: Bool, silence: String?, ageMilliseconds: Int64?,
-            environment: [SharedCause] = [], cannotFence: [String] = []
+            environment: [SharedCause] = [], cannotFence: [String] = [], corrupts: Bool = false
         ) {
             self.node = node
             self.health = health
@@ -45,6 +47,7 @@ package struct GateKeeper: Sendable {
             self.ageMilliseconds = ageMilliseconds
             self.environment = environment
             self.cannotFence = cannotFence
+            self.corrupts = corrupts
         }
     }
 
@@ -153,14 +156,10 @@ package struct GateKeeper: Sendable {
             if target.health == .red && !ahead {
                 return GateAnswer(.peerBetter, .no, words, ageMilliseconds: target.ageMilliseconds)
             }
-            if ahead, case .integer(let mark)? = view.node(named: target.node)?.permanentHealth,
-                mark <= RungValue.permanentDangerous,
+            if ahead, let danger = danger(of: target.node),
                 targets.allSatisfy({ $0.health == .red || evacuationStands(on: $0.node) })
             {
-                return GateAnswer(
-                    .peerBetter, .no,
-                    "\(target.node) can corrupt data, and is no target until forewarn clear \(target.node)",
-                    ageMilliseconds: viewAge)
+                return GateAnswer(.peerBetter, .no, danger, ageMilliseconds: viewAge)
             }
             let limit = ahead ? RungValue.evacuateAhead : RungValue.evacuate
             switch standing(on: target.node) {
@@ -187,6 +186,15 @@ package struct GateKeeper: Sendable {
             .peerBetter, targets.isEmpty ? .unknown : .yes,
             targets.map { "\($0.node) has score \($0.score ?? 0), \(source) has \(score)" }.joined(separator: "; "),
             ageMilliseconds: targets.compactMap(\.ageMilliseconds).max())
+    }
+
+    /// A sentence if the node can corrupt data: by its own word, or by the mark that outlives its agent's memory.
+    private func danger(of node: String) -> String? {
+        var isDangerous = targets.contains { $0.node == node && $0.corrupts }
+        if case .integer(let mark)? = view.node(named: node)?.permanentHealth, mark <= RungValue.permanentDangerous {
+            isDangerous = true
+        }
+        return isDangerous ? "\(node) can corrupt data, and is no target until forewarn clear \(node)" : nil
     }
 
     func evacuationStands(on node: String) -> Bool {
@@ -318,6 +326,12 @@ package struct GateKeeper: Sendable {
                     + "\(placement.resource))"
                 return GateAnswer(
                     .everythingMoves, .no, "crm_simulate: \(placement.resource) \(words)\(why)", ageMilliseconds: age)
+            }
+            // Of several peers Pacemaker chooses one. A single one was judged by `peerBetter`.
+            if targets.count > 1, let danger = after[index].node.flatMap(danger(of:)) {
+                return GateAnswer(
+                    .everythingMoves, .no, "crm_simulate: \(placement.resource) would go where it must not: \(danger)",
+                    ageMilliseconds: age)
             }
             after.remove(at: index)
         }

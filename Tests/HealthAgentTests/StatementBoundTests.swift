@@ -15,6 +15,7 @@ import Testing
             hold: true, moved: PeerStatement.Move(nonce: nonce, at: .max), environment: ["heat", "mains"],
             consolidates: true)
         statement.fences = true
+        statement.corrupts = true
         statement.cannotFence = ["a", "b", "c"].map { String(repeating: $0, count: 120) } + ["é"]
         statement.why = StatementReason.plain(String(repeating: "\"\\é", count: 200))
         let bounded = statement.bounded

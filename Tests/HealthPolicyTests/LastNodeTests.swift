@@ -115,4 +115,39 @@ import Testing
         #expect(world.pair.service == "node-a")
         #expect(world.a.decisions.last?.alarms.contains { $0.contains("forewarn clear node-b") } == true)
     }
+
+    /// A peer whose own gate is shut has not evacuated itself, and carries no mark.
+    @Test(arguments: [false, true])
+    func aPeersOwnWordOfBadMemoryIsEnough(isBadMemory: Bool) {
+        var world = DecisionScenarioTests.World()
+        world.b.assessment = Assessments.of(.red, score: 45, consequence: isBadMemory ? .corruptsData : .none)
+        world.a.assessment = Assessments.of(.red, score: 0, consequence: .imminentStop)
+        for _ in 0..<5 {
+            world.b.speak(&world.pair, at: world.now)
+            world.a.run(&world.pair, at: world.now)
+            world.later(.seconds(1))
+        }
+        #expect(world.pair.permanent["node-b"] == RungValue.permanentAtRest)
+        #expect(world.pair.service == (isBadMemory ? "node-a" : "node-b"), "\(world.a.decisions.last?.reason ?? "")")
+    }
+
+    @Test(arguments: ["node-b", "node-c"])
+    func ofTwoPeersTheOneWithBadMemoryGetsNothing(chosen: String) {
+        let world = DecisionScenarioTests.World()
+        let targets = ["node-b", "node-c"].map {
+            GateKeeper.Target(
+                node: $0, health: $0 == "node-b" ? .red : .green, score: 45, evacuated: false, silence: nil,
+                ageMilliseconds: 0, corrupts: $0 == "node-b")
+        }
+        let keeper = GateKeeper(
+            view: world.pair.view(of: "node-a", at: world.now), now: world.now, boot: "boot-1",
+            configuration: DecisionConfiguration(), source: "node-a", targets: targets, state: DecisionState())
+        func on(_ node: String) -> [Placement] {
+            [Placement(resource: "service", role: "Started", node: node, isFenceDevice: false, isCloneInstance: false)]
+        }
+        let preview = PlacementPreview(
+            request: .health(node: "node-a", value: RungValue.evacuateAhead), observedAt: world.now,
+            before: on("node-a"), after: on(chosen))
+        #expect((keeper.everythingMoves(preview).verdict == .yes) == (chosen == "node-c"))
+    }
 }

@@ -43,6 +43,7 @@ extension Situation {
             word.health = .green
             word.score = score
             word.rung = .observe
+            word.corrupts = nil
             word.intent = nil
         }
     }
