@@ -37,7 +37,8 @@ extension BMCTarget {
         guard session.password?.count ?? 0 <= 20, session.key?.count ?? 0 <= 20 else {
             throw BMCError(
                 .configuration,
-                "The password or key for \(session.host) is longer than IPMI's 20 bytes: check its file.")
+                "The password or key for \(session.host) is longer than IPMI's 20 bytes: check the file that"
+                    + " bmc.password_file or bmc.k_g_file names.")
         }
         guard retransmissionTimeout <= sessionTimeout else {
             throw BMCError(.configuration, "The retransmission timeout of the BMC is longer than its session timeout.")

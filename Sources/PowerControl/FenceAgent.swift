@@ -262,7 +262,7 @@ package struct FenceAgent {
         case .script(let path):
             return try deadline.during(
                 HardDeadline.Step(
-                    action: "waiting for password_script \(path)",
+                    action: "waiting for \(PasswordScript(path: path).name)",
                     advice: "the BMC was not asked, and nothing was done: run the script by hand to see why")
             ) {
                 try source.secret(timeout: timeout, isQuiet: report.isQuiet)
@@ -280,6 +280,9 @@ extension FenceInput {
 
     /// Every option for a person to read; secrets as `[set]`.
     fileprivate var redacted: [String] {
-        (values.map { "\($0.key)=\($0.value)" } + secrets.map { "\($0.key)=\($0.value)" }).sorted()
+        let plain = values.map {
+            "\($0.key)=\($0.key == "password_script" ? PasswordScript.shown($0.value) : $0.value)"
+        }
+        return (plain + secrets.map { "\($0.key)=\($0.value)" }).sorted()
     }
 }

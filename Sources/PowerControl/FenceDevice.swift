@@ -55,10 +55,14 @@ extension PasswordSource {
         let secret: Secret
         switch self {
         case .given(let given): return given
-        case .file(let path): secret = try SecretFile.read(path)
-        case .script(let path): secret = try PasswordScript(path: path, isQuiet: isQuiet).run(timeout: timeout)
+        case .file(let path):
+            secret = try SecretFile.read(path)
+            try FenceValues.check(password: secret, of: "password_file \(Printable.clean(path, limit: 256))")
+        case .script(let path):
+            let script = PasswordScript(path: path, isQuiet: isQuiet)
+            secret = try script.run(timeout: timeout)
+            try FenceValues.check(password: secret, of: script.name)
         }
-        try FenceValues.check(password: secret)
         return secret
     }
 }

@@ -114,20 +114,22 @@ extension FenceValues {
         guard sources.count == 1 else {
             throw FenceUsageError("Give only one of password, password_file and password_script.")
         }
-        if case .given(let secret) = source { try FenceValues.check(password: secret) }
+        if case .given(let secret) = source { try FenceValues.check(password: secret, of: "the option password") }
         return source
     }
 
+    /// - Parameter place: where a person has to correct it.
     /// - Throws: if IPMI 2.0 has no room for it.
-    static func check(password: Secret) throws(FenceUsageError) {
-        guard password.count > 0 else { throw FenceUsageError("The password is empty.") }
+    static func check(password: Secret, of place: String) throws(FenceUsageError) {
+        guard password.count > 0 else { throw FenceUsageError("The password is empty; correct \(place).") }
         guard password.count <= BMCTarget.longestPassword else {
-            throw FenceUsageError("The password is longer than the \(BMCTarget.longestPassword) bytes of IPMI 2.0.")
+            throw FenceUsageError(
+                "The password is longer than the \(BMCTarget.longestPassword) bytes of IPMI 2.0; correct \(place).")
         }
         // A NUL would end it for FreeIPMI, and nobody types the others; `SecretFile` refuses them as well.
         guard password.withUnsafeBytes({ !$0.contains(where: FenceInput.isControl) }) else {
             throw FenceUsageError(
-                "The password contains a control character (a NUL or a tab, for example); correct it.")
+                "The password contains a control character (a NUL or a tab, for example); correct \(place).")
         }
     }
 

@@ -15,7 +15,14 @@ struct PasswordScript {
     /// How long a killed program may take to be gone: it may hang in the kernel, and nobody can end it then.
     private static let grace = Duration.milliseconds(500)
 
-    private var name: String { "password_script \(Printable.clean(path, limit: 256))" }
+    var name: String { "password_script \(Self.shown(path))" }
+
+    /// Other agents give this option to a shell, so a configuration that was theirs may say `echo PASSWORD` (I8).
+    static func shown(_ path: String) -> String {
+        let program = path.prefix { !$0.isWhitespace }
+        return Printable.clean(String(program), limit: 256)
+            + (program.count < path.count ? " [the rest is hidden]" : "")
+    }
 
     /// What can be said about the program without running it: whether it could be run, and whether others could have put
     /// their own in its place, and so have the password, or the power, as they like.
@@ -188,7 +195,9 @@ struct PasswordScript {
     // MARK: - Sentences
 
     private func unrunnable(_ number: Int32) -> FenceUsageError {
-        FenceUsageError("\(name) cannot be run: \(String(cString: strerror(number))); give an executable file.")
+        let advice = path.contains(where: \.isWhitespace) ? ", without arguments: no shell reads it" : ""
+        return FenceUsageError(
+            "\(name) cannot be run: \(String(cString: strerror(number))); give an executable file\(advice).")
     }
 
     /// wait(2): the low seven bits are the signal, the next byte is the exit code.
