@@ -34,6 +34,21 @@ package struct BMCOperations {
     /// Leaves no core dump with a password in it; for a process that does nothing else. Not vital.
     package static func harden() { try? Hardening.apply() }
 
+    /// Pins the BMC that answers now in the node's fence device. Of a configuration that is given as a file, with options
+    /// of one's own, which may lead to another BMC than the device's, or with `isDryRun`, it only shows how.
+    ///
+    /// - Throws: a sentence if the BMC should not be enrolled, or the cluster does not take the pin.
+    package func enrol(_ choice: BMCChoice, replaces: Bool, isUnproven: Bool, isDryRun: Bool) async throws {
+        guard !isDryRun, choice.configuration == nil, choice.settings.isEmpty else {
+            return try enrol(choice, replaces: replaces, isUnproven: isUnproven)
+        }
+        guard let enrolment = try enrolment(choice, replaces: replaces, isUnproven: isUnproven) else { return }
+        try await enrolment.record()
+        tell(
+            "Enrolled in the fence device \(enrolment.device); on the other node run: forewarn test-fence \(choice.node)"
+        )
+    }
+
     /// Shows how to pin the BMC that answers now.
     ///
     /// - Parameters:
@@ -41,6 +56,15 @@ package struct BMCOperations {
     ///   - isUnproven: whether the machine may have another UUID than the BMC.
     /// - Throws: a sentence if the BMC should not be enrolled.
     package func enrol(_ choice: BMCChoice, replaces: Bool, isUnproven: Bool) throws {
+        guard let enrolment = try enrolment(choice, replaces: replaces, isUnproven: isUnproven) else { return }
+        tell("To enrol it, run on one node:")
+        tell("  \(enrolment.command)")
+        tell("or, with pcs:")
+        tell("  pcs stonith update \(enrolment.device) bmc_identity=\(enrolment.pin)")
+    }
+
+    /// nil if all options are a person's, so that there is no fence device to record it in.
+    private func enrolment(_ choice: BMCChoice, replaces: Bool, isUnproven: Bool) throws -> Enrolment? {
         let (found, identity, _) = try look(choice)
         let pin = identity.pin
         guard !identity.isStarting else {
@@ -54,8 +78,9 @@ package struct BMCOperations {
                 "The fence device \(found.id ?? "") is for \(found.nodes.joined(separator: ", ")), and its option bmc_identity is"
                     + " for one BMC; give each node a fence device of its own.")
         }
-        let match = found.device.pin.map { $0.match(identity) }
-        if let old = found.device.pin, match == .another || match == .unproven, !replaces {
+        // Not what `--set bmc_identity=` says: that must not stand in for the word.
+        let enrolled = found.devices?.first { $0.id == found.id }?.pin ?? found.device.pin
+        if let old = enrolled, old != pin, old.match(identity) != .sameWithOtherModel, !replaces {
             throw OperationsError(
                 "Another BMC is enrolled for \(choice.node): \(old); the one that answers at \(found.device.target.address)"
                     + " is \(pin). Check the cable and the address; if the board was replaced, repeat this with --replace."
@@ -64,15 +89,11 @@ package struct BMCOperations {
         tell(row("identity", pin.description + (found.device.pin == pin ? " (enrolled already)" : "")))
         tell(row("firmware", firmware(identity)))
         tell(row("machine", try comparison(pin, choice.node, isUnproven: isUnproven)))
-        let setting = "bmc_identity=\(pin)"
         guard let id = found.id else {
-            tell("Give the fence device of \(choice.node) the option \(setting)")
-            return
+            tell("Give the fence device of \(choice.node) the option bmc_identity=\(pin)")
+            return nil
         }
-        tell("To enrol it, run on one node:")
-        tell("  crm_resource --resource \(id) --set-parameter bmc_identity --parameter-value \(pin)")
-        tell("or, with pcs:")
-        tell("  pcs stonith update \(id) \(setting)")
+        return Enrolment(device: id, pin: pin.description)
     }
 
     /// Finds the cipher suite and the workaround flags that the BMC needs, and looks at what helps where no BMC does.

@@ -6,7 +6,7 @@ extension Forewarn {
     struct BMC: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "bmc", abstract: "Looks at the BMC of a node, and pins it to its fence device.",
-            discussion: "Needs no daemon and no running cluster; run it as root on a node.",
+            discussion: "Needs no daemon, and a running cluster only to enrol; run it as root on a node.",
             subcommands: [Look.self, Enrol.self, Doctor.self])
 
         struct Choice: ParsableArguments {
@@ -22,7 +22,7 @@ extension Forewarn {
             }
 
             /// Carries out `body`; exit code 1 with a sentence if it throws.
-            func run(_ body: (BMCOperations, BMCChoice) throws -> Void) throws {
+            func run(_ body: (BMCOperations, BMCChoice) async throws -> Void) async throws {
                 BMCOperations.harden()
                 let result = ResultOutput()
                 var choice = BMCChoice(node: node)
@@ -31,7 +31,7 @@ extension Forewarn {
                 choice.configuration = cib
                 var code: Int32 = 0
                 do {
-                    try body(BMCOperations { result.line($0) }, choice)
+                    try await body(BMCOperations { result.line($0) }, choice)
                 } catch {
                     StandardStream.error.line("forewarn: \(error)")
                     code = 1
@@ -41,33 +41,36 @@ extension Forewarn {
             }
         }
 
-        struct Look: ParsableCommand {
+        struct Look: AsyncParsableCommand {
             static let configuration = CommandConfiguration(
                 commandName: "status", abstract: "Who the BMC is, and whether the power is on.")
             @OptionGroup var choice: Choice
 
-            func run() throws { try choice.run { try $0.status($1) } }
+            func run() async throws { try await choice.run { try $0.status($1) } }
         }
 
-        struct Enrol: ParsableCommand {
+        struct Enrol: AsyncParsableCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Compares the BMC with the machine, and prints the command that pins it.")
+                abstract: "Compares the BMC with the machine, and pins it in its fence device.")
             @OptionGroup var choice: Choice
             @Flag(help: "The board was replaced: enrol this one instead.") var replace = false
             @Flag(help: "It is the right BMC although the machine has another UUID.") var unproven = false
+            @Flag(help: "Change nothing, and print the command that would pin it.") var dryRun = false
 
-            func run() throws {
-                try choice.run { try $0.enrol($1, replaces: replace, isUnproven: unproven) }
+            func run() async throws {
+                try await choice.run {
+                    try await $0.enrol($1, replaces: replace, isUnproven: unproven, isDryRun: dryRun)
+                }
             }
         }
 
-        struct Doctor: ParsableCommand {
+        struct Doctor: AsyncParsableCommand {
             static let configuration = CommandConfiguration(
                 abstract: "Finds the cipher suite and the workaround flags that the BMC needs.")
             @OptionGroup var choice: Choice
             @Flag(help: "Go on after two refusals of the password, which can lock the account.") var riskLockout = false
 
-            func run() throws { try choice.run { try $0.doctor($1, risksLockout: riskLockout) } }
+            func run() async throws { try await choice.run { try $0.doctor($1, risksLockout: riskLockout) } }
         }
     }
 }

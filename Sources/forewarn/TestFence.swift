@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import Operations
 
 extension Forewarn {
-    struct TestFence: ParsableCommand {
+    struct TestFence: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "test-fence",
             abstract: "Proves login, privilege, identity and power state of a node's BMC, and switches nothing.")
@@ -12,6 +12,6 @@ extension Forewarn {
                 "Then really cut its power, behind the cluster's back; give the node's name again.", valueName: "node"))
         var powerOff: String?
 
-        func run() throws { try choice.run { try $0.testFence($1, powerOff: powerOff) } }
+        func run() async throws { try await choice.run { try $0.testFence($1, powerOff: powerOff) } }
     }
 }

@@ -20,8 +20,8 @@ import Testing
         }
     }
 
-    /// Pacemaker's commands run in one place. Beside it only the password script of the fence agent and, in C, the children of
-    /// `forewarn-probe` are started. `stonith_admin --confirm` declares a
+    /// Pacemaker's commands run in one place. Beside it only the password script of the fence agent, the `crm_resource`
+    /// of `forewarn bmc enrol` and, in C, the children of `forewarn-probe` are started. `stonith_admin --confirm` declares a
     /// node safely down without switching it off and must not be spelled anywhere.
     @Test func onlyTheClusterRunsCommandsAndNothingConfirmsByHand() throws {
         for file in try SourceTree.read("Sources").files {

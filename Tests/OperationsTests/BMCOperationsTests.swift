@@ -281,4 +281,14 @@ import Testing
             #expect(run(on: name) { try $0.testFence(choice, powerOff: "node-a") }.failure != nil && bmc.isPoweredOn)
         }
     }
+
+    /// The board of a BMC that had no GUID was replaced by one of the same model that has one.
+    @Test func aPinWithoutAGUIDIsNotReplacedWithoutTheWord() throws {
+        try BMCSimulator.withSimulator { bmc in
+            let byModel = "none" + bmc.identity.dropFirst(32)
+            let choice = try choice(bmc, working.merging(["bmc_identity": byModel]) { _, later in later })
+            let result = run { try $0.enrol(choice, replaces: false, isUnproven: false) }
+            #expect(result.failure?.contains("--replace") == true)
+        }
+    }
 }

@@ -3,6 +3,7 @@
 from . import (
     both_sick,
     crash,
+    enrol,
     heat,
     idle,
     lying_bmc,
@@ -31,6 +32,7 @@ TABLE = {
     "stuck-device": stuck_device.stuck_device,
     "maintenance": maintenance.maintenance,
     "secrets": secrets.secrets,
+    "enrol": enrol.enrol,
     "wrong-password": wrong_password.wrong_password,
     "idle": idle.idle,
 }

@@ -1,0 +1,39 @@
+import Glibc
+import HealthTestKit
+import Operations
+import Testing
+
+/// With Pacemaker's own crm_resource, on a CIB in a file.
+@Suite struct EnrolmentTests {
+    private let pin = "a123456789abcdefa12345677f000001/4753/3842/35"
+    private let cib = """
+        <cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/><nodes/>
+        <resources><primitive id="fence-a" class="stonith" type="fence_forewarn"><instance_attributes id="a">
+        <nvpair id="a-pin" name="bmc_identity" value="none/1/2/3"/></instance_attributes></primitive></resources>
+        <constraints/></configuration><status/></cib>
+        """
+
+    @Test(arguments: ["fence-a", "fence-z"])
+    func thePinIsRecordedOrTheCommandIsTold(device: String) async throws {
+        let tree = try FixtureTree()
+        try tree.write(cib, to: "cib.xml")
+        let path = tree.root + "/cib.xml"
+        var failure: String?
+        do {
+            try await Enrolment(device: device, pin: pin).record(environment: ["CIB_file": path])
+        } catch {
+            failure = "\(error)"
+        }
+        let file = try #require(fopen(path, "re"))
+        defer { fclose(file) }
+        var bytes = [UInt8](repeating: 0, count: 4096)
+        let count = fread(&bytes, 1, 4096, file)
+        let text = String(decoding: bytes[..<count], as: UTF8.self)
+        if device == "fence-a" {
+            #expect(failure == nil && text.contains(pin) && !text.contains("none/1/2/3"), "\(failure ?? text)")
+        } else {
+            #expect(failure?.hasSuffix("bmc_identity --parameter-value \(pin)") == true && !text.contains(pin))
+        }
+        withExtendedLifetime(tree) {}
+    }
+}
