@@ -43,7 +43,9 @@ package enum StatusText {
         guard !targets.isEmpty else { return "NO FENCING: the cluster has no device that can switch a node off" }
         return targets.map { target in
             let devices = status.fencing.filter { $0.target == target }
-            let proved = devices.fencingLevels(\.level).contains { $0.allSatisfy(\.proved) }
+            // A monitor may be ten minutes old, and older than a changed password.
+            let isRefuted = status.fencingTests?.contains { $0.target == target && !$0.works } == true
+            let proved = !isRefuted && devices.fencingLevels(\.level).contains { $0.allSatisfy(\.proved) }
             return "fencing of \(target) \(proved ? "proved" : "NOT PROVED")"
         }.joined(separator: ", ")
     }

@@ -75,7 +75,9 @@ struct ConfigurationReader {
         let homes = homes(of: name)
         if !homes.isEmpty { return "`\(shown)` belongs below \(homes.joined(separator: " or ")): move it there." }
         let nearest = NearestName.of(name, among: ConfigurationKeys.all.map(\.name))
-        let hint = nearest.map { "did you mean `\($0)`?" } ?? "remove it."
+        let hint =
+            nearest.map { "did you mean `\($0)` below \(Self.homes(of: $0).joined(separator: " or "))?" }
+            ?? "remove it."
         return "Unknown key `\(shown)` outside of every section: \(hint)"
     }
 

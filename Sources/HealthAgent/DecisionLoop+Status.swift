@@ -49,8 +49,10 @@ extension DecisionLoop {
 
     private func loneRestart(_ view: ClusterView) -> [String] {
         guard view.nodes.count == 2, let peer = view.peers.first, !peer.online, !peer.unclean else { return [] }
+        // `two_node`, which brings `wait_for_all`, is not for a pair with a third vote (votequorum(5)).
+        let condition = view.hasQuorumDevice == true ? " and corosync.conf has two_node or wait_for_all" : ""
         return [
-            "\(peer.name) is not in the cluster. If \(localNode) is restarted meanwhile, it waits for \(peer.name) and starts "
+            "\(peer.name) is not in the cluster. If \(localNode) is restarted meanwhile\(condition), it waits for \(peer.name) and starts "
                 + "nothing (wait_for_all): bring \(peer.name) back first. If that cannot be, and \(peer.name) is surely off, end the "
                 + "waiting on \(localNode) with corosync-cmapctl -s quorum.cancel_wait_for_all u8 1"
         ]

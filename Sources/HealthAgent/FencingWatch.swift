@@ -70,7 +70,9 @@ extension DecisionLoop {
 
     /// At most an interval: a node may join meanwhile.
     func nextFencingTest() -> Duration {
-        guard case .view(let view) = cluster, !view.peers.isEmpty else { return .seconds(5) }
+        guard case .view(let view) = cluster, view.stonithEnabled, view.peers.contains(where: \.online) else {
+            return .seconds(5)
+        }
         let now = time.now()
         let next = view.peers.map { now.age(at: fencingBook.due($0.name, at: now)) }.min() ?? FencingBook.closeInterval
         return min(max(next, .seconds(1)), FencingBook.closeInterval)

@@ -26,7 +26,7 @@ import Testing
         ("[polcy]\nmode = \"act\"", "1:2: Unknown section [polcy]: did you mean [policy]?"),
         ("[quite_another_thing]", "1:2: Unknown section [quite_another_thing]: the sections are [node]"),
         ("mode = \"act\"", "1:1: `mode` belongs below [policy]: move it there."),
-        ("mood = \"act\"", "1:1: Unknown key `mood` outside of every section: did you mean `mode`?"),
+        ("mood = \"act\"", "1:1: Unknown key `mood` outside of every section: did you mean `mode` below [policy]?"),
         ("policy = 1", "1:1: `policy` must be a section"),
         ("[[policy]]\nmode = \"act\"", "1:3: `policy` must be a section"),
         ("[bmc]\npassword = \"hunter2\"", "2:1: A secret has no place in this file"),
