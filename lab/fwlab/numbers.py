@@ -63,6 +63,8 @@ def moves(count, misses):
         misses.append(
             f"decision to service is {found:.2f} ({low:.2f} to {high:.2f}) of the bare move; the limit is {RATIO}"
         )
+    elif found > RATIO:
+        say(f"  the ratio is {found:.2f}, above {RATIO}, and few pairs cannot tell that from chance: make drill-long")
     if statistics.median(attribute) > READING_MS:
         misses.append(
             f"reading to attribute takes {statistics.median(attribute):.0f} ms at the median; "

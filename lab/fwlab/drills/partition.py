@@ -24,19 +24,19 @@ def bring_service_to(node):
     source = cluster.active()
     if source == node:
         return
-    # A peer that has just started on a busy machine may be unknown for a moment, and the drain is rightly refused.
-    wait_for("the drain", lambda: order("drain", source), 30, 1)
+    # A peer that has just started on a busy machine may be unknown for a moment, and a drain is rightly refused then.
+    wait_for(f"{source} to hear its peer", lambda: agent.status(source).peer_health == "green", 30)
+    order("drain", source)
     order("undrain", source)
     cluster.wait_settled()
 
 
 def order(verb, node):
-    """True, or an error with the command's last words."""
+    """An error with the command's last words unless it succeeds."""
     done = agent.command(node, verb, node, timeout=60)
     if done.returncode != 0:
         words = (done.stdout + done.stderr).strip()[-300:]
         raise LabError(f"forewarn {verb} {node} ended with {done.returncode}: {words}")
-    return True
 
 
 def once(drill):
