@@ -27,12 +27,13 @@ struct SELDoubt: Codable, Equatable, Sendable {
     private var spans: [Span] = []
 
     mutating func add(_ recordID: Int, _ timestamp: Int64?, lastErase: Int64?) {
+        // Those without a time under an earlier erase time cover nothing any more: one such span is enough.
+        if timestamp == nil { spans.removeAll { $0.times == nil && $0.lastErase != lastErase } }
         let distances = spans.map { $0.distance(to: timestamp, lastErase: lastErase) }
         guard let nearest = distances.indices.min(by: { distances[$0] < distances[$1] }),
             distances[nearest] <= Self.longestPause || spans.count >= Self.mostSpans && distances[nearest] != .max
         else {
             spans.append(Span(ids: recordID...recordID, times: timestamp.map { $0...$0 }, lastErase: lastErase))
-            spans = spans.suffix(Self.mostSpans)
             return
         }
         let span = spans[nearest]

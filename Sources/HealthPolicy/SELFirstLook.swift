@@ -23,6 +23,8 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
 
     /// What an ill BMC wrote later is history too.
     private var doubts: SELDoubt?
+    /// How far the records may go that the log counted and did not give; nil if it gave all.
+    private var unread: SELAcknowledgement.Reach?
 
     package init() {}
 
@@ -32,13 +34,15 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
         for entry in entries { reach(entry.recordID, entry.timestamp) }
     }
 
-    /// The log counts more records than could be read. They may be its newest, and readable some day: ids mostly count on
-    /// by one. Many more are a wrong count.
-    mutating func missed(_ count: Int, lastAddition: Int64) {
-        guard (1...8).contains(count) else { return }
+    /// The log may count more records than could be read. They may be its newest, and readable some day: ids mostly count on
+    /// by one. Many more are a wrong count. Only a clock tells them from the next real error, which must count.
+    /// - Parameter status: of the look's beginning; what was added while it lasted is news.
+    mutating func ended(read: Int, of status: SELStatus) {
         // Below: since the BMC's start; all ones: unspecified (IPMI 2.0 section 37.1).
-        let isDate = (0x2000_0001..<0xFFFF_FFFF).contains(lastAddition)
-        reach(recordID + count, isDate ? lastAddition : nil)
+        guard (1...8).contains(status.entries &- read), (0x2000_0001..<0xFFFF_FFFF).contains(status.lastAddition) else {
+            return
+        }
+        unread = SELAcknowledgement.Reach(recordID: recordID &+ status.entries &- read, timestamp: status.lastAddition)
     }
 
     /// History goes at least as far as this record.
@@ -58,7 +62,10 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
     func covers(_ entry: SELEntry, lastErase: Int64) -> Bool {
         guard progress == .over else { return true }
         if doubts?.covers(entry.recordID, entry.timestamp, lastErase: lastErase) == true { return true }
-        guard entry.recordID <= recordID else { return false }
+        guard entry.recordID <= recordID else {
+            guard let unread, let time = entry.timestamp, let latest = unread.timestamp else { return false }
+            return entry.recordID <= unread.recordID && time <= latest
+        }
         guard let time = entry.timestamp, let timestamp else { return lastErase == self.lastErase }
         return time <= timestamp
     }

@@ -234,13 +234,24 @@ import Testing
     }
 
     /// The log counted two records then, and gave one.
-    @Test(arguments: [(1_700_000_500, false), (1_700_000_501, true)] as [(Int64, Bool)])
-    func theNewestRecordIsNoNewsForHavingBeenUnreadable(timestamp: Int64, isNew: Bool) {
+    @Test(arguments: [(1_700_000_500, false), (1_700_000_501, true), (nil, true)] as [(Int64?, Bool)])
+    func theNewestRecordIsNoNewsForHavingBeenUnreadable(timestamp: Int64?, isNew: Bool) {
         var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
         bench.pass(
             entries: [.uncorrectableMemoryError(1)], status: .status(.first, entries: 2, lastAddition: 1_700_000_500))
         let found = bench.pass(
             entries: [.uncorrectableMemoryError(2, timestamp: timestamp)], status: .status(.appended, entries: 2))
         #expect(found.health == (isNew ? .red : .yellow))
+    }
+
+    @Test func anErrorThatComesBetweenTwoPiecesOfTheFirstLookIsNews() {
+        var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
+        bench.pass(
+            entries: [.uncorrectableMemoryError(1)], status: .status(.first, entries: 2, lastAddition: 1_700_000_000),
+            outcome: ProbeOutcome(status: .partial))
+        bench.pass(
+            entries: [.uncorrectableMemoryError(2)], status: .status(.first, entries: 3, lastAddition: 1_700_000_500))
+        let error = SELEntry.uncorrectableMemoryError(3, timestamp: 1_700_000_500)
+        #expect(bench.pass(entries: [error], status: .status(.appended, entries: 3)).health == .red)
     }
 }

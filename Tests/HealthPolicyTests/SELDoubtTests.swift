@@ -27,6 +27,7 @@ import Testing
         var doubt = SELDoubt()
         let times: [Int64] = [.min, .max] + (0..<100).map { (step: Int64) in step * 7_919 % 101 * 86_400 }
         for (id, time) in times.enumerated() { doubt.add(id, time, lastErase: 5) }
+        for erased: Int64 in 5...50 { doubt.add(200, nil, lastErase: erased) }
         for (id, time) in times.enumerated() { #expect(doubt.covers(id, time, lastErase: 6)) }
     }
 
