@@ -38,7 +38,9 @@ def run(arguments):
             beside = measured.pop("fencing", None) if name == "idle" else None
             with concurrent.futures.ThreadPoolExecutor(1) as pool:
                 job = pool.submit(measure, result, "fencing", beside, long) if beside else None
-                result.drills.append(perform(name, long))
+                # A drill that held has just left a verified healthy state.
+                is_healthy = bool(result.drills) and result.drills[-1].failure is None
+                result.drills.append(perform(name, long, is_healthy))
                 if job:
                     job.result()
         for label, work in measured.items():
@@ -56,14 +58,14 @@ def run(arguments):
     return 0 if result.held() else 1
 
 
-def perform(name, long):
+def perform(name, long, is_healthy):
     """One drill; once more, and saying so, if it failed while a simulated BMC answered nobody.
 
     ipmi_sim has been seen to stop answering anybody, our own tools and independent ones alike, with its process alive
     and not stopped: then the verdict is one on the simulator. A second failure counts, whatever the BMCs do; so does a
     first one that no dead simulator excuses.
     """
-    drill, dead = attempt(name, long)
+    drill, dead = attempt(name, long, is_healthy)
     if not dead or drill.violated:
         return drill
     say(f"== {name}: once more, because the simulator of {', '.join(dead)} had stopped answering anybody")
@@ -90,7 +92,7 @@ def dead_simulators(name):
     return [found for found in silent if found not in alive]
 
 
-def attempt(name, long):
+def attempt(name, long, is_healthy=False):
     """The drill, and the simulators that were dead when it failed. Whatever goes wrong is its verdict; the next drill
     gets a healthy lab or a new one."""
     dead = []
@@ -100,7 +102,8 @@ def attempt(name, long):
     drill = Drill(name, product, long)
     began = time.monotonic()
     try:
-        health.bring_about(product)
+        if not is_healthy:
+            health.bring_about(product)
         drill.client.start()
         drill.until("the client being served", drill.client.last, 10)
         drill.began = drill.t0 = time.clock_gettime_ns(time.CLOCK_BOOTTIME)

@@ -1,5 +1,6 @@
 """Nobody gets in: a wrong password, an unreachable BMC, a BMC out of sessions; for fence agent and probe."""
 
+import concurrent.futures
 import contextlib
 import signal
 import subprocess
@@ -88,13 +89,19 @@ def fence(name, address=None, password=profile.FENCE_PASSWORD, action="status"):
 
 def fence_agent(drill, source):
     """Each failure is exit code 1 (FenceAgentAPI.md), one sentence that names the cause, no secret."""
-    cases = {"wrong password": {"password": WRONG}, "unreachable": {"address": profile.NOWHERE}}
-    for label, change in cases.items():
-        for action in ("status", "monitor", "off"):
-            fence_failed(drill, action, label, fence(source, action=action, **change))
+    actions = ("status", "monitor", "off")
+
+    def refused(cause, **change):
+        # At the same time: each only waits for its deadline.
+        with concurrent.futures.ThreadPoolExecutor(len(actions)) as pool:
+            results = list(pool.map(lambda action: fence(source, action=action, **change), actions))
+        for action, done in zip(actions, results):
+            fence_failed(drill, action, cause, done)
+
+    refused("wrong password", password=WRONG)
+    refused("unreachable", address=profile.NOWHERE)
     with exhausted(source):
-        for action in ("status", "monitor", "off"):
-            fence_failed(drill, action, "no session left", fence(source, action=action))
+        refused("no session left")
     drill.check(bmc.power(source) == "on", f"the chassis of {source} went off")
 
 
