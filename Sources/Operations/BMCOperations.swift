@@ -43,6 +43,12 @@ package struct BMCOperations {
             return try enrol(choice, replaces: replaces, isUnproven: isUnproven)
         }
         guard let enrolment = try enrolment(choice, replaces: replaces, isUnproven: isUnproven) else { return }
+        guard enrolment.isCompared || isUnproven else {
+            throw OperationsError(
+                "Nothing was recorded, because the BMC could not be compared with the machine \(choice.node). Run this there; where"
+                    + " that cannot be or does not help, check with the BMC's identify light, and repeat this with --unproven."
+            )
+        }
         try await enrolment.record()
         tell(
             "Enrolled in the fence device \(enrolment.device); on the other node run: forewarn test-fence \(choice.node)"
@@ -93,7 +99,8 @@ package struct BMCOperations {
             tell("Give the fence device of \(choice.node) the option bmc_identity=\(pin)")
             return nil
         }
-        return Enrolment(device: id, pin: pin.description)
+        let isCompared = pin.systemGUID != nil && machine.names(choice.node) && SystemUUID.read(uuidFile) != nil
+        return Enrolment(device: id, pin: pin.description, isCompared: isCompared)
     }
 
     /// Finds the cipher suite and the workaround flags that the BMC needs, and looks at what helps where no BMC does.

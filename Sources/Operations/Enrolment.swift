@@ -6,10 +6,13 @@ internal import LinuxAccess
 package struct Enrolment: Sendable {
     let device: String
     let pin: String
+    /// The BMC's GUID was held against the machine's UUID: a mistyped address did not lead to a stranger's.
+    let isCompared: Bool
 
     private static let program = "/usr/sbin/crm_resource"
 
-    package init(device: String, pin: String) {
+    package init(device: String, pin: String, isCompared: Bool = false) {
+        self.isCompared = isCompared
         self.device = device
         self.pin = pin
     }

@@ -54,7 +54,7 @@ extension Forewarn {
                 abstract: "Compares the BMC with the machine, and pins it in its fence device.")
             @OptionGroup var choice: Choice
             @Flag(help: "The board was replaced: enrol this one instead.") var replace = false
-            @Flag(help: "It is the right BMC although the machine has another UUID.") var unproven = false
+            @Flag(help: "It is the right BMC although the machine's UUID does not prove it.") var unproven = false
             @Flag(help: "Change nothing, and print the command that would pin it.") var dryRun = false
 
             func run() async throws {

@@ -22,11 +22,12 @@ def enrol(drill):
     pin("--set-parameter", "bmc_identity", "--parameter-value", ANOTHER)
     try:
         drill.until(f"test-fence on {asked} to refuse", lambda: not fences(), 10)
-        for words in ((), ("--replace", "--dry-run")):
+        # Asked on the other node, which cannot compare the BMC with the machine.
+        for words, code in ((("--unproven",), 1), (("--replace",), 1), (("--replace", "--dry-run"), 0)):
             done = agent.command(asked, "bmc", "enrol", node, *words)
-            drill.check(done.returncode == (0 if words else 1), f"enrol {words} ended with {done.returncode}")
+            drill.check(done.returncode == code, f"enrol {words} ended with {done.returncode}")
             drill.check(pin("--get-parameter", "bmc_identity") == ANOTHER, f"enrol {words} changed the pin")
-        done = agent.command(asked, "bmc", "enrol", node, "--replace")
+        done = agent.command(asked, "bmc", "enrol", node, "--replace", "--unproven")
         drill.check(done.returncode == 0, f"enrol --replace ended with {done.returncode}: {done.stderr}")
         drill.check(pin("--get-parameter", "bmc_identity") == bmc.identity(node), f"{node} does not have the new pin")
         drill.mark("enrolled")
