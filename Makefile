@@ -15,6 +15,9 @@ MINUTES ?= 30
 # Few tests at a time: all at once, one that only waits for its turn misses the deadlines of what it tests. And freed memory
 # is overwritten (mallopt(3)), so that who reads it is found.
 FEW_AT_A_TIME := --experimental-maximum-parallelization-width 8
+# These compute and never suspend, so they hold every thread of Swift's pool: beside them a test that waits for a child or a
+# socket gets no turn until its deadline has passed.
+COMPUTING := ^(AgentConfiguration|Architecture|Assessing|DriveData|HealthModel|HealthPolicy|Measuring)Tests
 TEST_FLAGS := -c release -Xswiftc -enable-testing -debug-info-format none --scratch-path $(TEST_BUILD)
 # No path of the machine that builds ends up in a program, so that two builds are the same bytes; and what the linker can do
 # against a program that is made to write where it should not. Equal functions are one: every page of code counts as memory.
@@ -56,7 +59,9 @@ test: packages ## everything that must hold: tests, lint, each drill once withou
 	@echo "== build with tests ($(TEST_BUILD))"
 	swift build --build-tests $(TEST_FLAGS)
 	@echo "== unit tests"
-	@skip='^(Simulation|Scenario)Tests'; if lab/possible "what starts a BMC"; then :; \
+	MALLOC_PERTURB_=165 swift test --skip-build $(TEST_FLAGS) $(FEW_AT_A_TIME) --filter '$(COMPUTING)'
+	@echo "== unit tests with processes, sockets and BMCs"
+	@skip='$(COMPUTING)|^(Simulation|Scenario)Tests'; if lab/possible "what starts a BMC"; then :; \
 		elif [ $$? -eq 2 ]; then skip="$$skip|^(BMCProbe|Operations|PowerControl)Tests"; else exit 1; fi; \
 	MALLOC_PERTURB_=165 swift test --skip-build $(TEST_FLAGS) $(FEW_AT_A_TIME) --skip "$$skip"
 	@echo "== the policy on simulated clusters, and the golden scenarios"
