@@ -1,8 +1,12 @@
 """Both rings are cut."""
 
+import time
+
 from .. import agent, bmc, cluster, health, network, profile
 from .. import node as nodes
-from ..shell import LabError, Violation, boottime, wait_for
+from ..shell import LabError, Violation, boottime, say
+
+UNKNOWN = 3  # exit code of forewarn (docs/cli.md)
 
 
 def partition(drill):
@@ -24,19 +28,24 @@ def bring_service_to(node):
     source = cluster.active()
     if source == node:
         return
-    # A peer that has just started on a busy machine may be unknown for a moment, and a drain is rightly refused then.
-    wait_for(f"{source} to hear its peer", lambda: agent.status(source).peer_health == "green", 30)
-    order("drain", source)
-    order("undrain", source)
+    # A peer that has just started on a busy machine may be unknown for a moment, and the drain is rightly refused. Any
+    # other failure is one.
+    deadline = time.monotonic() + 30
+    while (done := agent.command(source, "drain", source)).returncode == UNKNOWN and time.monotonic() < deadline:
+        say(f"  the drain of {source} is asked again: {last_words(done)}")
+        time.sleep(1)
+    succeeded("drain", done)
+    succeeded("undrain", agent.command(source, "undrain", source))
     cluster.wait_settled()
 
 
-def order(verb, node):
-    """An error with the command's last words unless it succeeds."""
-    done = agent.command(node, verb, node, timeout=60)
+def last_words(done):
+    return (done.stdout + done.stderr).strip()[-300:]
+
+
+def succeeded(verb, done):
     if done.returncode != 0:
-        words = (done.stdout + done.stderr).strip()[-300:]
-        raise LabError(f"forewarn {verb} {node} ended with {done.returncode}: {words}")
+        raise LabError(f"forewarn {verb} ended with {done.returncode}: {last_words(done)}")
 
 
 def once(drill):
