@@ -64,15 +64,18 @@ struct SELReader<Source: SELSource> {
             case .read(let anchor, let limit):
                 let (batch, error) = fetch(after: anchor, limit: min(limit, entryLimit), stuckAt: tracker.stuckAt)
                 problem = error
-                if let stuck = batch.stuckAt, stuck == tracker.stuckAt { tracker.leaveOut(stuck) }
+                if let stuck = batch.passedOver ?? batch.stuckAt, stuck == tracker.stuckAt { tracker.leaveOut(stuck) }
                 tracker.stuckAt = batch.stuckAt
                 step = tracker.absorb(batch, info: info, at: now)
             }
             guard case .done(let change, let records, let isComplete) = step else { continue }
             let shortfall = isComplete ? nil : problem ?? unfinished
             let isNews = change == .unchanged && !late.isEmpty
-            return SELLook(
-                status: info.status(isNews ? .appended : change), records: late + records, shortfall: shortfall)
+            var status = info.status(isNews ? .appended : change)
+            if change == .first, !tracker.unreadAtFirst.isEmpty {
+                status.unreadable = tracker.unreadAtFirst.map(Int.init)
+            }
+            return SELLook(status: status, records: late + records, shortfall: shortfall)
         }
         return SELLook(
             status: info.status(late.isEmpty ? .unchanged : .appended), records: late, shortfall: problem ?? unfinished)
@@ -109,6 +112,7 @@ struct SELReader<Source: SELSource> {
                 if entry == nil, next == stuckAt {
                     entry = try beyond(next, visited)
                     batch.stuckAt = next
+                    if let entry { (batch.passedOver, batch.skipped) = (next, Int(entry.record.id &- next)) }
                 }
                 guard let found = entry else {
                     // The first record of an empty log, or a hole with nothing behind it; or the record went away while we came

@@ -43,6 +43,10 @@ struct SELTracker {
         var isComplete = false
         /// A record in the middle could not be read.
         var stuckAt: UInt16?
+        /// One that could not be read in the look before either, and behind which reading went on.
+        var passedOver: UInt16?
+        /// Ids from that one to the record behind it.
+        var skipped = 0
     }
 
     enum Step: Hashable {
@@ -70,6 +74,10 @@ struct SELTracker {
     var stuckAt: UInt16?
     /// Records that were passed over because they could not be read; asked for again at each look.
     private(set) var leftOut: [UInt16] = []
+    /// Records that stood in the log at the first look and could not be read.
+    private(set) var unreadAtFirst: [UInt16] = []
+    /// Ids that the first look went past.
+    private var skipped = 0
     private var phase = Phase.first(remaining: nil)
     private var seen: Set<SELRecord> = []
     /// The generation of `seen` before this one: what is in the log is always in one of the two.
@@ -177,16 +185,25 @@ struct SELTracker {
             return .done(change: .first, new: [], isComplete: false)
         }
         entryCount += batch.records.count
+        skipped += batch.skipped
         // A record where there should be none: the count is not to be trusted, so everything up to the end is old.
         let left = remaining == 0 && !batch.records.isEmpty ? Int.max : remaining - min(remaining, batch.records.count)
         let isOver = batch.isComplete || left == 0
         if isOver {
+            unreadAtFirst = leftOut + hidden(behind: batch, missing: left - 1 - skipped)
             phase = .following
             info = batch.isComplete && batch.stuckAt == nil && batch.records.count >= remaining ? current : nil
         } else {
             phase = .first(remaining: left)
         }
         return .done(change: .first, new: batch.records, isComplete: isOver)
+    }
+
+    /// A log that ends in a record that cannot be read tells no id behind it. Ids mostly count on by one; many are a wrong count.
+    /// - Parameter missing: so many more records were counted than were read or gone past, beside that one.
+    private func hidden(behind batch: Batch, missing: Int) -> [UInt16] {
+        guard let hole = batch.stuckAt, hole != batch.passedOver, (1...8).contains(missing) else { return [] }
+        return (1...missing).map { hole &+ UInt16($0) }
     }
 
     /// - Parameter isWhole: every record was read; one that was not may be readable at the next look.

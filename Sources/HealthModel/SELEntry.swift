@@ -73,6 +73,8 @@ package struct SELStatus: Codable, Hashable, Sendable {
     /// Most recent addition and erase, BMC's clock, raw (IPMI 2.0 section 31.2).
     package var lastAddition: Int64
     package var lastErase: Int64
+    /// Only with `first`: ids of records that stood in the log and could not be read. They are old, should they come later.
+    package var unreadable: [Int]?
 
     package init(
         change: Change, entries: Int, freeBytes: Int, overflow: Bool, lastAddition: Int64, lastErase: Int64

@@ -35,16 +35,12 @@ extension Assessor {
             // Only a look at the log's beginning tells what stood there: without one it is still to come.
             if change == .cleared, believable { acknowledged.firstLook?.lastErase = nil }
             if change == .first, acknowledged.firstLook?.progress != .over {
-                log.firstStatus = log.firstStatus ?? status
-                acknowledged.firstLook?.saw(entries, lastErase: status.lastErase)
+                acknowledged.firstLook?.saw(entries, status)
             }
         }
         defer {
             if let change, change != .first || complete, acknowledged.firstLook?.progress == .begun {
                 acknowledged.firstLook?.progress = .over
-                if change == .first, let began = log.firstStatus {
-                    acknowledged.firstLook?.ended(read: log.readIDs.count, of: began)
-                }
             }
         }
         guard !entries.isEmpty else { return }

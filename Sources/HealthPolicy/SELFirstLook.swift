@@ -23,26 +23,22 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
 
     /// What an ill BMC wrote later is history too.
     private var doubts: SELDoubt?
-    /// How far the records may go that the log counted and did not give; nil if it gave all.
-    private var unread: SELAcknowledgement.Reach?
+    /// Ids of the records that stood there and could not be read, as the probe told them; nil if it read all.
+    private var unreadable: [Int]?
+    /// The log's last addition then, if its clock was set: none of those is later.
+    private var unreadableUntil: Int64?
 
     package init() {}
 
-    mutating func saw(_ entries: [SELEntry], lastErase: Int64) {
+    mutating func saw(_ entries: [SELEntry], _ status: SELStatus) {
         progress = .begun
-        self.lastErase = lastErase
-        for entry in entries { reach(entry.recordID, entry.timestamp) }
-    }
-
-    /// The log may count more records than could be read. They may be its newest, and readable some day: ids mostly count on
-    /// by one. Many more are a wrong count. Only a clock tells them from the next real error, which must count.
-    /// - Parameter status: of the look's beginning; what was added while it lasted is news.
-    mutating func ended(read: Int, of status: SELStatus) {
+        lastErase = status.lastErase
+        // The probe names sixteen at most, and the state file is of a fixed size.
+        unreadable = status.unreadable.map { Array($0.filter { (1...0xFFFE).contains($0) }.prefix(16)) }
         // Below: since the BMC's start; all ones: unspecified (IPMI 2.0 section 37.1).
-        guard (1...8).contains(status.entries &- read), (0x2000_0001..<0xFFFF_FFFF).contains(status.lastAddition) else {
-            return
-        }
-        unread = SELAcknowledgement.Reach(recordID: recordID &+ status.entries &- read, timestamp: status.lastAddition)
+        let isDated = (0x2000_0001..<0xFFFF_FFFF).contains(status.lastAddition)
+        unreadableUntil = unreadable != nil && isDated ? status.lastAddition : nil
+        for entry in entries { reach(entry.recordID, entry.timestamp) }
     }
 
     /// History goes at least as far as this record.
@@ -62,11 +58,11 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
     func covers(_ entry: SELEntry, lastErase: Int64) -> Bool {
         guard progress == .over else { return true }
         if doubts?.covers(entry.recordID, entry.timestamp, lastErase: lastErase) == true { return true }
-        guard entry.recordID <= recordID else {
-            guard let unread, let time = entry.timestamp, let latest = unread.timestamp else { return false }
-            return entry.recordID <= unread.recordID && time <= latest
+        func stood(until latest: Int64?) -> Bool {
+            guard let time = entry.timestamp, let latest else { return lastErase == self.lastErase }
+            return time <= latest
         }
-        guard let time = entry.timestamp, let timestamp else { return lastErase == self.lastErase }
-        return time <= timestamp
+        return unreadable?.contains(entry.recordID) == true && stood(until: unreadableUntil)
+            || entry.recordID <= recordID && stood(until: timestamp)
     }
 }

@@ -48,8 +48,6 @@ struct LogSuspicion: Sendable {
 /// Where the reader of the log stands.
 struct LogRecord: Sendable {
     var status: SELStatus?
-    /// As it was when the agent's first look began.
-    var firstStatus: SELStatus?
     /// The newest record since the log was erased.
     var newestRecordID = 0
     var newestTimestamp: Int64?

@@ -233,15 +233,47 @@ import Testing
         #expect(bench.pass(entries: [new], status: .status(.appended)).health == .red)
     }
 
-    /// The log counted two records then, and gave one.
-    @Test(arguments: [(1_700_000_500, false), (1_700_000_501, true), (nil, true)] as [(Int64?, Bool)])
-    func theNewestRecordIsNoNewsForHavingBeenUnreadable(timestamp: Int64?, isNew: Bool) {
+    /// The log counted two records then, and gave the first.
+    private func oneShort(unreadable: [Int]?) -> AssessorBench {
         var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
-        bench.pass(
-            entries: [.uncorrectableMemoryError(1)], status: .status(.first, entries: 2, lastAddition: 1_700_000_500))
-        let found = bench.pass(
-            entries: [.uncorrectableMemoryError(2, timestamp: timestamp)], status: .status(.appended, entries: 2))
+        var status = SELStatus.status(.first, entries: 2, lastAddition: 1_700_000_500)
+        status.unreadable = unreadable
+        bench.pass(entries: [.uncorrectableMemoryError(1)], status: status)
+        return bench
+    }
+
+    @Test(arguments: [1_700_000_500, nil] as [Int64?], [2, 20])
+    func theNewestRecordIsNoNewsForHavingBeenUnreadable(timestamp: Int64?, id: Int) throws {
+        var bench = oneShort(unreadable: [id])
+        let old = SELEntry.uncorrectableMemoryError(id, timestamp: timestamp)
+        var later = try restarted(bench)
+        #expect(bench.pass(entries: [old], status: .status(.appended, entries: 2)).health == .yellow)
+        #expect(later.pass(entries: [old], status: .status(.first, entries: 2)).health == .yellow)
+        let new = SELEntry.uncorrectableMemoryError(id + 1, timestamp: timestamp)
+        #expect(bench.pass(entries: [new], status: .status(.appended, entries: 3)).health == .red)
+    }
+
+    /// One record deleted changes the erase time, and some BMCs never change it.
+    @Test(
+        arguments: [(1_700_000_500, 1_700_000_600, false), (1_700_000_900, 1_600_000_000, true)]
+            as [(Int64, Int64, Bool)])
+    func theClockTellsWhetherItIsTheUnreadableRecord(timestamp: Int64, lastErase: Int64, isNew: Bool) throws {
+        var bench = try restarted(oneShort(unreadable: [2]))
+        let entry = SELEntry.uncorrectableMemoryError(2, timestamp: timestamp)
+        let found = bench.pass(entries: [entry], status: .status(.first, entries: 1, lastErase: lastErase))
         #expect(found.health == (isNew ? .red : .yellow))
+    }
+
+    @Test func aWrongCountExcusesNoError() {
+        var bench = oneShort(unreadable: nil)
+        let new = SELEntry.uncorrectableMemoryError(2, timestamp: 1_700_000_500)
+        #expect(bench.pass(entries: [new], status: .status(.appended, entries: 3)).health == .red)
+    }
+
+    @Test func theIDOfAnUnreadableRecordIsNewsInAnErasedLog() {
+        var bench = oneShort(unreadable: [2])
+        let new = SELEntry.uncorrectableMemoryError(2, timestamp: 1_700_000_900)
+        #expect(bench.pass(entries: [new], status: .status(.cleared, entries: 2)).health == .red)
     }
 
     @Test func anErrorThatComesBetweenTwoPiecesOfTheFirstLookIsNews() {
