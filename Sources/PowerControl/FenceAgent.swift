@@ -281,7 +281,7 @@ extension FenceInput {
     /// Every option for a person to read; secrets as `[set]`.
     fileprivate var redacted: [String] {
         let plain = values.map {
-            "\($0.key)=\($0.key == "password_script" ? PasswordScript.shown($0.value) : $0.value)"
+            "\($0.key)=\(["password_script", "password_file"].contains($0.key) ? PasswordScript.shown($0.value) : $0.value)"
         }
         return (plain + secrets.map { "\($0.key)=\($0.value)" }).sorted()
     }

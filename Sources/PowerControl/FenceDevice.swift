@@ -1,3 +1,4 @@
+internal import Glibc
 internal import HealthModel
 internal import LinuxAccess
 
@@ -56,6 +57,11 @@ extension PasswordSource {
         switch self {
         case .given(let given): return given
         case .file(let path):
+            // It may be the password itself, given under the wrong name (I8).
+            guard path.hasPrefix("/") || access(path, F_OK) == 0 else {
+                throw FenceUsageError(
+                    "password_file names no file; give the absolute path of one that holds the password.")
+            }
             secret = try SecretFile.read(path)
             try FenceValues.check(password: secret, of: "password_file \(Printable.clean(path, limit: 256))")
         case .script(let path):

@@ -154,7 +154,11 @@ extension FenceInput {
     ) throws(FenceUsageError) -> Bool {
         let nameBytes = bytes.dropFirst(2).prefix { $0 != UInt8(ascii: "=") }
         let name = Printable.clean(nameBytes, limit: 64)
-        guard let option = FenceOption.named(name) else { throw Self.unknown("--" + name) }
+        guard let option = FenceOption.named(name) else {
+            // Not what follows the name: "--password SECRET" may have been given as one word.
+            let word = name.prefix { $0.isLetter || $0.isNumber || "-_".contains($0) }
+            throw Self.unknown("--\(word)\(word.count < name.count ? "..." : "")")
+        }
         let hasValue = nameBytes.endIndex < bytes.endIndex
         if option.kind == .boolean, !hasValue {
             values[option.name] = "1"

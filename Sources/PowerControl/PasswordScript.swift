@@ -18,8 +18,9 @@ struct PasswordScript {
     var name: String { "password_script \(Self.shown(path))" }
 
     /// Other agents give this option to a shell, so a configuration that was theirs may say `echo PASSWORD`, or
-    /// `NAME=PASSWORD program` (I8).
+    /// `NAME=PASSWORD program`; and a password may have been put here by mistake (I8).
     static func shown(_ path: String) -> String {
+        guard path.hasPrefix("/") else { return "[hidden, since it is no absolute path]" }
         let program = path.prefix { $0.isLetter || $0.isNumber || "/._+-@".contains($0) }
         return Printable.clean(String(program), limit: 256)
             + (program.count < path.count ? " [the rest is hidden]" : "")

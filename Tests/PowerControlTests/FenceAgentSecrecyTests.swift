@@ -165,12 +165,28 @@ import Testing
 
     /// As fence_ipmilan takes it, which gives the option to a shell.
     @Test(
-        arguments: ["password_script=echo ", "passwd_script=echo ", "password_script=PW="], ["monitor", "validate-all"])
+        arguments: ["password_script=echo ", "passwd_script=echo ", "password_script=PW=", "password_script="],
+        ["monitor", "validate-all"])
     func i8APasswordInsideTheScriptOptionIsNotRepeated(option: String, action: String) async throws {
         let result = try await AgentProcess.run(
             AgentProcess.agent,
             input: "ip=127.9.9.9\nusername=u\n\(option)\(secret) x\naction=\(action)\nverbose=1\n")
         #expect(result.code != 0 && result.errors.contains("no shell reads it"), "\(result.errors)")
+        #expect(!result.errors.contains(secret))
+    }
+
+    @Test(arguments: ["password_file=", "password_script="], ["monitor", "validate-all"])
+    func i8APasswordUnderTheWrongNameIsNotRepeated(option: String, action: String) async throws {
+        let result = try await AgentProcess.run(
+            AgentProcess.agent, input: "ip=127.9.9.9\nusername=u\n\(option)\(secret)\naction=\(action)\nverbose=1\n")
+        #expect(result.code != 0 && result.errors.contains(option.dropLast()), "\(result.errors)")
+        #expect(!result.errors.contains(secret))
+    }
+
+    @Test(arguments: [" ", ":"])
+    func i8APasswordInOneWordWithItsOptionIsNotRepeated(joint: String) async throws {
+        let result = try await AgentProcess.run(AgentProcess.agent, ["--password\(joint)\(secret)"])
+        #expect(result.code != 0 && result.errors.contains("--password... is not known"), "\(result.errors)")
         #expect(!result.errors.contains(secret))
     }
 }
