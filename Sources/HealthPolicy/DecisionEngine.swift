@@ -331,7 +331,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
                     node: node.name, health: doubts ? .unknown : input.assessment.health,
                     score: doubts ? nil : input.assessment.score?.points,
                     evacuated: state.held.isEvacuation, silence: nil, ageMilliseconds: 0,
-                    environment: input.assessment.sharedCauses, cannotFence: unreached)
+                    environment: input.assessment.sharedCauses, cannotFence: unreached,
+                    corrupts: LadderChoice.wanted(by: input.assessment)?.rung == .powerOff)
                 : target(node.name, at: input.now)
         }
         var keeper = GateKeeper(
