@@ -2,7 +2,7 @@ internal import LinuxAccess
 
 /// A BMC's identity on its way into a fence device's configuration, from where Pacemaker has it on every node.
 ///
-/// The one change of the cluster that does not pass the actuator: root orders it by hand, and no daemon may be able to.
+/// The one change of the cluster that does not pass the actuator: root orders it by hand, and the daemon has no verb for it.
 package struct Enrolment: Sendable {
     let device: String
     let pin: String

@@ -1,9 +1,17 @@
 """`forewarn bmc enrol` on a running cluster."""
 
+import uuid
+
 from .. import agent, bmc, profile
 from .. import node as nodes
 
 ANOTHER = "000102030405060708090a0b0c0d0e0f/4753/3842/35"
+
+# The lab's nodes have no firmware: the one command sees a sysfs with this UUID.
+WITH_UUID = (
+    'mount -t tmpfs none /sys/class && mkdir -p /sys/class/dmi/id && echo "$0" >/sys/class/dmi/id/product_uuid'
+    ' && exec "$@"'
+)
 
 
 def enrol(drill):
@@ -19,6 +27,10 @@ def enrol(drill):
     def fences():
         return agent.command(asked, "test-fence", node).returncode == 0
 
+    def on_itself(guid):
+        words = ["forewarn", "bmc", "enrol", node, "--replace"]
+        return nodes.enter(node, ["unshare", "-m", "sh", "-c", WITH_UUID, uuid.UUID(guid), *words], check=False)
+
     pin("--set-parameter", "bmc_identity", "--parameter-value", ANOTHER)
     try:
         drill.until(f"test-fence on {asked} to refuse", lambda: not fences(), 10)
@@ -30,6 +42,13 @@ def enrol(drill):
         done = agent.command(asked, "bmc", "enrol", node, "--replace", "--unproven")
         drill.check(done.returncode == 0, f"enrol --replace ended with {done.returncode}: {done.stderr}")
         drill.check(pin("--get-parameter", "bmc_identity") == bmc.identity(node), f"{node} does not have the new pin")
+        # The usual way: on the node itself, whose UUID has to be its BMC's.
+        pin("--set-parameter", "bmc_identity", "--parameter-value", ANOTHER)
+        for machine, code, expected in ((asked, 1, ANOTHER), (node, 0, bmc.identity(node))):
+            done = on_itself(bmc.identity(machine).partition("/")[0])
+            what = f"enrol on {node} with the UUID of {machine}"
+            drill.check(done.returncode == code, f"{what} ended with {done.returncode}: {done.stderr}")
+            drill.check(pin("--get-parameter", "bmc_identity") == expected, f"{what} left the wrong pin")
         drill.mark("enrolled")
         drill.until(f"test-fence on {asked} to succeed", fences, 10)
     finally:
