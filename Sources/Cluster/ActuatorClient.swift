@@ -29,6 +29,13 @@ package actor ActuatorClient {
         return text
     }
 
+    package func readHealth(within deadline: Duration) async throws(ClusterError) -> AttributeReading {
+        guard case .health(let reading) = try await ask(.readHealth, within: deadline) else {
+            throw ActuatorClient.mismatch
+        }
+        return reading
+    }
+
     package func preview(
         _ request: PreviewRequest, within deadline: Duration = ActuatorClient.readingDeadline
     ) async throws(ClusterError) -> PlacementPreview {
@@ -168,7 +175,7 @@ extension ActuatorVerb {
     /// Asking twice is the same as asking once.
     fileprivate var mayBeRepeated: Bool {
         switch self {
-        case .observe, .revision, .preview, .testFencing, .state: true
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state: true
         case .publishHealth, .recordPermanentHealth, .standby, .liftStandby, .fencePeer: false
         }
     }

@@ -47,6 +47,7 @@ package struct ActuatorService: Sendable {
             switch verb {
             case .observe: return .view(try await reader.observe())
             case .revision: return .revision(try await reader.revision())
+            case .readHealth: return .health(try await health.read())
             case .preview(let request): return .preview(try await simulator.preview(request))
             case .testFencing(let node): return .fencingTest(try await tester.test(node))
             case .state(let statement): return .statements(try await statements.write(statement))
@@ -66,7 +67,7 @@ package struct ActuatorService: Sendable {
         case .liftStandby(let node, let markID): return try await standby.lift(node, markID: markID)
         case .fencePeer(let node, let nonce, let reason):
             return try await fencing.powerOff(node, nonce: nonce, reason: reason)
-        case .observe, .revision, .preview, .testFencing, .state:
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state:
             throw ClusterError(.badRequest, "\(verb.name) is not an action.")
         }
     }
@@ -89,6 +90,7 @@ extension ActuatorVerb {
         switch self {
         case .observe: "observe"
         case .revision: "revision"
+        case .readHealth: "read-health"
         case .preview: "preview"
         case .testFencing: "test-fencing"
         case .state: "state"

@@ -63,6 +63,11 @@ package struct HealthPublisher: Sendable {
                 .unconfirmed, "\(HealthAttribute.name) \(value) of \(node) was written but could not be read back.")
     }
 
+    /// The transient value as attrd holds it: one command.
+    package func read() async throws(ClusterError) -> AttributeReading {
+        try await attrdValue(of: try await reader.localName())
+    }
+
     /// The nodes section, which survives attrd, a reboot and a fencing.
     package func recordPermanent(_ value: Int) async throws(ClusterError) -> ActionOutcome {
         let node = try await reader.localName()

@@ -5,6 +5,8 @@ package protocol ActuatorPort: Sendable {
     func observe() async throws(ActuatorFailure) -> ClusterView
     /// Which state of the CIB stands: equal texts mean that nothing in it has changed.
     func revision() async throws(ActuatorFailure) -> String
+    /// Our transient health attribute as attrd holds it.
+    func readHealth() async throws(ActuatorFailure) -> AttributeReading
     func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview
     /// Writes our statement.
     /// - Returns: the statements of all nodes as read back after the write, node name to raw text.

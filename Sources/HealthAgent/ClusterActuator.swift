@@ -20,6 +20,11 @@ package struct ClusterActuator: ActuatorPort, FencingTestPort {
         do { return try await client.revision() } catch { throw ActuatorFailure(error) }
     }
 
+    /// With little patience: the next heartbeat waits for it.
+    package func readHealth() async throws(ActuatorFailure) -> AttributeReading {
+        do { return try await client.readHealth(within: .seconds(2)) } catch { throw ActuatorFailure(error) }
+    }
+
     package func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
         do { return try await client.preview(request) } catch { throw ActuatorFailure(error) }
     }

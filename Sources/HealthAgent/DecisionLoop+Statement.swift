@@ -4,7 +4,7 @@ internal import History
 
 extension DecisionLoop {
     /// One beat: says our statement, so that the peer knows that we live, and has the cluster read, so that an
-    /// attribute that got lost is seen within a period.
+    /// attribute that got lost is written again.
     ///
     /// The hardware is judged anew: what is said is never older than the beat. A loop that does not turn acts on nothing,
     /// so its node says that it is unknown.
@@ -36,6 +36,18 @@ extension DecisionLoop {
         let worthReading = await clusterIsWorthReading()
         needsView = needsView || worthReading
         signal.fire()
+    }
+
+    /// Asked half-way between two beats. To find a loss only at a beat would bring the attribute back after a period and the
+    /// time that the writing takes, and a sick node is a target meanwhile.
+    ///
+    /// - Returns: whether attrd has lost the health attribute that the cluster was last seen to have.
+    package func attributeIsLost() async -> Bool {
+        guard !isQuiet, case .view(let view) = cluster, case .integer? = view.local?.transientHealth else {
+            return false
+        }
+        // What does not answer is the next beat's to tell.
+        return (try? await actuators.voice.readHealth()) == .absent
     }
 
     /// How long the next beat is to wait: a workload that was just set in motion needs the processor.

@@ -49,7 +49,7 @@ package struct DecisionService: Service {
     }
 }
 
-/// Says our statement every period. Ends only with the daemon.
+/// Says our statement every period, and sooner when attrd has lost our attributes. Ends only with the daemon.
 package struct HeartbeatService: Service {
     let loop: DecisionLoop
 
@@ -62,8 +62,10 @@ package struct HeartbeatService: Service {
             while !Task.isCancelled {
                 if let rest = await loop.restBeforeBeat() { try? await Task.sleep(for: rest) }
                 await loop.beat()
+                let due = ContinuousClock.now + loop.settings.heartbeatInterval
                 // Only a cancelled sleep throws: the loop's condition ends it.
-                try? await Task.sleep(for: loop.settings.heartbeatInterval)
+                guard (try? await Task.sleep(for: loop.settings.heartbeatInterval / 2)) != nil else { continue }
+                if await !loop.attributeIsLost() { try? await Task.sleep(until: due) }
             }
         }
     }

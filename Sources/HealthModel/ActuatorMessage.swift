@@ -15,6 +15,8 @@ package enum ActuatorVerb: Codable, Equatable, Sendable {
     case observe
     /// Only which state of the CIB stands: much cheaper than `observe`, to find out whether that is worth it.
     case revision
+    /// `#health-forewarn` of the local node as attrd holds it, which forgets it when it dies.
+    case readHealth
     case preview(PreviewRequest)
     /// Has the fencer of this node ask every device that could switch `node` off. Switches nothing.
     case testFencing(node: String)
@@ -46,6 +48,7 @@ package struct ActuatorReply: Codable, Equatable, Sendable {
 package enum ActuatorResult: Codable, Equatable, Sendable {
     case view(ClusterView)
     case revision(String)
+    case health(AttributeReading)
     case preview(PlacementPreview)
     case fencingTest(FencingTest)
     /// Own and peers' statements as read back after the write: node name to raw text.

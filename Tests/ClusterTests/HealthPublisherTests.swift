@@ -46,6 +46,16 @@ import Testing
         #expect(runner.writes.isEmpty)
     }
 
+    @Test func readsWhatAttrdHoldsOfThisNode() async throws {
+        let runner = ScriptedRunner().answer(Argv.name, .printed("node-a"))
+        runner.answer(
+            Argv.health, attrd("-500"), .printed(Fixture.attribute("#health-forewarn", ["node-b": "0"])), .failed(78))
+        let publisher = publisher(runner)
+        for expected in [AttributeReading.integer(-500), .absent, .absent] {
+            #expect(try await publisher.read() == expected)
+        }
+    }
+
     /// attrd restarted and lost the value, the CIB not yet, or the other way round.
     @Test func bothPlacesMustAgreeForAlready() async throws {
         let runner = ScriptedRunner().answer(Argv.name, .printed("node-a"))

@@ -50,6 +50,25 @@ import Testing
         #expect(await stage.loop.status().cluster.nodes.first?.transientHealth == "0")
     }
 
+    @Test func aLostAttributeIsFoundBetweenTwoBeats() async {
+        let stage = await resting()
+        #expect(await !stage.loop.attributeIsLost())
+        #expect(stage.cluster.takeVerbs() == ["read health"])
+        stage.cluster.change { $0.transient["a"] = .absent }
+        #expect(await stage.loop.attributeIsLost())
+    }
+
+    @Test func whatWasNeverWrittenIsNotAskedFor() async {
+        let stage = await resting(mode: .shadow)
+        stage.cluster.change {
+            $0.revision = "0.7.2"
+            $0.transient["a"] = .absent
+        }
+        _ = await beat(stage)
+        #expect(await !stage.loop.attributeIsLost())
+        #expect(stage.cluster.takeVerbs().isEmpty)
+    }
+
     /// One observation is put together from several commands: the older half may be from before the revision.
     @Test func oneObservationOfAStateIsNotEnough() async {
         let stage = await resting()

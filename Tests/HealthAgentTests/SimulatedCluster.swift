@@ -89,6 +89,10 @@ final class SimulatedCluster: ActuatorPort {
         return revision
     }
 
+    func readHealth() async throws(ActuatorFailure) -> AttributeReading {
+        try ask("read health") { $0.transient["a"] ?? .absent }
+    }
+
     func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
         let words: String =
             switch request {
@@ -160,7 +164,7 @@ final class SimulatedCluster: ActuatorPort {
         case .standby(let node, let mark): model.standby[node] = mark
         case .liftStandby(let node, _): model.standby[node] = nil
         case .fencePeer(let node, _, _): model.online.remove(node)
-        case .observe, .revision, .preview, .testFencing, .state: break
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state: break
         }
         if model.movesAtOnce { place(&model) }
     }
@@ -227,7 +231,7 @@ final class SimulatedCluster: ActuatorPort {
 
     private static func words(_ verb: ActuatorVerb) -> String {
         switch verb {
-        case .observe, .revision, .preview, .testFencing, .state: "?"
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state: "?"
         case .publishHealth(let value): "publish \(value)"
         case .recordPermanentHealth(let value): "permanent \(value)"
         case .standby(let node, _): "standby \(node)"

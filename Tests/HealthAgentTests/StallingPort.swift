@@ -37,6 +37,8 @@ final class StallingPort: ActuatorPort {
 
     func revision() async throws(ActuatorFailure) -> String { try await cluster.revision() }
 
+    func readHealth() async throws(ActuatorFailure) -> AttributeReading { try await cluster.readHealth() }
+
     func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
         try await cluster.preview(request)
     }

@@ -258,7 +258,7 @@ struct ClusterModel: Sendable {
                 return .unconfirmed
             }
             powerOff(node, by: local, at: now)
-        case .observe, .revision, .preview, .testFencing, .state: break
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state: break
         }
         advance(to: now)
         return .confirmed

@@ -49,6 +49,11 @@ struct ScenarioPort: ActuatorPort {
         throw ActuatorFailure(code: "unreadable-answer", message: "the model has no revision")
     }
 
+    /// No scenario asks between two beats.
+    func readHealth() async throws(ActuatorFailure) -> AttributeReading {
+        throw ActuatorFailure(code: "unreadable-answer", message: "the model has no attrd")
+    }
+
     func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
         try ask { $0.preview(request, observedAt: now()) }
     }

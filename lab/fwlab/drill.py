@@ -13,8 +13,9 @@ MOVE_PATIENCE = 20.0
 class Drill:
     """One run of one drill. A check that does not hold raises LabError, whose sentence becomes the verdict."""
 
-    def __init__(self, name, product, long=False):
-        self.name, self.product, self.long = name, product, long
+    def __init__(self, name, product, long=False, timed=False):
+        """`timed`: a run with numbers, which has the machine to itself, so that a time can be held to a limit."""
+        self.name, self.product, self.long, self.timed = name, product, long, timed
         self.began = self.t0 = boottime()
         self.times, self.notes, self.gap_ms, self.failure = {}, [], None, None
         self.violated = False

@@ -40,7 +40,7 @@ def run(arguments):
                 job = pool.submit(measure, result, "fencing", beside, long) if beside else None
                 # A drill that held has just left a verified healthy state.
                 is_healthy = bool(result.drills) and result.drills[-1].failure is None
-                result.drills.append(perform(name, long, is_healthy))
+                result.drills.append(perform(name, long, arguments.numbers != "none", is_healthy))
                 if job:
                     job.result()
         for label, work in measured.items():
@@ -58,21 +58,21 @@ def run(arguments):
     return 0 if result.held() else 1
 
 
-def perform(name, long, is_healthy):
+def perform(name, long, timed, is_healthy):
     """One drill; once more, and saying so, if it failed while a simulated BMC answered nobody.
 
     ipmi_sim has been seen to stop answering anybody, our own tools and independent ones alike, with its process alive
     and not stopped: then the verdict is one on the simulator. A second failure counts, whatever the BMCs do; so does a
     first one that no dead simulator excuses.
     """
-    drill, dead = attempt(name, long, is_healthy)
+    drill, dead = attempt(name, long, timed, is_healthy)
     if not dead or drill.violated:
         return drill
     say(f"== {name}: once more, because the simulator of {', '.join(dead)} had stopped answering anybody")
     state = lab.remembered()
     lab.down()
     lab.up(pathlib.Path(state["build"]), state["fence"], state["stock"], quiet=True)
-    again, _ = attempt(name, long)
+    again, _ = attempt(name, long, timed)
     again.notes.append(f"second run: in the first the simulator of {', '.join(dead)} answered nobody ({drill.failure})")
     return again
 
@@ -92,14 +92,14 @@ def dead_simulators(name):
     return [found for found in silent if found not in alive]
 
 
-def attempt(name, long, is_healthy=False):
+def attempt(name, long, timed, is_healthy=False):
     """The drill, and the simulators that were dead when it failed. Whatever goes wrong is its verdict; the next drill
     gets a healthy lab or a new one."""
     dead = []
     state = lab.remembered()
     product = not state["stock"]
     say(f"== {name}")
-    drill = Drill(name, product, long)
+    drill = Drill(name, product, long, timed)
     began = time.monotonic()
     try:
         if not is_healthy:

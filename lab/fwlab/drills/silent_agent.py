@@ -11,7 +11,6 @@ from . import stuck_device
 from .heat import CRITICAL
 
 OTHER_ATTRIBUTE = "#health-drill"
-PERIOD_SECONDS = profile.HEARTBEAT_SECONDS + 0.5  # a beat, and the command that writes
 
 
 def silent_agent(drill):
@@ -96,18 +95,13 @@ def lose_attrd(drill, name):
     found = drill.until(
         f"#health-forewarn of {name} to be written again",
         lambda: cluster.log_events(name, pattern, drill.t0),
-        PERIOD_SECONDS + 4,
+        3 * profile.HEARTBEAT_SECONDS,
     )
     milliseconds = (found[-1][0] - back) / 1e6
     drill.times[f"{name} attrd: attribute back"] = round((found[-1][0] - drill.t0) / 1e6)
     say(f"  attribute back {milliseconds:.0f} ms after attrd")
-    # The period is that of the heartbeat which finds the loss. Reading, simulating and writing follow it, and take as
-    # long as the machine needs for Pacemaker's commands: more than half a second on a busy one, never until the next.
-    asked = [beat[0] for beat in stuck_device.heartbeats(name, back) if beat[0] <= found[-1][0]]
-    noticed = (max(asked, default=found[-1][0]) - back) / 1e6
-    drill.check(noticed <= PERIOD_SECONDS * 1000, f"the loss was found only by a heartbeat after {noticed:.0f} ms")
-    late = milliseconds - noticed
-    drill.check(late < profile.HEARTBEAT_SECONDS * 1000, f"the attribute came only {late:.0f} ms after that heartbeat")
+    if drill.timed:
+        drill.check(milliseconds <= profile.HEARTBEAT_SECONDS * 1000, f"the attribute took {milliseconds:.0f} ms")
     # What the agent says to its peer; the peer's view of it may still be that of before.
     beats = drill.until(
         f"a heartbeat of {name}", lambda: stuck_device.heartbeats(name, back), profile.PEER_TIME_TO_LIVE_SECONDS
