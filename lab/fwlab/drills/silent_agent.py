@@ -100,8 +100,8 @@ def lose_attrd(drill, name):
     milliseconds = (found[-1][0] - back) / 1e6
     drill.times[f"{name} attrd: attribute back"] = round((found[-1][0] - drill.t0) / 1e6)
     say(f"  attribute back {milliseconds:.0f} ms after attrd")
-    if drill.timed:
-        drill.check(milliseconds <= profile.HEARTBEAT_SECONDS * 1000, f"the attribute took {milliseconds:.0f} ms")
+    limit = profile.HEARTBEAT_SECONDS * 1000 * (1 if drill.timed else 1.25)
+    drill.check(milliseconds <= limit, f"the attribute took {milliseconds:.0f} ms; the limit is {limit:.0f}")
     # What the agent says to its peer; the peer's view of it may still be that of before.
     beats = drill.until(
         f"a heartbeat of {name}", lambda: stuck_device.heartbeats(name, back), profile.PEER_TIME_TO_LIVE_SECONDS
