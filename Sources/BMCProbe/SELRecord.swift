@@ -19,4 +19,7 @@ struct SELRecord: Hashable, Sendable {
     }
 
     var id: UInt16 { UInt16(truncatingIfNeeded: first >> 56 & 0xFF | first >> 40 & 0xFF00) }
+
+    /// The timestamp, raw; of the types E0h to FFh, which have none, other data.
+    var seconds: UInt32 { UInt32(truncatingIfNeeded: first >> 8).byteSwapped }
 }

@@ -78,6 +78,8 @@ struct SELTracker {
     private(set) var unreadAtFirst: [UInt16] = []
     /// Ids that the first look went past.
     private var skipped = 0
+    /// The smallest step between two ids of the first look: mostly one, but some BMCs count bytes.
+    private var idStep: UInt16?
     private var phase = Phase.first(remaining: nil)
     private var seen: Set<SELRecord> = []
     /// The generation of `seen` before this one: what is in the log is always in one of the two.
@@ -148,6 +150,10 @@ struct SELTracker {
             }
             return .again
         }
+        if isAtBeginning {
+            let ids = (anchor.map { [$0.id] } ?? []) + batch.records.map(\.id)
+            idStep = (zip(ids, ids.dropFirst()).map { $1 &- $0 }.filter { $0 > 0 } + [idStep].compactMap(\.self)).min()
+        }
         anchor = batch.records.last ?? anchor
         let new = batch.records.filter { !seen.contains($0) && !seenEarlier.contains($0) }
         remember(batch.records)
@@ -190,7 +196,7 @@ struct SELTracker {
         let left = remaining == 0 && !batch.records.isEmpty ? Int.max : remaining - min(remaining, batch.records.count)
         let isOver = batch.isComplete || left == 0
         if isOver {
-            unreadAtFirst = leftOut + hidden(behind: batch, missing: left - 1 - skipped)
+            unreadAtFirst = leftOut + hidden(behind: batch, unread: left, info: current)
             phase = .following
             info = batch.isComplete && batch.stuckAt == nil && batch.records.count >= remaining ? current : nil
         } else {
@@ -199,11 +205,21 @@ struct SELTracker {
         return .done(change: .first, new: batch.records, isComplete: isOver)
     }
 
-    /// A log that ends in a record that cannot be read tells no id behind it. Ids mostly count on by one; many are a wrong count.
-    /// - Parameter missing: so many more records were counted than were read or gone past, beside that one.
-    private func hidden(behind batch: Batch, missing: Int) -> [UInt16] {
-        guard let hole = batch.stuckAt, hole != batch.passedOver, (1...8).contains(missing) else { return [] }
-        return (1...missing).map { hole &+ UInt16($0) }
+    /// The ids that records would have which were counted and not led to; more than a few are a wrong count.
+    ///
+    /// A log that seems whole has them only if its clock says that something was added after its last record. Should the count
+    /// be what is wrong, those ids go to new records, and only their time tells that they are new.
+    /// - Parameter unread: so many more records were counted than were read.
+    private func hidden(behind batch: Batch, unread: Int, info current: SELInfo) -> [UInt16] {
+        let hole = batch.stuckAt == batch.passedOver ? nil : batch.stuckAt
+        let endsEarly = current.tellsAdditions && anchor?.seconds != current.lastAddition
+        guard let last = hole ?? (endsEarly ? anchor?.id : nil) else { return [] }
+        // Records are gone past by counting on by one.
+        let toHole = hole.flatMap { hole in anchor.map { hole &- $0.id } }
+        let step = skipped > 0 ? 1 : max(1, [idStep, toHole].compactMap(\.self).min() ?? 1)
+        let missing = unread - skipped - (hole == nil ? 0 : 1)
+        guard (1...8).contains(missing) else { return [] }
+        return (1...UInt16(missing)).map { last &+ $0 &* step }
     }
 
     /// - Parameter isWhole: every record was read; one that was not may be readable at the next look.

@@ -23,6 +23,33 @@ struct SELUnreadableTests {
         #expect(try fake.look().status.unreadable == nil)
     }
 
+    @Test("the first look names what the log counts and does not lead to", arguments: [1, 20] as [UInt16])
+    func countedAndHidden(step: UInt16) throws {
+        for data in UInt8(0)..<5 {
+            sel.add(data)
+            sel.nextID += step - 1
+        }
+        sel.loops[sel.entries[2].id] = 0xFFFF
+        #expect(try fake.look().status.unreadable == sel.entries.suffix(2).map { Int($0.id) })
+    }
+
+    @Test(
+        "a count that is too high names no id, since the next error could be excused by it", arguments: [true, false])
+    func wrongCount(hasClock: Bool) throws {
+        sel.add(0)
+        (sel.claimedEntries, sel.hasTimestamps) = (2, hasClock)
+        #expect(try fake.look().status.unreadable == nil)
+    }
+
+    @Test("a deleted record does not make ids count on by two")
+    func deleted() throws {
+        for data in UInt8(0)..<5 { sel.add(data) }
+        sel.delete(2)
+        sel.holes = [4, 5]
+        _ = try fake.look()
+        #expect(try fake.look().status.unreadable == [4, 5])
+    }
+
     @Test("the first look names no id that the next record will have")
     func noPhantom() throws {
         for data in UInt8(0)..<6 { sel.add(data) }
