@@ -1,3 +1,4 @@
+internal import FoundationEssentials
 package import HealthModel
 internal import LinuxAccess
 
@@ -54,7 +55,8 @@ package actor ClusterReader {
             resources: CloneReach(cib).marked(monitor.resources),
             fencePaths: FencePathReading(cib: cib, monitor: monitor).paths(),
             replicated: ReplicationReading.resources(in: cib), paths: PathReading.paths(in: cib, for: local),
-            constraints: ConstraintReading.constraints(in: cib), revision: CIBReading.revision(of: cib.tree),
+            constraints: ConstraintReading.constraints(in: cib, at: Date()),
+            revision: CIBReading.revision(of: cib.tree),
             hasQuorumDevice: hasQuorumDevice())
     }
 

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import HealthModel
 import Testing
 
@@ -12,8 +13,11 @@ import Testing
             <constraints>\(constraints)</constraints>
             <rsc_defaults>\(defaults)</rsc_defaults></configuration><status/></cib>
             """
-        return ConstraintReading.constraints(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))
+        return ConstraintReading.constraints(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))), at: noon)
     }
+
+    /// 2026-12-26 12:00:00 UTC.
+    private let noon = Date(timeIntervalSince1970: 1_798_286_400)
 
     private let group = """
         <group id="svc"><primitive id="vip" class="ocf" type="IPaddr2"/><primitive id="app" class="ocf" type="Dummy"/></group>
@@ -33,6 +37,39 @@ import Testing
                 ConstraintView(kind: .ban, id: "cli-ban-svc-on-b", resources: ["svc", "vip", "app"], node: "b"),
                 ConstraintView(kind: .prefer, id: "cli-prefer-svc", resources: ["svc", "vip", "app"], node: "a"),
             ])
+    }
+
+    /// The rule is that of `crm_resource --move --lifetime PT8H`, Pacemaker 2.1.5.
+    @Test(arguments: [
+        ("2026-12-26 12:00:01Z", true), ("2026-12-26 12:00:00Z", false), ("2026-12-26 13:00:01 +01:00", true),
+        ("2026-12-26 12:59:59 +01:00", false), ("2026-12-26 07:00:01 -05:00", true), ("2026-12-26T12:00:01Z", true),
+        ("soon", false),
+    ])
+    func aLifetimeHoldsUntilItsEnd(end: String, holds: Bool) throws {
+        let found = try constraints(
+            group,
+            """
+            <rsc_location id="cli-prefer-svc" rsc="svc" role="Started"><rule id="r" score="INFINITY" boolean-op="and">
+            <expression id="e" attribute="#uname" operation="eq" value="a" type="string"/>
+            <date_expression id="d" operation="lt" end="\(end)"/></rule></rsc_location>
+            """)
+        let bound = ConstraintView(kind: .prefer, id: "cli-prefer-svc", resources: ["svc", "vip", "app"], node: "a")
+        #expect(found == (holds ? [bound] : []))
+    }
+
+    @Test func setsAreReadAsTheirMembers() throws {
+        func set(_ sequential: Bool) -> String {
+            "<resource_set id='s' sequential='\(sequential)'><resource_ref id='app'/><resource_ref id='db'/></resource_set>"
+        }
+        func apart(_ sets: String) throws -> [String?] {
+            try constraints(group, "<rsc_colocation id='c' score='-INFINITY'>\(sets)</rsc_colocation>").map(\.other)
+        }
+        #expect(try apart(set(true)) == ["db", "app"])
+        #expect(try apart(set(false)) == [])
+        let web = "<resource_set id='t'><resource_ref id='web'/></resource_set>"
+        #expect(try apart(set(false) + web) == ["web", "web", "app"])
+        let bans = try constraints(group, "<rsc_location id='l' node='b' score='-INFINITY'>\(set(true))</rsc_location>")
+        #expect(bans.map(\.resources) == [["app"], ["db"]] && bans.allSatisfy { $0.kind == .ban })
     }
 
     @Test func antiColocationHoldsForBothSides() throws {
