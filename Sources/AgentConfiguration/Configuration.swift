@@ -87,6 +87,8 @@ package struct Configuration: Equatable, Sendable {
         case noMargin = "no-margin"
         case noBudget = "no-budget"
         case wideMargin = "wide-margin"
+        case noConfirmation = "no-confirmation"
+        case longSilence = "long-silence"
     }
 
     package struct Policy: Equatable, Sendable {

@@ -39,6 +39,14 @@ extension Configuration {
             let problem = ConfigurationProblem(position: position, message: "There is a NUL here: remove it.")
             throw ConfigurationError(file: file, problems: [problem])
         }
+        // The parser limits the depth of values but not of dotted keys, and goes down them by recursion.
+        guard text.utf8.count(where: { $0 == UInt8(ascii: ".") }) <= 4096 else {
+            let problem = ConfigurationProblem(
+                position: SourcePosition(line: 1, column: 1),
+                message:
+                    "There are more than 4096 dots in this file, which no configuration needs: is it the right file?")
+            throw ConfigurationError(file: file, problems: [problem])
+        }
         let document: [String: ConfigurationValue]
         switch TOMLDocument.parse(text) {
         case .success(let parsed): document = parsed

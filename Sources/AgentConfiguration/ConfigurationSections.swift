@@ -117,6 +117,10 @@ extension Configuration.Policy {
             movesPerDay != nil || acknowledged.contains(.noBudget), [PolicyKeys.movesPerDay.path],
             "`moves_per_day` = \"unlimited\" lets a fault that comes and goes move a service all day: use a number, or"
                 + " say acknowledge = [\"no-budget\"].")
+        reader.require(
+            confirmReadings > 1 || acknowledged.contains(.noConfirmation), [PolicyKeys.confirmReadings.path],
+            "`confirm_readings` = 1 moves a service for one wrong reading: use 2 or more, or say"
+                + " acknowledge = [\"no-confirmation\"].")
     }
 }
 
@@ -187,6 +191,11 @@ extension Configuration.Access {
 
 extension Configuration {
     func checkAcrossSections(_ reader: inout ConfigurationReader) {
+        reader.require(
+            cluster.peerTimeToLive <= .seconds(900) || policy.acknowledged.contains(.longSilence),
+            [ClusterKeys.peerTimeToLive.path],
+            "`peer_time_to_live` above 15 minutes moves a service to a node that nobody has watched for that long: use less,"
+                + " or say acknowledge = [\"long-silence\"] in [policy].")
         reader.require(
             policy.readingTimeToLive > bmc.pollInterval,
             [PolicyKeys.readingTimeToLive.path, BMCKeys.pollInterval.path],

@@ -56,6 +56,8 @@ import Testing
         ),
         ("[policy]\ngroups = [\"fans\"]", "2:1: `groups` must be \"power-supplies=2\", \"fans=4\" or"),
         ("[policy]\ngroups = [\"data=3:sda,sdb\"]", "2:1: `groups` must be \"power-supplies=2\""),
+        ("[policy]\nconfirm_readings = 1", "2:1: `confirm_readings` = 1 moves a service for one wrong reading"),
+        ("[cluster]\npeer_time_to_live = \"16m\"", "2:1: `peer_time_to_live` above 15 minutes moves a service"),
         ("[policy]\nscore_margin = 51", "2:1: `score_margin` above 50 keeps a service on a node with a failing part"),
         ("[policy]\nscore_margin = 0", "2:1: `score_margin` = 0 moves a service to a node that is no better, and back"),
         (
@@ -226,5 +228,11 @@ import Testing
                 #expect(found.first?.hasPrefix("2:1: `\(key.name)` must lie within \(key.range)") == true, "\(found)")
             }
         }
+    }
+
+    @Test(arguments: [(4000, "Unknown"), (50_000, "more than 4096 dots")])
+    func aKeyOfEndlessPartsIsASentence(parts: Int, words: String) {
+        let found = problems(String(repeating: "a.", count: parts) + "a = 1")
+        #expect(found.contains { $0.contains(words) }, "\(found)")
     }
 }
