@@ -29,7 +29,7 @@ extension DecisionLoop {
             }
         } else {
             // The heartbeat keeps still as well.
-            if action.countsAsMove { quietUntil = time.now().advanced(by: DecisionLoop.quietAfterMove) }
+            if action.countsAsMove { quietUntil = time.now().advanced(by: DecisionLoop.quietDuringMove) }
             outcome = await asking("for: \(action.reason)") {
                 await self.outcome(of: action, input, through: actuators.hand)
             }

@@ -69,7 +69,7 @@ extension DecisionLoop {
             return false
         }
         heardMove = move
-        quietUntil = time.now().advanced(by: DecisionLoop.quietAfterMove)
+        quietUntil = time.now().advanced(by: DecisionLoop.quietDuringMove)
         return true
     }
 

@@ -183,7 +183,10 @@ package actor DecisionLoop {
         return max(recheck, now.advanced(by: .milliseconds(10)))
     }
 
-    /// How long the loop leaves a workload alone that it has just set in motion.
+    /// How long loop and heartbeat keep still, on both nodes, from the moment that a move begins. A service with an address
+    /// takes 400 to 550 ms on two slow processors, and every command of ours in that time delays it.
+    static let quietDuringMove = Duration.milliseconds(800)
+    /// How long the loop leaves a workload alone once the actuator has answered, which reads its value back after the above.
     static let quietAfterMove = Duration.milliseconds(400)
 
     var isQuiet: Bool { quietUntil.map { time.now() < $0 } ?? false }

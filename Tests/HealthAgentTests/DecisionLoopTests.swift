@@ -28,6 +28,21 @@ import Testing
         #expect(kinds.suffix(9).starts(with: story) && kinds.last == "alarm", "\(kinds)")
     }
 
+    @Test func theTargetOfAMoveKeepsStillWhileItLasts() async {
+        let stage = await AgentStage()
+        await stage.settle()
+        stage.cluster.change { $0.peer?.intent = PeerStatement.Intent(nonce: "p", value: -60000, moves: true) }
+        await stage.loop.beat()
+        #expect(stage.cluster.takeVerbs() == ["say green observe"])
+        stage.clock.advance(.milliseconds(600))
+        _ = await stage.loop.wake()
+        #expect(stage.cluster.takeVerbs().isEmpty)
+        #expect(await stage.loop.restBeforeBeat() == .milliseconds(200))
+        stage.clock.advance(.milliseconds(200))
+        _ = await stage.loop.wake()
+        #expect(stage.cluster.takeVerbs().contains("observe"))
+    }
+
     @Test func anIdleNodeAsksNothingBetweenItsBeats() async {
         let stage = await AgentStage()
         await stage.settle()
