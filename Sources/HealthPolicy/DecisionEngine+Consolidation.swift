@@ -36,12 +36,15 @@ extension DecisionEngine {
         }
     }
 
+    private func hasLasted(_ input: DecisionInput) -> Bool {
+        sharedSince.map { $0.age(at: input.now) >= configuration.consolidateAfter } ?? false
+    }
+
     /// By the plan this node leaves, if its peer is the one to stay. What is the node's own comes first.
     func byThePlan(_ choice: LadderChoice?, _ input: DecisionInput, _ view: ClusterView) -> LadderChoice? {
-        guard configuration.environmentPlan == .consolidate, let choice, choice.dangerous.isEmpty,
-            let sharedSince, sharedSince.age(at: input.now) >= configuration.consolidateAfter,
+        guard configuration.environmentPlan == .consolidate, let choice, choice.dangerous.isEmpty, hasLasted(input),
             let cause = sharedTrouble(input),
-            choice.causes.allSatisfy({ $0.severity == .advisory || $0.scope == .environment || cause.explains($0) }),
+            choice.causes.allSatisfy({ !cause.leavesUnexplained($0) || $0.rule == ReplicaRules.behind }),
             let peer = view.peers.first, leaves(input, view, to: peer)
         else { return choice }
         let causes = input.assessment.findings.filter { SharedCause.of($0) == cause }
@@ -49,18 +52,31 @@ extension DecisionEngine {
             rung: .powerOff, evacuateValue: RungValue.evacuate, causes: causes, consolidatesOn: peer.name)
     }
 
+    /// An evacuation by the plan says nothing against the node, and makes no later dwell longer.
+    func leavesByThePlan(_ input: DecisionInput) -> Bool {
+        guard case .view(let view) = input.cluster else { return false }
+        return byThePlan(LadderChoice.wanted(by: input.assessment), input, view)?.consolidatesOn != nil
+    }
+
+    /// A red peer says "unknown" for as long as it suspects something more: that does not begin our dwell anew.
+    func isUndecided(_ peer: String, _ input: DecisionInput) -> Bool {
+        peerKnowledge(of: peer, at: input.now).fresh?.health == .unknown
+    }
+
     /// The one that carries less leaves, then the worse, then the greater name: both nodes come to the same by what the
     /// cluster says. Whether the peer has the data is asked of the gate.
     private func leaves(_ input: DecisionInput, _ view: ClusterView, to peer: NodeView) -> Bool {
         guard let word = peerKnowledge(of: peer.name, at: input.now).fresh, word.mode == "act" else { return false }
+        // The plan is over when the one that was to stay fails: this node has to become a target again.
+        if word.health == .red || word.corrupts == true { return false }
         // Who has begun goes on. Who was evacuated and serves all the same (`holdsOnlyCopy`) has not begun.
         func hasBegun(_ rung: Rung, _ node: NodeView) -> Bool {
             rung.isEvacuation && (rung != .evacuate || Self.evacuationStands(node))
         }
         if hasBegun(word.rung, peer) { return false }
         if let local = view.local, hasBegun(state.held, local) { return true }
-        // One that has another plan would not switch off who asks for it.
-        guard word.consolidates == true else { return false }
+        // One that has another plan, or a fault of its own, would not switch off who asks for it.
+        guard word.consolidates == true, word.health == .green || word.fences == true else { return false }
         // The copy that is being brought up to date is of no use to the other.
         if input.assessment.replicas.contains(where: { $0.isSource == true }) { return false }
         if input.assessment.replicas.contains(where: { $0.isSource == false }) { return true }
@@ -78,12 +94,28 @@ extension DecisionEngine {
         guard configuration.environmentPlan == .consolidate, input.assessment.complete,
             input.assessment.health == .yellow, let cause = sharedTrouble(input)
         else { return false }
-        return input.assessment.findings.filter { $0.confidence == .confirmed && $0.severity > .advisory }
-            .allSatisfy { $0.scope == .environment || cause.explains($0) || excused.contains($0.rule) }
+        return !hasOwnFault(input, beside: cause, excusing: excused)
+    }
+
+    private func hasOwnFault(_ input: DecisionInput, beside cause: SharedCause, excusing excused: Set<String>) -> Bool {
+        input.assessment.findings.contains {
+            $0.confidence == .confirmed && cause.leavesUnexplained($0) && !excused.contains($0.rule)
+        }
     }
 
     private func consolidates(_ peer: NodeView, _ input: DecisionInput) -> Bool {
         peerKnowledge(of: peer.name, at: input.now).fresh?.consolidates == true
+    }
+
+    /// By its own word it is no place for everything, or would switch nobody off.
+    private func ails(_ peer: NodeView, _ input: DecisionInput) -> Bool {
+        // It says that it would only when it has heard that the trouble is shared.
+        guard hasLasted(input), !peer.standby, let word = peerKnowledge(of: peer.name, at: input.now).fresh else {
+            return false
+        }
+        // One whose replica is behind says the same, and leaves.
+        let isBehind = input.assessment.replicas.contains { $0.isSource == true }
+        return word.health == .red || word.health == .yellow && word.fences != true && !isBehind
     }
 
     /// Both nodes see the same: it is told apart from their faults, and the plan is said.
@@ -94,6 +126,8 @@ extension DecisionEngine {
             }
             guard !peers.isEmpty else { return nil }
             let names = ([view.localNode] + peers.map(\.name)).sorted().joined(separator: " and ")
+            let words = peers.compactMap { peerKnowledge(of: $0.name, at: input.now).fresh }
+            let isBegun = state.held.isEvacuation || words.contains { $0.intent != nil || $0.rung.isEvacuation }
             let plan =
                 switch configuration.environmentPlan {
                 case .stay: "stay: nothing is moved because of it"
@@ -101,12 +135,24 @@ extension DecisionEngine {
                     "stay, because on \(view.localNode) only an extension says so, and its word switches nothing off"
                 case .consolidate where !peers.allSatisfy({ consolidates($0, input) }):
                     "stay, because environment_plan is \"consolidate\" on \(view.localNode) only; set it on both"
+                case .consolidate
+                where !isBegun && hasOwnFault(input, beside: cause, excusing: ReplicaRules.ofCatchingUp):
+                    "stay, because \(view.localNode) has a fault of its own"
+                case .consolidate where !isBegun && peers.contains(where: { ails($0, input) }):
+                    "stay, because the other node is failing or would not switch this one off"
                 case .consolidate:
                     "run everything on one of them and switch the other off, once it has lasted for "
                         + "\(configuration.consolidateAfter.wholeMilliseconds / 1000) s"
                 }
             return "On \(names) \(cause.words); the plan is to \(plan)"
         }
+    }
+}
+
+extension SharedCause {
+    /// Whether the finding is a fault of the node itself.
+    fileprivate func leavesUnexplained(_ finding: Finding) -> Bool {
+        finding.severity > .advisory && finding.scope != .environment && !explains(finding)
     }
 }
 

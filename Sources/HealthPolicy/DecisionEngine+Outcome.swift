@@ -86,7 +86,7 @@ extension DecisionEngine {
         }
         if action.countsAsMove { recordMove(stamp, outcome, input) }
         if value <= RungValue.evacuate {
-            beginEvacuation(stamp)
+            beginEvacuation(stamp, input)
             // What has come back to an evacuated node leaves it anew.
             if action.countsAsMove { state.evacuatedAt = stamp }
             state.held = .evacuate
@@ -146,10 +146,10 @@ extension DecisionEngine {
         return false
     }
 
-    mutating func beginEvacuation(_ stamp: DecisionState.Stamp) {
+    mutating func beginEvacuation(_ stamp: DecisionState.Stamp, _ input: DecisionInput) {
         guard !state.held.isEvacuation else { return }
         state.evacuatedAt = stamp
-        state.evacuations = (state.evacuations ?? []) + [stamp]
+        if !leavesByThePlan(input) { state.evacuations = (state.evacuations ?? []) + [stamp] }
         state.mayRecover = nil
     }
 }

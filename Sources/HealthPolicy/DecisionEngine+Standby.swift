@@ -136,7 +136,7 @@ extension DecisionEngine {
             return
         }
         recordMove(stamp, outcome, input)
-        beginEvacuation(stamp)
+        beginEvacuation(stamp, input)
         state.evacuatedAt = stamp
         state.held = .standby
         state.aside = mark.id

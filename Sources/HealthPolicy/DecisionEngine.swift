@@ -161,7 +161,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         if case .view(let view) = input.cluster {
             choice = byThePlan(choice, input, view)
             // What ends the node's stay in standby is not its own being well.
-            if choice?.consolidatesOn != nil { wellSince = nil }
+            if let peer = choice?.consolidatesOn, !isUndecided(peer, input) { wellSince = nil }
         }
         if let choice {
             decision.wanted = choice.rung

@@ -6,6 +6,9 @@ enum ReplicaRules {
 
     static let disconnected = "replica.disconnected"
     static let outOfSync = "replica.out-of-sync"
+    static let behind = "replica.behind"
+    /// What says that two copies differ, and nothing against the node.
+    static let ofCatchingUp: Set<String> = [disconnected, outOfSync, behind]
 
     static let rows: [MeasurementRule] = [
         ArrayRules.row(
@@ -13,7 +16,7 @@ enum ReplicaRules {
             advice: "Check the replication link and the peer's DRBD; until it is connected nothing can be moved there.",
             source: source),
         ArrayRules.row(
-            "replica.behind", .degraded, [.replica], .says(.resyncTarget), family: "replica", rank: 2,
+            behind, .degraded, [.replica], .says(.resyncTarget), family: "replica", rank: 2,
             advice: "This node's copy is being brought up to date; until that ends its peer has the only good one.",
             source: source),
         ArrayRules.row(
