@@ -41,6 +41,25 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         }
     }
 
+    /// A decision that moves nothing from this node, and so has no number and takes no verdict.
+    package struct Other: Codable, Equatable, Sendable {
+        /// Seconds since 1970.
+        package var wall: Int64
+        /// "avoid": new resources are kept away from this node. "fence": the peer is switched off at its request.
+        package var kind: String
+        /// false: it was only recorded.
+        package var carriedOut: Bool
+        /// The findings that called for it; of a power-off, the decision's sentence.
+        package var why: String
+
+        package init(wall: Int64, kind: String, carriedOut: Bool, why: String) {
+            self.wall = wall
+            self.kind = kind
+            self.carriedOut = carriedOut
+            self.why = why
+        }
+    }
+
     package struct Rule: Codable, Equatable, Sendable {
         package var rule: String
         package var right: Int
@@ -71,6 +90,8 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
     /// How many older entries are no longer kept, and the time of the newest of them where that is known.
     package var forgotten: Int?
     package var forgottenUntil: Int64?
+    /// Oldest first, as far as the journal goes back; nil from earlier versions.
+    package var others: [Other]?
 
     package init(
         node: String, mode: String, wall: Int64, entries: [Entry], rules: [Rule], waiting: Int?, forgotten: Int?,

@@ -50,6 +50,8 @@ package struct PastDocument: Codable, Equatable, Sendable {
     package var stoppedAt: Double?
     /// The daemon ended without a word some time after this, and may not have run then: all else is as of this time.
     package var lastSignOfLife: Double?
+    /// The other node that was asked for; all else is of `node`, which answers.
+    package var about: About?
     /// nil where the journal does not say.
     package var mode: String?
     package var health: String
@@ -95,5 +97,19 @@ package struct PastDocument: Codable, Equatable, Sendable {
         self.actions = actions
         self.journal = journal
         self.changes = changes
+    }
+}
+
+extension PastDocument {
+    /// What one node's journal holds of another, which may be off and unable to answer for itself.
+    package struct About: Codable, Equatable, Sendable {
+        package var node: String
+        /// The newest entries that concern it up to that time, oldest first.
+        package var journal: [JournalDocument]
+
+        package init(node: String, journal: [JournalDocument]) {
+            self.node = node
+            self.journal = journal
+        }
     }
 }

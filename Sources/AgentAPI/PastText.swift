@@ -1,6 +1,15 @@
 /// What stood at a time that is over, for a person.
 package enum PastText {
     package static func lines(_ past: PastDocument) -> [String] {
+        guard let about = past.about else { return own(past) }
+        let heard = about.journal.isEmpty ? ["  nothing"] : about.journal.map { entry($0, past.at) }
+        return [
+            "The findings of \(about.node) are in its own journal: run forewarn explain --at there. This is what \(past.node) knew.",
+            "What \(past.node) had heard of \(about.node), and done about it (UTC)",
+        ] + heard + own(past)
+    }
+
+    private static func own(_ past: PastDocument) -> [String] {
         let head = "\(past.node) at \(ExplainText.time(past.at)) UTC: "
         let journal = ["Journal around that time (UTC)"] + past.journal.map { entry($0, past.at) }
         if let stopped = past.stoppedAt {

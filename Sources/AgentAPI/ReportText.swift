@@ -32,6 +32,14 @@ package enum ReportText {
                 lines.append("      gate     yes to \(gate.joined(separator: ", "))")
             }
         }
+        let others = (ledger.others ?? []).filter { ledger.wall - $0.wall <= seconds }
+        if !others.isEmpty {
+            lines.append("Other decisions (forewarn explain --at TIME tells their grounds and their end)")
+        }
+        for other in others {
+            let time = Date(timeIntervalSince1970: Double(other.wall)).formatted(.iso8601)
+            lines.append("  \(time)  \(other.kind)\(other.carriedOut ? "" : ", only recorded"): \(other.why)")
+        }
         guard !ledger.rules.isEmpty else { return lines }
         lines.append("Rules by their verdicts")
         for rule in ledger.rules {

@@ -16,15 +16,13 @@ extension DecisionLoop {
     ///   - at: seconds since 1970; nil for now.
     ///   - node: nil, "." or this node's name, or another node's.
     package func explain(at time: Double?, node: String?) async -> ExplainAnswer {
-        if let node, node != OperatorRequest.thisNode, node != localNode {
+        let other = node == OperatorRequest.thisNode || node == localNode ? nil : node
+        if let node = other {
             guard let view = lastView else {
                 return .refused("Whether there is a node \(node) is not known: the cluster has not been read yet")
             }
             guard view.node(named: node) != nil else { return .refused(view.lacks(node)) }
-            if time != nil {
-                return .refused("What stood on \(node) is in its own journal: run forewarn explain --at there")
-            }
-            return .peer(await peerExplanation(node))
+            if time == nil { return .peer(await peerExplanation(node)) }
         }
         guard let time else { return .now(await explain()) }
         guard time.isFinite, time <= self.time.wall() else {
@@ -38,7 +36,12 @@ extension DecisionLoop {
             return .refused(
                 "The journal of \(localNode) begins at \(WallText.utc(begins)); nothing is known of the time before")
         }
-        return .past(past.document(node: localNode, begins: begins))
+        var document = past.document(node: localNode, begins: begins)
+        if let other {
+            let said = await recorder.newest(20) { $0.wallTime <= time && $0.speaks(of: other) }
+            document.about = PastDocument.About(node: other, journal: said)
+        }
+        return .past(document)
     }
 
     private func peerExplanation(_ node: String) async -> PeerExplainDocument {

@@ -99,6 +99,24 @@ extension DecisionLoop {
             }, waiting: ledger.waiting?.number, forgotten: ledger.forgotten, forgottenUntil: ledger.forgottenUntil)
     }
 
+    /// The ledger, and what else was decided by the journal: the state file has no room for that.
+    package func report() async -> LedgerDocument {
+        let decisions = await recorder.newest(2000) { $0.otherDecision != nil }
+        var others: [LedgerDocument.Other] = []
+        for other in decisions.compactMap(\.otherDecision) {
+            // One decision is written down at each of its steps.
+            if let last = others.last, other.wall - last.wall < 60,
+                (last.kind, last.carriedOut, last.why) == (other.kind, other.carriedOut, other.why)
+            {
+                continue
+            }
+            others.append(other)
+        }
+        var document = ledgerDocument()
+        document.others = others
+        return document
+    }
+
     /// A person says whether an alarm was true. `node` of the request is the entry's number, `reason` the verdict.
     package func verdict(_ request: OperatorRequest, owner: String, _ emit: @escaping ProgressSink) async {
         await turn.take()
@@ -143,6 +161,24 @@ extension DecisionLoop {
                 "These rules were wrong more often than right, but what can corrupt data still leads to a power-off",
                 ledger.belowFloor.filter { !demoted.contains($0) })
         return sentences.isEmpty ? nil : sentences.joined(separator: ". ")
+    }
+}
+
+extension JournalDocument {
+    /// Of a decision to keep new resources away, or to switch the peer off.
+    fileprivate var otherDecision: LedgerDocument.Other? {
+        guard kind == JournalEntry.Kind.decision.rawValue, let step = detail["step"]?.string,
+            let wall = Int64(exactly: wallTime.rounded(.down))
+        else { return nil }
+        let isDone = detail["carried_out"]?.truth ?? false
+        if step == "fence-peer" {
+            return LedgerDocument.Other(wall: wall, kind: "fence", carriedOut: isDone, why: message)
+        }
+        guard step != "wait", detail["wanted"]?.string == Rung.avoid.rawValue else { return nil }
+        let causes = JournalStore.unfolded(self).detail["causes"]?.strings ?? []
+        return LedgerDocument.Other(
+            wall: wall, kind: "avoid", carriedOut: isDone,
+            why: causes.isEmpty ? message : causes.joined(separator: ", "))
     }
 }
 

@@ -58,10 +58,10 @@ extension DecisionLoop {
         await keep()
     }
 
-    /// An evacuation that was made in mode act outlives a change of mode, and nobody would end it.
+    /// An evacuation that was made in mode act outlives a change of mode, and in mode shadow nobody would end it.
     func noteLeftover() {
         troubles["leftover"] = nil
-        guard settings.mode != .act, let local = lastView?.local, case .integer(let value) = local.transientHealth,
+        guard settings.mode == .shadow, let local = lastView?.local, case .integer(let value) = local.transientHealth,
             value <= RungValue.evacuate
         else { return }
         troubles["leftover"] =

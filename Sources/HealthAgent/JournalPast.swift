@@ -140,7 +140,7 @@ extension JSONValue {
         }
     }
 
-    fileprivate var truth: Bool? {
+    var truth: Bool? {
         switch self {
         case .bool(let value): value
         case .string(let text): text == "true"
@@ -148,7 +148,7 @@ extension JSONValue {
         }
     }
 
-    fileprivate var strings: [String]? {
+    var strings: [String]? {
         guard case .array(let elements) = self else { return nil }
         return elements.compactMap(\.string)
     }

@@ -278,8 +278,11 @@ package struct GateKeeper: Sendable {
         guard let limit = configuration.movesPerDay else {
             return GateAnswer(.budget, .yes, "the configuration sets no daily limit")
         }
-        let recent = state.moves.filter { $0.age(at: now, boot: boot) < .seconds(86400) }.count
-        return GateAnswer(.budget, recent < limit ? .yes : .no, "\(recent) of \(limit) moves of 24 hours are used")
+        let recent = state.moves.map { $0.age(at: now, boot: boot) }.filter { $0 < .seconds(86400) }
+        // The age is that of the move which leaves the count next.
+        return GateAnswer(
+            .budget, recent.count < limit ? .yes : .no, "\(recent.count) of \(limit) moves of 24 hours are used",
+            ageMilliseconds: recent.max()?.wholeMilliseconds)
     }
 
     package func noHold() -> GateAnswer {

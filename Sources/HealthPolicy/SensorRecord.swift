@@ -25,6 +25,8 @@ struct SensorRecord: Sendable {
     var wasPresent = false
     /// Celsius up to which a `SecondSource` contradicts its newest bad reading; nil if none does.
     var contradictedUpTo: Double?
+    /// It tells of mirrored or spare memory, and has said that there is some: without any, such a sensor sets no bit.
+    var tellsMemoryRedundancy = false
     var tracks = TrackSet()
     var trends = TrendSet()
     private var name: String?
@@ -59,6 +61,11 @@ struct SensorRecord: Sendable {
             SensorType(words: reading.sensorType, kind: reading.component.kind) == .powerSupply
         {
             isSupply = true
+        }
+        if reading.eventType == .redundancy, reading.eventBits & 0xFF != 0,
+            SensorType(words: reading.sensorType, kind: reading.component.kind) == .memory
+        {
+            tellsMemoryRedundancy = true
         }
     }
 

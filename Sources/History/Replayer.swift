@@ -22,6 +22,8 @@ package struct Replayer: Sendable {
     private var recorded: DecisionGist?
     /// What the present policy would do now, and what it rests on.
     private var wanted: (action: Action, input: DecisionInput)?
+    /// A power-off is carried out beside the loop, which decides other things before its outcome is recorded.
+    private var wantedPowerOff: (action: Action, input: DecisionInput)?
     private var warmth = Warmth.cold
     /// The last pair of decisions that was compared.
     private var last: (then: DecisionGist, now: DecisionGist)?
@@ -118,6 +120,7 @@ package struct Replayer: Sendable {
         previews = chapter.previews
         recorded = nil
         wanted = nil
+        if chapter.isStart { wantedPowerOff = nil }
         last = nil
         warmth = chapter.isStart ? .warm : .warming(since: instant)
         if chapter.isStart { summary.starts += 1 }
@@ -173,6 +176,7 @@ package struct Replayer: Sendable {
             assumed = settle(&next, &input)
         }
         if case .act(let action) = next.step { wanted = (action, input) } else { wanted = nil }
+        if case .fencePeer? = wanted?.action.kind { wantedPowerOff = wanted }
         return compare(then, DecisionGist(next, health: assessment.health), assumed: assumed, at: now)
     }
 
@@ -221,6 +225,8 @@ package struct Replayer: Sendable {
             return
         }
         let then = DecisionGist.words(action.kind)
+        var wanted = wanted
+        if case .fencePeer = action.kind { (wanted, wantedPowerOff) = (wantedPowerOff, nil) }
         if let wanted, DecisionGist.words(wanted.action.kind) == then {
             engine.finished(wanted.action, outcome, wanted.input)
             return

@@ -227,10 +227,29 @@ import Testing
         #expect(await refusal(stage.clock.time.wall() + 60, nil)?.contains("ahead") == true)
         #expect(await refusal(.nan, nil) != nil)
         #expect(await refusal(nil, "c") == "There is no node c in this cluster; it has a, b")
-        #expect(await refusal(stage.clock.time.wall(), "b")?.contains("own journal") == true)
     }
 
     // MARK: - Another node
+
+    @Test func aPeerThatWasSwitchedOffIsExplainedAfterwards() async throws {
+        let stage = await AgentStage()
+        await stage.settle()
+        let before = stage.clock.time.wall()
+        stage.cluster.change { $0.peerAsks("9f") }
+        stage.clock.advance(.seconds(5))
+        await stage.loop.beat()
+        if let long = await stage.loop.wake() { await stage.loop.carryOut(long) }
+        guard case .past(let early) = await stage.loop.explain(at: before, node: "b"),
+            case .past(let late) = await stage.loop.explain(at: stage.clock.time.wall(), node: "b")
+        else {
+            Issue.record("no past")
+            return
+        }
+        #expect(early.about?.journal.contains { $0.kind == "fence" } == false)
+        #expect(late.about?.journal.contains { $0.kind == "fence" } == true)
+        #expect(PastText.lines(late).first?.hasPrefix("The findings of b are in its own journal") == true)
+        #expect(await stage.loop.report().others?.map(\.kind) == ["fence"])
+    }
 
     @Test func ofThePeerItIsToldWhatThisNodeKnows() async throws {
         let stage = await AgentStage()

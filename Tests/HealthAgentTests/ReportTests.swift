@@ -35,4 +35,20 @@ import Testing
         #expect(ReportText.lines(document, since: 86_400)[1].hasPrefix("Not complete: 8 entries"))
         #expect(ReportText.lines(document, since: 60).count == 1)
     }
+
+    @Test(arguments: [AgentSettings.Mode.shadow, .act])
+    func aNodeToAvoidIsListedOnce(mode: AgentSettings.Mode) async {
+        let stage = await AgentStage(mode: mode)
+        await stage.settle()
+        #expect(await stage.loop.report().others == [])
+        var warm = Judge.heat()
+        (warm.severity, warm.penalty) = (.degraded, 15)
+        stage.judge.say(.yellow, [warm])
+        await stage.pass(.seconds(120))
+        let report = await stage.loop.report()
+        #expect(report.others?.map(\.carriedOut) == [mode == .act])
+        let words = mode == .act ? "avoid: \(warm.id)" : "avoid, only recorded: \(warm.id)"
+        #expect(ReportText.lines(report, since: 3600).last?.hasSuffix(words) == true)
+        #expect(ReportText.lines(report, since: 60).count == 1)
+    }
 }

@@ -59,6 +59,19 @@ import Testing
         #expect(assessment.rules == [rule, "redundancy.lost"])
     }
 
+    /// Bit 0 fully redundant, 1 redundancy lost, 5 insufficient; none where memory is not mirrored.
+    @Test(arguments: [(0, nil), (1, 2), (2, 1), (32, 0)] as [(Int, Int?)])
+    func mirroredMemoryIsAGroup(bits: Int, working: Int?) throws {
+        var bench = AssessorBench()
+        var mirror = SensorReading.memory("Mem Redundancy", bits: bits, number: 40)
+        (mirror.eventTypeCode, mirror.state) = (0x0B, bits > 1 ? .critical : .nominal)
+        bench.sensors.append(mirror)
+        bench.pass()
+        let findings = bench.passes(2, .memory(bits: 0x60)).findings
+        let finding = try #require(findings.first { $0.rule.hasPrefix("memory.") })
+        #expect(bench.assessor.reserve(for: finding)?.redundancy.working == working)
+    }
+
     @Test func aSupplyThatWasNeverThereIsNothing() {
         var bench = AssessorBench()
         let assessment = bench.passes(4, .powerSupply("PSU2 Status", bits: 0, number: 9))

@@ -45,8 +45,9 @@ import Testing
     // MARK: - Another configuration
 
     /// What the node that gets too hot recorded.
-    private static func hotNode() async throws -> (entries: [HistoryEntry], Station) {
-        let name = "cpu-too-hot-moves-once"
+    private static func hotNode(
+        in name: String = "cpu-too-hot-moves-once"
+    ) async throws -> (entries: [HistoryEntry], Station) {
         let timeline = try #require(ScenarioTests.text("\(ScenarioTests.folder)/\(name)/timeline.txt"))
         var world = try World(Scenario(name: name, text: timeline))
         try await world.run()
@@ -60,6 +61,22 @@ import Testing
             throw Scenario.Problem(line: 0, message: "no decisions")
         }
         return (then, now)
+    }
+
+    /// A power-off takes seconds, and the loop goes on beside it.
+    @Test func aPowerOffEndsAfterAnotherStep() async throws {
+        var (entries, station) = try await Self.hotNode(in: "plan-consolidate-room-gets-hot")
+        let end = entries.firstIndex {
+            if case .finished(let action, _) = $0.event, case .fencePeer = action.kind { true } else { false }
+        }
+        let index = try #require(end)
+        let step = entries[..<index].last { if case .step = $0.event { true } else { false } }
+        entries.insert(
+            contentsOf: [HistoryEntry(at: entries[index].at, event: .unreachable("no DC")), try #require(step)],
+            at: index)
+        let (_, summary) = Self.replay(
+            entries, DecisionConfiguration(station.configuration), AssessorConfiguration(station.configuration))
+        #expect(summary.unwanted == 0)
     }
 
     @Test func anotherMarginOrBudgetShutsItsOwnQuestionAndNoOther() async throws {

@@ -2,7 +2,7 @@ package import HealthModel
 
 /// A group of parts that stand in for each other, and what is left of it.
 package struct Reserve: Equatable, Sendable {
-    /// "power supplies", "fans", or the name of an array or bond.
+    /// "power supplies", "fans", "memory copies", or the name of an array or bond.
     package var group: String
     package var redundancy: Redundancy
 }
@@ -26,6 +26,7 @@ extension Assessor {
                 needed: { configuration.needed(.fans) ?? ($0 <= 2 ? 1 : $0 / 2 + 1) }
             ) { $0.isFan }
         }
+        if component.kind == .memory, let mirror = memoryReserve() { return mirror }
         for (_, sense) in measured.sorted(by: { $0.key < $1.key }) {
             let carried = sense.uses.values.flatMap(\.use.carries)
             let own = sense.uses[ComponentKey(component)]?.use.carries ?? carried.filter { $0.name == component.name }
@@ -39,6 +40,18 @@ extension Assessor {
             }
         }
         return nil
+    }
+
+    /// Mirrored or spare memory counts as two copies of which one is needed. A BMC does not tell which module is in which
+    /// group: of several redundancy sensors the worst counts.
+    private func memoryReserve() -> Reserve? {
+        let working = sensors.values.filter(\.tellsMemoryRedundancy).map { record in
+            let said = Set(record.tracks.tracks.filter(\.confirmed).map(\.rule.id))
+            return said.contains("redundancy.insufficient") ? 0 : said.isDisjoint(with: RedundancyRules.gone) ? 2 : 1
+        }
+        return working.min().map {
+            Reserve(group: "memory copies", redundancy: Redundancy(members: 2, working: $0, needed: 1))
+        }
     }
 
     private func reserve(

@@ -132,7 +132,7 @@ package struct Situation: Sendable {
         case .ends(let finding, _, let latched):
             assessor?.supposeEnded(finding)
             ended.insert(finding)
-            if latched { engine.cleared() }
+            if latched { engine.cleared(keeping: assessor?.assess(at: now, without: ended).findings ?? []) }
         case .cleared:
             if case .refused = assessor?.clear(at: now) { return }
             engine.cleared(keeping: assessor?.assess(at: now).findings ?? [])
