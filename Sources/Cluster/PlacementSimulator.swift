@@ -24,11 +24,9 @@ package struct PlacementSimulator: Sendable {
         let live = try CIBReading(try await runner.document(CIBReading.command))
         recent.note(live, readAt: observedAt)
         let changed = try PreviewEdit.apply(request, to: live)
-        let command = PacemakerCommand(
-            .crmSimulate, ["--xml-pipe", "--simulate", "--output-as=xml"], input: Array(changed.serialised.utf8))
         let result: XMLTree
         do {
-            result = try await runner.document(command)
+            result = try await simulate(changed)
         } catch {
             guard error.code == .commandFailed || error.code == .unreadableAnswer else { throw error }
             throw ClusterError(
@@ -45,6 +43,26 @@ package struct PlacementSimulator: Sendable {
         return PlacementPreview(
             request: request, observedAt: observedAt, before: try PlacementSimulator.placements(in: before, of: live),
             after: try PlacementSimulator.placements(in: after, of: live), restarts: restarts.isEmpty ? nil : restarts)
+    }
+
+    /// More than half of crm_simulate's time goes into holding the CIB against its schema, which the cluster has done at every
+    /// change. That is left out where it was tried and no upgrade of the schema hangs on it: Pacemaker 2.1.5, schema 3.
+    private func simulate(_ cib: XMLTree) async throws(ClusterError) -> XMLTree {
+        func command(_ cib: XMLTree) -> PacemakerCommand {
+            PacemakerCommand(
+                .crmSimulate, ["--xml-pipe", "--simulate", "--output-as=xml"], input: Array(cib.serialised.utf8))
+        }
+        if cib["crm_feature_set"]?.hasPrefix("3.16.") == true, cib["validate-with"]?.hasPrefix("pacemaker-3.") == true {
+            var unchecked = cib
+            unchecked["validate-with"] = "none"
+            do {
+                return try await runner.document(command(unchecked))
+            } catch {
+                // Its first words would be about the missing schema: the reason is asked for with it.
+                guard error.code == .commandFailed else { throw error }
+            }
+        }
+        return try await runner.document(command(cib))
     }
 
     /// Every primitive instance with its role and node, in a stable order.

@@ -42,7 +42,23 @@ import Testing
         let runner = try Fixture.runner("healthy")
         runner.answer(Self.simulate, .failed(1))
         _ = try? await preview(.health(node: "node-a", value: -60_000), runner)
-        #expect(runner.calls == [Argv.cib, Self.simulate])
+        #expect(runner.calls == [Argv.cib, Self.simulate, Self.simulate])
+    }
+
+    /// A refusal is asked for again with the schema, and another Pacemaker or an older schema never without.
+    @Test(arguments: [
+        ("3.16.1", "pacemaker-3.9", true), ("3.19.0", "pacemaker-3.9", false), ("3.16.1", "pacemaker-2.10", false),
+    ])
+    func theSchemaIsLeftOutOnlyWhereThatWasTried(features: String, schema: String, isLeftOut: Bool) async throws {
+        let runner = try Fixture.runner("healthy") {
+            $0.replacing(#"set="3.16.1" validate-with="pacemaker-3.9""#) {
+                #"set="\#(features)" validate-with="\#(schema)""#
+            }
+        }
+        runner.answer(Self.simulate, .failed(1))
+        _ = try? await preview(.health(node: "node-a", value: -60_000), runner)
+        let given = try runner.commands.compactMap(\.input).map { try XMLTree(parsing: $0)["validate-with"] }
+        #expect(given == (isLeftOut ? ["none", schema] : [schema]))
     }
 
     @Test(arguments: [

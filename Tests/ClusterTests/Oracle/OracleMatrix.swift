@@ -68,8 +68,11 @@ struct OracleMatrix {
             cib: cibs.tree(of: question.before).serialised, real: OraclePrograms.simulator)
         let preview = try await PlacementSimulator(runner: runner, now: { Self.now }).preview(question.request)
         let asked = try #require(runner.simulated)
-        var answer = Answer(cell: cell, real: try Self.revised(asked.output), read: OraclePlacement(preview.after))
-        answer.sameCIB = try XMLTree(parsing: asked.input).meaning == tree.meaning
+        // The simulator leaves the schema out; the scheduler is asked with it.
+        var answer = Answer(cell: cell, real: try await settled(tree), read: OraclePlacement(preview.after))
+        var given = try XMLTree(parsing: asked.input)
+        given["validate-with"] = tree["validate-with"]
+        answer.sameCIB = given.meaning == tree.meaning
         if case .health(_, RungValue.evacuate) = question.request, let view = views[Self.viewKey(question.before)] {
             let keeper = keeper(of: cell, view)
             let moves = keeper.everythingMoves(preview)
