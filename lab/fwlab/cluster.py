@@ -137,10 +137,11 @@ def counters(ask=None):
     return tuple(int(root.get(key)) for key in ("admin_epoch", "epoch", "num_updates"))
 
 
-def fenced(node, ask=None):
-    """How often the fencer's history says that a node was fenced with success."""
+def fenced(node, ask=None, client=""):
+    """How often the fencer's history says that a node was fenced with success, for a client whose name begins so."""
     words = ["stonith_admin", "--history", node, "--verbose", "--output-as=xml"]
-    return nodes.enter(ask or living(), words, check=False).stdout.count('status="success"')
+    events = re.findall(r"<fence_event [^>]*>", nodes.enter(ask or living(), words, check=False).stdout)
+    return sum('status="success"' in event and f'client="{client}' in event for event in events)
 
 
 def fencing_pending(ask):

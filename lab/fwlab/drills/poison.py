@@ -59,7 +59,7 @@ def interrupted(drill):
     source = drill.active()
     target = profile.other(source)
     unfenced(drill, target)
-    before = cluster.fenced(source, target)
+    before = cluster.fenced(source, target, "stonith_admin")
     drill.inject(f"uncorrectable memory error in the SEL of {source}, and its BMC hangs once the service has moved")
     bmc.add_sel(source, bmc.UNCORRECTABLE_MEMORY)
     drill.served_by(target)
@@ -86,8 +86,9 @@ def interrupted(drill):
     drill.stays(f"{source} stays off", 4, lambda: bmc.power(source) == "off")
     ends = drill.power_confirmed(source)
     drill.check(len(ends) == 1, f"{source} was told {len(ends)} times to switch off")
-    # Two agents that ran at once would look like one order at the chassis.
-    done = drill.until("the fencer's history", lambda: cluster.fenced(source, target) - before, 10)
+    # Two agents that ran at once would look like one order at the chassis. Only ours count: Pacemaker's controller
+    # fences as well if it sees the node go before the fencer has told it why.
+    done = drill.until("the fencer's history", lambda: cluster.fenced(source, target, "stonith_admin") - before, 10)
     drill.check(done == 1, f"the fencer's history has {done} new power-offs of {source}")
     drill.note("off by one order, standby lifted")
 
