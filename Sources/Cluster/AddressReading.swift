@@ -8,8 +8,10 @@ enum AddressReading {
     ]
 
     /// Without those that are no reason to leave `node`: banned from it, or from every other one.
-    static func addresses(in section: XMLTree, of cib: CIBReading, for node: String) -> [ServiceAddress]? {
-        let bans = ConstraintReading.constraints(in: cib).filter { $0.kind == .ban }
+    static func addresses(
+        in section: XMLTree, of cib: CIBReading, for node: String, under constraints: [ConstraintView]
+    ) -> [ServiceAddress]? {
+        let bans = constraints.filter { $0.kind == .ban }
         let bound = Set(bans.flatMap(\.resources)).filter { id in
             let barred = bans.filter { $0.resources.contains(id) }.compactMap(\.node)
             return barred.contains(node) || cib.nodeNames.allSatisfy { $0 == node || barred.contains($0) }

@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+package import FoundationEssentials
 package import HealthModel
 internal import LinuxAccess
 
@@ -6,19 +6,23 @@ internal import LinuxAccess
 package actor ClusterReader {
     private let runner: any CommandRunner
     private let now: @Sendable () -> MonotonicInstant
+    private let wall: @Sendable () -> Date
     private let hasQuorumDevice: @Sendable () -> Bool
     private var localNode: (name: String, askedAt: MonotonicInstant)?
     /// For so long the name stands: the one of before may be that of the other node now.
     private static let nameTimeToLive = Duration.seconds(60)
 
-    /// - Parameter hasQuorumDevice: nil to ask Corosync's configuration at each observation.
+    /// - Parameters:
+    ///   - wall: the time of day, by which a constraint's lifetime ends.
+    ///   - hasQuorumDevice: nil to ask Corosync's configuration at each observation.
     package init(
         runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant,
-        hasQuorumDevice: (@Sendable () -> Bool)? = nil
+        wall: @escaping @Sendable () -> Date = { Date() }, hasQuorumDevice: (@Sendable () -> Bool)? = nil
     ) {
         self.hasQuorumDevice = hasQuorumDevice ?? { TotemTimes.read().mayHaveQuorumDevice }
         self.runner = runner
         self.now = now
+        self.wall = wall
     }
 
     /// One observation: five commands, or four once the own name is known.
@@ -46,6 +50,7 @@ package actor ClusterReader {
         }
         let statements = try StatementReading.parse(answers.2)
         let local = try await localName()
+        let constraints = ConstraintReading.constraints(in: cib, at: wall())
         return ClusterView(
             observedAt: observedAt, localNode: local, dc: monitor.dc, quorate: monitor.quorate,
             maintenanceMode: monitor.maintenanceMode, transition: await transition(of: monitor.dc, since: observedAt),
@@ -54,8 +59,9 @@ package actor ClusterReader {
             nodes: monitor.nodes.map { NodeView($0, in: cib, statement: statements[$0.name]) },
             resources: CloneReach(cib).marked(monitor.resources),
             fencePaths: FencePathReading(cib: cib, monitor: monitor).paths(),
-            replicated: ReplicationReading.resources(in: cib), paths: PathReading.paths(in: cib, for: local),
-            constraints: ConstraintReading.constraints(in: cib, at: Date()),
+            replicated: ReplicationReading.resources(in: cib),
+            paths: PathReading.paths(in: cib, for: local, under: constraints),
+            constraints: constraints,
             revision: CIBReading.revision(of: cib.tree),
             hasQuorumDevice: hasQuorumDevice())
     }

@@ -3,8 +3,8 @@ internal import HealthModel
 
 /// Constraints and stickiness of INFINITY: what makes a change of health do nothing.
 enum ConstraintReading {
-    /// - Parameter now: nil leaves out what has a lifetime.
-    static func constraints(in cib: CIBReading, at now: Date? = nil) -> [ConstraintView] {
+    /// - Parameter now: by which a lifetime has ended or not.
+    static func constraints(in cib: CIBReading, at now: Date) -> [ConstraintView] {
         let section = cib.tree.element(at: ["configuration", "constraints"])
         let resources = cib.tree.element(at: ["configuration", "resources"])
         var found: [ConstraintView] = []
@@ -40,9 +40,9 @@ enum ConstraintReading {
 
     /// Of rules only the one that `crm_resource --lifetime` writes is read: a node's name and an end, which it outlasts in the
     /// CIB. Whether any other holds is crm_simulate's affair.
-    private static func place(of location: XMLTree, at now: Date?) -> (node: String, score: String)? {
+    private static func place(of location: XMLTree, at now: Date) -> (node: String, score: String)? {
         if let node = location["node"], let score = location["score"] { return (node, score) }
-        guard let now, location.children("rule").count == 1, let rule = location.child("rule"),
+        guard location.children("rule").count == 1, let rule = location.child("rule"),
             let score = rule["score"], rule["boolean-op"] != "or", rule.children.count == 2,
             let name = rule.child("expression"), name["attribute"] == "#uname", name["operation"] == "eq",
             let node = name["value"], let lifetime = rule.child("date_expression"), lifetime["operation"] == "lt",

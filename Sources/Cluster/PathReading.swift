@@ -18,7 +18,7 @@ enum PathReading {
     ]
     private static let secretWords = ["pass", "pw", "secret", "token", "key", "cred", "auth"]
 
-    static func paths(in cib: CIBReading, for node: String) -> WorkloadPaths? {
+    static func paths(in cib: CIBReading, for node: String, under constraints: [ConstraintView]) -> WorkloadPaths? {
         guard let section = cib.tree.element(at: ["configuration", "resources"]) else { return nil }
         var named: Set<String> = []
         var untold = Set(section.children("bundle").compactMap { $0["id"] })
@@ -44,7 +44,7 @@ enum PathReading {
                 }
             }
         }
-        let addresses = AddressReading.addresses(in: section, of: cib, for: node)
+        let addresses = AddressReading.addresses(in: section, of: cib, for: node, under: constraints)
         return WorkloadPaths(named: named.sorted(), untold: untold.sorted(), addresses: addresses)
     }
 

@@ -1,9 +1,30 @@
+import FoundationEssentials
 import HealthModel
 import Testing
 
 @testable import Cluster
 
 @Suite struct PathReadingTests {
+    private func paths(_ text: String) throws -> WorkloadPaths? {
+        let cib = try CIBReading(try XMLTree(parsing: Array(text.utf8)))
+        let constraints = ConstraintReading.constraints(
+            in: cib, at: try Date("2026-12-26T12:00:00Z", strategy: .iso8601))
+        return PathReading.paths(in: cib, for: "a", under: constraints)
+    }
+
+    @Test(arguments: [("13:00:00", false), ("11:00:00", true)])
+    func aBanWithALifetimeCountsUntilItsEnd(end: String, isTold: Bool) throws {
+        let text = """
+            <cib><configuration><nodes><node uname="a"/><node uname="b"/></nodes><resources>
+            <primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes>
+            <nvpair name="ip" value="10.0.0.5"/></instance_attributes></primitive></resources>
+            <constraints><rsc_location id="l" rsc="ip"><rule score="-INFINITY">
+            <expression attribute="#uname" operation="eq" value="b"/><date_expression operation="lt" end="2026-12-26 \(end)Z"/>
+            </rule></rsc_location></constraints></configuration></cib>
+            """
+        #expect(try (paths(text)?.addresses != nil) == isTold)
+    }
+
     @Test(arguments: ["Started", "Stopped"]) func addressesAreToldUnlessStopped(role: String) throws {
         let text = """
             <cib><configuration><resources><group id="g">
@@ -12,7 +33,7 @@ import Testing
             <nvpair name="ip" value="10.0.0.5"/><nvpair name="nic" value="eth0:1"/></instance_attributes></primitive>
             </group></resources></configuration></cib>
             """
-        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))), for: "a")
+        let paths = try paths(text)
         let address = ServiceAddress(name: "10.0.0.5", address: [10, 0, 0, 5], link: "eth0")
         #expect(paths == WorkloadPaths(addresses: role == "Started" ? [address] : nil))
     }
@@ -26,7 +47,7 @@ import Testing
             <nvpair name="ip" value="10.0.0.5"/></instance_attributes></primitive></group></resources>
             <constraints><rsc_location id="l" rsc="g" node="\(banned)" score="-INFINITY"/></constraints></configuration></cib>
             """
-        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))), for: "a")
+        let paths = try paths(text)
         #expect((paths?.addresses != nil) == isTold)
     }
 
@@ -45,7 +66,7 @@ import Testing
             <primitive id="fence" class="stonith" type="fence_forewarn"/>
             </resources></configuration></cib>
             """
-        let paths = PathReading.paths(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))), for: "a")
+        let paths = try paths(text)
         #expect(paths == WorkloadPaths(named: ["/data", "/db", "/dev/sdb1"], untold: ["db", "web"]))
     }
 }
