@@ -76,9 +76,10 @@ extension Assessor {
                 guard let record = sense.record(of: key) else { continue }
                 let isLeg = known.use.carries.contains { $0.kind == .bond && $0.redundancy != nil }
                 let trouble = failing[key] ?? (record.isDown || record.isShut ? "it is down" : nil)
+                let isFresh = fresh.contains(probe) && record.condition != .garbled && record.condition != .refused
                 for carried in known.use.carries where carried.kind == .replication {
                     carriers[carried.name, default: []].append(
-                        Carrier(record: record, isFresh: fresh.contains(probe), isLeg: isLeg, trouble: trouble))
+                        Carrier(record: record, isFresh: isFresh, isLeg: isLeg, trouble: trouble))
                 }
             }
         }

@@ -128,7 +128,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             hold: state.hold == nil ? nil : true,
             moved: lastOwnMove(input), environment: shared.isEmpty ? nil : shared.map(\.rawValue),
             consolidates: !shared.isEmpty && configuration.environmentPlan == .consolidate ? true : nil)
-        if LadderChoice.wanted(by: input.assessment)?.rung == .powerOff { statement.corrupts = true }
+        if input.assessment.corruptsData { statement.corrupts = true }
         // What a peer's replica has yet to catch up is cut off by its standby, and counts no more then.
         if input.assessment.health == .yellow, case .view(let view) = input.cluster,
             selfGreen(input, view, excusing: [ReplicaRules.disconnected, ReplicaRules.outOfSync]).verdict == .yes
@@ -332,7 +332,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
                     score: doubts ? nil : input.assessment.score?.points,
                     evacuated: state.held.isEvacuation, silence: nil, ageMilliseconds: 0,
                     environment: input.assessment.sharedCauses, cannotFence: unreached,
-                    corrupts: LadderChoice.wanted(by: input.assessment)?.rung == .powerOff)
+                    corrupts: input.assessment.corruptsData)
                 : target(node.name, at: input.now)
         }
         var keeper = GateKeeper(

@@ -42,7 +42,7 @@ extension GateKeeper {
                         .replicaInSync, verdict.verdict, "\(resource.id): \(verdict.evidence)", ageMilliseconds: age)
                 }
                 yes.append("\(resource.id): \(verdict.evidence)")
-                hasJudged = true
+                hasJudged = hasJudged || resource.isDRBD
                 oldest = max(oldest, age)
             }
         }
@@ -68,10 +68,13 @@ extension GateKeeper {
                 .replicationLinkHealthy, .yes, "the cluster holds no replicated resource", ageMilliseconds: viewAge)
         }
         guard !replicationLinks.isEmpty else {
+            let replica = replicaInSync()
+            let isProved = replica.verdict == .yes
             return GateAnswer(
-                .replicationLinkHealthy, .yes,
-                "no link is named for it (nic.replication); whom the replica reaches is asked by replica-in-sync",
-                ageMilliseconds: viewAge)
+                .replicationLinkHealthy, isProved ? .yes : .unknown,
+                "none is named (nic.replication), and "
+                    + (isProved ? "no replica is behind" : "no replica in sync proves one"),
+                ageMilliseconds: replica.ageMilliseconds)
         }
         func age(_ link: ReplicationLink) -> Int64? { link.observedAt?.age(at: now).wholeMilliseconds }
         let worst =

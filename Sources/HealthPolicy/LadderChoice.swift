@@ -32,6 +32,11 @@ package struct LadderChoice: Equatable, Sendable {
     }
 }
 
+extension Assessment {
+    /// It calls for the node's power-off.
+    var corruptsData: Bool { LadderChoice.wanted(by: self)?.rung == .powerOff }
+}
+
 extension Rung {
     /// The workload is to leave or has left.
     package var isEvacuation: Bool {

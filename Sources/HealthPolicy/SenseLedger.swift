@@ -22,8 +22,9 @@ struct SenseLedger: Sendable {
     /// How long `lastGood` is good for, by the probe's word and the configuration's bound.
     private var goodFor = Duration.zero
     private var sweepGoodFor = Duration.zero
-    /// The last report that was dated after its arrival, by its own word.
-    private var ahead: (observedAt: MonotonicInstant, sequence: UInt64)?
+    /// The last reports that were dated after their arrival, by their own word, oldest first.
+    private var ahead: [(observedAt: MonotonicInstant, sequence: UInt64)] = []
+    private static let aheadLimit = 16
 
     init(probe: String) {
         self.probe = probe
@@ -31,12 +32,12 @@ struct SenseLedger: Sendable {
 
     /// - Parameter instant: when it was observed, or when it arrived if that is earlier.
     func isNews(_ report: ProbeReport, at instant: MonotonicInstant) -> Bool {
-        if let ahead {
-            if instant < report.observedAt, report.observedAt <= ahead.observedAt, report.sequence <= ahead.sequence {
+        if let last = ahead.last {
+            if instant < report.observedAt, report.observedAt <= last.observedAt, report.sequence <= last.sequence {
                 return false
             }
-            // The same one again, now that its time has come.
-            if report.observedAt == ahead.observedAt, report.sequence == ahead.sequence { return false }
+            // One of them again, now that its time has come.
+            if ahead.contains(where: { $0 == (report.observedAt, report.sequence) }) { return false }
         }
         return newest.map { $0 < instant } ?? true
     }
@@ -50,7 +51,9 @@ struct SenseLedger: Sendable {
         read: (read: Int, of: Int), isMute: Bool = false
     ) {
         newest = instant
-        if instant < report.observedAt { ahead = (report.observedAt, report.sequence) }
+        if instant < report.observedAt {
+            ahead = ahead.suffix(Self.aheadLimit - 1) + [(report.observedAt, report.sequence)]
+        }
         newestStatus = report.outcome.status
         newestMessage = report.outcome.message
         if report.outcome.status != .failed { readingCount = report.readings.count }

@@ -197,6 +197,18 @@ import Testing
         #expect(bench.pass(hot).health == .red, "an honest one counts")
     }
 
+    @Test func norWhenItComesAgainAfterAnotherAndItsTimeHasCome() {
+        var bench = AssessorBench()
+        bench.pass()
+        let hot = bench.sensors.with(SensorReading.temperature("CPU Temp", 95))
+        let first = bench.builder.report(at: bench.clock.now.advanced(by: .seconds(4)), sensors: hot)
+        let second = bench.builder.report(at: bench.clock.now.advanced(by: .seconds(9)), sensors: bench.sensors)
+        for (report, seconds) in [(first, 1), (second, 1), (first, 3)] {
+            bench.assessor.received(report, at: bench.clock.advance(by: .seconds(seconds)))
+        }
+        #expect(bench.assessment.confirmedRules.isEmpty)
+    }
+
     @Test func oneSensorThatSaysTwoThingsIsSuspect() {
         var bench = AssessorBench()
         var hot = SensorReading.temperature("CPU Temp", 95)

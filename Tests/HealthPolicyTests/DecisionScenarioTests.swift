@@ -197,6 +197,8 @@ import Testing
         world.rounds(4)
         #expect(world.pair.service == "node-a")
         #expect(world.a.decisions.last?.gate.closed.map(\.question) == [.budget])
+        let age = world.a.decisions.last?.gate.closed.first?.ageMilliseconds ?? 0
+        #expect(age > 400_000, "that of the first move, which leaves the count next")
     }
 
     @Test func aLostAttributeIsPublishedAgain() {

@@ -54,6 +54,19 @@ import Testing
         #expect(bench.assessment.confirmedRules.contains("read.silent"))
     }
 
+    @Test(arguments: [ReadCondition.garbled, .refused])
+    func aLinkThatCannotBeReadIsUnknownBesideOneThatCan(condition: ReadCondition) {
+        var bench = MeasurementBench(requiredProbes: ["nic"], book: .standard, probe: "nic")
+        bench.find(Self.link("eth1"), Self.link("eth0"))
+        bench.use("eth1", kind: .nic, [Self.role])
+        bench.passes(3)
+        var unread = Self.link("eth1", [])
+        unread.condition = condition
+        bench.find(unread)
+        bench.passes(3)
+        #expect(link(bench)?.condition == .unknown)
+    }
+
     /// A link that was never told, one that is taken down, and one whose address has gone are no links that work.
     @Test func whatIsNamedAndNotSeenIsUnknown() {
         var bench = MeasurementBench(requiredProbes: ["nic"], book: .standard, probe: "nic")
@@ -106,6 +119,28 @@ import Testing
         ]
         let keeper = a.engine.gateKeeper(a.input(at: now), pair.view(of: "node-a", at: now), source: "node-a")
         #expect(keeper.replicationLinkHealthy().verdict == verdict)
+    }
+
+    private func keeper(_ replicated: [ReplicatedResource], score: String) -> GateKeeper {
+        var world = DecisionScenarioTests.World()
+        world.pair.replicated = replicated
+        var view = world.pair.view(of: "node-a", at: world.now)
+        for index in view.nodes.indices { view.nodes[index].attributes = ["master-db": score] }
+        return world.a.engine.gateKeeper(world.a.input(at: world.now), view, source: "node-a")
+    }
+
+    private let database = ReplicatedResource(
+        id: "db-clone", why: "promotable clone", agent: "ocf:pacemaker:Stateful", primitive: "db")
+
+    @Test(arguments: [("5", GateAnswer.Verdict.yes), ("-INFINITY", .unknown)])
+    func aLinkThatIsNotNamedIsAsGoodAsTheReplicaProves(score: String, verdict: GateAnswer.Verdict) {
+        #expect(keeper([database], score: score).replicationLinkHealthy().verdict == verdict)
+    }
+
+    @Test func aDatabaseInSyncSaysNothingOfTheDeviceBelowAFileSystem() {
+        #expect(keeper([database], score: "5").replicaInSync().verdict == .yes)
+        let fileSystem = ReplicatedResource(id: "fs", why: "file system on a replicated device")
+        #expect(keeper([database, fileSystem], score: "5").replicaInSync().verdict == .unknown)
     }
 
     @Test func aMoveAndADrainAreRefusedWhileItFails() {

@@ -176,7 +176,7 @@ import Testing
         stage.read(.temperature("CPU Temp", 95))
         stage.turn()
         let whatIf = stage.whatIf
-        #expect(whatIf.present.gate.closed.map(\.question) == [.replicaInSync])
+        #expect(whatIf.present.gate.closed.map(\.question) == [.replicaInSync, .replicationLinkHealthy])
         let answer = whatIf.answers.first { $0.alternatives.contains([.replicaInSync]) }
         #expect(answer?.prospect.does == .publishes(RungValue.evacuate), "\(words(whatIf))")
         let done = stage.carryOut([.replicaInSync])
