@@ -1,4 +1,4 @@
-/// What `GET /v1/ledger` answers: the evacuations that were decided, and what they were worth.
+/// What `GET /v1/ledger` answers: what was decided, and what it was worth.
 package struct LedgerDocument: Codable, Equatable, Sendable {
     package static let currentSchema = "forewarn.ledger/1"
 
@@ -41,25 +41,6 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         }
     }
 
-    /// A decision that moves nothing from this node, and so has no number and takes no verdict.
-    package struct Other: Codable, Equatable, Sendable {
-        /// Seconds since 1970.
-        package var wall: Int64
-        /// "avoid": new resources are kept away from this node. "fence": the peer is switched off at its request.
-        package var kind: String
-        /// false: it was only recorded.
-        package var carriedOut: Bool
-        /// The findings that called for it; of a power-off, the decision's sentence.
-        package var why: String
-
-        package init(wall: Int64, kind: String, carriedOut: Bool, why: String) {
-            self.wall = wall
-            self.kind = kind
-            self.carriedOut = carriedOut
-            self.why = why
-        }
-    }
-
     package struct Rule: Codable, Equatable, Sendable {
         package var rule: String
         package var right: Int
@@ -82,19 +63,21 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
     package var mode: String
     /// Seconds since 1970, now.
     package var wall: Int64
-    /// Oldest first.
+    /// Evacuations, oldest first.
     package var entries: [Entry]
+    /// Decisions that move nothing from this node, oldest first: of the rung "avoid" new resources are kept away from it, of
+    /// "power-off" a peer is switched off at its request. nil from earlier versions.
+    package var withoutMove: [Entry]?
     package var rules: [Rule]
     /// The number of the entry that was stopped and is still called for.
     package var waiting: Int?
     /// How many older entries are no longer kept, and the time of the newest of them where that is known.
     package var forgotten: Int?
     package var forgottenUntil: Int64?
-    /// Oldest first, as far as the journal goes back; nil from earlier versions.
-    package var others: [Other]?
 
     package init(
-        node: String, mode: String, wall: Int64, entries: [Entry], rules: [Rule], waiting: Int?, forgotten: Int?,
+        node: String, mode: String, wall: Int64, entries: [Entry], withoutMove: [Entry], rules: [Rule], waiting: Int?,
+        forgotten: Int?,
         forgottenUntil: Int64?
     ) {
         schema = LedgerDocument.currentSchema
@@ -102,6 +85,7 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         self.mode = mode
         self.wall = wall
         self.entries = entries
+        self.withoutMove = withoutMove
         self.rules = rules
         self.waiting = waiting
         self.forgotten = forgotten

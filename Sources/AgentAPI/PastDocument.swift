@@ -50,6 +50,8 @@ package struct PastDocument: Codable, Equatable, Sendable {
     package var stoppedAt: Double?
     /// The daemon ended without a word some time after this, and may not have run then: all else is as of this time.
     package var lastSignOfLife: Double?
+    /// true if the clock was set back across this time, and showed it more than once.
+    package var isAmbiguous: Bool?
     /// The other node that was asked for; all else is of `node`, which answers.
     package var about: About?
     /// nil where the journal does not say.

@@ -11,7 +11,10 @@ package enum PastText {
 
     private static func own(_ past: PastDocument) -> [String] {
         let head = "\(past.node) at \(ExplainText.time(past.at)) UTC: "
-        let journal = ["Journal around that time (UTC)"] + past.journal.map { entry($0, past.at) }
+        var journal = ["Journal around that time (UTC)"] + past.journal.map { entry($0, past.at) }
+        if past.isAmbiguous == true {
+            journal.append("The clock was set back across this time; shown is when the journal came nearest to it")
+        }
         if let stopped = past.stoppedAt {
             return [head + "unknown; the daemon was not running, it had stopped at \(ExplainText.time(stopped))"]
                 + journal

@@ -19,27 +19,10 @@ package enum ReportText {
                 "Not complete: \(forgotten) entries up to \(time) are no longer kept, and not counted; see forewarn explain --at"
             )
         }
-        for entry in entries {
-            let time = Date(timeIntervalSince1970: Double(entry.wall)).formatted(.iso8601)
-            let undone = entry.stoppedBy == nil ? "only recorded" : "stopped by the gate"
-            let done = entry.carriedOut ? "evacuated (\(entry.outcome ?? "no outcome"))" : undone
-            let verdict = entry.verdict.map { "\($0) alarm" } ?? "no verdict yet"
-            lines.append("  \(entry.number)  \(time)  \(done), \(verdict): \(entry.causes.joined(separator: ", "))")
-            lines += (entry.evidence ?? []).map { "      seen     \($0)" }
-            if let rung = entry.rung { lines.append("      rung     \(rung)") }
-            lines += (entry.stoppedBy ?? [:]).map { "      stopped  \($0.key): \($0.value)" }.sorted()
-            if let gate = entry.gate, !gate.isEmpty {
-                lines.append("      gate     yes to \(gate.joined(separator: ", "))")
-            }
-        }
-        let others = (ledger.others ?? []).filter { ledger.wall - $0.wall <= seconds }
-        if !others.isEmpty {
-            lines.append("Other decisions (forewarn explain --at TIME tells their grounds and their end)")
-        }
-        for other in others {
-            let time = Date(timeIntervalSince1970: Double(other.wall)).formatted(.iso8601)
-            lines.append("  \(time)  \(other.kind)\(other.carriedOut ? "" : ", only recorded"): \(other.why)")
-        }
+        lines += entries.flatMap { Self.lines($0, done: "evacuated") }
+        let withoutMove = (ledger.withoutMove ?? []).filter { ledger.wall - $0.wall <= seconds }
+        if !withoutMove.isEmpty { lines.append("Decisions that move nothing from this node") }
+        lines += withoutMove.flatMap { Self.lines($0, done: $0.rung == "avoid" ? "avoided" : "power-off of the peer") }
         guard !ledger.rules.isEmpty else { return lines }
         lines.append("Rules by their verdicts")
         for rule in ledger.rules {
@@ -47,6 +30,21 @@ package enum ReportText {
             lines.append(
                 "  \(rule.rule): right in \(rule.right) of \(rule.right + rule.wrong) (\(percent) %)"
                     + (rule.demoted ? ", only advises" : ""))
+        }
+        return lines
+    }
+
+    private static func lines(_ entry: LedgerDocument.Entry, done: String) -> [String] {
+        let time = Date(timeIntervalSince1970: Double(entry.wall)).formatted(.iso8601)
+        let undone = entry.stoppedBy == nil ? "only recorded" : "stopped by the gate"
+        let what = entry.carriedOut ? "\(done) (\(entry.outcome ?? "no outcome"))" : undone
+        let verdict = entry.verdict.map { "\($0) alarm" } ?? "no verdict yet"
+        var lines = ["  \(entry.number)  \(time)  \(what), \(verdict): \(entry.causes.joined(separator: ", "))"]
+        lines += (entry.evidence ?? []).map { "      seen     \($0)" }
+        if let rung = entry.rung { lines.append("      rung     \(rung)") }
+        lines += (entry.stoppedBy ?? [:]).map { "      stopped  \($0.key): \($0.value)" }.sorted()
+        if let gate = entry.gate, !gate.isEmpty {
+            lines.append("      gate     yes to \(gate.joined(separator: ", "))")
         }
         return lines
     }

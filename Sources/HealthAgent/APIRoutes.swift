@@ -20,7 +20,7 @@ struct APIRoutes: Sendable {
         router.get("/v1/status") { _, _ in APIRoutes.answer(await loop.status()) }
         router.get("/v1/explain") { request, _ in await explain(request) }
         router.get("/v1/config-summary") { _, _ in APIRoutes.answer(summary) }
-        router.get("/v1/ledger") { _, _ in APIRoutes.answer(await loop.report()) }
+        router.get("/v1/ledger") { _, _ in APIRoutes.answer(await loop.ledgerDocument()) }
         router.post("/v1/verdict") { request, context in
             try await order(request, context) { order, owner, emit in await loop.verdict(order, owner: owner, emit) }
         }

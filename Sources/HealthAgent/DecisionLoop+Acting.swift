@@ -122,7 +122,7 @@ extension DecisionLoop {
     // MARK: - Recording
 
     private func finished(_ action: Action, _ outcome: ActionOutcome) async {
-        if action.evacuates { ledger.tried(outcome) }
+        enter(outcome, of: action)
         if outcome.succeeded { chronicle.actionSucceeded() }
         await keep()
         if case .fencePeer(let node, _, _) = action.kind {

@@ -11,6 +11,9 @@ extension DecisionLoop {
         case .announce(let intent) where intent.moves || decision.wanted == .powerOff:
             (value, moves) = (intent.value, intent.moves)
         case .requestPowerOff: break
+        case .fencePeer(let node, let nonce, let reason) where reason != PeerStatement.PowerOffRequest.inquiry:
+            enterPowerOff(of: node, nonce: nonce, reason: reason, decision)
+            return
         default: return
         }
         let causes = assessment.findings.filter { decision.causes.contains($0.id) }
@@ -44,19 +47,77 @@ extension DecisionLoop {
         ledger.stopped(by: closed)
     }
 
-    private func addEntry(_ decision: Decision, causes: [Finding], value: Int) {
+    /// Likewise keeping new resources away from this node: done, only recorded, or stopped.
+    func enterIfAvoided(_ decision: Decision) {
+        // What leaves a node green calls for nothing; what is suspected may, as after a restart.
+        let left = assessment.findings.filter { assessment.health != .green || $0.confidence != .confirmed }
+        if assessment.health != .unknown { ledger.endAvoiding(unlessAmong: left) }
+        let all = assessment.findings.filter { decision.causes.contains($0.id) }
+        let grave = all.filter { $0.severity > .advisory }
+        let causes = grave.isEmpty ? all : grave
+        guard !causes.isEmpty else { return }
+        var grounds = DecisionLedger.Grounds(decision, causes: causes)
+        grounds.rung = .avoid
+        var stands = false
+        switch decision.step {
+        case .act(let action) where action.avoids:
+            // Of a red node the evacuation has its entry, which tells all that was only recorded.
+            guard assessment.health != .red || settings.mode.allows(action) else { return }
+        case .wait where decision.wanted == .avoid && !decision.held.isEvacuation:
+            stands = decision.held == .avoid
+            if !stands { grounds.stoppedBy = [Rung.avoid.rawValue: String(decision.reason.prefix(120))] }
+        default: return
+        }
+        // In place of an evacuation, whose entry takes the verdict for the rules.
+        let rules = assessment.health == .red ? [] : causes.map(\.rule)
+        ledger.avoids(
+            causes: causes.map(\.id), rules: rules, wall: Int64(time.wall()), testMarks: testMarks(causes),
+            grounds: grounds)
+        if stands { ledger.avoided(.already) }
+    }
+
+    /// Likewise a peer's request to be switched off that the gate stops.
+    func enterIfRefused(_ decision: Decision) {
+        guard !decision.gate.isOpen, decision.gate.contains(where: { $0.question == .selfGreen }) else { return }
+        for peer in lastView?.peers ?? [] where decision.reason.hasPrefix("\(peer.name) ") {
+            guard let request = engine.peerKnowledge(of: peer.name, at: time.now()).fresh?.powerOff else { continue }
+            enterPowerOff(of: peer.name, nonce: request.nonce, reason: request.reason, decision)
+        }
+    }
+
+    private func enterPowerOff(of node: String, nonce: String, reason: String, _ decision: Decision) {
+        var grounds = DecisionLedger.Grounds(decision, causes: [])
+        (grounds.rung, grounds.evidence) = (
+            .powerOff, [String("\(node) asks to be switched off: \(reason)".prefix(120))]
+        )
+        let closed = decision.gate.closed.map { ($0.question.rawValue, String($0.evidence.prefix(120))) }
+        if !closed.isEmpty { grounds.stoppedBy = Dictionary(closed) { first, _ in first } }
+        ledger.fences(node, nonce: nonce, wall: Int64(time.wall()), grounds: grounds)
+    }
+
+    func enter(_ outcome: ActionOutcome, of action: Action) {
+        if action.evacuates { ledger.tried(outcome) }
+        if action.avoids { ledger.avoided(outcome.status) }
+        if case .fencePeer(let node, let nonce, _) = action.kind { ledger.fenced(node, nonce: nonce, outcome.status) }
+    }
+
+    private func testMarks(_ causes: [Finding]) -> [String: Int] {
         let marks = causes.prefix(DecisionLedger.causeLimit).compactMap { cause in
             assessor.tests(of: cause.component).map { (cause.component.id, $0.hours) }
         }
+        return Dictionary(marks) { first, _ in first }
+    }
+
+    private func addEntry(_ decision: Decision, causes: [Finding], value: Int) {
         ledger.decided(
             causes: causes.map(\.id), rules: causes.map(\.rule), value: value, carriedOut: false,
-            wall: Int64(time.wall()), testMarks: Dictionary(marks) { first, _ in first },
+            wall: Int64(time.wall()), testMarks: testMarks(causes),
             grounds: DecisionLedger.Grounds(decision, causes: causes))
     }
 
     /// The next diagnostic of a drive may say whether its alarm was true. A person's word stands above it.
     func judgeByTests() async {
-        guard ledger.entries.contains(where: { $0.verdict == nil && $0.testMarks != nil }) else { return }
+        guard ledger.allEntries.contains(where: { $0.verdict == nil && $0.testMarks != nil }) else { return }
         let standing = Set(assessment.findings.map(\.id))
         let assessor = assessor
         let found = ledger.diagnosed(
@@ -85,36 +146,12 @@ extension DecisionLoop {
     package func ledgerDocument() -> LedgerDocument {
         LedgerDocument(
             node: localNode, mode: settings.mode.rawValue, wall: Int64(time.wall()),
-            entries: ledger.entries.map { entry in
-                LedgerDocument.Entry(
-                    number: entry.number, wall: entry.wall, causes: entry.causes, rules: entry.rules,
-                    value: entry.value, carriedOut: entry.carriedOut, outcome: entry.outcome,
-                    verdict: entry.verdict?.rawValue, rung: entry.grounds?.rung.rawValue,
-                    evidence: entry.grounds?.evidence, gate: entry.grounds?.gate, stoppedBy: entry.grounds?.stoppedBy)
-            },
+            entries: ledger.entries.map(\.document), withoutMove: (ledger.withoutMove ?? []).map(\.document),
             rules: ledger.tallies.sorted { $0.key < $1.key }.map { rule, tally in
                 LedgerDocument.Rule(
                     rule: rule, right: tally.right, wrong: tally.wrong, precision: tally.precision,
                     demoted: ledger.demoted.contains(rule))
             }, waiting: ledger.waiting?.number, forgotten: ledger.forgotten, forgottenUntil: ledger.forgottenUntil)
-    }
-
-    /// The ledger, and what else was decided by the journal: the state file has no room for that.
-    package func report() async -> LedgerDocument {
-        let decisions = await recorder.newest(2000) { $0.otherDecision != nil }
-        var others: [LedgerDocument.Other] = []
-        for other in decisions.compactMap(\.otherDecision) {
-            // One decision is written down at each of its steps.
-            if let last = others.last, other.wall - last.wall < 60,
-                (last.kind, last.carriedOut, last.why) == (other.kind, other.carriedOut, other.why)
-            {
-                continue
-            }
-            others.append(other)
-        }
-        var document = ledgerDocument()
-        document.others = others
-        return document
     }
 
     /// A person says whether an alarm was true. `node` of the request is the entry's number, `reason` the verdict.
@@ -164,25 +201,18 @@ extension DecisionLoop {
     }
 }
 
-extension JournalDocument {
-    /// Of a decision to keep new resources away, or to switch the peer off.
-    fileprivate var otherDecision: LedgerDocument.Other? {
-        guard kind == JournalEntry.Kind.decision.rawValue, let step = detail["step"]?.string,
-            let wall = Int64(exactly: wallTime.rounded(.down))
-        else { return nil }
-        let isDone = detail["carried_out"]?.truth ?? false
-        if step == "fence-peer" {
-            return LedgerDocument.Other(wall: wall, kind: "fence", carriedOut: isDone, why: message)
-        }
-        guard step != "wait", detail["wanted"]?.string == Rung.avoid.rawValue else { return nil }
-        let causes = JournalStore.unfolded(self).detail["causes"]?.strings ?? []
-        return LedgerDocument.Other(
-            wall: wall, kind: "avoid", carriedOut: isDone,
-            why: causes.isEmpty ? message : causes.joined(separator: ", "))
+extension DecisionLedger.Entry {
+    fileprivate var document: LedgerDocument.Entry {
+        LedgerDocument.Entry(
+            number: number, wall: wall, causes: causes, rules: rules, value: value, carriedOut: carriedOut,
+            outcome: outcome, verdict: verdict?.rawValue, rung: grounds?.rung.rawValue, evidence: grounds?.evidence,
+            gate: grounds?.gate, stoppedBy: grounds?.stoppedBy)
     }
 }
 
 extension Action {
+    fileprivate var avoids: Bool { kind == .publishHealth(value: RungValue.avoid) }
+
     /// It takes the workload away, marks a node that has none, or has it switched off.
     var evacuates: Bool {
         switch kind {

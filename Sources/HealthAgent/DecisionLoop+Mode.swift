@@ -80,6 +80,7 @@ extension DecisionLoop {
             case .preview(let request): await preview(request)
             case .act(let action):
                 guard settings.mode.allows(action) else { return }
+                enterIfAvoided(advice)
                 await carryOut(action, input)
                 return
             }

@@ -132,6 +132,8 @@ extension DecisionLoop {
         } else {
             enterIfStopped(next)
         }
+        enterIfAvoided(next)
+        enterIfRefused(next)
         guard let note = chronicle.decided(next, carriedOut: carriedOut) else { return }
         otherwiseDue = time.now().advanced(by: Self.restBeforeOtherwise)
         await recorder.note(note.kind, node: localNode, note.message, note.detail)

@@ -4,7 +4,8 @@ internal import AgentAPI
 struct JournalPast: Sendable {
     /// Seconds since 1970.
     let at: Double
-    private(set) var begins: Double?
+    /// Of the newest entry that was taken.
+    var lastTime: Double? { before.last?.wallTime }
 
     private var started: JournalDocument?
     private var stoppedAt: Double?
@@ -34,18 +35,19 @@ struct JournalPast: Sendable {
     }
 
     mutating func take(_ entry: JournalDocument) {
-        begins = min(begins ?? entry.wallTime, entry.wallTime)
         let kind = JournalEntry.Kind(rawValue: entry.kind)
-        guard entry.wallTime <= at else {
-            if after.count < Self.around.after { after.append(entry) }
-            if kind == .decision || kind == .start { isFollowed = true }
-            if !isFollowed { act(kind, entry) }
-            return
-        }
         before.append(entry)
         if before.count > Self.around.before { before.removeFirst() }
         judge(kind, entry)
         act(kind, entry)
+    }
+
+    /// An entry of after the time: it changes nothing of what stood, and tells how that ended.
+    mutating func follow(_ entry: JournalDocument) {
+        let kind = JournalEntry.Kind(rawValue: entry.kind)
+        if after.count < Self.around.after { after.append(entry) }
+        if kind == .decision || kind == .start { isFollowed = true }
+        if !isFollowed { act(kind, entry) }
     }
 
     private mutating func act(_ kind: JournalEntry.Kind, _ entry: JournalDocument) {

@@ -44,8 +44,8 @@ actor Recorder {
     }
 
     /// Reads the whole journal beside this actor, so that no entry waits for a person's question.
-    nonisolated func past(at time: Double) async -> JournalPast {
-        var past = JournalPast(at: time)
+    nonisolated func past(at time: Double) async -> JournalSearch {
+        var past = JournalSearch(at: time)
         // A journal that cannot be read is an empty one here; that it cannot be written is an alarm already.
         try? await journal.eachEntry { past.take($0) }
         return past

@@ -1,7 +1,7 @@
 package import HealthModel
 
 /// Every evacuation that was decided, made, only recorded or stopped by the gate, with the rules that called for it, and what a person said
-/// of it later: whether the alarm was true.
+/// of it later: whether the alarm was true. Beside them the decisions that move nothing: `DecisionLedger+WithoutMove`.
 package struct DecisionLedger: Codable, Equatable, Sendable {
     package enum Verdict: String, Codable, Sendable, CaseIterable {
         case trueAlarm = "true"
@@ -69,6 +69,11 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     }
 
     package private(set) var entries: [Entry] = []
+    /// Decisions to avoid this node, and to switch a peer off; nil in what earlier versions wrote. They have room of their own, so
+    /// that a warning that comes and goes pushes out no evacuation.
+    package internal(set) var withoutMove: [Entry]?
+    /// The number of the entry whose findings still call for avoid.
+    var avoiding: Int?
     package private(set) var tallies: [String: Tally] = [:]
     /// Seconds since 1970 of the newest entry that is gone; nil for none, and in what earlier versions wrote.
     package private(set) var forgottenUntil: Int64?
@@ -95,7 +100,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     }
 
     /// How many entries are gone.
-    package var forgotten: Int { last - entries.count }
+    package var forgotten: Int { last - entries.count - (withoutMove?.count ?? 0) }
 
     /// The entry of what is called for now, if the gate has not let it pass.
     package var waiting: Entry? {
@@ -137,20 +142,32 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         causes: [String], rules: [String], value: Int, carriedOut: Bool, wall: Int64, testMarks: [String: Int] = [:],
         grounds: Grounds? = nil
     ) -> Int {
-        last += 1
-        incident = Incident(number: last)
-        entries.append(
-            Entry(
-                number: last, wall: wall, causes: Array(causes.prefix(Self.causeLimit)),
-                rules: Array(rules.prefix(Self.causeLimit)), value: value, carriedOut: carriedOut, outcome: nil,
-                verdict: nil, testMarks: testMarks.isEmpty ? nil : testMarks, grounds: grounds))
+        var entry = next(causes: causes, rules: rules, value: value, wall: wall, testMarks: testMarks, grounds: grounds)
+        entry.carriedOut = carriedOut
+        incident = Incident(number: entry.number)
+        entries.append(entry)
         while entries.count > Self.entryLimit {
             // A fault that comes and goes before a shut gate must not push out what was done.
-            let gone = entries.remove(at: entries.dropLast().firstIndex { $0.grounds?.stoppedBy != nil } ?? 0)
-            forgottenUntil = max(gone.wall, forgottenUntil ?? gone.wall)
+            forget(entries.remove(at: entries.dropLast().firstIndex { $0.grounds?.stoppedBy != nil } ?? 0))
         }
-        return last
+        return entry.number
     }
+
+    /// An entry with the next number.
+    mutating func next(
+        causes: [String], rules: [String], value: Int, wall: Int64, testMarks: [String: Int], grounds: Grounds?
+    ) -> Entry {
+        last += 1
+        return Entry(
+            number: last, wall: wall, causes: Array(causes.prefix(Self.causeLimit)),
+            rules: Array(rules.prefix(Self.causeLimit)), value: value, carriedOut: false, outcome: nil, verdict: nil,
+            testMarks: testMarks.isEmpty ? nil : testMarks, grounds: grounds)
+    }
+
+    mutating func forget(_ gone: Entry) { forgottenUntil = max(gone.wall, forgottenUntil ?? gone.wall) }
+
+    /// Of both kinds.
+    package var allEntries: [Entry] { entries + (withoutMove ?? []) }
 
     package mutating func ended(_ number: Int, as outcome: String) {
         guard let index = entries.firstIndex(where: { $0.number == number }) else { return }
@@ -161,25 +178,28 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     /// A later word replaces an earlier one.
     /// - Returns: the entry; nil if there is none of that number.
     package mutating func judge(_ number: Int, _ verdict: Verdict) -> Entry? {
-        guard let index = entries.firstIndex(where: { $0.number == number }) else { return nil }
-        let before = entries[index].verdict
-        entries[index].verdict = verdict
-        for rule in Set(entries[index].rules) {
+        guard var entry = allEntries.first(where: { $0.number == number }) else { return nil }
+        let before = entry.verdict
+        entry.verdict = verdict
+        entries = entries.map { $0.number == number ? entry : $0 }
+        withoutMove = withoutMove?.map { $0.number == number ? entry : $0 }
+        for rule in Set(entry.rules) {
             guard tallies[rule] != nil || tallies.count < Self.ruleLimit else { continue }
             var tally = tallies[rule] ?? Tally()
             if let before { tally.count(before, -1) }
             tally.count(verdict, 1)
             tallies[rule] = tally
         }
-        return entries[index]
+        return entry
     }
 
     /// All but the numbers and what was said of each rule.
     /// - Returns: whether there was anything to forget.
     package mutating func forgetEntries() -> Bool {
-        defer { entries = [] }
-        forgottenUntil = entries.last?.wall ?? forgottenUntil
-        return !entries.isEmpty
+        let gone = allEntries
+        for entry in gone { forget(entry) }
+        (entries, withoutMove) = ([], nil)
+        return !gone.isEmpty
     }
 
     /// Rules that were wrong too often, in order.

@@ -45,7 +45,7 @@ extension DecisionLedger {
     package func diagnosed(
         by tests: (String) -> DriveTests?, standing: Set<String>
     ) -> [(number: Int, verdict: Verdict)] {
-        entries.compactMap { entry in
+        allEntries.compactMap { entry in
             guard entry.verdict == nil, let marks = entry.testMarks, !marks.isEmpty else { return nil }
             let known = marks.compactMap { mark in tests(mark.key).map { (since: mark.value, tests: $0) } }
             // The hour of the decision itself is neither before nor after it.

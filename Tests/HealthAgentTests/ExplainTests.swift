@@ -198,6 +198,41 @@ import Testing
         #expect(again.stoppedAt == nil && again.lastSignOfLife == nil)
     }
 
+    /// A finding came before the time and went after it; then the clock showed that time once more.
+    @Test func aTimeThatWasThereTwiceIsOneOfTheTwo() async throws {
+        let stage = await AgentStage(mode: .shadow)
+        await stage.loop.started()
+        await stage.settle()
+        stage.judge.say(.red, [Judge.heat()])
+        await stage.pass(.seconds(100))
+        let asked = stage.clock.time.wall()
+        await stage.pass(.seconds(10))
+        stage.judge.say(.green, [])
+        await stage.pass(.seconds(10))
+        stage.clock.stepWall(by: -40)
+        stage.judge.say(.unknown, [])
+        await stage.pass(.seconds(60))
+        let then = try #require(await past(stage, asked))
+        #expect(then.health == "unknown" && then.findings.isEmpty)
+        #expect(PastText.lines(then).contains { $0.hasPrefix("The clock was set back") })
+    }
+
+    @Test func aStartIn1970HidesNothingOfBefore() async throws {
+        let stage = await AgentStage(mode: .shadow)
+        await stage.loop.started()
+        stage.judge.say(.red, [Judge.heat()])
+        await stage.pass(.seconds(30))
+        let asked = stage.clock.time.wall() + 1
+        stage.clock.stepWall(by: -1_700_000_000)
+        await stage.loop.started()
+        stage.clock.stepWall(by: 1_700_000_600)
+        stage.judge.say(.green, [])
+        await stage.pass(.seconds(30))
+        let then = try #require(await past(stage, asked))
+        #expect(then.health == "red" && then.isAmbiguous == true)
+        #expect(await past(stage, stage.clock.time.wall())?.isAmbiguous == nil)
+    }
+
     /// The action ends after the time that is asked for.
     @Test func anActionThatWasBegunIsToldToItsEnd() async throws {
         let stage = await AgentStage()
@@ -248,7 +283,9 @@ import Testing
         #expect(early.about?.journal.contains { $0.kind == "fence" } == false)
         #expect(late.about?.journal.contains { $0.kind == "fence" } == true)
         #expect(PastText.lines(late).first?.hasPrefix("The findings of b are in its own journal") == true)
-        #expect(await stage.loop.report().others?.map(\.kind) == ["fence"])
+        let entries = await stage.loop.ledgerDocument().withoutMove
+        #expect(entries?.map(\.causes) == [["request 9f of b"]] && entries?.first?.outcome == "confirmed")
+        #expect(entries?.first?.gate?.contains("self-green") == true)
     }
 
     @Test func ofThePeerItIsToldWhatThisNodeKnows() async throws {

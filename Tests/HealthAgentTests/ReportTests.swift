@@ -36,19 +36,90 @@ import Testing
         #expect(ReportText.lines(document, since: 60).count == 1)
     }
 
-    @Test(arguments: [AgentSettings.Mode.shadow, .act])
-    func aNodeToAvoidIsListedOnce(mode: AgentSettings.Mode) async {
-        let stage = await AgentStage(mode: mode)
-        await stage.settle()
-        #expect(await stage.loop.report().others == [])
+    private var warm: Finding {
         var warm = Judge.heat()
         (warm.severity, warm.penalty) = (.degraded, 15)
+        return warm
+    }
+
+    @Test(arguments: [AgentSettings.Mode.shadow, .act])
+    func aNodeToAvoidIsOneEntryWithItsGrounds(mode: AgentSettings.Mode) async throws {
+        let stage = await AgentStage(mode: mode)
+        await stage.settle()
+        #expect(await stage.loop.ledgerDocument().withoutMove == [])
         stage.judge.say(.yellow, [warm])
-        await stage.pass(.seconds(120))
-        let report = await stage.loop.report()
-        #expect(report.others?.map(\.carriedOut) == [mode == .act])
-        let words = mode == .act ? "avoid: \(warm.id)" : "avoid, only recorded: \(warm.id)"
-        #expect(ReportText.lines(report, since: 3600).last?.hasSuffix(words) == true)
+        await stage.pass(.seconds(1300))
+        let report = await stage.loop.ledgerDocument()
+        #expect(report.withoutMove?.count == 1 && report.entries.isEmpty)
+        let entry = try #require(report.withoutMove?.first)
+        #expect(entry.evidence == [warm.evidence[0]] && entry.gate?.contains("quorate") == true)
+        let words = "\(mode == .act ? "avoided (confirmed)" : "only recorded"), no verdict yet: \(warm.id)"
+        #expect(ReportText.lines(report, since: 3600).contains { $0.hasSuffix(words) })
         #expect(ReportText.lines(report, since: 60).count == 1)
+    }
+
+    @Test func anAvoidThatIsStoppedSaysWhyAndIsTheSameEntryWhenItPasses() async {
+        let stage = await AgentStage()
+        await stage.settle()
+        stage.cluster.change { $0.refusesToSimulate = "no scheduler" }
+        stage.judge.say(.yellow, [warm])
+        await stage.pass(.seconds(30))
+        let stopped = await stage.loop.ledgerDocument().withoutMove
+        #expect(stopped?.first?.stoppedBy?["avoid"]?.contains("no scheduler") == true)
+        stage.cluster.change { $0.refusesToSimulate = nil }
+        await stage.pass(.seconds(30))
+        let passed = await stage.loop.ledgerDocument().withoutMove
+        #expect(passed?.map(\.outcome) == ["confirmed"] && passed?.first?.stoppedBy == nil)
+    }
+
+    @Test func adviceThatLastsHidesNoLaterWarning() async {
+        let stage = await AgentStage()
+        var advice = warm
+        (advice.id, advice.severity, advice.penalty) = ("cold", .advisory, 0)
+        for _ in 0..<2 {
+            stage.judge.say(.green, [advice])
+            await stage.pass(.seconds(30))
+            stage.judge.say(.yellow, [warm, advice])
+            await stage.pass(.seconds(30))
+        }
+        #expect(await stage.loop.ledgerDocument().withoutMove?.map(\.causes) == [[warm.id], [warm.id]])
+    }
+
+    @Test func avoidInPlaceOfAnEvacuationIsEnteredAndCountsNoRuleTwice() async {
+        let stage = await AgentStage(mode: .advise)
+        await stage.settle()
+        stage.judge.say(.red, [Judge.heat()])
+        await stage.pass(.seconds(30))
+        let report = await stage.loop.ledgerDocument()
+        #expect(report.entries.map(\.carriedOut) == [false])
+        #expect(report.withoutMove?.map(\.outcome) == ["confirmed"] && report.withoutMove?.first?.rules == [])
+    }
+
+    @Test func aPowerOffThatIsRefusedSaysWhy() async {
+        let stage = await AgentStage()
+        stage.judge.say(.yellow, [warm])
+        await stage.settle()
+        stage.cluster.change { $0.peerAsks("9f") }
+        await stage.pass(.seconds(30))
+        let refused = await stage.loop.ledgerDocument().withoutMove?.filter { $0.rung == "power-off" }
+        #expect(refused?.map { $0.stoppedBy?["self-green"] != nil && !$0.carriedOut } == [true])
+    }
+
+    @Test func warningsThatComeAndGoPushOutNoEvacuationAndTakeAVerdict() async throws {
+        let stage = await AgentStage(mode: .shadow)
+        await stage.settle()
+        stage.judge.say(.red, [Judge.heat()])
+        await stage.pass(.seconds(30))
+        for _ in 0..<40 {
+            stage.judge.say(.green, [])
+            await stage.pass(.seconds(5))
+            stage.judge.say(.yellow, [warm])
+            await stage.pass(.seconds(5))
+        }
+        await stage.loop.verdict(OperatorRequest(node: "41", reason: "false"), owner: "root") { _ in }
+        let report = await stage.loop.ledgerDocument()
+        #expect(report.entries.map(\.number) == [1] && report.forgotten == 28)
+        #expect(report.withoutMove?.last?.verdict == "false")
+        #expect(report.rules.map(\.rule) == [warm.rule] && report.rules.first?.wrong == 1)
     }
 }
