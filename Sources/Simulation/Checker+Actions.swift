@@ -106,7 +106,7 @@ extension Checker {
         if let last = moves.last, last.node == node, !last.hasBegun {
             moves.removeLast()
             nodes[node].movesInBoot = max(0, nodes[node].movesInBoot - 1)
-            if nodes[node].stateLostAt == 0 {
+            if nodes[node].stateLostAt != nil {
                 nodes[node].movesWithoutMemory = max(0, nodes[node].movesWithoutMemory - 1)
             }
         }
@@ -135,17 +135,18 @@ extension Checker {
     private mutating func interval(_ node: Int, _ world: Simulation) {
         let configuration = scenario.profile.decision
         if let last = moves.last, world.now - last.at < configuration.moveInterval.wholeNanoseconds {
-            let forgot = nodes[node].stateLostAt == 0 && nodes[node].movesWithoutMemory == 0
+            let forgot = nodes[node].stateLostAt != nil && nodes[node].movesWithoutMemory == 0
             require(
                 forgot, "I3",
                 "\(Scenario.name(node)) moves \((world.now - last.at) / .second) s after a move of "
                     + "\(Scenario.name(last.node)); the interval is \(configuration.moveInterval)", world)
         }
-        if nodes[node].stateLostAt == 0 { nodes[node].movesWithoutMemory += 1 }
+        if nodes[node].stateLostAt != nil { nodes[node].movesWithoutMemory += 1 }
         if let limit = configuration.movesPerDay {
-            let day = moves.filter { world.now - $0.at < 86_400 * .second }.count
-            let forgotten = nodes.contains { $0.stateLostAt == 0 }
-            require(day < limit || forgotten, "I3", "move \(day + 1) of a day; the budget is \(limit)", world)
+            // With its state a node forgets its moves, and no longer tells the others of them.
+            let known = nodes.compactMap(\.stateLostAt).max() ?? .never
+            let day = moves.count { $0.at > known && world.now - $0.at < 86_400 * .second }
+            require(day < limit, "I3", "move \(day + 1) of a day; the budget is \(limit)", world)
         }
     }
 
@@ -265,6 +266,7 @@ extension Checker {
                 age <= limit, "I2",
                 "\(agent.name) evacuates, and the agent on \(Scenario.name(other)) has been silent", world)
             guard workload, let word = nodes[agent.node].heard[other] else { continue }
+            require(word.hold != true, "I6", "\(agent.name) evacuates onto a node that a person holds", world)
             require(word.health != .unknown, "I2", "\(agent.name) evacuates onto a node of unknown health", world)
             require(word.health != .red || ahead, "I1", "\(agent.name) evacuates onto a red node", world)
         }

@@ -152,14 +152,15 @@ extension Checker {
         bmcIsFresh(node, "switches its peer off", world)
         let sick = nodes[node].danger || Hardware.Probe.allCases.contains { isConfirmed(node, $0) }
         require(!sick, "I1", "\(names) and is sick itself", world)
+        // An agent that lost its memory has only the actuator's record of the time before, which is by request.
+        let known = nodes[node].stateLostAt ?? .never
         // Every other node may answer one request; a later order finds the node off.
         let recent = powerOffs.contains {
-            $0.target == target && $0.by == node && world.now - $0.at < 3600 * .second
+            $0.target == target && $0.by == node && $0.at > known && world.now - $0.at < 3600 * .second
                 // Of what became of it the agent knows nothing: the actuator's record does, and is by request.
                 && ($0.nonce != nonce || $0.isAnswered)
         }
-        // An agent that lost its memory has only the actuator's record, which is by request.
-        require(!recent || nodes[node].stateLostAt == 0, "I3", "\(names) twice within the hour", world)
+        require(!recent, "I3", "\(names) twice within the hour", world)
         powerOffs.append(PowerOffAsked(at: world.now, by: node, target: target, nonce: nonce))
         require(
             scenario.nodes == 2 || facts.online.removing(target).count * 2 > scenario.nodes, "I1",

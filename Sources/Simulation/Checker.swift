@@ -52,7 +52,8 @@ struct Checker {
         var evacuated = false
         /// When something last called for an evacuation.
         var calledAt = SimulatedTime.never
-        var stateLostAt = SimulatedTime.never
+        /// When its agent last began without what it had known; nil if it never did.
+        var stateLostAt: SimulatedTime?
         var stateIsLost = false
         /// Its agent knows what its disk would not take.
         var isUnsaved = false
@@ -119,16 +120,17 @@ struct Checker {
             nodes[node].movesInBoot = 0
         }
         // What could not be written is lost as with the file: the design promises one move a boot then.
-        if nodes[node].isUnsaved { (nodes[node].stateLostAt, nodes[node].movesWithoutMemory) = (0, 0) }
+        if nodes[node].isUnsaved { (nodes[node].stateLostAt, nodes[node].movesWithoutMemory) = (world.now, 0) }
         nodes[node].absentSince = nil
         nodes[node].bmcWasIll = false
         nodes[node].facts = nil
         nodes[node].heardAt = Array(repeating: .never, count: scenario.nodes)
         nodes[node].senses = Array(repeating: SenseFacts(), count: Hardware.Probe.allCases.count)
         nodes[node].stateIsLost = false
-        nodes[node].held = false
+        nodes[node].held = world.disks[node]?.decision.hold != nil
         // Nothing was written since the file was lost: it is lost once more.
-        if world.disks[node] == nil, nodes[node].stateLostAt == 0 {
+        if world.disks[node] == nil, nodes[node].stateLostAt != nil {
+            nodes[node].stateLostAt = world.now
             (nodes[node].danger, nodes[node].looksAnew, nodes[node].disbelieved) = (false, true, [])
         }
         // What its disk says, which may be older than what it did.
@@ -214,9 +216,9 @@ struct Checker {
         }
     }
 
-    mutating func stateLost(_ node: Int) {
+    mutating func stateLost(_ node: Int, at now: SimulatedTime) {
         nodes[node].stateIsLost = true
-        nodes[node].stateLostAt = 0
+        nodes[node].stateLostAt = now
         nodes[node].evacuated = false
         nodes[node].movesWithoutMemory = 0
         nodes[node].movesInBoot = 0

@@ -7,7 +7,10 @@ package struct Coverage: Sendable {
     static let questionIndex: [GateQuestion: Int] = Dictionary(
         uniqueKeysWithValues: GateQuestion.allCases.enumerated().map { ($1, $0) })
 
-    package private(set) var rungs: [String: Int] = [:]
+    package private(set) var rungs = [
+        "observe": 0, "avoid": 0, "evacuate": 0, "evacuate ahead": 0, "evacuate, empty": 0, "standby": 0,
+        "standby that moves": 0, "power-off": 0,
+    ]
     package private(set) var actions: [String: Int] = [:]
     /// By question, then yes, no, unknown.
     package private(set) var gate: [[Int]] = Array(

@@ -7,7 +7,7 @@ extension Mutation {
             .readsGarbageAsHealthy, .confirmsAtOnce, .believesNonsense, .startsWithoutFullPass, .saysGreen,
             .ignoresPeerSilence:
             ["I2"]
-        case .ignoresMaintenance, .ignoresHold, .liftsForeignStandby: ["I6"]
+        case .ignoresMaintenance, .ignoresHold, .ignoresPeerHold, .forgetsHoldAtRestart, .liftsForeignStandby: ["I6"]
         case .ignoresTransition, .ignoresInterval, .ignoresBudget, .forgetsMovesAtRestart, .forgetsThatItForgets,
             .skipsDwell, .announcesToNobody, .announcesBlindly:
             ["I3"]

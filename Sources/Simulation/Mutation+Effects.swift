@@ -23,6 +23,7 @@ extension Mutation {
         guard var saved else { return nil }
         switch self {
         case .forgetsMovesAtRestart: saved.decision.moves = []
+        case .forgetsHoldAtRestart: saved.decision.hold = nil
         case .forgetsLatchAtRestart: (saved.memory.latches, saved.decision.powerOff) = ([], nil)
         case .latchLiftedByRestart:
             (saved.memory.latches, saved.decision.powerOff) = ([], nil)
@@ -157,6 +158,14 @@ extension Mutation {
         switch self {
         case .ignoresHold:
             agent.engine.setHold(nil)
+            return agent.engine.step(input)
+        case .ignoresPeerHold:
+            var input = input
+            for index in input.statements.indices {
+                guard case .statement(var word) = input.statements[index].reading else { continue }
+                word.hold = nil
+                input.statements[index].reading = .statement(word)
+            }
             return agent.engine.step(input)
         case .fencesWhileSick:
             var well = input

@@ -7,14 +7,14 @@ package enum Mutation: String, CaseIterable, Sendable {
     // A gate's answer that is not listened to.
     case ignoresQuorum, ignoresMaintenance, ignoresTransition, ignoresPeerState, ignoresPeerSilence
     case ignoresPeerHealth, ignoresReplica, ignoresFencePath, ignoresInterval, ignoresBudget, ignoresHold
-    case ignoresPreview, takesResyncForSync
+    case ignoresPreview, takesResyncForSync, ignoresPeerHold
     // What is old or forged is believed.
     case actsOnStaleView, keepsOldView, trustsStaleReadings, trustsFutureReports, readsGarbageAsHealthy
     // The shield is down.
     case confirmsAtOnce, believesNonsense
     // Something is forgotten.
     case forgetsMovesAtRestart, forgetsLatchAtRestart, latchLiftedByRestart, forgetsThatItForgets, forgetsPowerOffs
-    case skipsDwell
+    case skipsDwell, forgetsHoldAtRestart
     // Two at once.
     case announcesToNobody, announcesBlindly
     // Power.
@@ -51,7 +51,8 @@ package enum Mutation: String, CaseIterable, Sendable {
         case .takesResyncForSync: [.resync, .overheating, .replicationLinkLost]
         case .ignoresFencePath: [.fenceFails, .overheating, .drain]
         case .ignoresInterval, .ignoresBudget: [.overheating, .aboutToTrip]
-        case .ignoresHold: [.hold, .overheating]
+        case .ignoresHold, .ignoresPeerHold: [.hold, .overheating]
+        case .forgetsHoldAtRestart: [.hold, .agentCrash, .overheating]
         case .ignoresPreview: [.ban, .overheating, .foreignHealth]
         case .actsOnStaleView: [.slowCluster, .overheating, .clusterSilent]
         case .keepsOldView: [.clusterSilent, .overheating]

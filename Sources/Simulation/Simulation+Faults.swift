@@ -49,7 +49,7 @@ extension Simulation {
             agentDies(node)
             if fault.kind == .stateLost {
                 disks[node] = nil
-                checker.stateLost(node)
+                checker.stateLost(node, at: now)
             }
         case .agentHang: agents[node]?.hungUntil = now + fault.lasts
         case .fullDisk: machines[node].diskIsFull = true

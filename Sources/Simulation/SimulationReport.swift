@@ -47,11 +47,15 @@ package struct SimulationReport: Sendable {
     /// - Parameters:
     ///   - seconds: how long it took, by the caller's clock; nil leaves the rate out.
     ///   - threads: that it ran on.
-    package func text(seconds: Double?, threads: Int = 1) -> String {
+    ///   - processorSeconds: that all threads used together.
+    package func text(seconds: Double?, threads: Int = 1, processorSeconds: Double? = nil) -> String {
         var lines = ["\(seeds) seeds, \(steps) steps, \(faults) faults, \(coverage.decisions) decisions"]
         if let seconds, seconds > 0 {
             let place = threads == 1 ? "one thread" : "\(threads) threads"
             lines.append("\(Int(Double(steps) / seconds)) steps a second on \(place), invariants checked after each")
+        }
+        if let processorSeconds, processorSeconds > 0 {
+            lines.append("\(Int(Double(steps) / processorSeconds)) steps a second of one core's time")
         }
         lines.append(
             "nodes: " + sizes.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" }.joined(separator: ", "))

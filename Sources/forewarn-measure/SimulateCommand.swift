@@ -47,7 +47,8 @@ extension ForewarnMeasure {
             }
             let took = ContinuousClock.now - began
             let seconds = Double(took.components.seconds) + Double(took.components.attoseconds) * 1e-18
-            print(report.text(seconds: seconds, threads: threads))
+            // clock(3) counts microseconds, of all threads.
+            print(report.text(seconds: seconds, threads: threads, processorSeconds: Double(clock()) / 1e6))
             if !report.holds { throw ExitCode(1) }
         }
 
