@@ -51,6 +51,28 @@ struct UdevDaemonTests {
         try await daemon.end()
     }
 
+    /// libudev before 252 had 8 KiB for an event, and its error ended listeners:
+    /// https://github.com/systemd/systemd/issues/24987
+    @Test func anEventOfMoreThan8KiBIsHeardAndSoIsTheNext() async throws {
+        let daemon = try await UdevDaemon()
+        let program = try #require(UdevDaemon.program)
+        // udevd keeps less than 512 bytes of one value.
+        let value = String(repeating: "x", count: 400)
+        let rules = (0..<30).map { "KERNEL==\"fw0\", ENV{BULK\($0)}=\"\(value)\"" }
+        let script = "printf '%s\\n' \"$@\" > /run/udev/rules.d/71-bulk.rules"
+        try await daemon.space.command(["sh", "-c", script, "sh"] + rules)
+        try await daemon.space.command([program, "control", "--reload"])
+        try await daemon.trigger()
+        let pump = await daemon.pump(grace: .seconds(30))
+        try await daemon.space.command(["ip", "link", "add", "fw0", "type", "veth", "peer", "name", "fw1"])
+        let large = try #require(await Self.event(.add, "fw0", from: pump))
+        #expect(large.properties["BULK0"] == value && large.properties["BULK29"] == value)
+        try await daemon.space.command(["ip", "link", "add", "fw2", "type", "veth", "peer", "name", "fw3"])
+        let next = try #require(await Self.event(.add, "fw2", from: pump))
+        #expect(next.properties["USEC_INITIALIZED"] != nil)
+        try await daemon.end()
+    }
+
     static func event(_ action: DeviceAction, _ name: String, from pump: EventPump) async -> DeviceRecord? {
         while let signal = await pump.next() {
             if case .event(action, let record) = signal, record.name == name { return record }
