@@ -23,6 +23,10 @@ package struct Assessor: Sendable {
     /// When a report of one extension too many was turned away last.
     var turnedAway: MonotonicInstant?
     var sensors: [SensorKey: SensorRecord] = [:]
+    /// By probe: how many sensors it has read, kept across a restart. Fewer are accepted by `clear`.
+    var sensorCounts: [String: Int] = [:]
+    /// By probe: how many of those it has not read since the start, from its first full pass on.
+    var unreadSensors: [String: (count: Int, since: MonotonicInstant)] = [:]
     /// By probe: what everything but a BMC's sensors measures.
     var measured: [String: MeasuredSense] = [:]
     /// Replicated devices that were there, by name, kept across a restart: silence does not say that they are gone.

@@ -80,6 +80,8 @@ extension Assessor {
 
     private mutating func forgetVanishedSensors() {
         for (key, record) in sensors where record.missed >= configuration.confirmReadings { sensors[key] = nil }
+        for probe in sensorCounts.keys { sensorCounts[probe] = readSensors(of: probe) }
+        unreadSensors = [:]
         for probe in measured.keys { measured[probe]?.forget { $0.missed >= configuration.confirmReadings } }
     }
 
@@ -88,6 +90,7 @@ extension Assessor {
         senses[probe] = nil
         measured[probe] = nil
         sicknesses[probe] = nil
+        (sensorCounts[probe], unreadSensors[probe]) = (nil, nil)
         log.waiting[probe] = nil
         for key in sensors.keys where key.probe == probe { sensors[key] = nil }
     }

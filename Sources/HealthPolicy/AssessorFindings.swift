@@ -168,7 +168,7 @@ extension Assessor {
                         evidence: ["\(record.component.name) gave nothing in the last \(record.missed) passes"]))
             }
         }
-        if notable.count > 1, let lost = sensorsLostFinding() { findings.append(lost) }
+        if notable.count > 1 || !unreadSensors.isEmpty, let lost = sensorsLostFinding() { findings.append(lost) }
         if let log = logFinding() { findings.append(log) }
         return findings.map { JudgedFinding(finding: $0, lastRead: nil) }
     }
@@ -178,21 +178,23 @@ extension Assessor {
     private func sensorsLostFinding() -> Finding? {
         let enough = configuration.confirmReadings
         let gone = sensors.values.filter { $0.readAt != nil && max($0.missed, $0.suspects) >= enough }
-        guard gone.count >= 2 else { return nil }
+        let unread = unreadSensors.values.reduce(0) { $0 + $1.count }
+        guard gone.count + unread >= 2 else { return nil }
+        let unreadSince = unreadSensors.values.map(\.since).max()
         func isTooMany(_ count: Int, of all: Int) -> Bool { count >= 3 ? count * 2 >= all : count == 2 && all == 2 }
         let known = sensors.values.filter { $0.readAt != nil }
         let nonsense = gone.filter { $0.missed < enough }
         guard
-            isTooMany(gone.count, of: known.count)
+            isTooMany(gone.count + unread, of: known.count + unread)
                 || isTooMany(nonsense.count(where: \.isAnalog), of: known.count(where: \.isAnalog)),
-            let since = gone.compactMap({ $0.missedSince ?? $0.suspectSince }).max(),
-            let seen = gone.compactMap(\.readAt).max()
+            let since = gone.compactMap({ $0.missedSince ?? $0.suspectSince }).max() ?? unreadSince,
+            let seen = gone.compactMap(\.readAt).max() ?? unreadSince
         else { return nil }
         let words = nonsense.isEmpty ? "any more" : "that can be believed; nonsense ends by good readings alone"
         return Finding(
             rule: BMCRules.sensorsLost, component: Component(kind: .bmc, id: "sensors", name: "sensors"),
             confidence: .confirmed, firstSeen: since, lastSeen: seen,
-            evidence: ["\(gone.count) of \(known.count) sensors give nothing \(words)"])
+            evidence: ["\(gone.count + unread) of \(known.count + unread) sensors give nothing \(words)"])
     }
 
     private func logFinding() -> Finding? {

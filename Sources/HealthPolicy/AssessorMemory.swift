@@ -6,6 +6,8 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
     package var relied: Set<String>
     /// Replicated devices that were there, by name; nil without any, and in what earlier versions wrote.
     var replicas: [String: Replica]?
+    /// How many sensors each probe has read; nil without any, and in what earlier versions wrote.
+    var sensorCounts: [String: Int]?
 
     struct Replica: Codable, Equatable, Sendable {
         var probe: String
@@ -28,6 +30,7 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         // Not in what the first version wrote.
         relied = try container.decodeIfPresent(Set<String>.self, forKey: .relied) ?? []
         replicas = try container.decodeIfPresent([String: Replica].self, forKey: .replicas)
+        sensorCounts = try container.decodeIfPresent([String: Int].self, forKey: .sensorCounts)
     }
 }
 
@@ -35,6 +38,7 @@ extension Assessor {
     package var memory: AssessorMemory {
         var memory = AssessorMemory(latches: latches, acknowledged: acknowledged, relied: relied)
         if !knownReplicas.isEmpty { memory.replicas = knownReplicas }
+        if !sensorCounts.isEmpty { memory.sensorCounts = sensorCounts }
         return memory
     }
 
@@ -43,5 +47,6 @@ extension Assessor {
             configuration: configuration, latches: memory.latches, acknowledged: memory.acknowledged,
             relied: memory.relied)
         knownReplicas = memory.replicas ?? [:]
+        sensorCounts = (memory.sensorCounts ?? [:]).filter { relied.contains($0.key) }
     }
 }

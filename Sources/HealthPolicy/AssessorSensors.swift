@@ -42,9 +42,20 @@ extension Assessor {
                 sensors[key]?.wasMissed(at: instant)
                 sensors[key]?.tracks.update { $0.wasUnreadable() }
             }
+            countSensors(of: probe, at: instant)
         }
         return true
     }
+
+    /// After a full pass. A sensor that has given nothing since the start has no record that could be missed.
+    private mutating func countSensors(of probe: String, at instant: MonotonicInstant) {
+        let read = readSensors(of: probe)
+        let known = sensorCounts[probe] ?? 0
+        if read > known { sensorCounts[probe] = read }
+        unreadSensors[probe] = read < known ? (known - read, unreadSensors[probe]?.since ?? instant) : nil
+    }
+
+    func readSensors(of probe: String) -> Int { sensors.count { $0.value.readAt != nil && $0.key.probe == probe } }
 
     /// What the BMC said while it was losing its mind is no first half of a confirmation: a pass that catches a part of
     /// the sensors before, and one that catches a part after, would be two bad readings.

@@ -58,6 +58,36 @@ import Testing
         #expect(bench.pass().health == .green)
     }
 
+    @Test(arguments: [(1, NodeHealth.unknown), (5, .unknown), (12, .green)])
+    func aRestartDoesNotForgetHowManySensorsThereWere(left: Int, health: NodeHealth) {
+        var bench = AssessorBench()
+        func restart() {
+            bench.assessor = Assessor(configuration: bench.assessor.configuration, memory: bench.assessor.memory)
+        }
+        bench.pass()
+        bench.sensors = Array(bench.sensors.prefix(left))
+        for _ in 0..<2 {
+            restart()
+            #expect(bench.pass().health == health)
+            #expect(bench.passes(3).confirmedRules.contains("bmc.sensors-lost") == (health == .unknown))
+        }
+        _ = bench.assessor.clear(at: bench.clock.now)
+        #expect(bench.assessment.health == .green)
+        restart()
+        #expect(bench.passes(3).health == .green, "a person has accepted the new inventory")
+    }
+
+    @Test func sensorsThatComeBackAfterARestartEndTheDoubt() {
+        var bench = AssessorBench()
+        let all = bench.sensors
+        bench.pass()
+        bench.assessor = Assessor(configuration: bench.assessor.configuration, memory: bench.assessor.memory)
+        bench.sensors = Array(all.prefix(2))
+        #expect(bench.passes(2).health == .unknown)
+        bench.sensors = all
+        #expect(bench.pass().health == .green)
+    }
+
     @Test func nothingButNonsenseIsNoPass() {
         var bench = AssessorBench()
         bench.sensors = [.temperature("CPU Temp", 255), .inlet(255)]
