@@ -10,7 +10,7 @@ struct JournalSearch: Sendable {
     /// After all entries so far, whatever their time.
     private var running: JournalPast
     private var nearest: JournalPast?
-    /// The nearest of those that ended before the time, with a clock that was set back.
+    /// The nearest of those that ended before the time, with a clock that lost its date.
     private var setBack: JournalPast?
     /// How often the clock went past the time.
     private var passes = 0
@@ -19,8 +19,8 @@ struct JournalSearch: Sendable {
     /// The entries that come now are those after `nearest`.
     private var isAfterNearest = false
 
-    /// Seconds by which an entry may be older than the one before it, with a clock that nobody has set.
-    private static let disorder = 5.0
+    /// Seconds: a clock that goes back by more has lost its date. By less it was corrected, and the later pass is the true one.
+    private static let loss = 30.0 * 86_400
 
     init(at: Double) {
         self.at = at
@@ -30,7 +30,7 @@ struct JournalSearch: Sendable {
     mutating func take(_ entry: JournalDocument) {
         begins = min(begins ?? entry.wallTime, entry.wallTime)
         if entry.wallTime <= at {
-            if isBefore, let last = running.lastTime, entry.wallTime < last - Self.disorder {
+            if isBefore, let last = running.lastTime, entry.wallTime < last - Self.loss {
                 // Nothing tells how far the clock had come when it was set back.
                 if running.isNearer(than: setBack) { setBack = running }
             }

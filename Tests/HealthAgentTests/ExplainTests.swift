@@ -217,6 +217,18 @@ import Testing
         #expect(PastText.lines(then).contains { $0.hasPrefix("The clock was set back") })
     }
 
+    @Test func aTimeAfterTheClockWasCorrectedIsNotThatOfBefore() async throws {
+        let stage = await AgentStage(mode: .shadow)
+        await stage.loop.started()
+        await stage.settle()
+        stage.clock.stepWall(by: -7200)
+        stage.judge.say(.red, [Judge.heat()])
+        await stage.pass(.seconds(30))
+        stage.clock.advance(.seconds(10_800))
+        let then = try #require(await past(stage, stage.clock.time.wall()))
+        #expect(then.health == "red" && then.isAmbiguous == nil)
+    }
+
     @Test func aStartIn1970HidesNothingOfBefore() async throws {
         let stage = await AgentStage(mode: .shadow)
         await stage.loop.started()
