@@ -198,6 +198,9 @@ def back(client):
     wait_for("the service to answer", lambda: client.answers(began), BACK_SECONDS, 0.05)
     answered = boottime()
     wait_for("both nodes online, the cluster at rest, both agents answering", at_rest, 2 * BACK_SECONDS, 0.2)
+    # What the fault sets off later may have stopped it again.
+    rested = boottime()
+    wait_for("the service to answer in the cluster at rest", lambda: client.answers(rested), BACK_SECONDS, 0.05)
     return round((answered - began) / 1e6)
 
 
