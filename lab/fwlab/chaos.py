@@ -19,6 +19,8 @@ BACK_SECONDS = 60
 POWER_OFF_SECONDS = 30
 # After so many steps everything is brought to rest, as a person would after a bad day.
 REST_EVERY = 8
+# A node that finds an ill BMC's records in its SEL, also at a later start, is no target for 60 s (`suspectsFailure`).
+REST_SECONDS = 60 + 50
 # Every run begins with these, however short it is and however slow the machine: (faults on one node, seconds).
 OPENING = (
     (["forewarnd killed"], 2),
@@ -80,7 +82,7 @@ def go(seed, seconds, limit):
     steps, client = [], Client("chaos")
     client.start()
     try:
-        health.bring_about(True)
+        health.bring_about(True, REST_SECONDS)
         for chosen, held in plan(seed):
             if (time.monotonic() > until and len(steps) >= len(OPENING)) or (limit and len(steps) >= limit):
                 break
@@ -90,7 +92,7 @@ def go(seed, seconds, limit):
                 runner.evidence(True, began)
                 break
             if len(steps) % REST_EVERY == 0:
-                health.bring_about(True)
+                health.bring_about(True, REST_SECONDS)
     except LabError as error:
         steps.append(Step(len(steps) + 1, ["coming to rest"], 0, failure=str(error)))
         say(f"  DOES NOT HOLD: {error}")
@@ -149,7 +151,7 @@ def repair(node, wall, client):
         time.sleep(0.2)
     power_on()
     back(client)
-    health.bring_about(True)
+    health.bring_about(True, REST_SECONDS)
 
 
 def check_writer(began):
