@@ -12,16 +12,27 @@ package struct HealthPublisher: Sendable {
     /// resource agent: the read-back leaves a short one alone.
     private static let pauses = [.milliseconds(800)] + ReadBack.pauses.dropFirst()
 
+    /// Has attrd write all that it holds to the CIB (attrd_updater(8)). When a node's controller is started anew, the peer's may
+    /// delete the node's transient attributes from the CIB (seen with 2.1.5). attrd keeps them, and takes the same value for no change.
+    private static let refresh = PacemakerCommand(.attrdUpdater, ["--refresh"])
+    /// Read-backs, 1.4 s of them, in which the CIB may merely be slow: a refresh also cuts short the dampening of others' attributes.
+    private static let lagsBeforeRefresh = 6
+
     private let runner: any CommandRunner
     private let reader: ClusterReader
     private let clock: ActuatorClock
     private let recent: RecentHealthGround
+    private let memory: AttrdMemory
 
     package init(runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock) {
         self.init(runner: runner, reader: reader, clock: clock, recent: RecentHealthGround())
     }
 
-    init(runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock, recent: RecentHealthGround) {
+    init(
+        runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock, recent: RecentHealthGround,
+        attrdLife: @escaping @Sendable () -> String? = { nil }
+    ) {
+        memory = AttrdMemory(life: attrdLife)
         self.runner = runner
         self.reader = reader
         self.clock = clock
@@ -31,6 +42,7 @@ package struct HealthPublisher: Sendable {
     /// The status section, through attrd.
     package func publish(_ value: Int) async throws(ClusterError) -> ActionOutcome {
         let node = try await reader.localName()
+        defer { memory.forget() }
         let expected = AttributeReading.integer(value)
         let ground: HealthGround
         // What seems to be refused or written already is looked at afresh.
@@ -52,10 +64,15 @@ package struct HealthPublisher: Sendable {
         if case .failed(let why) = WriteResult(await runner.run(command), of: command) {
             return clock.outcome(.failed, "\(HealthAttribute.name) \(value) was not written: \(why)")
         }
+        var lags = 0
         let seen = await ReadBack.confirms(clock, pauses: HealthPublisher.pauses) { () async throws(ClusterError) in
             guard try await attrdValue(of: node) == expected else { return false }
             let cib = try CIBReading(try await runner.document(CIBReading.command))
-            return HealthGround(cib, of: node).transient == expected
+            if HealthGround(cib, of: node).transient == expected { return true }
+            lags += 1
+            // Whether it helped shows in the next read-back.
+            if lags == HealthPublisher.lagsBeforeRefresh { _ = await runner.run(HealthPublisher.refresh) }
+            return false
         }
         return seen
             ? clock.outcome(.confirmed, "\(HealthAttribute.name) of \(node) is \(value), in attrd and in the CIB.")
@@ -63,9 +80,14 @@ package struct HealthPublisher: Sendable {
                 .unconfirmed, "\(HealthAttribute.name) \(value) of \(node) was written but could not be read back.")
     }
 
-    /// The transient value as attrd holds it: one command.
+    /// The transient value as attrd holds it, unless another hand has changed it there: that shows in the CIB's revision. One
+    /// command, and none while attrd is the one that was asked before.
     package func read() async throws(ClusterError) -> AttributeReading {
-        try await attrdValue(of: try await reader.localName())
+        let life = memory.life()
+        if let value = memory.value(in: life) { return .integer(value) }
+        let reading = try await attrdValue(of: try await reader.localName())
+        memory.note(reading, in: life)
+        return reading
     }
 
     /// The nodes section, which survives attrd, a reboot and a fencing.

@@ -25,7 +25,7 @@ import Testing
             runner = ScriptedRunner().answer(Argv.name, .printed("node-a"))
             runner.answer(HealthGroundTests.simulate, .failed(1)).answer(HealthGroundTests.write, .done)
             runner.answer(Argv.health, .printed(Fixture.attribute("#health-forewarn", ["node-a": "-60000"])))
-            runner.answer(Argv.cib, cib, second ?? cib)
+            runner.answer(Argv.cib, cib, second ?? cib).answer(HealthPublisherTests.refresh, .done)
             let time = time
             let clock = ActuatorClock(
                 now: { MonotonicInstant(nanoseconds: time.milliseconds.load(ordering: .relaxed) * 1_000_000) },

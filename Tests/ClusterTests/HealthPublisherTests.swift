@@ -4,6 +4,7 @@ import Testing
 
 @Suite struct HealthPublisherTests {
     static let write = ["attrd_updater", "-n", "#health-forewarn", "-U", "-60000"]
+    static let refresh = ["attrd_updater", "--refresh"]
     static let permanent = ["crm_attribute", "-N", "node-a", "-n", "#health-forewarn", "-v", "-60000", "-l", "forever"]
 
     private func publisher(_ runner: ScriptedRunner) -> HealthPublisher {
@@ -63,6 +64,17 @@ import Testing
         runner.answer(Argv.health, .failed(78), attrd("-60000")).answer(Self.write, .done)
         #expect(try await publisher(runner).publish(-60_000).status == .confirmed)
         #expect(runner.writes == [Self.write])
+    }
+
+    /// The peer's controller has emptied the CIB of this node, and attrd takes the same value for no change.
+    @Test(arguments: [true, false])
+    func whatOnlyAttrdHoldsIsWrittenOutOnce(helps: Bool) async throws {
+        let runner = ScriptedRunner().answer(Argv.name, .printed("node-a")).answer(Argv.health, attrd("-60000"))
+        let lost = try cib()
+        runner.answer(Argv.cib, lost, lost, lost, lost, lost, lost, lost, helps ? try cib(transient: "-60000") : lost)
+        runner.answer(Self.write, .done).answer(Self.refresh, .done)
+        #expect(try await publisher(runner).publish(-60_000).status == (helps ? .confirmed : .unconfirmed))
+        #expect(runner.writes == [Self.write, Self.refresh])
     }
 
     @Test func anUnseenWriteIsUnconfirmed() async throws {

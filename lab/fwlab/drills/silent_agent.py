@@ -20,6 +20,7 @@ def silent_agent(drill):
             for number in (signal.SIGKILL, signal.SIGSTOP):
                 silence(drill, name, process, number)
         lose_attrd(drill, name)
+    lose_status(drill, drill.active())
     not_a_target(drill)
     change_sides(drill)
     not_a_target(drill)
@@ -115,6 +116,20 @@ def lose_attrd(drill, name):
         profile.PEER_TIME_TO_LIVE_SECONDS,
     )
     drill.check(cluster.counters()[:2] == before[:2], f"the configuration changed after attrd on {name} was killed")
+    drill.no_move()
+
+
+def lose_status(drill, name):
+    """The CIB loses a node's transient attributes and attrd keeps them, as when its controller starts anew."""
+    drill.inject(f"the transient attributes of {name} deleted from the CIB")
+    xpath = f"//node_state[@uname='{name}']/transient_attributes"
+    nodes.enter(name, ["cibadmin", "--delete", "--force", "--xpath", xpath])
+    query = ["cibadmin", "--query", "--xpath", f"{xpath}//nvpair[@name='#health-forewarn'][@value='0']"]
+    drill.until(
+        f"#health-forewarn of {name} to be in the CIB again",
+        lambda: nodes.enter(name, query, check=False).returncode == 0,
+        3 * profile.HEARTBEAT_SECONDS + 5,
+    )
     drill.no_move()
 
 
