@@ -4,11 +4,11 @@ internal import HealthPolicy
 internal import History
 
 extension DecisionLoop {
-    /// One entry an evacuation that moves something or leads to a power-off, made or only recorded.
+    /// One entry an evacuation, made or only recorded, also of a node that carries nothing; none where its value is only said again.
     func enter(_ decision: Decision, _ action: Action) {
         var (value, moves) = (engine.state.evacuateValue, false)
         switch action.kind {
-        case .announce(let intent) where intent.moves || decision.wanted == .powerOff:
+        case .announce(let intent) where intent.moves || decision.wanted.isEvacuation && !decision.causes.isEmpty:
             (value, moves) = (intent.value, intent.moves)
         case .requestPowerOff: break
         case .fencePeer(let node, let nonce, let reason) where reason != PeerStatement.PowerOffRequest.inquiry:
@@ -33,8 +33,7 @@ extension DecisionLoop {
         let causes = assessment.findings.filter { decision.causes.contains($0.id) }
         guard !closed.isEmpty, !causes.isEmpty else { return }
         if ledger.isNews(causes: decision.causes, moves: false) {
-            let carries = lastView.map { !DecisionEngine.workload(on: $0.localNode, in: $0).isEmpty } ?? false
-            guard carries || decision.wanted == .powerOff else { return }
+            guard decision.wanted.isEvacuation else { return }
             addEntry(
                 decision, causes: causes,
                 value: LadderChoice.wanted(by: assessment)?.evacuateValue ?? RungValue.evacuate)

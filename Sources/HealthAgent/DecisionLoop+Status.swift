@@ -21,7 +21,8 @@ extension DecisionLoop {
                         target: $0.target, device: $0.device, level: $0.level, proved: $0.proved, evidence: $0.evidence)
                 } : [],
             decision: decisionDocument(at: now), alarms: alarms, hold: holdDocument(at: now),
-            fencingTests: fencingBook.tests.map { FencingTestDocument($0, at: now) }, notices: notices)
+            fencingTests: fencingBook.tests.map { FencingTestDocument($0, at: now) },
+            notices: doubt(current) + notices)
     }
 
     private func document(_ finding: Finding, at now: MonotonicInstant) -> FindingDocument {
@@ -29,6 +30,15 @@ extension DecisionLoop {
         document.reserve = (assessor as? Assessor)?.reserve(for: finding).map(ReserveDocument.init)
         document.trend = (assessor as? Assessor)?.trend(of: finding, at: now)
         return document
+    }
+
+    /// The one time at which the peer hears another health than people see here.
+    private func doubt(_ current: Assessment) -> [String] {
+        guard let finding = current.suspectedFailure else { return [] }
+        return [
+            "\(localNode) tells its peer that its health is unknown, and is no target for a move, until it knows whether "
+                + "\(finding.component.name) is failing (\(finding.rule)); that takes at most a minute after the last such reading"
+        ]
     }
 
     /// A pair of which one node is gone must not be restarted without a thought: votequorum(5), wait_for_all, which two_node

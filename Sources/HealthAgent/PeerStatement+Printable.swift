@@ -19,7 +19,7 @@ extension PeerStatement {
     }
 
     /// Longest reason of a power-off that is said, in characters.
-    private static let longestReason = 130
+    private static let longestReason = 118
     /// Room for the names of nodes that this one cannot fence, in bytes: a node name has 255 at most.
     private static let longestNames = 255
 

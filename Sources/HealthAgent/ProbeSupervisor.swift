@@ -9,8 +9,10 @@ internal import ServiceLifecycle
 /// Extensions are started only by root, who can give them their own user: a program of somebody else's with the daemon's could
 /// say anything as a sense of ours, and use the actuator.
 ///
-/// A probe that hangs is not ended: its reports stop, and its components become unknown.
+/// A service of which nothing at all has come between two looks, though something is overdue, is ended, and so started again.
 struct ProbeSupervisor: Service {
+    /// Between two looks: twice the longest schedule that is shipped, that of the drives.
+    static let look = Duration.seconds(600)
     static let services: [ProbeAuthority] = [.bmc, .disk, .host]
 
     /// Who may report what: as configured, and besides what the supervised services report, as this user.
@@ -80,7 +82,7 @@ struct ProbeSupervisor: Service {
                 try await world.pause(ProbeRestart.sound)
                 await loop.probeTrouble(probe, nil)
             }
-            let ending = await world.run(probe)
+            let ending = await runWhileItSpeaks(probe)
             watch.cancel()
             guard !Task.isCancelled else { return }
             let wait = restart.ended(after: began.age(at: world.now()))
@@ -95,9 +97,41 @@ struct ProbeSupervisor: Service {
             try? await world.pause(wait)
         }
     }
+
+    /// - Returns: how it ended.
+    private func runWhileItSpeaks(_ probe: String) async -> String {
+        let life = Task { await world.run(probe) }
+        let deadline = Task {
+            var before = await loop.senses(of: probe)
+            while true {
+                try await world.pause(Self.look)
+                let senses = await loop.senses(of: probe)
+                // Stale is also one that reports in time and only in part.
+                if senses.map(\.observedAt) == before.map(\.observedAt),
+                    let sense = senses.first(where: { [.stale, .never].contains($0.freshness) })
+                {
+                    life.cancel()
+                    return sense.probe
+                }
+                before = senses
+            }
+        }
+        let ending = await withTaskCancellationHandler {
+            await life.value
+        } onCancel: {
+            life.cancel()
+        }
+        deadline.cancel()
+        guard let sense = try? await deadline.value else { return ending }
+        return "\(ending), because \(sense) reported no more"
+    }
 }
 
 extension DecisionLoop {
+    func senses(of service: String) -> [SenseStatus] {
+        assessor.assess(at: time.now()).senses.filter { ProbeAuthority(rawValue: service)?.mayName($0.probe) == true }
+    }
+
     func probeEnded(_ probe: String, _ ending: String, wait: Duration) {
         logger.warning(
             "probe ended", metadata: ["probe": "\(probe)", "how": "\(ending)", "again-in": "\(wait)"])

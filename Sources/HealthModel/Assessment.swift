@@ -30,8 +30,11 @@ package struct Assessment: Codable, Equatable, Sendable {
     }
 
     /// A reading spoke of the node's failure a moment ago, and the next one has yet to agree.
-    package var suspectsFailure: Bool {
-        findings.contains { finding in
+    package var suspectsFailure: Bool { suspectedFailure != nil }
+
+    /// The first finding that makes it so.
+    package var suspectedFailure: Finding? {
+        findings.first { finding in
             finding.confidence == .suspected && finding.severity >= .failing && finding.scope == .node
                 && finding.lastSeen.age(at: assessedAt) <= .seconds(60)
         }

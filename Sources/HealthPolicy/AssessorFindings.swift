@@ -64,7 +64,7 @@ extension Assessor {
         set.tracks.compactMap { track in
             let worse = set.tracks.contains {
                 ($0.confirmed || ($0.lapsed && !track.confirmed)) && $0.rule.family == track.rule.family
-                    && $0.rule.rank > track.rule.rank
+                    && $0.rule.rank > track.rule.rank && outweighs($0.rule, track.rule)
             }
             let id = track.id
             guard !worse, latched[id] == nil else { return nil }
@@ -75,6 +75,14 @@ extension Assessor {
             if track.isReceding { finding.isReceding = true }
             return JudgedFinding(finding: finding, lastRead: track.lastRead, limit: limit, hasLapsed: track.lapsed)
         }
+    }
+
+    /// A rule that only advises hides none that evacuates: a part that gets worse would make its node better.
+    private func outweighs(_ higher: Rule, _ lower: Rule) -> Bool {
+        func evacuates(_ rule: Rule) -> Bool {
+            rule.severity > .degraded && (rule.consequence == .corruptsData || !demoted.contains(rule.id))
+        }
+        return !demoted.contains(higher.id) || evacuates(higher) || !evacuates(lower)
     }
 
     /// What drifts into a threshold.

@@ -31,9 +31,20 @@ extension DecisionEngine {
     /// answered as well.
     mutating func trackEnvironment(_ input: DecisionInput) {
         if sharedTrouble(input) != nil { sharedSince = sharedSince ?? input.now } else { sharedSince = nil }
-        if input.assessment.complete, input.assessment.sharedCauses.isEmpty {
-            state.answeredCauses.removeAll(where: SharedCause.isOne)
+        let answered = state.answeredCauses.compactMap(SharedCause.init(id:))
+        guard !answered.isEmpty else { return }
+        // What is only suspected counts: so it is in the first pass after a boot. And heat that grows or eases is the same heat.
+        let standing = input.assessment.findings.filter { finding in
+            finding.severity > .advisory && SharedCause(id: finding.id).map(answered.contains) == true
         }
+        state.answeredCauses += unanswered(standing)
+        guard input.assessment.complete, standing.isEmpty, case .view(let view) = input.cluster else { return }
+        // A sensor that gives nothing for a while, or a cool minute on one node, does not end it: the peer has to say so too.
+        let isOver = view.peers.allSatisfy { peer in
+            guard let word = peerKnowledge(of: peer.name, at: input.now).fresh else { return false }
+            return !answered.contains { word.environment?.contains($0.rawValue) == true }
+        }
+        if isOver { state.answeredCauses.removeAll(where: SharedCause.isOne) }
     }
 
     private func hasLasted(_ input: DecisionInput) -> Bool {
@@ -63,22 +74,28 @@ extension DecisionEngine {
         peerKnowledge(of: peer, at: input.now).fresh?.health == .unknown
     }
 
-    /// The one that carries less leaves, then the worse, then the greater name: both nodes come to the same by what the
+    /// The one that is about to stop leaves, then the one that carries less, then the worse, then the greater name: both nodes come to the same by what the
     /// cluster says. Whether the peer has the data is asked of the gate.
     private func leaves(_ input: DecisionInput, _ view: ClusterView, to peer: NodeView) -> Bool {
         guard let word = peerKnowledge(of: peer.name, at: input.now).fresh, word.mode == "act" else { return false }
         // The plan is over when the one that was to stay fails: this node has to become a target again.
         if word.health == .red || word.corrupts == true { return false }
+        let ends = input.assessment.endsBySharedCause
+        if word.ends == true, !ends { return false }
+        // One that has another plan would not switch off who asks for it; and the copy that is being brought up to date is of no
+        // use to the other. Both hold for a node that is evacuated already, which it may be for a fault that has passed.
+        guard word.consolidates == true, !input.assessment.replicas.contains(where: { $0.isSource == true }) else {
+            return false
+        }
         // Who has begun goes on. Who was evacuated and serves all the same (`holdsOnlyCopy`) has not begun.
         func hasBegun(_ rung: Rung, _ node: NodeView) -> Bool {
             rung.isEvacuation && (rung != .evacuate || Self.evacuationStands(node))
         }
         if hasBegun(word.rung, peer) { return false }
         if let local = view.local, hasBegun(state.held, local) { return true }
-        // One that has another plan, or a fault of its own, would not switch off who asks for it.
-        guard word.consolidates == true, word.health == .green || word.fences == true else { return false }
-        // The copy that is being brought up to date is of no use to the other.
-        if input.assessment.replicas.contains(where: { $0.isSource == true }) { return false }
+        // Nor would one with a fault of its own.
+        guard word.health == .green || word.fences == true else { return false }
+        if ends, word.ends != true { return true }
         if input.assessment.replicas.contains(where: { $0.isSource == false }) { return true }
         let loads = (
             Self.workload(on: view.localNode, in: view).count, Self.workload(on: peer.name, in: view).count
@@ -118,6 +135,11 @@ extension DecisionEngine {
         return word.health == .red || word.health == .yellow && word.fences != true && !isBehind
     }
 
+    private func sourceEnds(_ input: DecisionInput, peer word: PeerStatement) -> Bool {
+        let ends = input.assessment.endsBySharedCause
+        return ends != (word.ends == true) && input.assessment.replicas.contains { $0.isSource == ends }
+    }
+
     /// Both nodes see the same: it is told apart from their faults, and the plan is said.
     func environmentAlarms(_ input: DecisionInput, _ view: ClusterView) -> [String] {
         input.assessment.sharedCauses.compactMap { cause in
@@ -135,6 +157,8 @@ extension DecisionEngine {
                     "stay, because on \(view.localNode) only an extension says so, and its word switches nothing off"
                 case .consolidate where !peers.allSatisfy({ consolidates($0, input) }):
                     "stay, because environment_plan is \"consolidate\" on \(view.localNode) only; set it on both"
+                case .consolidate where words.contains(where: { sourceEnds(input, peer: $0) }):
+                    "stay, because the node that is about to stop has the only whole copy of the data"
                 case .consolidate
                 where !isBegun && hasOwnFault(input, beside: cause, excusing: ReplicaRules.ofCatchingUp):
                     "stay, because \(view.localNode) has a fault of its own"

@@ -236,7 +236,8 @@ extension DecisionEngine {
         guard remaining.isEmpty else {
             // It serves after all: a reboot is no answer to what was not asked.
             state.putOff = nil
-            _ = holdsOnlyCopy(input, view, local, &decision)
+            let isWell = !choice.rung.isEvacuation && !isMarked(local)
+            _ = holdsOnlyCopy(input, view, local, isWell: isWell, &decision)
             return
         }
         let calling = dangerous + (choice.consolidatesOn == nil ? [] : choice.causes)

@@ -3,18 +3,22 @@ import HealthModel
 /// A node that is to be empty and serves all the same, because no other one can. The value of an evacuation would take
 /// everything away in the moment in which another node is able to, and Pacemaker asks nobody whether the copy there is up to
 /// date: it promotes a replica that is still being resynchronised. So the value gives way while the only good copy may be
-/// here, and what follows is an evacuation that has to pass the gate.
+/// here, and what follows is an evacuation that has to pass the gate. It gives way as well on a node that is well again: the one
+/// that comes back may be sick.
 extension DecisionEngine {
+    /// - Parameter isWell: it only waits out its recovery dwell.
     /// - Returns: whether that is the step.
     mutating func holdsOnlyCopy(
-        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, _ decision: inout Decision
+        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, isWell: Bool = false, _ decision: inout Decision
     ) -> Bool {
-        guard !view.replicated.isEmpty || !input.assessment.replicas.isEmpty, !local.standby,
+        let isReplicated = !view.replicated.isEmpty || !input.assessment.replicas.isEmpty
+        guard isReplicated || isWell, !local.standby,
             !Self.workload(on: view.localNode, in: view).isEmpty,
             local.transientHealth != .integer(RungValue.avoid)
         else { return false }
         let keeper = gateKeeper(input, view, source: view.localNode)
-        guard !Self.isServed(without: view.localNode, in: view) || keeper.replicaInSync().verdict != .yes,
+        guard
+            !Self.isServed(without: view.localNode, in: view) || isReplicated && keeper.replicaInSync().verdict != .yes,
             keeper.answers(to: LadderStep.of(.avoid).gate).allSatisfy({ $0.verdict == .yes })
         else { return false }
         switch preview(.health(node: view.localNode, value: RungValue.avoid), input) {
@@ -24,9 +28,11 @@ extension DecisionEngine {
             guard preview.changesNothing else { return false }
             act(
                 .publishHealth(value: RungValue.avoid),
-                because:
-                    "what runs on \(view.localNode) may have the only good copy of its data: a node that takes over is to "
-                    + "be in sync", input, &decision)
+                because: isReplicated
+                    ? "what runs on \(view.localNode) may have the only good copy of its data: a node that takes over is to "
+                        + "be in sync"
+                    : "\(view.localNode) is well again and the only node that serves: one that comes back is not to take that away",
+                input, &decision)
         }
         return true
     }

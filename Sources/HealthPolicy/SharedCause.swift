@@ -18,11 +18,17 @@ package enum SharedCause: String, Codable, Sendable, CaseIterable {
         guard finding.scope == .environment, finding.confidence == .confirmed, finding.severity > .advisory else {
             return nil
         }
-        return rules.first { finding.rule.hasPrefix($0.prefix) }?.cause
+        return SharedCause(id: finding.rule)
+    }
+
+    /// By a finding's id, or its rule's.
+    init?(id: String) {
+        guard let row = Self.rules.first(where: { id.hasPrefix($0.prefix) }) else { return nil }
+        self = row.cause
     }
 
     /// Whether a finding's id, or its rule's, is that of a shared cause.
-    package static func isOne(_ id: String) -> Bool { rules.contains { id.hasPrefix($0.prefix) } }
+    package static func isOne(_ id: String) -> Bool { SharedCause(id: id) != nil }
 
     /// Whether a finding of the node's own is what this brings about everywhere.
     func explains(_ finding: Finding) -> Bool {
@@ -53,7 +59,15 @@ extension Assessment {
         return SharedCause.allCases.filter(found.contains)
     }
 
-    /// The same without what only an extension says, whose word never ends in a power-off.
+    /// It is so hot here that the node may cut its own power, or its battery is nearly empty; not by an extension's word.
+    var endsBySharedCause: Bool {
+        findings.contains {
+            SharedCause.of($0) != nil && !ExtensionLimit.isFromExtension($0)
+                && ($0.consequence == .imminentStop || $0.rule == "battery.low-on-battery")
+        }
+    }
+
+    /// `sharedCauses` without what only an extension says, whose word never ends in a power-off.
     var sharedCausesOfOwnSenses: [SharedCause] {
         let found = Set(findings.filter { !ExtensionLimit.isFromExtension($0) }.compactMap(SharedCause.of))
         return SharedCause.allCases.filter(found.contains)

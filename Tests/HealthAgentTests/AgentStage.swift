@@ -69,6 +69,8 @@ struct AgentStage {
 final class Judge: Sendable {
     private let value = Mutex<(NodeHealth, [Finding])>((.green, []))
 
+    let freshness = Mutex(SenseStatus.Freshness.fresh)
+
     private let told = Mutex<DriveTests?>(nil)
 
     /// What every drive's own tests said.
@@ -87,7 +89,8 @@ final class Judge: Sendable {
         return Assessment(
             assessedAt: now, health: health, score: health == .unknown ? nil : score, findings: findings,
             senses: [
-                SenseStatus(probe: "bmc", freshness: .fresh, observedAt: now, readingCount: 13, message: nil)
+                SenseStatus(
+                    probe: "bmc", freshness: freshness.withLock { $0 }, observedAt: now, readingCount: 13, message: nil)
             ], complete: health != .unknown)
     }
 

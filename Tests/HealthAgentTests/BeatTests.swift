@@ -63,6 +63,20 @@ import Testing
         #expect(stage.cluster.ownStatement?.cannotFence == nil)
     }
 
+    @Test func aGreenNodeThatTellsItsPeerUnknownSaysWhy() async {
+        let stage = await AgentStage()
+        await stage.settle()
+        var heat = Judge.heat()
+        (heat.confidence, heat.penalty, heat.lastSeen) = (.suspected, 0, stage.clock.time.now())
+        stage.judge.say(.green, [heat])
+        await stage.pass(.seconds(5))
+        #expect(stage.cluster.ownStatement?.health == .unknown)
+        #expect(await stage.loop.status().notices?.first?.contains("whether CPU Temp is failing") == true)
+        await stage.pass(.seconds(60))
+        #expect(stage.cluster.ownStatement?.health == .green)
+        #expect(await stage.loop.status().notices == [])
+    }
+
     @Test func aRestartOfTheLastNodeIsWarnedOf() async {
         let stage = await AgentStage()
         await stage.settle()

@@ -82,7 +82,7 @@ import Testing
                 },
                 now: { [self] in MonotonicInstant(nanoseconds: state.withLock(\.now)) },
                 pause: { [self] wait in
-                    guard wait != ProbeRestart.sound else { throw CancellationError() }
+                    guard wait != ProbeRestart.sound, wait != ProbeSupervisor.look else { throw CancellationError() }
                     state.withLock { $0.waits.append(wait) }
                 })
         }
@@ -105,6 +105,38 @@ import Testing
         let (waits, alarms) = await supervised([0, 0, 0, 0, 0, 0])
         #expect(Array(waits.prefix(6)) == [1, 2, 4, 8, 16, 300].map { .seconds($0) })
         #expect(alarms.contains { $0.contains("forewarn-probe bmc") && $0.contains("no such BMC") }, "\(alarms)")
+    }
+
+    @Test(.timeLimit(.minutes(1)), arguments: [SenseStatus.Freshness.stale, .never, .failed, .fresh], [false, true])
+    func aServiceThatReportsNoMoreIsEnded(freshness: SenseStatus.Freshness, reports: Bool) async {
+        let stage = await AgentStage()
+        stage.judge.freshness.withLock { $0 = freshness }
+        let looks = Mutex(0)
+        // Whether it was ended before the fifth look.
+        let (verdicts, verdict) = AsyncStream<Bool>.makeStream()
+        let world = ProbeSupervisor.World(
+            run: { _ in
+                for await _ in AsyncStream.makeStream(of: Void.self).stream {}
+                verdict.yield(true)
+                return "it was ended"
+            }, now: { MonotonicInstant(nanoseconds: 0) },
+            pause: { wait in
+                guard wait == ProbeSupervisor.look else { throw CancellationError() }
+                let count = looks.withLock { looks in
+                    looks += 1
+                    return looks
+                }
+                // The scripted sense was observed whenever it is asked.
+                if reports { stage.clock.advance(wait) }
+                guard count >= 5 else { return }
+                verdict.yield(false)
+                throw CancellationError()
+            })
+        let task = Task { await ProbeSupervisor(loop: stage.loop, world: world).supervise("bmc") }
+        let wasEnded = await verdicts.first { _ in true }
+        task.cancel()
+        await task.value
+        #expect(wasEnded == (!reports && [.stale, .never].contains(freshness)))
     }
 
     @Test func aLongLifeBeginsAnew() async {

@@ -16,6 +16,7 @@ import Testing
             consolidates: true)
         statement.fences = true
         statement.corrupts = true
+        statement.ends = true
         statement.cannotFence = ["a", "b", "c"].map { String(repeating: $0, count: 120) } + ["é"]
         statement.why = StatementReason.plain(String(repeating: "\"\\é", count: 200))
         let bounded = statement.bounded
