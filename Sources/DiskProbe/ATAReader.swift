@@ -30,8 +30,14 @@ struct ATAReader {
             return .unread(.garbled, "\(path) says that SMART is switched on, and answers none of its commands.")
         }
         let support = SMARTSupport(identify)
-        if support.hasSelfTestLog { pages.selfTestLog = try exchange.data(.smartSelfTestLog) }
-        if support.hasErrorLog { pages.errorLog = try exchange.data(.smartErrorLog) }
+        var failed: [String] = []
+        if support.hasSelfTestLog {
+            pages.selfTestLog = try exchange.data(.smartSelfTestLog, named: "its self-test log", failed: &failed)
+        }
+        if support.hasErrorLog {
+            pages.errorLog = try exchange.data(.smartErrorLog, named: "its error log", failed: &failed)
+        }
+        pages.failed = failed
         return .ata(pages)
     }
 

@@ -87,16 +87,19 @@ package struct MDArray: Hashable, Sendable {
         case "raid1": 1
         case "raid4", "raid5": max(1, disks - 1)
         case "raid6": max(1, disks - 2)
-        // md.rst "layout" of raid10: near copies in the low byte, far (or offset) copies in the next.
-        case "raid10": max(1, disks - (max(1, layout & 0xFF) * max(1, layout >> 8 & 0xFF) - 1))
+        case "raid10": max(1, disks - (copies - 1))
         default: disks
         }
     }
 
+    /// md.rst "layout" of raid10: near copies in the low byte, far (or offset) copies in the next.
+    private var copies: Int { max(1, layout & 0xFF) * max(1, layout >> 8 & 0xFF) }
+
     /// The kernel serves nothing from it any more, or could not start it.
     private var isBroken: Bool { state == "broken" || state == "inactive" }
 
-    package var isFailed: Bool { isBroken || (level != "raid10" && working < needed) }
+    /// A raid10 may live with fewer than `needed`, as long as they have room for one copy.
+    package var isFailed: Bool { isBroken || (level == "raid10" ? working * copies < disks : working < needed) }
 
     package var redundancy: Redundancy { Redundancy(members: disks, working: working, needed: needed) }
 }

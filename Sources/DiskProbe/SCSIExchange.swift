@@ -33,12 +33,21 @@ struct SCSIExchange {
 
     /// The data of a command; nil if the device does not give it.
     func data(_ command: SCSICommand) throws(Failure) -> [UInt8]? {
+        var failed: [String] = []
+        return try data(command, named: "", failed: &failed)
+    }
+
+    /// The same of what the device says that it has. Only an illegal request is "not so after all".
+    ///
+    /// - Parameter failed: takes the name if the device tried, and could not.
+    func data(_ command: SCSICommand, named name: String, failed: inout [String]) throws(Failure) -> [UInt8]? {
         do throws(Failure) {
             let data = try send(command).answer.data
             return data.isEmpty ? nil : data
         } catch {
-            if case .denied = error { return nil }
-            throw error
+            guard case .denied(_, let sense) = error else { throw error }
+            if sense?.key != 5 { failed.append(name) }
+            return nil
         }
     }
 

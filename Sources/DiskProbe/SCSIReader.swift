@@ -26,7 +26,7 @@ struct SCSIReader {
             guard inquiry[0] == 0 || inquiry[0] == 0x0E else {
                 return .unread(.unsupported, "\(path) is no disk (SCSI device type \(inquiry[0] & 0x1F)).")
             }
-            let offered = try pages(.vitalProductData(page: 0x00), from: 4)
+            let offered = Self.codes(try exchange.data(.vitalProductData(page: 0x00)))
             if isATA(inquiry) || offered.contains(0x89) {
                 do throws(SCSIExchange.Failure) {
                     return try ATAReader(exchange: exchange, path: path, isInUse: isInUse).read()
@@ -55,10 +55,13 @@ struct SCSIReader {
         if let sense = pages.requestSense.flatMap({ SenseData($0) }), sense.isAsleep { return asleep }
         let refusal = try whyNotReady()
         if refusal?.isAsleep == true { return asleep }
-        let logs = try self.pages(.logSense(page: 0x00), from: 4)
+        var failed: [String] = []
+        let logs = Self.codes(try exchange.data(.logSense(page: 0x00), named: "its list of logs", failed: &failed))
         for page: UInt8 in [0x02, 0x03, 0x05, 0x0D, 0x10, 0x11, 0x2F] where logs.contains(page) {
-            pages.logs[page] = try exchange.data(.logSense(page: page))
+            let name = "log page \(String(page, radix: 16))h"
+            pages.logs[page] = try exchange.data(.logSense(page: page), named: name, failed: &failed)
         }
+        pages.failed = failed
         pages.grownDefectHeader = try exchange.data(.grownDefectHeader)
         let answer = DriveAnswer.scsi(pages)
         // Its pages may still say that all is well; that it has failed is worth more than that it cannot be used.
@@ -82,9 +85,9 @@ struct SCSIReader {
     }
 
     /// A list of page codes behind a 4-byte header whose last two bytes are its length (SPC-4 sections 7.8.14 and 7.3.17).
-    private func pages(_ command: SCSICommand, from start: Int) throws(SCSIExchange.Failure) -> Set<UInt8> {
-        guard let data = try exchange.data(command), data.count > start else { return [] }
+    private static func codes(_ data: [UInt8]?) -> Set<UInt8> {
+        guard let data, data.count > 4 else { return [] }
         let length = Int(data[2]) << 8 | Int(data[3])
-        return Set(data[start...].prefix(length))
+        return Set(data[4...].prefix(length))
     }
 }

@@ -60,6 +60,7 @@ extension ATAPages {
                 report.loggedErrors = errors.little(452, 2).map { Int($0) }
             }
         }
+        report.doubt = report.doubt ?? CounterTrouble.failed(failed)
         if passed == nil, smartThresholds == nil {
             report.gap = "The drive gave neither its own verdict nor its thresholds; read it again."
         }

@@ -8,6 +8,13 @@ package enum CounterTrouble {
         return "The report gives no whole number for \(names.prefix(4).joined(separator: ", ")); read the drive again."
     }
 
+    /// Of pages that a drive has and does not give; nil if there are none.
+    static func failed(_ names: [String]) -> String? {
+        guard !names.isEmpty else { return nil }
+        return
+            "The drive fails to give \(names.prefix(4).joined(separator: ", ")); read it with smartctl -x to see why."
+    }
+
     /// Of an attribute table; nil if there are none.
     package static func unreadRows(_ count: Int) -> String? {
         guard count > 0 else { return nil }

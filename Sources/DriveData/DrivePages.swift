@@ -12,6 +12,8 @@ package struct ATAPages: Equatable, Sendable {
     package var errorLog: [UInt8]?
     /// SMART RETURN STATUS: true passed, false a threshold is exceeded, nil if the drive or bridge did not say.
     package var passed: Bool?
+    /// What the drive says that it has, and failed to give, in words.
+    package var failed: [String] = []
 
     package init(
         identify: [UInt8], smartData: [UInt8]? = nil, smartThresholds: [UInt8]? = nil, selfTestLog: [UInt8]? = nil,
@@ -52,6 +54,8 @@ package struct SCSIPages: Equatable, Sendable {
     package var requestSense: [UInt8]?
     /// READ DEFECT DATA (12) header of the grown list, or nil.
     package var grownDefectHeader: [UInt8]?
+    /// What the drive says that it has, and failed to give, in words.
+    package var failed: [String] = []
 
     package init(
         inquiry: [UInt8], vitalProductData: [UInt8: [UInt8]] = [:], logs: [UInt8: [UInt8]] = [:],

@@ -112,14 +112,14 @@ package struct NVMeReport: DriveReport, Equatable, Sendable {
             "The health log gives \(availableSpare) percent of spare; it cannot be believed: read the controller again."
     }
 
-    /// No counter of log page 02h is longer than 16 bytes.
+    /// No counter of log page 02h is longer than 16 bytes, and one with their highest bit set is all ones.
     private var absurd: String? {
         CounterTrouble.absurd(
             [
                 ("percentage used", percentageUsed), ("media errors", mediaErrors),
                 ("error log entries", errorLogEntries),
                 ("unsafe shutdowns", unsafeShutdowns), ("power on hours", powerOnHours), ("power cycles", powerCycles),
-            ], limit: 0x1p128)
+            ], limit: 0x1p127)
     }
 
     private var whatIsMissing: String? {

@@ -18,6 +18,7 @@ extension SCSIPages {
         }
         readSense(into: &report)
         readDefects(into: &report)
+        report.doubt = CounterTrouble.failed(failed)
         return report
     }
 

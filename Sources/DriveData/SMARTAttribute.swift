@@ -66,6 +66,9 @@ package struct SMARTRawValue: Equatable, Sendable {
         return bits.map { packing.unpack($0) }
     }
 
+    /// Of 48 or of 32 bits: what a register reads that nobody answers for.
+    var isAllOnes: Bool { [0xFFFF_FFFF_FFFF, 0xFFFF_FFFF].contains(count(.whole)) }
+
     private enum Printed {
         case plain(UInt64)
         case words([UInt64])

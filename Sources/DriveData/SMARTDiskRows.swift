@@ -3,9 +3,14 @@ internal import HealthModel
 /// Attributes of rotating disks, and those that solid-state drives share with them.
 enum SMARTDiskRows {
     private static let sff = "SFF-8035i revision 2 and the vendors' SMART attribute lists"
-    private static let packedCounts: Set<DriveFamily> = [.hitachiDisk, .toshibaDisk, .fujitsuDisk, .otherDisk]
+    private static let packedCounts: Set<DriveFamily> = [
+        .hitachiDisk, .toshibaDisk, .fujitsuDisk, .otherDisk, .otherSSD,
+    ]
     /// Of 5, 9, 10, 12, 194, 197, 198 and 199 every maker of disks says the same; only the packing differs.
     private static let disks = DriveFamily.disks
+    /// Of 5, 197 and 198 the makers of solid-state drives say it too, and smartctl names them so where it knows no better.
+    /// SandForce packs a rate into 198, and some of the smaller makers count reads there (drivedb.h).
+    private static let counting = all.subtracting([.unknown, .sandForceSSD])
     private static let all = Set(DriveFamily.allCases)
 
     static let rows: [SMARTAttributeTable.Row] = [
@@ -18,7 +23,7 @@ enum SMARTDiskRows {
             names: [
                 "reallocated_sector_ct", "reallocated_sector_count", "reallocated_block_count", "re_assigned_block_ct",
             ],
-            ids: [5], numberedBy: disks, source: sff),
+            ids: [5], numberedBy: counting, source: sff),
         .init(
             .count(.pendingSectors), names: ["current_pending_sector"], ids: [197], families: [.otherDisk],
             packing: .low16, source: "an unknown maker may pack; the low word is the count with all who do"),
@@ -32,11 +37,11 @@ enum SMARTDiskRows {
                 "pending_sector_count",
                 "total_pending_sectors",
             ],
-            ids: [197], numberedBy: disks, source: sff),
+            ids: [197], numberedBy: counting, source: sff),
         .init(
             .count(.offlineUncorrectable),
             names: ["offline_uncorrectable", "off_line_uncorrectable", "total_offl_uncorrectabl"], ids: [198],
-            numberedBy: disks, source: sff),
+            numberedBy: counting.subtracting([.otherSSD]), source: sff),
         .init(
             .count(.reportedUncorrectable), names: ["reported_uncorrect"], ids: [187], families: packedCounts,
             packing: .low16, source: "Hitachi: the count in the low word"),
@@ -46,7 +51,8 @@ enum SMARTDiskRows {
                 "reported_uncorrect", "uncorrectable_error_cnt", "reported_ue_counts", "uncorrectable_error_count",
                 "uncorrectable_ecc_ct",
             ],
-            ids: [187], numberedBy: [.seagateDisk, .samsungSSD, .micronSSD, .intelSSD, .sandForceSSD, .kingstonSSD],
+            ids: [187],
+            numberedBy: [.seagateDisk, .samsungSSD, .micronSSD, .intelSSD, .sandForceSSD, .kingstonSSD, .sanDiskSSD],
             source: "Seagate SMART attribute annex; Samsung and Intel SSD data sheets"),
         .init(
             .count(.endToEndErrors), names: ["end_to_end_error", "end_to_end_error_count"], ids: [184],

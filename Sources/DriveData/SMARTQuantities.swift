@@ -41,7 +41,7 @@ struct SMARTQuantities {
         case .ignored: break
         case .count(let name):
             // Two attributes may tell the same (170 and 232, 175 and 181): the worse one counts.
-            guard let count = attribute.rawValue.count(row.packing) else {
+            guard let count = attribute.rawValue.count(row.packing), !attribute.rawValue.isAllOnes else {
                 unreadable.append("\(attribute.id) \(attribute.name ?? name.rawValue)")
                 return
             }
@@ -53,7 +53,7 @@ struct SMARTQuantities {
             // Beyond a hundred years it is packed in a way that we do not know.
             if hours < 876_000 { put(.powerOnHours, hours.rounded(.down), .hours, kind: .counter) }
         case .enduranceLeft: addEndurance(attribute.normalizedValue.map { 100 - Double(min($0, 100)) })
-        case .enduranceUsed: addEndurance(attribute.normalizedValue.map { Double($0) })
+        case .enduranceUsed: addEndurance(countedUp(attribute))
         case .enduranceLeftRaw: addEndurance(percent(attribute).map { 100 - min($0, 100) })
         case .enduranceUsedRaw: addEndurance(percent(attribute))
         case .spareLeft: addSpare(attribute)
@@ -113,6 +113,13 @@ struct SMARTQuantities {
         guard let used else { return }
         if standardUsed, ![.samsungSSD, .intelSSD, .micronSSD, .sandForceSSD].contains(family) { return }
         raise(Quantity(.enduranceUsed, used, .percent))
+    }
+
+    /// Some firmware leaves the normalised value at 100 for life. The raw value is three words of percent and hundredths then as
+    /// well, of which the worst counts.
+    private func countedUp(_ attribute: SMARTAttribute) -> Double? {
+        guard attribute.normalizedValue == 100 else { return attribute.normalizedValue.map { Double($0) } }
+        return attribute.rawValue.count(.whole).map { Double(max($0 >> 8 & 0xFF, $0 >> 24 & 0xFF, $0 >> 40 & 0xFF)) }
     }
 
     /// A raw percentage; what is beyond a byte is packed otherwise.

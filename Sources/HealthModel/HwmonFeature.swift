@@ -54,6 +54,8 @@ package struct HwmonFeature: Hashable, Sendable {
     package var index: Int
     /// What the board's maker or sensors.conf calls it; nil if nobody named it.
     package var label: String?
+    /// What the driver calls it, where sensors.conf may have given it another label.
+    package var driverLabel: String?
     /// By the rest of the file's name: "input", "max", "crit_alarm". Flags are 0 and 1.
     package var values: [String: Double]
 
@@ -72,7 +74,7 @@ package struct HwmonFeature: Hashable, Sendable {
             kind: kind.componentKind, id: "\(chip)/\(feature)", name: "\(chip) \(label ?? feature)")
         let belief = HwmonPlausibility(self)
         var measurement = Measurement(component: component, identity: ["chip": chip], states: belief.states)
-        if HwmonPlausibility.digitalSources.contains(label ?? "") { measurement.identity["source"] = "processor" }
+        if HwmonPlausibility.isToldByProcessor(self) { measurement.identity["source"] = "processor" }
         if let input = belief.input {
             measurement.quantities = [Quantity(.input, input, kind.unit, limits: belief.limits)]
         }

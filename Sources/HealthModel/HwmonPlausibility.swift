@@ -22,9 +22,9 @@ package struct HwmonPlausibility: Equatable, Sendable {
     /// From here on a board chip's temperature is an open input: boards switch themselves off before.
     /// Source: seen on nct6775 and it87 boards with nothing at the pin (108 to 128 celsius).
     package static let openThermistor = 108.0
-    /// Labels of what the processor tells a board chip over a bus: there is no thermistor that could be open.
+    /// How the labels begin of what the processor tells a board chip over a bus: there is no thermistor that could be open.
     /// Source: drivers/hwmon/nct6775-core.c.
-    static let digitalSources: Set<String> = ["PECI Agent 0", "PECI Agent 1", "TSI0_TEMP"]
+    private static let digitalSources = ["PECI Agent ", "TSI", "SMBUSMASTER "]
     /// Half-open range of what a part of a running node can have. Source: Tjunction of silicon is at most 125.
     package static let possibleTemperatures = -40.0..<150.0
     /// Ends of a signed and of an unsigned byte (Documentation/hwmon/lm90.rst: 127 and -128 are an open diode).
@@ -36,6 +36,10 @@ package struct HwmonPlausibility: Equatable, Sendable {
     package static func isBoardChip(_ chip: String) -> Bool {
         let name = chip.lowercased()
         return boardChips.contains { name.hasPrefix($0) }
+    }
+
+    static func isToldByProcessor(_ feature: HwmonFeature) -> Bool {
+        digitalSources.contains { (feature.driverLabel ?? feature.label)?.hasPrefix($0) == true }
     }
 
     package init(_ feature: HwmonFeature) {
@@ -86,7 +90,7 @@ package struct HwmonPlausibility: Equatable, Sendable {
             // processor or drive that reads a byte's end and calls it critical is not read at all.
             if byteEnds.contains(value) { return isBoardChip || feature.claims.isEmpty }
             guard isBoardChip else { return false }
-            let open = digitalSources.contains(feature.label ?? "") ? possibleTemperatures.upperBound : openThermistor
+            let open = isToldByProcessor(feature) ? possibleTemperatures.upperBound : openThermistor
             return value >= open || value < possibleTemperatures.lowerBound || (value == 0 && hasNoLimits)
         case .fan:
             // Without a minimum nobody expects a fan there. One that is expected and stands is a fault.

@@ -5,7 +5,7 @@ import HealthModel
 /// Runs a program to its end, within a deadline, without a thread that waits.
 ///
 /// The child has a session of its own, a minimal environment, "/" as its working directory, nothing on standard input,
-/// every signal at its default, and no descriptor of ours. At the deadline its whole process group is killed. A process
+/// every signal at its default, and no descriptor of ours. At the deadline its whole session is killed. A process
 /// that is in an uninterruptible sleep cannot be killed: it is abandoned, said to be stuck, and reaped when it ends.
 package enum ChildProcess {
     /// Where programs are looked for by what runs a shell script; LC_ALL so that numbers are written with a point.

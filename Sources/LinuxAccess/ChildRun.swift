@@ -14,7 +14,7 @@ struct ChildRun: Sendable {
     /// to give back.
     var grace = Duration.seconds(2)
     /// The seam for tests: user space cannot refuse SIGKILL.
-    var kill: @Sendable (RunningChild) -> Void = { $0.killGroup() }
+    var kill: @Sendable (RunningChild) -> Void = { $0.killSession() }
 
     /// SIGTERM goes first, and SIGKILL only when that did not end it.
     var asksFirst = false
@@ -52,7 +52,7 @@ struct ChildRun: Sendable {
                 // Nobody waits any more.
                 switch result {
                 case .success(let child):
-                    child.killGroup()
+                    child.killSession()
                     child.abandon(then: ended)
                 case .failure: ended?()
                 }
@@ -94,7 +94,14 @@ struct ChildRun: Sendable {
             if let takesOutput, !output.bytes.isEmpty { takesOutput(output.taken()) }
             let complaint = Self.lastLine(errors.bytes)
             if output.isOverrun { return (await giveUp(child) ? .overlong : .silent(isStuck: true), complaint) }
-            if hasEnded { return (Self.end(status: child.reap(), output: output.bytes), complaint) }
+            if hasEnded {
+                // What it left behind.
+                if child.lastToEnd != nil, await !isGoneInTime(child, after: kill) {
+                    child.abandon(then: whenStuckEnds)
+                    return (.silent(isStuck: true), complaint)
+                }
+                return (Self.end(status: child.reap(), output: output.bytes), complaint)
+            }
             let wait = PendingWait()
             wait.arm(child.ending, for: .reading)
             if output.isOpen { wait.arm(child.output, for: .reading) }
@@ -112,14 +119,8 @@ struct ChildRun: Sendable {
     /// Kills it; false if it cannot be killed, and then it is reaped whenever it ends.
     private func giveUp(_ child: RunningChild) async -> Bool {
         var isGone = false
-        if asksFirst {
-            child.askGroupToEnd()
-            isGone = await isGoneInTime(child)
-        }
-        if !isGone {
-            kill(child)
-            isGone = await isGoneInTime(child)
-        }
+        if asksFirst { isGone = await isGoneInTime(child) { $0.askGroupToEnd() } }
+        if !isGone { isGone = await isGoneInTime(child, after: kill) }
         if isGone {
             _ = child.reap()
         } else {
@@ -128,15 +129,20 @@ struct ChildRun: Sendable {
         return isGone
     }
 
-    private func isGoneInTime(_ child: RunningChild) async -> Bool {
+    /// Of the child and all that it started.
+    private func isGoneInTime(_ child: RunningChild, after signal: @escaping @Sendable (RunningChild) -> Void) async
+        -> Bool
+    {
         let limit = MonotonicClock.now().advanced(by: grace)
         // A task of its own: the caller's may be cancelled, and then no wait would take any time.
         return await Task {
-            while !child.hasEnded {
+            while let ending = child.lastToEnd {
+                // Each time: one of them may have started another meanwhile.
+                signal(child)
                 let wait = PendingWait()
-                wait.arm(child.ending, for: .reading)
+                wait.arm(ending, for: .reading)
                 wait.arm(deadline: limit)
-                guard await wait.outcome() == .ready else { return child.hasEnded }
+                guard await wait.outcome() == .ready else { return child.lastToEnd == nil }
             }
             return true
         }.value

@@ -42,10 +42,13 @@ struct BondMemberState: Equatable, Sendable {
     /// nil where the bond says nothing.
     var link: MonitoredLink?
     var failures: UInt32?
+    /// LACP hears no partner on it (IEEE 802.1AX, Actor_Oper_Port_State: Defaulted), and the bond uses other members.
+    var isLeftOut: Bool
 
     init(_ attributes: NetlinkAttributes) {
         role = attributes.number(1).flatMap(Role.init(rawValue:))
         link = attributes.number(2).flatMap(MonitoredLink.init(rawValue:))
         failures = attributes.number(3)
+        isLeftOut = role == .backup && (attributes.number(7, as: UInt8.self) ?? 0) & 0x40 != 0
     }
 }

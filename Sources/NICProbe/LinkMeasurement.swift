@@ -51,6 +51,7 @@ struct LinkMeasurement {
         } else {
             states.insert(isExpected ? .carrierLost : .unconnected)
         }
+        if isHeldBack { states.insert(.reportedWarning) }
         if settings?.duplex == .half { states.insert(.halfDuplex) }
         if let speed = settings?.speed, speed < max(settings?.negotiable ?? 0, fastestMate ?? 0) {
             states.insert(.linkSlow)
@@ -66,6 +67,12 @@ struct LinkMeasurement {
         // An unconnected module has no light to receive.
         if !states.contains(.unconnected) { states.formUnion(opticStates) }
         return states
+    }
+
+    /// It has carrier and passes nothing, where something is to run over it: it waits for 802.1X, or for the end of a test
+    /// (Documentation/networking/operstates.rst).
+    private var isHeldBack: Bool {
+        link.hasCarrier && [.dormant, .testing].contains(link.operationalState) && topology.hasRole(link)
     }
 
     /// Whether carrier is missed: it was there since the driver started, or something is to run over this link. A port that
@@ -169,6 +176,10 @@ struct LinkMeasurement {
 
     private var notes: [String] {
         var notes = details.notes
+        if isHeldBack { notes.append("It has carrier, and its operational state is \(link.operationalState).") }
+        if link.hasCarrier, link.bondMember?.isLeftOut == true {
+            notes.append("Its switch port does not answer LACP, so that the bond leaves it out.")
+        }
         if case .unmonitored(_, let why) = details.module { notes.append(why) }
         if case .notPermitted = details.module {
             notes.append("The levels of its module may not be read: that takes CAP_NET_ADMIN.")

@@ -134,7 +134,7 @@ struct LinkTopology {
 
     /// Whether a bond can use this member.
     static func works(_ member: Link) -> Bool {
-        guard member.isAdministrativelyUp, member.hasCarrier else { return false }
+        guard member.isAdministrativelyUp, member.hasCarrier, member.bondMember?.isLeftOut != true else { return false }
         return switch member.bondMember?.link {
         case .down, .failing, .returning: false
         case .up, nil: true

@@ -27,6 +27,8 @@ struct ChipFeature: Equatable {
     var kind: HwmonFeature.Kind
     var index: Int
     var label: String?
+    /// As the driver has it, whatever sensors.conf says.
+    var driverLabel: String?
     /// By the rest of the file's name: "input", "crit_alarm".
     var subfeatures: [String: ChipSubfeature] = [:]
 }

@@ -27,6 +27,7 @@ struct ChipReading {
     func measure(_ library: any ChipLibrary) -> Measurement? {
         var hwmon = HwmonFeature(
             chip: feature.chip, kind: feature.kind, index: feature.index, label: feature.label, values: knownLimits)
+        hwmon.driverLabel = feature.driverLabel
         // A power meter may only have the average; where there is both, the input is the fresher one.
         let source = feature.subfeatures["input"] ?? feature.subfeatures["average"]
         var failure: ChipReadError?

@@ -117,6 +117,9 @@ final class LibSensors: ChipLibrary {
                 if text != "\(parsed.kind.rawValue)\(parsed.index)", !text.isEmpty { entry.label = text }
                 csensors_free_label(label)
             }
+            if parsed.kind == .temperature {
+                entry.driverLabel = KernelFile.line("\(directory)/temp\(parsed.index)_label")
+            }
             var subnumber: Int32 = 0
             while let subfeature = sensors_get_all_subfeatures(chip, feature, &subnumber) {
                 guard subfeature.pointee.flags & UInt32(SENSORS_MODE_R) != 0, let named = subfeature.pointee.name

@@ -7,6 +7,8 @@ struct FileSystems {
     let configuration: SystemConfiguration
     /// Mounts that were seen writable: "254:0 27" (device and mount, so that a new mount is a new start).
     private var seenWritable: Set<String> = []
+    /// Devices of the paths in `writes`.
+    private var writtenTo: Set<String> = []
     /// What each said when it was last asked, by the same key.
     private var answers: [String: Asked] = [:]
 
@@ -37,6 +39,7 @@ struct FileSystems {
             isForSpace.insert(mount.device)
             if !wanted.contains(where: { $0.device == mount.device }) { wanted.append(mount) }
         }
+        writtenTo = configuration.writes.isEmpty ? [] : isForSpace
         let asked = wanted.filter {
             FileSystemKind.canBeAsked($0, in: table)
                 && ($0.type == "xfs" || isForSpace.contains($0.device) && !$0.isReadOnly)
@@ -122,7 +125,8 @@ struct FileSystems {
     private func wish(for mount: Mount, intended: FileSystemTable?) -> String? {
         guard mount.isReadOnly, intended?.isReadOnly[mount.point] != true else { return nil }
         if seenWritable.contains(mount.key) { return "it was writable, and was remounted read-only" }
-        return intended?.isReadOnly[mount.point] == false ? "\(configuration.fileSystemTable) wants it writable" : nil
+        if intended?.isReadOnly[mount.point] == false { return "\(configuration.fileSystemTable) wants it writable" }
+        return writtenTo.contains(mount.device) ? "the workload writes there" : nil
     }
 
     /// ext4 keeps count in its superblock until it is repaired (Documentation/ABI/testing/sysfs-fs-ext4).

@@ -35,6 +35,23 @@ import Testing
                         selfTestLog: Answers.block(3), errorLog: Answers.block(4), passed: true)))
     }
 
+    @Test func aLogThatIsPromisedAndAbortedIsNamed() throws {
+        let answer = read(
+            Self.head + [
+                .check(Wire.powerMode, sense: Answers.registers(count: 0xFF)),
+                .data(Wire.identify, 512, Answers.identify()), .data(Wire.smartData, 512, Answers.block(1)),
+                .data(Wire.smartThresholds, 512, Answers.block(2)),
+                .check(Wire.smartStatus, sense: Answers.registers(middle: 0x4F, high: 0xC2)),
+                .check(Wire.selfTestLog, 512, sense: Answers.sense(0x0B, 0, 0)),
+                .data(Wire.errorLog, 512, Answers.block(4)),
+            ])
+        guard case .ata(let pages) = answer else {
+            Issue.record("\(answer)")
+            return
+        }
+        #expect(pages.failed == ["its self-test log"])
+    }
+
     @Test(arguments: [0x00, 0x01, 0x40] as [UInt8])
     func aSleepingDriveGetsNoFurtherCommand(mode: UInt8) throws {
         let answer = read(Self.head + [.check(Wire.powerMode, sense: Answers.registers(count: mode))])

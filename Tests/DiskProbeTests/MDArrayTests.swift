@@ -58,6 +58,14 @@ import Testing
         #expect(layers.carried(by: ["sdb"]).filter { $0.kind == .array }.map(\.isSpare) == [true])
     }
 
+    @Test(arguments: [(2, false), (3, true)]) func aRaid10WithoutRoomForOneCopyHasFailed(lost: Int, isFailed: Bool)
+        throws
+    {
+        let fixture = try FixtureTree()
+        try fixture.array("md0", level: "raid10", disks: 4, degraded: lost, members: [:])
+        #expect(try array(fixture).isFailed == isFailed)
+    }
+
     @Test func aCheckIsNoRebuild() throws {
         let fixture = try FixtureTree()
         try disks(fixture, ["sda", "sdb"])

@@ -54,6 +54,20 @@ import Testing
         }
     }
 
+    /// The verdict and the defect list alone would make it healthy.
+    @Test(arguments: [(4, true), (3, true), (5, false)] as [(UInt8, Bool)])
+    func aLogThatIsOfferedAndFailsIsADoubt(key: UInt8, isDoubt: Bool) throws {
+        let answer = read([
+            .data(Wire.inquiry, 36, inquiry), .data(Wire.page(0), 252, Answers.pages([0x00])),
+            .data(Wire.requestSense, 252, Answers.sense(0, 0, 0)), .good(Wire.testUnitReady),
+            .data(Wire.log(0x00), 252, Answers.pages([0x00, 0x03])),
+            .check(Wire.log(0x03), 252, sense: Answers.sense(key, 0x24, 0)),
+            .data(Wire.defects, 8, [0, 0x0C, 0, 0, 0, 0, 0, 0]),
+        ])
+        let made = answer.measurement(of: Component(kind: .drive, id: "sda", name: "sda"))
+        #expect(made.says(.partlyGarbled) == isDoubt && (made.condition == .answered) != isDoubt)
+    }
+
     @Test func aStoppedDriveIsNotStarted() throws {
         let answer = read(
             head + [

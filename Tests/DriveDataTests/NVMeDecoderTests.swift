@@ -50,8 +50,9 @@ import Testing
 
     @Test func countersOf128BitsDoNotWrap() {
         let ones = [UInt8](repeating: 0xFF, count: 16)
-        let value = Builder.measure(Builder.health(mediaErrors: ones))[.mediaErrors] ?? 0
-        #expect(value > 3.4e38 && value.isFinite)
+        #expect(Builder.measure(Builder.health(mediaErrors: ones)).condition == .garbled)
+        let value = Builder.measure(Builder.health(mediaErrors: ones.dropLast() + [0x3F]))[.mediaErrors] ?? 0
+        #expect(value > 8.5e37 && value.isFinite)
         let high = [UInt8](repeating: 0, count: 8) + [1]
         #expect(Builder.measure(Builder.health(mediaErrors: high))[.mediaErrors] == 18_446_744_073_709_551_616)
     }

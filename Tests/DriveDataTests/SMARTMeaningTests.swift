@@ -104,6 +104,26 @@ import Testing
         #expect(made[.enduranceUsed] == used)
     }
 
+    /// Raw pages have no names.
+    @Test(arguments: ["Nobody SSD", "SanDisk SD8SB8U", "KINGSTON SEDC500M"])
+    func lostSectorsOfASolidStateDriveCountWithoutNames(model: String) {
+        let made = measured([5, 187, 197, 198].map { attribute($0, nil, "500") }, model: model, rotation: 0)
+        #expect(made[.offlineUncorrectable] == (model == "Nobody SSD" ? nil : 500))
+        for name: QuantityName in [.reallocatedSectors, .reportedUncorrectable, .pendingSectors] {
+            #expect(made[name] == 500, "\(name)")
+        }
+    }
+
+    @Test(arguments: [("0x0f5704100f57", 15.0), ("0x640028006400", 100), ("25600 25600 25600", 100)])
+    func wearThatStaysAtAHundredIsReadFromTheRawValue(raw: String, used: Double) {
+        #expect(measured([attribute(230, nil, raw)], model: "SanDisk SSD", rotation: 0)[.enduranceUsed] == used)
+    }
+
+    @Test(arguments: ["281474976710655", "4294967295"]) func aCounterOfAllOnesIsNoCount(raw: String) {
+        let made = measured([attribute(197, "Current_Pending_Sector", raw)], model: "ST2000DM006")
+        #expect(made[.pendingSectors] == nil && made.says(.partlyGarbled))
+    }
+
     @Test func wearOfAnUnknownVendorIsNotGuessedFromANumber() {
         for id: UInt8 in [177, 202, 230, 231, 233] {
             let made = measured(

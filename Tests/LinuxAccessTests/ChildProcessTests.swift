@@ -101,6 +101,37 @@ import Testing
         }
     }
 
+    /// timeout(1) makes a process group of its own.
+    @Test(.timeLimit(.minutes(1))) func whatLeftTheGroupIsKilledToo() async throws {
+        let fifo = try Fifo()
+        let inner = "echo \\$\\$ > \(fifo.path); exec sleep 1000"
+        let run = run("/bin/sh", ["-c", "timeout 1000 sh -c \"\(inner)\"; true"], deadline: .seconds(60))
+        let work = Task { await run.end().end }
+        let pid = try #require(Int32(await fifo.line()))
+        work.cancel()
+        #expect(await work.value == .silent(isStuck: false))
+        #expect(Fifo.hasEnded(pid))
+    }
+
+    /// A script whose tool hangs in the kernel: the shell ends, by our signal or by itself, and the tool does not.
+    @Test(.timeLimit(.minutes(1)), arguments: ["wait", "exit"])
+    func aDescendantThatCannotBeKilledMakesItStuck(last: String) async throws {
+        let fifo = try Fifo()
+        let (ends, continuation) = AsyncStream.makeStream(of: Void.self)
+        var run = run(
+            "/bin/sh", ["-c", "sleep 1000 >/dev/null 2>&1 & echo $! > \(fifo.path); \(last)"], deadline: .seconds(60))
+        run.grace = .milliseconds(200)
+        run.whenStuckEnds = { continuation.yield() }
+        run.kill = { _ = kill($0.process, SIGKILL) }
+        let work = Task { [run] in await run.end().end }
+        let pid = try #require(Int32(await fifo.line()))
+        if last == "wait" { work.cancel() }
+        #expect(await work.value == .silent(isStuck: true))
+        #expect(!Fifo.hasEnded(pid))
+        kill(pid, SIGKILL)
+        for await _ in ends { break }
+    }
+
     @Test func whatALeftBehindChildKeepsOpenHoldsNobodyUp() async {
         #expect(await shell("sleep 1000 & echo done") == .exited(code: 0, output: Array("done\n".utf8)))
     }

@@ -40,6 +40,7 @@ enum Frame {
         var name: String
         var isUp = true
         var hasCarrier = true
+        var isDormant = false
         var changes: UInt32 = 2
         var upCount: UInt32 = 1
         var master: Int32?
@@ -79,7 +80,7 @@ enum Frame {
         // IFLA_IFNAME
         bytes += attribute(3, part.name)
         // IFLA_OPERSTATE: up 6, down 2
-        bytes += attribute(16, UInt8(part.hasCarrier ? 6 : 2))
+        bytes += attribute(16, UInt8(part.isDormant ? 5 : part.hasCarrier ? 6 : 2))
         // IFLA_CARRIER, IFLA_CARRIER_CHANGES, IFLA_CARRIER_UP_COUNT
         bytes += attribute(33, UInt8(part.hasCarrier ? 1 : 0))
         bytes += attribute(35, part.changes)

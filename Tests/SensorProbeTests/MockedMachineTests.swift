@@ -40,6 +40,8 @@ import Testing
         A: temp1_input=112000\\n
         A: temp1_max=80000\\n
         A: temp1_alarm=1\\n
+        A: temp7_label=PECI Agent 0\\n
+        A: temp7_input=109000\\n
         A: in0_input=1000\\n
         A: in1_input=500\\n
         A: intrusion0_alarm=0\\n
@@ -104,6 +106,7 @@ import Testing
             """
             chip "nct6775-*"
                 label in0 "VCore"
+                label temp7 "CPU"
                 compute in0 @ * 2, @ / 2
                 ignore in1
             """, to: "sensors.conf")
@@ -172,7 +175,8 @@ struct MockedChips {
         #expect(
             Set(byID.keys) == [
                 "coretemp-isa-0000/temp1", "coretemp-isa-0000/temp2", "nct6775-isa-0290/fan1",
-                "nct6775-isa-0290/temp1", "nct6775-isa-0290/in0", "nct6775-isa-0290/intrusion0",
+                "nct6775-isa-0290/temp1", "nct6775-isa-0290/temp7", "nct6775-isa-0290/in0",
+                "nct6775-isa-0290/intrusion0",
             ])
         let package = try #require(byID["coretemp-isa-0000/temp1"])
         #expect(package.component.name == "coretemp-isa-0000 Package id 0")
@@ -182,6 +186,11 @@ struct MockedChips {
         #expect(byID["coretemp-isa-0000/temp2"]?.condition == .garbled)
         #expect(byID["nct6775-isa-0290/fan1"]?[.input] == 1200)
         #expect(byID["nct6775-isa-0290/temp1"]?.states == [.unconnected])
+        // What the processor tells is that under any label.
+        let told = try #require(byID["nct6775-isa-0290/temp7"])
+        #expect(
+            told.component.name == "nct6775-isa-0290 CPU" && told.identity["source"] == "processor"
+                && told[.input] == 109)
         #expect(byID["nct6775-isa-0290/in0"]?.component.name == "nct6775-isa-0290 VCore")
         #expect(byID["nct6775-isa-0290/in0"]?[.input] == 2)
     }
@@ -200,7 +209,7 @@ struct MockedChips {
         #expect(hot.next == .seconds(5))
         try FileManager.default.removeItem(atPath: "\(directory)/sys/class/hwmon/hwmon0")
         let rest = await sense.read(.due)
-        #expect(rest.sweep && rest.measurements.count == 4)
+        #expect(rest.sweep && rest.measurements.count == 5)
         #expect(rest.measurements.allSatisfy { $0.component.id.hasPrefix("nct6775") })
     }
 

@@ -36,6 +36,15 @@ import Testing
         #expect(root.says(.remountedReadOnly) && !root.says(.readOnly) && !root.says(.madeReadOnly))
     }
 
+    /// Mounted by the cluster and so not in fstab, and read-only before this service first looked.
+    @Test func whereTheWorkloadWritesReadOnlyIsNotWell() async throws {
+        let tree = try SystemTree()
+        try tree.mounts(["22 1 8:1 / / rw - ext4 /dev/sda1 rw", "30 22 0:44 / /srv ro - btrfs /dev/sdb1 ro"])
+        #expect(await tree.sense().read(.sweep).measurement("/srv")?.states == [.readOnly])
+        let told = await tree.sense { $0.writes = ["/srv/data"] }.read(.sweep)
+        #expect(told.measurement("/srv")?.states == [.madeReadOnly])
+    }
+
     /// Somebody rescues data from an old disk, or keeps a volume of backups read-only between two runs.
     @Test func oldErrorsAndAVolumeThatWasClosedAreNoNews() async throws {
         let tree = try SystemTree()

@@ -10,11 +10,11 @@ extension SmartctlLines {
         report.percentageUsed = deviceStatistic("Percentage Used Endurance Indicator")
         if let last = rows.lastIndex(where: { $0 != nil }), isCut(after: last) {
             report.doubt = "The report ends within its attribute table; it was cut: save all of what smartctl prints."
-        } else if !report.attributes.isEmpty {
+        } else if !report.attributes.isEmpty || endsWithinLine {
             report.doubt = cut
         }
         // Half a row at the end is told by the cut.
-        report.doubt = report.doubt ?? unreadRows(rows)
+        report.doubt = report.doubt ?? unreadRows(rows) ?? unreadVerdict
         let verdictIsOwn = !lines.contains { $0.contains("based on an Attribute check") }
         report.take(SmartctlDamage(lines), verdictIsOwn: verdictIsOwn)
         return report

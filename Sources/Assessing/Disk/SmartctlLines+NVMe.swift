@@ -23,7 +23,7 @@ extension SmartctlLines {
         report.warningTemperature = number("Warning  Comp. Temp. Threshold") ?? number("Warning Comp. Temp. Threshold")
         report.criticalTemperature = number("Critical Comp. Temp. Threshold")
         report.selfTests = nvmeSelfTests
-        report.doubt = report.doubt ?? cut
+        report.doubt = report.doubt ?? cut ?? unreadVerdict
         return report
     }
 

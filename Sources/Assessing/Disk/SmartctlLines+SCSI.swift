@@ -31,7 +31,7 @@ extension SmartctlLines {
             report.unreadable.append("errors of \(name)")
         }
         // Without a verdict it may be a volume of a controller, and that is the better sentence.
-        if passed != nil { report.doubt = report.doubt ?? cut }
+        report.doubt = report.doubt ?? (passed == nil ? unreadVerdict : cut)
         return report
     }
 

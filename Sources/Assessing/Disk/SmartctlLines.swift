@@ -84,14 +84,23 @@ struct SmartctlLines {
         return identity
     }
 
-    /// PASSED, FAILED!, OK; nil for what is neither ("UNKNOWN!").
+    private var verdict: String? {
+        value("SMART overall-health self-assessment test result", "SMART Health Status")?.uppercased()
+    }
+
+    /// PASSED, FAILED!, OK, or the words of a SCSI drive's sense code; nil for what is none of these ("UNKNOWN!").
     var passed: Bool? {
-        guard let word = value("SMART overall-health self-assessment test result", "SMART Health Status") else {
-            return nil
-        }
-        let upper = word.uppercased()
-        if upper.hasPrefix("PASSED") || upper == "OK" { return true }
-        return upper.hasPrefix("UNKNOWN") || upper.isEmpty ? nil : false
+        guard let verdict else { return nil }
+        if verdict.hasPrefix("PASSED") || verdict == "OK" { return true }
+        if verdict.hasPrefix("FAIL") { return false }
+        let isSense = value("SMART Health Status") != nil && verdict.count > 2 && verdict.readsAsWords
+        return isSense && !verdict.hasPrefix("UNKNOWN") ? false : nil
+    }
+
+    /// One sentence if a verdict is begun and is none.
+    var unreadVerdict: String? {
+        guard let verdict, passed == nil, !verdict.hasPrefix("UNKNOWN") else { return nil }
+        return "The drive's own verdict is cut or garbled in the report; save all of what smartctl prints."
     }
 
     /// Lines that may say why nothing was read.

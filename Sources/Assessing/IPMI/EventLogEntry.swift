@@ -19,6 +19,8 @@ struct EventLogEntry {
     /// What it says, or of what, cannot be read. An event without words, or of numbers, is one that the tool has none
     /// for.
     var isDamaged: Bool {
+        // No record has this number: it stands for the last one (IPMI 2.0 section 31.5).
+        if recordID == 0xFFFF { return true }
         if sensor.isDamaged || event.isDamaged || (type?.isDamaged ?? false) { return true }
         return !event.isEmpty && !event.readsAsWords && !event.contains(where: { $0.isNumber })
     }

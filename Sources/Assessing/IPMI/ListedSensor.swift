@@ -43,6 +43,8 @@ struct ListedSensor {
         var doubts = Doubts(about: component)
         for sentence in troubles { doubts.add(sentence) }
         guard status != .absent else { return doubts.readings }
+        // Not FFh: `ipmitool sdr` prints the byte of the reading there, which a good discrete sensor may leave so.
+        if let stateBits, [0x7FFF, 0xFFFF].contains(stateBits) { doubts.add("its state is all ones") }
         var bits = thresholdBits(kind)
         var words: [String] = []
         var eventType: Int?

@@ -74,11 +74,13 @@ enum KernelDrives {
         guard port.count > 3, port.dropFirst(3).allSatisfy({ $0.isNumber }) else { return }
         if line.has("{ unc") || line.has(" unc ") {
             report.change(.drive, port, because: line) { $0.say(.kernelMediumError) }
-        } else if line.hasAny("disabled", "detaching", "reset failed, giving up") {
+        } else if line.has("\(word) disabled") || line.hasAny("disable device", "detaching", "reset failed, giving up")
+        {
+            // Not a port, or a feature, that is disabled.
             report.change(.drive, port, because: line) { $0.say(.driveOffline) }
         } else if line.hasAny(
             "exception emask", "failed command", "hard resetting link", "comreset failed", "limiting sata link speed",
-            "failed to identify")
+            "failed to identify", "disabled due to excessive errors")
         {
             report.change(.drive, port, because: line) { $0.say(.kernelTransportError) }
         }

@@ -65,7 +65,13 @@ struct KernelLine {
         guard KernelLine.mayTell(line) else { return nil }
         text = String(decoding: line, as: UTF8.self)
         lowered = text.lowercased()
+        let program = lowered.split(separator: " ", maxSplits: 6).prefix(6).first { $0.hasSuffix(":") }
+        if let program, KernelLine.bystanders.contains(program.prefix { $0 != "[" && $0 != ":" }) { return nil }
     }
+
+    /// Programs that know nothing of hardware, and write what strangers typed or what a unit is called ("Started Machine Check
+    /// Exception Logging Daemon").
+    private static let bystanders: Set<Substring> = ["sshd", "sshd-session", "sudo", "su", "login", "cron", "systemd"]
 
     /// Most of it are bytes that no text has: what was to be written there is lost. Such is a file whose blocks never
     /// reached its disk.
@@ -102,7 +108,7 @@ struct KernelLine {
         "err", "fail", "edac", "mce:", "hardware", "link", "read-only", "readonly", "shut", "offline", "timeout",
         "timed out", "reset", "throttl", "temperature", "corrupt", "md/", "md:", "mdadm", "smartd", "out of mem",
         "blocked for", "lockup", "stall", "nmi", "degraded", "redundan", "sense", "dead", "abort", "watchdog", "panic",
-        "remov", "bond", "raid", "hang", "drbd", "supply", "fan ", "detach", "disabled", "interface", "polled",
+        "remov", "bond", "raid", "hang", "drbd", "supply", "fan ", "detach", "disable", "interface", "polled",
         "compromised", "administrator", "ipmievd", "hpasm", "amsd", "emask", "dpc:", "aer:", "machine check", "killing",
         "fault", "operational", "pcie link", "crash dump", "assert", "parity", "not responding", "crit)", "warn)",
         "/dead)", "bit set", "recovery mode", "resetting", "failing path", "reinstating path", "pciehp",

@@ -51,7 +51,10 @@ enum KernelMemory {
             "uncorrected (non-fatal)", "uncorrectable (non-fatal)", "severity=uncorrected", "dpc: containment")
         {
             report.change(.pciDevice, id, because: line) { $0.count(.uncorrectedErrors) }
-        } else if line.hasAny("severity=corrected", "corrected error received", "corrected error message received") {
+        } else if line.hasAny(
+            "severity=correct", "corrected error received", "corrected error message received",
+            " correctable error message received")
+        {
             report.change(.pciDevice, id, because: line) { $0.count(.correctedErrors) }
         }
     }

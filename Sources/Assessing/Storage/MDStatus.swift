@@ -85,6 +85,8 @@ private struct MDListing {
     private var level: String?
     private var isStated = false
     private var isCounted = false
+    /// It holds external metadata, and is always inactive.
+    private var isContainer = false
     /// Members that `mdadm --detail` says an array is made of.
     private var members: Int?
 
@@ -134,6 +136,8 @@ private struct MDListing {
             return
         }
         count(text)
+        // "external:imsm" is a container; the arrays in it name it by a path, "external:/md127/0" (md.rst, metadata_version).
+        if let first = text.cut(at: "super external:")?.after.first, first.isLetter { isContainer = true }
         if text.hasAny(["recovery =", "resync ="]) { part.say(.arrayRebuilding) }
     }
 
@@ -215,6 +219,7 @@ private struct MDListing {
     }
 
     var readings: [Reading] {
+        guard !isContainer else { return [] }
         var part = part
         var doubts = doubts
         let isCounted = isCounted || (!isDetail && MDListing.uncounted.contains(level ?? ""))
