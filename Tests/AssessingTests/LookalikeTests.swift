@@ -52,6 +52,60 @@ import Testing
         #expect(assessed(text).verdict == .unknown)
     }
 
+    @Test(arguments: [("Conf", "Online", Verdict.healthy), ("UConf", "Good", .healthy), ("Conf", "Failed", .failing)])
+    func storcli2TellsHealthByStatus(state: String, status: String, verdict: Verdict) {
+        let text = """
+            {"Controllers": [{"Command Status": {"CLI Version": "008.0004", "Controller": 0, "Status": "Success"},
+            "Response Data": {"Drive Information": [{"EID:Slt": "292:1", "State": "\(state)", "Status": "\(status)"}]}}]}
+            """
+        #expect(assessed(text).verdict(of: "292:1") == verdict)
+    }
+
+    @Test(arguments: [("OK", Verdict.healthy), ("Critical", .warning)])
+    func aRollupTellsOfWhatIsOnlyLinked(rollup: String, verdict: Verdict) {
+        let text = """
+            {"@odata.type": "#Storage.v1_8_0.Storage", "@odata.id": "/redfish/v1/Systems/1/Storage/RAID", "Name": "RAID",
+            "Status": {"State": "Enabled", "Health": "OK", "HealthRollup": "\(rollup)"}}
+            """
+        #expect(assessed(text).verdict == verdict)
+    }
+
+    @Test(arguments: [
+        ("2/0/0", "not installed", Verdict.healthy), ("2/0/0", "Optimal", .healthy), ("2/0/0", "Failed", .warning),
+        ("2/0/1", "Optimal", .warning), ("2/1/0", "Optimal", .failing),
+    ])
+    func arcconfOfTheControllerAlone(volumes: String, module: String, verdict: Verdict) {
+        let text = """
+            Controllers found: 1
+            Controller information
+               Controller Status                        : Optimal
+               Logical devices/Failed/Degraded          : \(volumes)
+               Controller ZMM Information
+               Status                                   : ZMM \(module)
+
+            Command completed successfully.
+
+            """
+        #expect(assessed(text).verdict == verdict)
+    }
+
+    @Test(arguments: [
+        (
+            "The system inlet temperature is greater than the upper critical threshold.",
+            "The system inlet temperature is within range."
+        ),
+        ("Drive 3 is removed from disk drive bay 1.", "Drive 3 is installed in disk drive bay 1."),
+        ("The chassis is open while the power is off.", "The chassis is closed while the power is off."),
+    ])
+    func anEventThatIsOver(begins: String, ends: String) {
+        let text = """
+            {"@odata.type": "#LogEntryCollection.LogEntryCollection", "Members": [
+            {"Id": "0", "Created": "2024-01-01T10:00:00Z", "EntryType": "SEL", "Severity": "Critical", "Message": "\(begins)"},
+            {"Id": "1", "Created": "2024-01-02T10:00:00Z", "EntryType": "SEL", "Severity": "OK", "Message": "\(ends)"}]}
+            """
+        #expect(assessed(text).verdict == .healthy)
+    }
+
     @Test func aSecondReportThatIsCutBeforeItsVerdictIsNotPassedOver() {
         let whole = """
             \(Self.ata) PASSED

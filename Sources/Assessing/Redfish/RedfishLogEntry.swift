@@ -159,7 +159,10 @@ struct SeverityLog {
         let severity = entry.severity.lowercased()
         let isBad = ["warning", "critical", "caution", "non-critical", "non-recoverable", "major", "minor", "error"]
             .contains(severity)
-        let isMemory = component(of: entry).kind == .memory
+        let kind = component(of: entry).kind
+        // A lid that was opened is no news of the hardware, as in the SEL.
+        guard kind != .intrusion else { return nil }
+        let isMemory = kind == .memory
         guard isBad else { return SeverityLog.graveState(text, isMemory: isMemory) }
         if isMemory, text.hasAny(["uncorrectable", "multi-bit", "multi bit"]) { return .uncorrectedEvent }
         if isMemory, text.hasAny(["correctable", "single-bit", "single bit"]) { return .correctedEvent }
@@ -210,7 +213,10 @@ struct SeverityLog {
 
 extension SeverityLog.Line {
     fileprivate var isGoodNews: Bool {
-        message.lowercased().hasAny(["redundant", "restored", "normal", "ok", "back in range", "operating properly"])
+        message.lowercased().hasAny([
+            "redundant", "restored", "normal", "ok", "back in range", "within range", "operating properly",
+            " is installed",
+        ])
     }
 }
 

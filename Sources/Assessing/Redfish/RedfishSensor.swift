@@ -102,7 +102,10 @@ struct RedfishStatus {
 
     init(_ object: JSON) {
         let status = object["Status"]
-        health = status?.first("Health", "HealthRollup")?.text ?? (object["Status"]?.text)
+        let own = status?.first("Health", "HealthRollup")?.text ?? (object["Status"]?.text)
+        // Of a part below it, which may be only a link here; whether anything hangs on that part is not told.
+        let isBadBelow = ["warning", "critical"].contains(status?["HealthRollup"]?.text?.lowercased())
+        health = own?.lowercased() == "ok" && isBadBelow ? "Warning" : own
         state = status?["State"]?.text
     }
 

@@ -47,7 +47,9 @@ package enum ArcconfText: ForeignFormat {
                     report.change(.drive, "device \(id)") { _ in }
                     toldOfWarnings = false
                 }
-            } else if lowered.hasAny(["controller battery information", "cache backup unit", "battery information"]),
+            } else if lowered.hasAny([
+                "controller battery information", "cache backup unit", "battery information", "zmm information",
+            ]),
                 line.labelled?.value.isEmpty ?? true
             {
                 (place, id) = (.battery, "controller battery")
@@ -58,19 +60,27 @@ package enum ArcconfText: ForeignFormat {
             }
         }
 
+        /// "2/1/0": all that a report of the controller alone tells of its volumes.
+        private mutating func volumes(_ text: String) {
+            let counts = text.split(separator: "/").compactMap { Int($0.trimmingBlanks()) }
+            guard counts.count == 3, counts[1] > 0 || counts[2] > 0 else { return }
+            report.change(.array, "logical devices") { $0.say(counts[1] > 0 ? .arrayFailed : .arrayDegraded) }
+        }
+
         private mutating func field(_ label: String, _ value: String) {
             switch place {
             case .controller:
                 if label == "controller status" {
                     report.change(.storageController, id) { DiskStateWords.applyController(value, to: &$0) }
                 }
+                if label == "logical devices/failed/degraded" { volumes(value) }
                 if label == "defunct disk drive count" {
                     report.examine(.storageController, id) { part, doubts in
                         if doubts.counter(in: value, named: label) ?? 0 > 0 { part.say(.reportedWarning) }
                     }
                 }
             case .battery:
-                if label == "status" || label.hasSuffix("status") {
+                if label.hasSuffix("status"), value.lowercased() != "zmm not installed" {
                     report.change(.battery, id) { DiskStateWords.applyBattery(value, to: &$0) }
                 }
             case .volume:

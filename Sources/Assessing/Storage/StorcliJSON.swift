@@ -70,7 +70,8 @@ private struct StorcliWalk {
         } else if let slot = object["EID:Slt"]?.text, object["State"]?.text != nil || object["DID"] != nil {
             report.change(.drive, "c\(controller)/\(slot)", name: "drive \(slot) of controller \(controller)") {
                 drive in
-                if let state = object["State"]?.text { DiskStateWords.apply(state, to: &drive) }
+                // storcli2 says by "State" only what a drive is used for, and by "Status" how it is.
+                if let state = object.first("Status", "State")?.text { DiskStateWords.apply(state, to: &drive) }
                 if let model = object["Model"]?.text { drive.identity["model"] = model }
             }
         }
