@@ -236,8 +236,7 @@ extension DecisionEngine {
         guard remaining.isEmpty else {
             // It serves after all: a reboot is no answer to what was not asked.
             state.putOff = nil
-            let isWell = !choice.rung.isEvacuation && !isMarked(local)
-            _ = holdsOnlyCopy(input, view, local, isWell: isWell, &decision)
+            _ = holdsOnlyCopy(input, view, local, isHarmless: dangerous.isEmpty && !isMarked(local), &decision)
             return
         }
         let calling = dangerous + (choice.consolidatesOn == nil ? [] : choice.causes)

@@ -3,16 +3,17 @@ import HealthModel
 /// A node that is to be empty and serves all the same, because no other one can. The value of an evacuation would take
 /// everything away in the moment in which another node is able to, and Pacemaker asks nobody whether the copy there is up to
 /// date: it promotes a replica that is still being resynchronised. So the value gives way while the only good copy may be
-/// here, and what follows is an evacuation that has to pass the gate. It gives way as well on a node that is well again: the one
-/// that comes back may be sick.
+/// here, and what follows is an evacuation that has to pass the gate. Without replication it gives way as well, unless this node can
+/// corrupt data: the one that comes back may be worse off, and may have crashed of it.
 extension DecisionEngine {
-    /// - Parameter isWell: it only waits out its recovery dwell.
+    /// - Parameter isHarmless: its value stands, and nothing of it can corrupt data.
     /// - Returns: whether that is the step.
     mutating func holdsOnlyCopy(
-        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, isWell: Bool = false, _ decision: inout Decision
+        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, isHarmless: Bool = false,
+        _ decision: inout Decision
     ) -> Bool {
         let isReplicated = !view.replicated.isEmpty || !input.assessment.replicas.isEmpty
-        guard isReplicated || isWell, !local.standby,
+        guard isReplicated || isHarmless, !local.standby,
             !Self.workload(on: view.localNode, in: view).isEmpty,
             local.transientHealth != .integer(RungValue.avoid)
         else { return false }
@@ -31,7 +32,7 @@ extension DecisionEngine {
                 because: isReplicated
                     ? "what runs on \(view.localNode) may have the only good copy of its data: a node that takes over is to "
                         + "be in sync"
-                    : "\(view.localNode) is well again and the only node that serves: one that comes back is not to take that away",
+                    : "\(view.localNode) is the only node that serves: one that comes back gets its workload only through the gate",
                 input, &decision)
         }
         return true

@@ -181,7 +181,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             return decision
         }
         decision.alarms = environmentAlarms(input, view) + Self.settingsAlarms(view) + silenceAlarms(input, view)
-        decision.alarms += fencePathAlarm(input, view)
+        decision.alarms += fencePathAlarm(input, view) + stalledAlarms(choice, input, view, local)
         if serve(input, view, &decision) { return decision }
         let owed = (reason: decision.reason, gate: decision.gate)
         (decision.reason, decision.gate) = ("", [])
@@ -211,7 +211,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             if let announced, !announced.published {
                 decision.step = .act(Action(.withdraw, reason: "the health of this node became unknown"))
             } else if case .integer(...RungValue.evacuate) = local.transientHealth, !isMarked(local) {
-                _ = holdsOnlyCopy(input, view, local, &decision)
+                _ = holdsOnlyCopy(input, view, local, isHarmless: !input.assessment.corruptsData, &decision)
             }
             return
         }
