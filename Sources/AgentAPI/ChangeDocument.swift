@@ -61,7 +61,7 @@ package struct ChangeDocument: Codable, Equatable, Sendable {
         let separator = alternatives.contains { $0.count > 1 } ? "; " : ", "
         let rest = more > 0 ? "\(separator)or one of \(more) more" : ""
         let mode = carriedOut ? "" : ", which would only be recorded in this mode"
-        let placed = assumed ? " (provided that crm_simulate finds a place for it)" : ""
+        let placed = assumed ? " (provided that crm_simulate agrees)" : ""
         return "\(decision)\(mode) \(which)\(clauses.joined(separator: separator))\(rest)\(placed)"
     }
 }

@@ -33,6 +33,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     var unprovedSince: MonotonicInstant?
     /// Since when the DC has not been seen idle; nil while it is.
     var busySince: MonotonicInstant?
+    /// Since when this node has been seen drained by a person; nil while it is not.
+    var drainedSince: MonotonicInstant?
 
     struct Failure: Codable, Equatable, Sendable {
         var since: MonotonicInstant
@@ -253,6 +255,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         }
         trackEnvironment(input)
         trackSilence(input)
+        trackDrain(input)
         state.trim()
     }
 
