@@ -15,6 +15,9 @@ from .shell import LabError, boottime, say, wait_for
 REPORT = profile.LAB / "chaos.json"
 # How long the service may be away once the fault has ended: fencing, a boot of the simulated node and a start.
 BACK_SECONDS = 60
+# A DC whose peer is fenced while it joins may wait out join-integration-timeout, three minutes (seen with Pacemaker
+# 2.1.5, after "Could not sync CIB"). The service runs meanwhile.
+SETTLE_SECONDS = 180 + 2 * BACK_SECONDS
 # How long a power-off is waited for after a memory error.
 POWER_OFF_SECONDS = 30
 # After so many steps everything is brought to rest, as a person would after a bad day.
@@ -199,7 +202,7 @@ def back(client):
     began = boottime()
     wait_for("the service to answer", lambda: client.answers(began), BACK_SECONDS, 0.05)
     answered = boottime()
-    wait_for("both nodes online, the cluster at rest, both agents answering", at_rest, 2 * BACK_SECONDS, 0.2)
+    wait_for("both nodes online, the cluster at rest, both agents answering", at_rest, SETTLE_SECONDS, 0.2)
     # What the fault sets off later may have stopped it again.
     rested = boottime()
     wait_for("the service to answer in the cluster at rest", lambda: client.answers(rested), BACK_SECONDS, 0.05)
