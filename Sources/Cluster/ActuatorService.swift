@@ -20,8 +20,7 @@ package struct ActuatorService: Sendable {
         let recent = RecentHealthGround()
         simulator = PlacementSimulator(runner: runner, now: clock.now, recent: recent)
         statements = StatementWriter(runner: runner, reader: reader, clock: clock)
-        health = HealthPublisher(
-            runner: runner, reader: reader, clock: clock, recent: recent, attrdLife: { AttrdMemory.socket() })
+        health = HealthPublisher(runner: runner, reader: reader, clock: clock, recent: recent)
         standby = StandbyKeeper(runner: runner, clock: clock)
         fencing = PeerFencing(
             runner: runner, reader: reader, ledger: ledger, clock: clock, timeoutSeconds: fenceTimeoutSeconds)
