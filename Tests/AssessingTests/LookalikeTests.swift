@@ -43,6 +43,19 @@ import Testing
         #expect(assessed(text).verdict == verdict)
     }
 
+    /// Its volumes may have failed to start.
+    @Test func aContainerWithoutAnArrayIsNotHealthy() {
+        let text = """
+            Personalities : [raid1]
+            md127 : inactive sda[0](S)
+                  5201 blocks super external:imsm
+
+            unused devices: <none>
+
+            """
+        #expect(assessed(text).verdict == .unknown)
+    }
+
     @Test(arguments: [
         ata + " PAS", ata + " %$#\n", "smartctl 7.3 2022-02-28 r5338\nProduct: ST600\nSMART Health Status: O",
         "PS1 Status | 0xff | discrete | 0xffff| na | na | na | na | na | na\n",

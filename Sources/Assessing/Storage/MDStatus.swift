@@ -66,6 +66,9 @@ private struct MDReader {
         var doubts = Doubts(about: Component(.array, id: "md", name: "MD arrays"))
         if !sawEnd { doubts.add("the list ends before the devices that no array uses") }
         if let nonsense { doubts.add("a line of the list cannot be read (\"\(nonsense.prefix(60))\")") }
+        if !arrays.isEmpty, arrays.allSatisfy(\.isContainer) {
+            doubts.add("it has a container, and no array runs in it")
+        }
         let readings = arrays.flatMap(\.readings) + doubts.readings
         guard readings.isEmpty else { return readings }
         // No array at all is a whole answer: "unused devices: <none>".
@@ -86,7 +89,7 @@ private struct MDListing {
     private var isStated = false
     private var isCounted = false
     /// It holds external metadata, and is always inactive.
-    private var isContainer = false
+    private(set) var isContainer = false
     /// Members that `mdadm --detail` says an array is made of.
     private var members: Int?
 
