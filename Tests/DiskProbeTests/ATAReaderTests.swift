@@ -11,6 +11,14 @@ import Testing
         .data(Wire.page(0), 252, Answers.pages([0x00, 0x80, 0x83, 0x89])),
     ]
 
+    /// Of a drive that is awake and has passed.
+    private static let untilLogs: [ScriptedTransport.Step] = [
+        .check(Wire.powerMode, sense: Answers.registers(count: 0xFF)),
+        .data(Wire.identify, 512, Answers.identify()), .data(Wire.smartData, 512, Answers.block(1)),
+        .data(Wire.smartThresholds, 512, Answers.block(2)),
+        .check(Wire.smartStatus, sense: Answers.registers(middle: 0x4F, high: 0xC2)),
+    ]
+
     private func read(_ steps: [ScriptedTransport.Step], isInUse: Bool = true) -> DriveAnswer {
         let transport = ScriptedTransport(steps)
         let answer = SCSIReader(transport: transport, path: "/dev/sda", isInUse: isInUse).read()
@@ -20,11 +28,7 @@ import Testing
 
     @Test func anAwakeDriveIsReadWithEveryPageAndNothingElse() throws {
         let answer = read(
-            Self.head + [
-                .check(Wire.powerMode, sense: Answers.registers(count: 0xFF)),
-                .data(Wire.identify, 512, Answers.identify()), .data(Wire.smartData, 512, Answers.block(1)),
-                .data(Wire.smartThresholds, 512, Answers.block(2)),
-                .check(Wire.smartStatus, sense: Answers.registers(middle: 0x4F, high: 0xC2)),
+            Self.head + Self.untilLogs + [
                 .data(Wire.selfTestLog, 512, Answers.block(3)), .data(Wire.errorLog, 512, Answers.block(4)),
             ])
         #expect(
@@ -37,11 +41,7 @@ import Testing
 
     @Test func aLogThatIsPromisedAndAbortedIsNamed() throws {
         let answer = read(
-            Self.head + [
-                .check(Wire.powerMode, sense: Answers.registers(count: 0xFF)),
-                .data(Wire.identify, 512, Answers.identify()), .data(Wire.smartData, 512, Answers.block(1)),
-                .data(Wire.smartThresholds, 512, Answers.block(2)),
-                .check(Wire.smartStatus, sense: Answers.registers(middle: 0x4F, high: 0xC2)),
+            Self.head + Self.untilLogs + [
                 .check(Wire.selfTestLog, 512, sense: Answers.sense(0x0B, 0, 0)),
                 .data(Wire.errorLog, 512, Answers.block(4)),
             ])
