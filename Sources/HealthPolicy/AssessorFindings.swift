@@ -80,7 +80,7 @@ extension Assessor {
     /// A rule that only advises hides none that evacuates: a part that gets worse would make its node better.
     private func outweighs(_ higher: Rule, _ lower: Rule) -> Bool {
         func evacuates(_ rule: Rule) -> Bool {
-            rule.severity > .degraded && (rule.consequence == .corruptsData || !demoted.contains(rule.id))
+            rule.severity > .degraded && !onlyAdvises(rule.id, rule.consequence, demoted: demoted)
         }
         return !demoted.contains(higher.id) || evacuates(higher) || !evacuates(lower)
     }
@@ -222,10 +222,15 @@ extension Finding {
     /// What its rule's record does not bear out keeps new resources away, and no more. What can corrupt data is left out:
     /// a few wrong words must not take away the only protection of the data.
     fileprivate mutating func advise(if demoted: Set<String>) {
-        guard demoted.contains(rule), severity > .degraded, consequence != .corruptsData else { return }
+        guard severity > .degraded, onlyAdvises(rule, consequence, demoted: demoted) else { return }
         severity = .degraded
         consequence = .none
         if penalty > 0 { penalty = ScoreTable.penalty(severity, scope) }
         evidence.append("its rule has been wrong more often than right, so that it only advises")
     }
+}
+
+/// What can corrupt data is never demoted.
+private func onlyAdvises(_ rule: String, _ consequence: Finding.Consequence, demoted: Set<String>) -> Bool {
+    consequence != .corruptsData && demoted.contains(rule)
 }

@@ -87,7 +87,7 @@ extension DecisionEngine {
         guard word.consolidates == true, !input.assessment.replicas.contains(where: { $0.isSource == true }) else {
             return false
         }
-        // Who has begun goes on. Who was evacuated and serves all the same (`holdsOnlyCopy`) has not begun.
+        // Who has begun goes on. Who was evacuated and serves all the same (`givesWay`) has not begun.
         func hasBegun(_ rung: Rung, _ node: NodeView) -> Bool {
             rung.isEvacuation && (rung != .evacuate || Self.evacuationStands(node))
         }
@@ -112,6 +112,21 @@ extension DecisionEngine {
             input.assessment.health == .yellow, let cause = sharedTrouble(input)
         else { return false }
         return !hasOwnFault(input, beside: cause, excusing: excused)
+    }
+
+    /// Whatever it has asked for, a node that would go on is not switched off by one that may be gone a moment later.
+    /// - Returns: nil if that is not so.
+    func stopsBefore(_ node: String, saying word: PeerStatement, _ input: DecisionInput) -> GateAnswer? {
+        guard word.ends != true, !input.assessment.sharedStops.isEmpty else { return nil }
+        let isConfirmed = input.assessment.endsBySharedCause
+        return GateAnswer(
+            .selfGreen, isConfirmed ? .no : .unknown,
+            "this node \(isConfirmed ? "is" : "may be") about to be stopped by heat or an empty battery, and \(node) is not"
+        )
+    }
+
+    private func isPlanOverdue(_ input: DecisionInput) -> Bool {
+        sharedSince.map { isLate(.evacuate, after: $0.age(at: input.now) - configuration.consolidateAfter) } ?? false
     }
 
     private func hasOwnFault(_ input: DecisionInput, beside cause: SharedCause, excusing excused: Set<String>) -> Bool {
@@ -157,6 +172,8 @@ extension DecisionEngine {
                     "stay, because on \(view.localNode) only an extension says so, and its word switches nothing off"
                 case .consolidate where !peers.allSatisfy({ consolidates($0, input) }):
                     "stay, because environment_plan is \"consolidate\" on \(view.localNode) only; set it on both"
+                case .consolidate where words.contains(where: { $0.mode != "act" }):
+                    "stay, because the other node is not in mode act"
                 case .consolidate where words.contains(where: { sourceEnds(input, peer: $0) }):
                     "stay, because the node that is about to stop has the only whole copy of the data"
                 case .consolidate
@@ -164,6 +181,8 @@ extension DecisionEngine {
                     "stay, because \(view.localNode) has a fault of its own"
                 case .consolidate where !isBegun && peers.contains(where: { ails($0, input) }):
                     "stay, because the other node is failing or would not switch this one off"
+                case .consolidate where !isBegun && isPlanOverdue(input):
+                    "run everything on one of them and switch the other off, which is overdue; forewarn explain on each says why"
                 case .consolidate:
                     "run everything on one of them and switch the other off, once it has lasted for "
                         + "\(configuration.consolidateAfter.wholeMilliseconds / 1000) s"

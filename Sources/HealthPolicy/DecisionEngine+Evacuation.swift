@@ -17,7 +17,13 @@ extension DecisionEngine {
             settleEvacuated(input, view, local, choice, &decision)
             return
         }
-        if waitsAside(input, view, local, &decision) || staysInUse(choice, view) { return }
+        if waitsAside(input, view, local, &decision) || renewsEvacuation(input, view, local, choice, &decision) {
+            return
+        }
+        guard !staysInUse(choice, view) else {
+            _ = rewritesLostValue(input, view, local, &decision)
+            return
+        }
         let workload = Self.workload(on: view.localNode, in: view)
         let keeper = gateKeeper(input, view, source: view.localNode)
         let preview = preview(.health(node: view.localNode, value: value), input)
@@ -107,7 +113,7 @@ extension DecisionEngine {
                 "\(view.localNode) is sick (\(causes)) and "
                     + (names.isEmpty ? "is not marked as evacuated: \(shut)" : decision.reason))
         }
-        if holdsOnlyCopy(input, view, local, &decision) { return }
+        if givesWay(input, view, local, &decision) || rewritesLostValue(input, view, local, &decision) { return }
         if !state.held.isEvacuation, local.transientHealth != .integer(RungValue.avoid) {
             publishMild(.avoid, input, view, local, &decision)
         }
@@ -129,13 +135,25 @@ extension DecisionEngine {
         }
         // The peer does not count the same move twice.
         let nonce = state.unseenMove?.nonce ?? input.nonce
+        let rivals = view.peers.compactMap { node -> (String, PeerStatement)? in
+            guard let word = peerKnowledge(of: node.name, at: input.now).fresh, word.intent != nil else { return nil }
+            return (node.name, word)
+        }
         guard let standing = announced, standing.intent.value == value else {
             if let backOffUntil, input.now < backOffUntil {
                 decision.reason = "The peer goes first"
                 decision.recheckAt = backOffUntil
                 return
             }
-            decision.reason = "Everything that runs here is to move to the peer"
+            // One that has published does not take its intent back: ours would be announced and withdrawn for as long as it stands.
+            if let (name, _) = rivals.first(where: { $0.1.rung.isEvacuation && $0.1.intent?.nonce == yieldedTo }) {
+                decision.reason = "The evacuation of \(name) is still under way"
+                return
+            }
+            decision.reason =
+                moves || Self.workload(on: view.localNode, in: view).isEmpty
+                ? "Everything that runs here is to move to the peer"
+                : "Everything that runs here is to move to the first node that can serve"
             let publication = publication(nonce)
             guard !isPutOff(publication, at: input.now) else {
                 // Nothing is announced that may not follow yet: this says only when it is due.
@@ -145,12 +163,6 @@ extension DecisionEngine {
             let intent = PeerStatement.Intent(nonce: nonce, value: value, moves: moves)
             act(.announce(intent), because: decision.reason, input, &decision)
             return
-        }
-        let rivals = view.nodes.compactMap { node -> (String, PeerStatement)? in
-            guard node.name != view.localNode, let word = peerKnowledge(of: node.name, at: input.now).fresh,
-                word.intent != nil
-            else { return nil }
-            return (node.name, word)
         }
         guard !rivals.isEmpty else {
             let causes =
@@ -166,6 +178,7 @@ extension DecisionEngine {
         let first = rivals.allSatisfy { own < ($0.1.score ?? 0, $0.0) }
         guard first, standing.rounds < 3 else {
             decision.reason = "\(rivals.map(\.0).joined(separator: ", ")) announced a move at the same time"
+            yieldedTo = rivals.first?.1.intent?.nonce
             decision.step = .act(Action(.withdraw, reason: decision.reason))
             return
         }
@@ -205,7 +218,6 @@ extension DecisionEngine {
         } else {
             let names = remaining.joined(separator: ", ")
             decision.reason = "Evacuated; still here: \(names)"
-            let age = state.evacuatedAt?.age(at: input.now, boot: input.boot) ?? .zero
             if !Self.isServed(without: view.localNode, in: view) {
                 announced = nil
                 decision.alarms.append(
@@ -213,17 +225,10 @@ extension DecisionEngine {
                 )
             } else if movesWhatCameBack(input, view, local, choice, &decision) {
                 return
-            } else if choice.rung.isEvacuation, isLate(.evacuate, after: age) {
+            } else if choice.rung.isEvacuation, isLate(.evacuate, after: evacuationAge(input)) {
                 // A node that is well again and waits out its dwell has nothing that must leave.
                 announced = nil
-                let advice =
-                    decision.gate.closed.isEmpty
-                    ? "look for constraints with crm_simulate -LS, and for what is unmanaged or failed on the peer with "
-                        + "crm_mon -rf"
-                    : "it is bound here, and a standby waits for this: \(decision.gate.closedInWords)"
-                decision.alarms.append(
-                    "\(view.localNode) was to be evacuated \(age.wholeMilliseconds / 1000) s ago and still runs \(names); "
-                        + advice)
+                decision.alarms.append(overdueAlarm(names, behind: decision.gate, input, view))
             }
         }
         let permanent =
@@ -236,7 +241,7 @@ extension DecisionEngine {
         guard remaining.isEmpty else {
             // It serves after all: a reboot is no answer to what was not asked.
             state.putOff = nil
-            _ = holdsOnlyCopy(input, view, local, isHarmless: dangerous.isEmpty && !isMarked(local), &decision)
+            _ = givesWay(input, view, local, alsoWithoutReplica: dangerous.isEmpty && !isMarked(local), &decision)
             return
         }
         let calling = dangerous + (choice.consolidatesOn == nil ? [] : choice.causes)

@@ -94,7 +94,7 @@ extension DecisionEngine {
             announced?.published = true
             announced?.publishedAt = stamp.at
         } else if value == RungValue.avoid, state.held.isEvacuation {
-            // It may be to be empty as before (`holdsOnlyCopy`); if its dwell is over, the next step says so.
+            // It may be to be empty as before (`givesWay`); if its dwell is over, the next step says so.
             announced = nil
         } else {
             state.held = value == RungValue.observe ? .observe : .avoid

@@ -90,7 +90,7 @@ extension DecisionEngine {
             var gate = keeper.answers(to: LadderStep.of(.powerOff).gate) { question in
                 switch question {
                 case .quorate: keeper.quorate(without: node.name)
-                case .selfGreen: selfGreen(input, view)
+                case .selfGreen: stopsBefore(node.name, saying: word, input) ?? selfGreen(input, view)
                 case .targetVacated: targetVacated(node, view, request, mode: word.mode)
                 case .fencePathProved: gateKeeper(input, view, source: node.name).fencePathProved(to: node.name)
                 case .causeNotAnswered: causeNotAnswered(node.name, request.nonce, input)

@@ -3,37 +3,61 @@ import HealthModel
 /// A node that is to be empty and serves all the same, because no other one can. The value of an evacuation would take
 /// everything away in the moment in which another node is able to, and Pacemaker asks nobody whether the copy there is up to
 /// date: it promotes a replica that is still being resynchronised. So the value gives way while the only good copy may be
-/// here, and what follows is an evacuation that has to pass the gate. Without replication it gives way as well, unless this node can
-/// corrupt data: the one that comes back may be worse off, and may have crashed of it.
+/// here, and what follows is an evacuation that has to pass the gate. Without replication it gives way as well, unless this
+/// node can corrupt data: the one that comes back may be worse off, and may have crashed of it.
 extension DecisionEngine {
-    /// - Parameter isHarmless: its value stands, and nothing of it can corrupt data.
+    /// - Parameter alsoWithoutReplica: the evacuation's value stands, and nothing of this node can corrupt data.
     /// - Returns: whether that is the step.
-    mutating func holdsOnlyCopy(
-        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, isHarmless: Bool = false,
+    mutating func givesWay(
+        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, alsoWithoutReplica: Bool = false,
         _ decision: inout Decision
     ) -> Bool {
-        let isReplicated = !view.replicated.isEmpty || !input.assessment.replicas.isEmpty
-        guard isReplicated || isHarmless, !local.standby,
-            !Self.workload(on: view.localNode, in: view).isEmpty,
-            local.transientHealth != .integer(RungValue.avoid)
+        let isReplicated = Self.isReplicated(input, view)
+        guard isReplicated || alsoWithoutReplica, Self.serves(local, view),
+            local.transientHealth != .integer(RungValue.avoid),
+            !Self.isServed(without: view.localNode, in: view)
+                || isReplicated && gateKeeper(input, view, source: view.localNode).replicaInSync().verdict != .yes
         else { return false }
-        let keeper = gateKeeper(input, view, source: view.localNode)
-        guard
-            !Self.isServed(without: view.localNode, in: view) || isReplicated && keeper.replicaInSync().verdict != .yes,
-            keeper.answers(to: LadderStep.of(.avoid).gate).allSatisfy({ $0.verdict == .yes })
+        let why =
+            isReplicated
+            ? "what runs on \(view.localNode) may have the only good copy of its data: a node that takes over is to be in sync"
+            : "\(view.localNode) is the only node that serves: one that comes back gets its workload only through the gate"
+        return avoids(because: why, input, view, &decision)
+    }
+
+    /// What gave way and was lost with attrd is written again: the node stays evacuated, so no mild rung does it.
+    /// - Returns: whether that is the step.
+    mutating func rewritesLostValue(
+        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, _ decision: inout Decision
+    ) -> Bool {
+        guard state.held.isEvacuation, state.unseenMove == nil, local.transientHealth == .absent,
+            local.permanentHealth == .integer(RungValue.permanentAtRest), Self.serves(local, view)
         else { return false }
-        switch preview(.health(node: view.localNode, value: RungValue.avoid), input) {
-        case .needed(let request): decision.step = .preview(request)
+        return avoids(because: "the health value of \(view.localNode) was lost", input, view, &decision)
+    }
+
+    /// The value gave way, and now the node can corrupt data: it goes back while nothing can move by it, so that the order in
+    /// which peer and memory failed makes no difference. The mark follows it.
+    /// - Returns: whether that is the step.
+    mutating func renewsEvacuation(
+        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, _ choice: LadderChoice,
+        _ decision: inout Decision
+    ) -> Bool {
+        guard state.held.isEvacuation, !choice.dangerous.isEmpty, Self.serves(local, view),
+            !Self.evacuationStands(local), !Self.isServed(without: view.localNode, in: view),
+            !Self.isReplicated(input, view)
+        else { return false }
+        let gate = gateKeeper(input, view, source: view.localNode).answers(to: LadderStep.of(.avoid).gate + [.noHold])
+        guard gate.isOpen else { return false }
+        switch preview(.health(node: view.localNode, value: state.evacuateValue), input) {
+        case .needed(let request):
+            decision.step = .preview(request)
+            decision.reason = "Whether publishing \(state.evacuateValue) moves anything has to be simulated first"
         case .failed: return false
         case .ready(let preview):
             guard preview.changesNothing else { return false }
-            act(
-                .publishHealth(value: RungValue.avoid),
-                because: isReplicated
-                    ? "what runs on \(view.localNode) may have the only good copy of its data: a node that takes over is to "
-                        + "be in sync"
-                    : "\(view.localNode) is the only node that serves: one that comes back gets its workload only through the gate",
-                input, &decision)
+            decision.gate = gate
+            announceOrPublish(input, view, value: state.evacuateValue, moves: false, aside: nil, &decision)
         }
         return true
     }
@@ -41,5 +65,30 @@ extension DecisionEngine {
     /// Well again within its dwell, and in use: a move away would be one from a good node.
     func staysInUse(_ choice: LadderChoice, _ view: ClusterView) -> Bool {
         !choice.rung.isEvacuation && !Self.workload(on: view.localNode, in: view).isEmpty
+    }
+
+    /// Publishes the value of avoid, if the cluster is at rest and nothing moves because of it.
+    /// - Returns: whether that is the step.
+    private mutating func avoids(
+        because reason: String, _ input: DecisionInput, _ view: ClusterView, _ decision: inout Decision
+    ) -> Bool {
+        let gate = gateKeeper(input, view, source: view.localNode).answers(to: LadderStep.of(.avoid).gate)
+        guard gate.allSatisfy({ $0.verdict == .yes }) else { return false }
+        switch preview(.health(node: view.localNode, value: RungValue.avoid), input) {
+        case .needed(let request): decision.step = .preview(request)
+        case .failed: return false
+        case .ready(let preview):
+            guard preview.changesNothing else { return false }
+            act(.publishHealth(value: RungValue.avoid), because: reason, input, &decision)
+        }
+        return true
+    }
+
+    private static func serves(_ local: NodeView, _ view: ClusterView) -> Bool {
+        !local.standby && !workload(on: view.localNode, in: view).isEmpty
+    }
+
+    private static func isReplicated(_ input: DecisionInput, _ view: ClusterView) -> Bool {
+        !view.replicated.isEmpty || !input.assessment.replicas.isEmpty
     }
 }

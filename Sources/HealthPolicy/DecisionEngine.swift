@@ -4,7 +4,7 @@ package import HealthModel
 /// step at a time, and is told how each action ended. It does not know whether its decisions are carried out or only
 /// recorded (I9).
 ///
-/// The files `DecisionEngine+Ladder`, `+Evacuation`, `+PowerOff` and `+Peer` hold one concern each.
+/// The files `DecisionEngine+...` hold one concern each.
 package struct DecisionEngine: Codable, Equatable, Sendable {
     package private(set) var configuration: DecisionConfiguration
     package internal(set) var state: DecisionState
@@ -19,6 +19,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     var sharedSince: MonotonicInstant?
     /// No new announcement before this.
     var backOffUntil: MonotonicInstant?
+    /// The nonce of the peer's intent for which ours was last taken back; nil if it never was.
+    var yieldedTo: String?
     /// An action that was refused or failed is not tried again before this.
     var retryAfter: [String: MonotonicInstant] = [:]
     /// Own actions that go on failing: since when, and why; nil for none.
@@ -35,6 +37,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     var busySince: MonotonicInstant?
     /// Since when this node has been seen drained by a person; nil while it is not.
     var drainedSince: MonotonicInstant?
+    /// When this node was last seen evacuated with no other one that could serve; nil if never.
+    var aloneAt: MonotonicInstant?
 
     struct Failure: Codable, Equatable, Sendable {
         var since: MonotonicInstant
@@ -213,7 +217,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             if let announced, !announced.published {
                 decision.step = .act(Action(.withdraw, reason: "the health of this node became unknown"))
             } else if case .integer(...RungValue.evacuate) = local.transientHealth, !isMarked(local) {
-                _ = holdsOnlyCopy(input, view, local, isHarmless: !input.assessment.corruptsData, &decision)
+                _ = givesWay(input, view, local, alsoWithoutReplica: !input.assessment.corruptsData, &decision)
             }
             return
         }
@@ -255,7 +259,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         }
         trackEnvironment(input)
         trackSilence(input)
-        trackDrain(input)
+        trackDeadlines(input)
         state.trim()
     }
 
@@ -313,63 +317,6 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     /// What is known of a node's agent, for the gate and for people.
     package func peerKnowledge(of node: String, at now: MonotonicInstant) -> PeerKnowledge {
         peers[node]?.knowledge(at: now, timeToLive: configuration.peerTimeToLive) ?? .absent
-    }
-
-    /// The gate for moving what runs on `source`, with every other node as a target.
-    package func gateKeeper(_ input: DecisionInput, _ view: ClusterView, source: String) -> GateKeeper {
-        // As it tells its peer: a node that suspects something failing is no target until it knows.
-        let doubts = input.assessment.suspectsFailure
-        let own = input.statements.first { $0.node == view.localNode }?.reading
-        let unreached: [String] = if case .statement(let word) = own { word.cannotFence ?? [] } else { [] }
-        // One in standby takes nothing, as a node for the quorum alone; where it is the only other one it is asked all the same.
-        // One that is off or silent is asked too, unless a person set it aside: it may have moved unheard (I3).
-        let others = view.nodes.filter { $0.name != source }
-        let able = others.filter { node in
-            !node.standby
-                || node.standbyMark?.owner == Self.markOwner && node.name != view.localNode
-                    && (!node.online || peerKnowledge(of: node.name, at: input.now).fresh == nil)
-        }
-        let targets = (able.isEmpty ? others : able).map { node in
-            node.name == view.localNode
-                ? GateKeeper.Target(
-                    node: node.name, health: doubts ? .unknown : input.assessment.health,
-                    score: doubts ? nil : input.assessment.score?.points,
-                    evacuated: state.held.isEvacuation, silence: nil, ageMilliseconds: 0,
-                    environment: input.assessment.sharedCauses, cannotFence: unreached,
-                    corrupts: input.assessment.corruptsData)
-                : target(node.name, at: input.now)
-        }
-        var keeper = GateKeeper(
-            view: view, now: input.now, boot: input.boot, configuration: configuration, source: source,
-            targets: targets, state: state, replicas: input.assessment.replicas)
-        keeper.replicationLinks = input.assessment.replicationLinks
-        guard anyPeerSays({ $0.hold == true }) else { return keeper }
-        keeper.heldPeers = view.peers.map(\.name).filter {
-            peerKnowledge(of: $0, at: input.now).statement?.hold == true
-        }
-        return keeper
-    }
-
-    private func target(_ node: String, at now: MonotonicInstant) -> GateKeeper.Target {
-        func silent(_ sentence: String, _ age: Duration? = nil) -> GateKeeper.Target {
-            GateKeeper.Target(
-                node: node, health: .unknown, score: nil, evacuated: false, silence: sentence,
-                ageMilliseconds: age?.wholeMilliseconds)
-        }
-        switch peerKnowledge(of: node, at: now) {
-        case .absent: return silent("the agent on \(node) has said nothing")
-        case .malformed(let why): return silent("what the agent on \(node) says cannot be read: \(why)")
-        case .unproven:
-            return silent("the agent on \(node) has not been heard to go on speaking since this agent looked")
-        case .stale(_, let age):
-            return silent("the agent on \(node) has been silent for \(age.wholeMilliseconds) ms", age)
-        case .fresh(let statement, let age):
-            return GateKeeper.Target(
-                node: node, health: statement.health, score: statement.score,
-                evacuated: statement.rung.isEvacuation, silence: nil, ageMilliseconds: age.wholeMilliseconds,
-                environment: (statement.environment ?? []).compactMap(SharedCause.init(rawValue:)),
-                cannotFence: statement.cannotFence ?? [], corrupts: statement.corrupts == true)
-        }
     }
 
     // MARK: - Previews

@@ -60,12 +60,16 @@ extension Assessment {
     }
 
     /// It is so hot here that the node may cut its own power, or its battery is nearly empty; not by an extension's word.
-    var endsBySharedCause: Bool {
-        findings.contains {
-            SharedCause.of($0) != nil && !ExtensionLimit.isFromExtension($0)
+    /// What is only suspected is among them.
+    var sharedStops: [Finding] {
+        findings.filter {
+            $0.scope == .environment && SharedCause.isOne($0.rule) && !ExtensionLimit.isFromExtension($0)
                 && ($0.consequence == .imminentStop || $0.rule == "battery.low-on-battery")
         }
     }
+
+    /// One of `sharedStops` is confirmed.
+    var endsBySharedCause: Bool { sharedStops.contains { SharedCause.of($0) != nil } }
 
     /// `sharedCauses` without what only an extension says, whose word never ends in a power-off.
     var sharedCausesOfOwnSenses: [SharedCause] {

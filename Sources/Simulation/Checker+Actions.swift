@@ -59,8 +59,12 @@ extension Checker {
         require(!facts.maintenance, "I6", "\(name) evacuates in maintenance mode", world)
         require(facts.idle, "I3", "\(name) evacuates into a running transition", world)
         require(!record.held, "I6", "\(name) evacuates against an operator's hold", world)
-        peersAreFresh(agent, ahead: ahead, workload: workload, world)
-        if workload { move(change, facts, agent, world) }
+        // Its value gave way while it serves alone, and it has come to corrupt data since: there is nobody to move to, or to ask.
+        let isRenewed = record.evacuated && record.danger && workload && !scenario.replicated && isAlone(node, facts)
+        if !isRenewed {
+            peersAreFresh(agent, ahead: ahead, workload: workload, world)
+            if workload { move(change, facts, agent, world) }
+        }
         apart(node, workload, world)
         evacuations.append((world.now, node, workload))
         nodes[node].evacuated = true
@@ -173,15 +177,12 @@ extension Checker {
             !nodes[node].danger || value == RungValue.avoid, "I6",
             "\(name) calls itself well with a dangerous finding that nobody cleared", world)
         // Who serves and may hold the only good copy of the data keeps it, and is no better a target than any other.
-        let isAlone = !(0..<scenario.nodes).contains {
-            $0 != node && facts.online.contains($0) && !facts.standby.contains($0)
-        }
         let isReplicaUnread =
             scenario.readsReplica
             && world.now - nodes[node].senses[Hardware.Probe.disk.rawValue].readAt >= world.period(.disk) * 3
         let holdsData =
             value == RungValue.avoid && facts.loaded.contains(node)
-            && (isAlone || scenario.replicated && world.isResyncing || isReplicaUnread
+            && (isAlone(node, facts) || scenario.replicated && world.isResyncing || isReplicaUnread
                 || nodes[node].senses[Hardware.Probe.disk.rawValue].isResyncing)
         if value != RungValue.avoid || !(holdsData || nodes[node].danger || hasConfirmedCause(node, world)) {
             bmcIsFresh(node, "publishes \(value)", world)
@@ -203,7 +204,15 @@ extension Checker {
             require(stays, "I3", "\(name) publishes \(value), which moves something", world)
         }
         let healthy = LadderChoiceFacts.isWell(agent)
-        if healthy, !holdsData { nodes[node].evacuated = false }
+        // To write again what was lost ends no dwell.
+        let isRewritten =
+            value == RungValue.avoid && facts.loaded.contains(node)
+            && world.sides[node].attributes[node].health == .absent
+        if healthy, !holdsData, !isRewritten { nodes[node].evacuated = false }
+    }
+
+    private func isAlone(_ node: Int, _ facts: ClusterFacts) -> Bool {
+        !(0..<scenario.nodes).contains { $0 != node && facts.online.contains($0) && !facts.standby.contains($0) }
     }
 
     // MARK: - Conditions
