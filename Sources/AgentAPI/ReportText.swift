@@ -12,6 +12,8 @@ package enum ReportText {
             "\(ledger.node), mode \(ledger.mode), last \(words(seconds)): evacuated \(made) times, would have "
                 + "evacuated \(entries.count - made - stopped) times more\(besides)"
         ]
+        let powerOffs = entries.count { $0.rung == "power-off" }
+        if powerOffs > 0 { lines[0] += "; \(powerOffs) of these to end in a power-off" }
         let until = ledger.forgottenUntil ?? ledger.entries.first?.wall ?? ledger.wall
         if let forgotten = ledger.forgotten, forgotten > 0, ledger.wall - until <= seconds {
             let time = Date(timeIntervalSince1970: Double(until)).formatted(.iso8601)

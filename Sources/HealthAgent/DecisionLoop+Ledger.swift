@@ -17,7 +17,7 @@ extension DecisionLoop {
         default: return
         }
         let causes = assessment.findings.filter { decision.causes.contains($0.id) }
-        if ledger.isNews(causes: decision.causes, moves: moves) {
+        if ledger.isNews(causes: decision.causes, moves: moves, wanted: decision.wanted) {
             addEntry(decision, causes: causes, value: value)
         } else {
             ledger.passed(
@@ -28,11 +28,12 @@ extension DecisionLoop {
 
     /// Likewise one that is called for and cannot begin.
     func enterIfStopped(_ decision: Decision) {
-        var closed = decision.gate.closed
-        if case .unreachable(let message) = cluster { closed = [GateAnswer(.clusterReachable, .no, message)] }
+        var closed = decision.gate.closed.map { ($0.question.rawValue, $0.evidence) }
+        if case .unreachable(let message) = cluster { closed = [(GateQuestion.clusterReachable.rawValue, message)] }
         let causes = assessment.findings.filter { decision.causes.contains($0.id) }
+        if closed.isEmpty, isPowerOffPutOff(decision) { closed = [(Rung.powerOff.rawValue, decision.reason)] }
         guard !closed.isEmpty, !causes.isEmpty else { return }
-        if ledger.isNews(causes: decision.causes, moves: false) {
+        if ledger.isNews(causes: decision.causes, moves: false, wanted: decision.wanted) {
             guard decision.wanted.isEvacuation else { return }
             addEntry(
                 decision, causes: causes,
@@ -44,6 +45,13 @@ extension DecisionLoop {
             else { return }
         }
         ledger.stopped(by: closed)
+    }
+
+    /// Evacuated, and what keeps it from asking to be switched off is no answer of a gate: a hold, or that nobody would do it.
+    private func isPowerOffPutOff(_ decision: Decision) -> Bool {
+        decision.step == .wait && decision.wanted == .powerOff && decision.held.isEvacuation
+            && engine.state.powerOff?.requested != true
+            && !decision.causes.allSatisfy(engine.state.answeredCauses.contains)
     }
 
     /// Likewise keeping new resources away from this node: done, only recorded, or stopped.

@@ -114,6 +114,17 @@ extension DecisionEngine {
         return !hasOwnFault(input, beside: cause, excusing: excused)
     }
 
+    /// `PeerStatement.ends` of this node.
+    func saysThatItEnds(_ input: DecisionInput) -> Bool {
+        configuration.environmentPlan == .consolidate && input.assessment.endsBySharedCause
+    }
+
+    /// One of the two is about to stop, and the other is no target yet.
+    private func survivorIsEvacuated(_ input: DecisionInput, peer word: PeerStatement) -> Bool {
+        saysThatItEnds(input)
+            ? word.ends != true && word.rung.isEvacuation : word.ends == true && state.held.isEvacuation
+    }
+
     /// Whatever it has asked for, a node that would go on is not switched off by one that may be gone a moment later.
     /// - Returns: nil if that is not so.
     func stopsBefore(_ node: String, saying word: PeerStatement, _ input: DecisionInput) -> GateAnswer? {
@@ -176,6 +187,8 @@ extension DecisionEngine {
                     "stay, because the other node is not in mode act"
                 case .consolidate where words.contains(where: { sourceEnds(input, peer: $0) }):
                     "stay, because the node that is about to stop has the only whole copy of the data"
+                case .consolidate where words.contains(where: { survivorIsEvacuated(input, peer: $0) }):
+                    "stay for as long as the node that is not about to stop is evacuated"
                 case .consolidate
                 where !isBegun && hasOwnFault(input, beside: cause, excusing: ReplicaRules.ofCatchingUp):
                     "stay, because \(view.localNode) has a fault of its own"

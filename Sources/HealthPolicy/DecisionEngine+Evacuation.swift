@@ -148,6 +148,11 @@ extension DecisionEngine {
             // One that has published does not take its intent back: ours would be announced and withdrawn for as long as it stands.
             if let (name, _) = rivals.first(where: { $0.1.rung.isEvacuation && $0.1.intent?.nonce == yieldedTo }) {
                 decision.reason = "The evacuation of \(name) is still under way"
+                if decision.wanted == .powerOff {
+                    decision.alarms.append(
+                        "\(view.localNode) is to be switched off, and is not marked as evacuated until that of \(name) has ended; "
+                            + "crm_mon -rfj shows what hangs")
+                }
                 return
             }
             decision.reason =

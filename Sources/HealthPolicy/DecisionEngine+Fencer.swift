@@ -69,20 +69,23 @@ extension DecisionEngine {
         ].closed
         if let answer = shut.first { return (answer.evidence, true) }
         let others = view.peers.filter { $0.online && !$0.unclean }
-        let objections = others.compactMap { objection(of: $0, at: input.now) }
+        let objections = others.compactMap { objection(of: $0, input) }
         guard objections.count == others.count else { return nil }
         return objections.first ?? ("no other node is there", true)
     }
 
     /// In the order of the questions that `node` asks itself (`LadderStep`).
-    private func objection(of node: NodeView, at now: MonotonicInstant) -> (why: String, passes: Bool)? {
-        guard let word = peerKnowledge(of: node.name, at: now).fresh else {
+    private func objection(of node: NodeView, _ input: DecisionInput) -> (why: String, passes: Bool)? {
+        guard let word = peerKnowledge(of: node.name, at: input.now).fresh else {
             return ("the agent on \(node.name) is not heard", true)
         }
         guard word.mode == "act" else { return ("\(node.name) is in mode \(word.mode)", false) }
         // Pacemaker calls one that joins both.
         guard !node.pending else { return ("\(node.name) is still joining", true) }
         guard !node.standby else { return ("\(node.name) is itself in standby", false) }
+        guard word.ends != true || saysThatItEnds(input) else {
+            return ("\(node.name) is about to be stopped by heat or an empty battery", false)
+        }
         guard word.health == .green || word.fences == true else {
             // It is unknown for a moment while it looks into a suspicion.
             return ("\(node.name) is \(word.health.rawValue)", word.health == .unknown)

@@ -37,7 +37,8 @@ extension DecisionEngine {
     }
 
     /// The value gave way, and now the node can corrupt data: it goes back while nothing can move by it, so that the order in
-    /// which peer and memory failed makes no difference. The mark follows it.
+    /// which peer and memory failed makes no difference. The mark follows it. Never the lower value of a node that is about to
+    /// stop: that would yield to a peer with the same mark.
     /// - Returns: whether that is the step.
     mutating func renewsEvacuation(
         _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, _ choice: LadderChoice,
@@ -49,15 +50,15 @@ extension DecisionEngine {
         else { return false }
         let gate = gateKeeper(input, view, source: view.localNode).answers(to: LadderStep.of(.avoid).gate + [.noHold])
         guard gate.isOpen else { return false }
-        switch preview(.health(node: view.localNode, value: state.evacuateValue), input) {
+        switch preview(.health(node: view.localNode, value: RungValue.evacuate), input) {
         case .needed(let request):
             decision.step = .preview(request)
-            decision.reason = "Whether publishing \(state.evacuateValue) moves anything has to be simulated first"
+            decision.reason = "Whether publishing \(RungValue.evacuate) moves anything has to be simulated first"
         case .failed: return false
         case .ready(let preview):
             guard preview.changesNothing else { return false }
             decision.gate = gate
-            announceOrPublish(input, view, value: state.evacuateValue, moves: false, aside: nil, &decision)
+            announceOrPublish(input, view, value: RungValue.evacuate, moves: false, aside: nil, &decision)
         }
         return true
     }

@@ -5,6 +5,11 @@ extension DecisionEngine {
     mutating func trackDeadlines(_ input: DecisionInput) {
         guard case .view(let view) = input.cluster, let local = view.local else { return }
         if state.held.isEvacuation, !Self.isServed(without: view.localNode, in: view) { aloneAt = input.now }
+        // An intent that was followed holds the peers back, and so must not outlast its deadline, whatever our health is by then.
+        if let own = announced, own.published, isLate(.evacuate, after: (own.publishedAt ?? own.at).age(at: input.now))
+        {
+            announced = nil
+        }
         // By our own clock: the time in the drain's mark is the wall clock's, which may be stepped.
         let isDrained = local.standby && local.standbyMark.map { $0.owner != Self.markOwner } == true
         drainedSince = isDrained ? drainedSince ?? input.now : nil

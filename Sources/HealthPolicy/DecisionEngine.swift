@@ -135,7 +135,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             moved: lastOwnMove(input), environment: shared.isEmpty ? nil : shared.map(\.rawValue),
             consolidates: !shared.isEmpty && configuration.environmentPlan == .consolidate ? true : nil)
         if input.assessment.corruptsData { statement.corrupts = true }
-        if statement.consolidates == true, input.assessment.endsBySharedCause { statement.ends = true }
+        if saysThatItEnds(input) { statement.ends = true }
         // What a peer's replica has yet to catch up is cut off by its standby, and counts no more then.
         if input.assessment.health == .yellow, case .view(let view) = input.cluster,
             selfGreen(input, view, excusing: [ReplicaRules.disconnected, ReplicaRules.outOfSync]).verdict == .yes

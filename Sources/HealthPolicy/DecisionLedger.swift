@@ -91,9 +91,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     package init() {}
 
     /// Whether an evacuation that is decided now is another one than the last: that was over, or had other causes, or its workload
-    /// has come back.
-    package func isNews(causes: [String], moves: Bool) -> Bool {
+    /// has come back, or it was not to end in a power-off.
+    package func isNews(causes: [String], moves: Bool, wanted: Rung = .evacuate) -> Bool {
         guard let incident, let entry = entries.last else { return true }
+        if wanted == .powerOff, let rung = entry.grounds?.rung, rung != .powerOff { return true }
         // What opened the gate is what a verdict has to count for.
         if moves, waiting != nil, causes.first != entry.causes.first { return true }
         return (incident.isCarriedOut && moves) || (!causes.isEmpty && Set(causes).isDisjoint(with: entry.causes))
@@ -109,9 +110,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     /// The gate stops what `waiting` stands for, or what has just been entered. Each question keeps its first answer: numbers in
     /// it count up, and every change is written to the disk.
-    package mutating func stopped(by closed: [GateAnswer]) {
+    /// - Parameter reasons: by question, or by rung for what is no question of the gate.
+    package mutating func stopped(by reasons: [(name: String, words: String)]) {
         guard var grounds = entries.last?.grounds else { return }
-        let answers = closed.map { ($0.question.rawValue, String($0.evidence.prefix(120))) }
+        let answers = reasons.map { ($0.name, String($0.words.prefix(120))) }
         let all = (grounds.stoppedBy ?? [:]).merging(answers) { first, _ in first }
         grounds.stoppedBy = all
         grounds.gate.removeAll { all[$0] != nil }

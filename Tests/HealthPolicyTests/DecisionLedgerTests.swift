@@ -109,7 +109,7 @@ import Testing
         var ledger = DecisionLedger()
         for wall: Int64 in 0..<40 {
             ledger.decided(causes: ["a"], rules: [], value: 0, carriedOut: wall == 0, wall: wall, grounds: grounds)
-            if wall > 0 { ledger.stopped(by: [GateAnswer(.budget, .no, "spent")]) }
+            if wall > 0 { ledger.stopped(by: [("budget", "spent")]) }
         }
         #expect(ledger.entries.first?.number == 1 && ledger.forgottenUntil == 8)
         #expect(ledger.isNews(causes: ["b", "a"], moves: true) && !ledger.isNews(causes: ["a"], moves: true))
