@@ -21,10 +21,13 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var gate: [String]?
         /// The answers that kept it from beginning, by question; nil where the gate let it pass.
         package var stoppedBy: [String: String]?
+        /// The number of the evacuation to which this adds a power-off; nil if it is an evacuation itself.
+        package var follows: Int?
 
         package init(
             number: Int, wall: Int64, causes: [String], rules: [String], value: Int, carriedOut: Bool, outcome: String?,
-            verdict: String?, rung: String?, evidence: [String]?, gate: [String]?, stoppedBy: [String: String]?
+            verdict: String?, rung: String?, evidence: [String]?, gate: [String]?, stoppedBy: [String: String]?,
+            follows: Int? = nil
         ) {
             self.number = number
             self.wall = wall
@@ -38,6 +41,7 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
             self.evidence = evidence
             self.gate = gate
             self.stoppedBy = stoppedBy
+            self.follows = follows
         }
     }
 

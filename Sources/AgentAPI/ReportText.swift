@@ -5,12 +5,13 @@ package enum ReportText {
     /// - Parameter seconds: how far back.
     package static func lines(_ ledger: LedgerDocument, since seconds: Int64) -> [String] {
         let entries = ledger.entries.filter { ledger.wall - $0.wall <= seconds || $0.number == ledger.waiting }
-        let made = entries.count(where: \.carriedOut)
-        let stopped = entries.count { $0.stoppedBy != nil }
+        let evacuations = entries.filter { $0.follows == nil }
+        let made = evacuations.count(where: \.carriedOut)
+        let stopped = evacuations.count { $0.stoppedBy != nil }
         let besides = stopped == 0 ? "" : ", stopped by the gate \(stopped) times"
         var lines = [
             "\(ledger.node), mode \(ledger.mode), last \(words(seconds)): evacuated \(made) times, would have "
-                + "evacuated \(entries.count - made - stopped) times more\(besides)"
+                + "evacuated \(evacuations.count - made - stopped) times more\(besides)"
         ]
         let powerOffs = entries.count { $0.rung == "power-off" }
         if powerOffs > 0 { lines[0] += "; \(powerOffs) of these to end in a power-off" }
@@ -21,7 +22,7 @@ package enum ReportText {
                 "Not complete: \(forgotten) entries up to \(time) are no longer kept, and not counted; see forewarn explain --at"
             )
         }
-        lines += entries.flatMap { Self.lines($0, done: "evacuated") }
+        lines += entries.flatMap { Self.lines($0, done: $0.follows == nil ? "evacuated" : "power-off asked for") }
         let withoutMove = (ledger.withoutMove ?? []).filter { ledger.wall - $0.wall <= seconds }
         if !withoutMove.isEmpty { lines.append("Decisions that move nothing from this node") }
         lines += withoutMove.flatMap { Self.lines($0, done: $0.rung == "avoid" ? "avoided" : "power-off of the peer") }

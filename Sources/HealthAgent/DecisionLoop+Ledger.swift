@@ -116,10 +116,15 @@ extension DecisionLoop {
     }
 
     private func addEntry(_ decision: Decision, causes: [Finding], value: Int) {
+        // One episode counts once for a rule, and is one evacuation; what the gate had stopped was none.
+        let earlier = ledger.escalated(to: decision.wanted)
+        let added = causes.filter { earlier?.causes.contains($0.id) != true }
+        let causes = added.isEmpty ? causes : added
+        let follows = earlier.flatMap { $0.grounds?.stoppedBy == nil ? $0.number : nil }
         ledger.decided(
             causes: causes.map(\.id), rules: causes.map(\.rule), value: value, carriedOut: false,
             wall: Int64(time.wall()), testMarks: testMarks(causes),
-            grounds: DecisionLedger.Grounds(decision, causes: causes))
+            grounds: DecisionLedger.Grounds(decision, causes: causes), follows: follows)
     }
 
     /// The next diagnostic of a drive may say whether its alarm was true. A person's word stands above it.
@@ -213,7 +218,7 @@ extension DecisionLedger.Entry {
         LedgerDocument.Entry(
             number: number, wall: wall, causes: causes, rules: rules, value: value, carriedOut: carriedOut,
             outcome: outcome, verdict: verdict?.rawValue, rung: grounds?.rung.rawValue, evidence: grounds?.evidence,
-            gate: grounds?.gate, stoppedBy: grounds?.stoppedBy)
+            gate: grounds?.gate, stoppedBy: grounds?.stoppedBy, follows: follows)
     }
 }
 

@@ -108,6 +108,7 @@ extension DecisionLoop {
             await done(order, .refused, why, emit)
         case .cleared(let lifted, let remaining):
             engine.cleared(keeping: assessor.assess(at: now).findings)
+            if !lifted.isEmpty { ledger.cleared() }
             record(.cleared(result))
             await keep()
             let message =

@@ -118,8 +118,10 @@ extension MeasurementRecord {
                 name: component.id, sync: .unknown, evidence: "\(component.name) could not be read", observedAt: seenAt)
         }
         let words = replicaWords.isEmpty ? "nothing said" : replicaWords.joined(separator: ", ")
+        let isContradictory =
+            isSaid(.replicaInSync) && [.replicaOutOfSync, .resyncSource, .resyncTarget].contains(where: isSaid)
         let sync: ReplicaState.Sync =
-            missed > 0 || condition != .answered
+            missed > 0 || condition != .answered || isContradictory
             ? .unknown
             : isSaid(.replicaInSync) ? .inSync : .outOfSync
         return ReplicaState(

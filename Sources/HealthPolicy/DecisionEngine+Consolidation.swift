@@ -136,6 +136,13 @@ extension DecisionEngine {
         )
     }
 
+    /// Evacuated and empty, and not on its way to a power-off.
+    private func staysOn(_ peer: NodeView, _ input: DecisionInput, _ view: ClusterView) -> Bool {
+        guard let word = peerKnowledge(of: peer.name, at: input.now).fresh else { return false }
+        return word.rung == .evacuate && word.intent == nil && !peer.standby
+            && Self.workload(on: peer.name, in: view).isEmpty
+    }
+
     private func isPlanOverdue(_ input: DecisionInput) -> Bool {
         sharedSince.map { isLate(.evacuate, after: $0.age(at: input.now) - configuration.consolidateAfter) } ?? false
     }
@@ -194,6 +201,10 @@ extension DecisionEngine {
                     "stay, because \(view.localNode) has a fault of its own"
                 case .consolidate where !isBegun && peers.contains(where: { ails($0, input) }):
                     "stay, because the other node is failing or would not switch this one off"
+                case .consolidate where state.answeredCauses.contains(where: { SharedCause(id: $0) == cause }):
+                    "stay, because \(view.localNode) was switched off for it once, and a person has switched it on again"
+                case .consolidate where isPlanOverdue(input) && peers.contains(where: { staysOn($0, input, view) }):
+                    "stay, because the other node is empty and does not ask to be switched off; forewarn explain there says why"
                 case .consolidate where !isBegun && isPlanOverdue(input):
                     "run everything on one of them and switch the other off, which is overdue; forewarn explain on each says why"
                 case .consolidate:

@@ -17,9 +17,7 @@ extension DecisionEngine {
             settleEvacuated(input, view, local, choice, &decision)
             return
         }
-        if waitsAside(input, view, local, &decision) || renewsEvacuation(input, view, local, choice, &decision) {
-            return
-        }
+        if waitsAside(input, view, local, &decision) { return }
         guard !staysInUse(choice, view) else {
             _ = rewritesLostValue(input, view, local, &decision)
             return
@@ -109,9 +107,13 @@ extension DecisionEngine {
             names.isEmpty ? "Not marked as evacuated: \(shut)" : "\(names) cannot be moved away now: \(shut)"
         // Without workload too, where a power-off is to follow: no other alarm speaks of what keeps it from being asked for.
         if (!workload.isEmpty || !choice.dangerous.isEmpty) && choice.rung.isEvacuation && !decision.gate.isReceding {
+            let isPacedOnly = decision.gate.closed.allSatisfy { [.moveInterval, .budget].contains($0.question) }
+            let remedy =
+                isPacedOnly && !choice.dangerous.isEmpty
+                ? "; it can corrupt data meanwhile, and forewarn drain \(view.localNode) does not wait" : ""
             decision.alarms.append(
                 "\(view.localNode) is sick (\(causes)) and "
-                    + (names.isEmpty ? "is not marked as evacuated: \(shut)" : decision.reason))
+                    + (names.isEmpty ? "is not marked as evacuated: \(shut)" : decision.reason) + remedy)
         }
         if givesWay(input, view, local, &decision) || rewritesLostValue(input, view, local, &decision) { return }
         if !state.held.isEvacuation, local.transientHealth != .integer(RungValue.avoid) {
@@ -155,10 +157,7 @@ extension DecisionEngine {
                 }
                 return
             }
-            decision.reason =
-                moves || Self.workload(on: view.localNode, in: view).isEmpty
-                ? "Everything that runs here is to move to the peer"
-                : "Everything that runs here is to move to the first node that can serve"
+            decision.reason = "Everything that runs here is to move to the peer"
             let publication = publication(nonce)
             guard !isPutOff(publication, at: input.now) else {
                 // Nothing is announced that may not follow yet: this says only when it is due.

@@ -5,6 +5,9 @@ import HealthModel
 /// date: it promotes a replica that is still being resynchronised. So the value gives way while the only good copy may be
 /// here, and what follows is an evacuation that has to pass the gate. Without replication it gives way as well, unless this
 /// node can corrupt data: the one that comes back may be worse off, and may have crashed of it.
+///
+/// It never goes back by itself, whatever is found later: that would be a move that no gate has seen, to a peer of which nothing
+/// is known (I2, I3).
 extension DecisionEngine {
     /// - Parameter alsoWithoutReplica: the evacuation's value stands, and nothing of this node can corrupt data.
     /// - Returns: whether that is the step.
@@ -34,33 +37,6 @@ extension DecisionEngine {
             local.permanentHealth == .integer(RungValue.permanentAtRest), Self.serves(local, view)
         else { return false }
         return avoids(because: "the health value of \(view.localNode) was lost", input, view, &decision)
-    }
-
-    /// The value gave way, and now the node can corrupt data: it goes back while nothing can move by it, so that the order in
-    /// which peer and memory failed makes no difference. The mark follows it. Never the lower value of a node that is about to
-    /// stop: that would yield to a peer with the same mark.
-    /// - Returns: whether that is the step.
-    mutating func renewsEvacuation(
-        _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, _ choice: LadderChoice,
-        _ decision: inout Decision
-    ) -> Bool {
-        guard state.held.isEvacuation, !choice.dangerous.isEmpty, Self.serves(local, view),
-            !Self.evacuationStands(local), !Self.isServed(without: view.localNode, in: view),
-            !Self.isReplicated(input, view)
-        else { return false }
-        let gate = gateKeeper(input, view, source: view.localNode).answers(to: LadderStep.of(.avoid).gate + [.noHold])
-        guard gate.isOpen else { return false }
-        switch preview(.health(node: view.localNode, value: RungValue.evacuate), input) {
-        case .needed(let request):
-            decision.step = .preview(request)
-            decision.reason = "Whether publishing \(RungValue.evacuate) moves anything has to be simulated first"
-        case .failed: return false
-        case .ready(let preview):
-            guard preview.changesNothing else { return false }
-            decision.gate = gate
-            announceOrPublish(input, view, value: RungValue.evacuate, moves: false, aside: nil, &decision)
-        }
-        return true
     }
 
     /// Well again within its dwell, and in use: a move away would be one from a good node.

@@ -27,6 +27,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         package var testMarks: [String: Int]?
         /// nil in what earlier versions wrote.
         package var grounds: Grounds?
+        /// The number of the evacuation to which this adds a power-off; nil if it is an evacuation itself.
+        package var follows: Int?
     }
 
     /// Why it was decided, in short: the file has a fixed size, and the journal has every word.
@@ -93,11 +95,18 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     /// Whether an evacuation that is decided now is another one than the last: that was over, or had other causes, or its workload
     /// has come back, or it was not to end in a power-off.
     package func isNews(causes: [String], moves: Bool, wanted: Rung = .evacuate) -> Bool {
-        guard let incident, let entry = entries.last else { return true }
-        if wanted == .powerOff, let rung = entry.grounds?.rung, rung != .powerOff { return true }
+        guard let incident, let entry = entries.last, escalated(to: wanted) == nil else { return true }
         // What opened the gate is what a verdict has to count for.
         if moves, waiting != nil, causes.first != entry.causes.first { return true }
         return (incident.isCarriedOut && moves) || (!causes.isEmpty && Set(causes).isDisjoint(with: entry.causes))
+    }
+
+    /// The entry of what is called for now, if that was not to end in a power-off and `wanted` is one.
+    package func escalated(to wanted: Rung) -> Entry? {
+        guard wanted == .powerOff, incident != nil, let entry = entries.last, let rung = entry.grounds?.rung else {
+            return nil
+        }
+        return rung == .powerOff ? nil : entry
     }
 
     /// How many entries are gone.
@@ -135,6 +144,11 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         incident?.isCarriedOut = outcome.succeeded
     }
 
+    /// A person has lifted what called for a power-off: the same finding again is news.
+    package mutating func cleared() {
+        if entries.last?.grounds?.rung == .powerOff { incident = nil }
+    }
+
     /// Nothing calls for an evacuation any more.
     package mutating func calmed() { incident = nil }
 
@@ -142,10 +156,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     @discardableResult
     package mutating func decided(
         causes: [String], rules: [String], value: Int, carriedOut: Bool, wall: Int64, testMarks: [String: Int] = [:],
-        grounds: Grounds? = nil
+        grounds: Grounds? = nil, follows: Int? = nil
     ) -> Int {
         var entry = next(causes: causes, rules: rules, value: value, wall: wall, testMarks: testMarks, grounds: grounds)
-        entry.carriedOut = carriedOut
+        (entry.carriedOut, entry.follows) = (carriedOut, follows)
         incident = Incident(number: entry.number)
         entries.append(entry)
         while entries.count > Self.entryLimit {

@@ -64,6 +64,10 @@ extension SensorReading {
         if eventBits.nonzeroBitCount >= SensorReading.tooManyEventBits {
             return .suspect("\(name) sets \(eventBits.nonzeroBitCount) event bits at once, which contradict each other")
         }
+        // Offsets 0 and 5 of IPMI 2.0 table 42-2, type 0Bh.
+        if eventType == .redundancy, eventBits & 0x21 == 0x21 {
+            return .suspect("\(name) says both fully redundant and insufficient")
+        }
         return .plausible
     }
 

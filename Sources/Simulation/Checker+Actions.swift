@@ -59,12 +59,8 @@ extension Checker {
         require(!facts.maintenance, "I6", "\(name) evacuates in maintenance mode", world)
         require(facts.idle, "I3", "\(name) evacuates into a running transition", world)
         require(!record.held, "I6", "\(name) evacuates against an operator's hold", world)
-        // Its value gave way while it serves alone, and it has come to corrupt data since: there is nobody to move to, or to ask.
-        let isRenewed = record.evacuated && record.danger && workload && !scenario.replicated && isAlone(node, facts)
-        if !isRenewed {
-            peersAreFresh(agent, ahead: ahead, workload: workload, world)
-            if workload { move(change, facts, agent, world) }
-        }
+        peersAreFresh(agent, ahead: ahead, workload: workload, world)
+        if workload { move(change, facts, agent, world) }
         apart(node, workload, world)
         evacuations.append((world.now, node, workload))
         nodes[node].evacuated = true
