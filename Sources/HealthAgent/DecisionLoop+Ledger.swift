@@ -22,7 +22,7 @@ extension DecisionLoop {
         } else {
             ledger.passed(
                 value: value, wall: Int64(time.wall()), grounds: DecisionLedger.Grounds(decision, causes: causes),
-                isDone: settings.mode.allows(action))
+                isDone: settings.mode.allows(action), moves: moves)
         }
     }
 
@@ -103,7 +103,9 @@ extension DecisionLoop {
     }
 
     func enter(_ outcome: ActionOutcome, of action: Action) {
-        if action.evacuates { ledger.tried(outcome) }
+        // Of an entry that only adds a power-off, the request alone is the outcome.
+        let isRequest = if case .requestPowerOff = action.kind { true } else { false }
+        if action.evacuates, isRequest || ledger.entries.last?.follows == nil { ledger.tried(outcome) }
         if action.avoids { ledger.avoided(outcome.status) }
         if case .fencePeer(let node, let nonce, _) = action.kind { ledger.fenced(node, nonce: nonce, outcome.status) }
     }
@@ -116,15 +118,25 @@ extension DecisionLoop {
     }
 
     private func addEntry(_ decision: Decision, causes: [Finding], value: Int) {
-        // One episode counts once for a rule, and is one evacuation; what the gate had stopped was none.
-        let earlier = ledger.escalated(to: decision.wanted)
+        let follows = evacuation(before: decision)
+        // One episode counts once for a rule.
+        let earlier = follows ?? ledger.escalated(to: decision.wanted)
         let added = causes.filter { earlier?.causes.contains($0.id) != true }
         let causes = added.isEmpty ? causes : added
-        let follows = earlier.flatMap { $0.grounds?.stoppedBy == nil ? $0.number : nil }
         ledger.decided(
             causes: causes.map(\.id), rules: causes.map(\.rule), value: value, carriedOut: false,
             wall: Int64(time.wall()), testMarks: testMarks(causes),
-            grounds: DecisionLedger.Grounds(decision, causes: causes), follows: follows)
+            grounds: DecisionLedger.Grounds(decision, causes: causes), follows: follows?.number)
+    }
+
+    /// The entry of an evacuation that leaves only the power-off to `decision`: it has emptied this node, or would have.
+    private func evacuation(before decision: Decision) -> DecisionLedger.Entry? {
+        guard decision.wanted == .powerOff, let view = lastView,
+            let entry = ledger.entries.last(where: { $0.follows == nil }), entry.grounds?.stoppedBy == nil
+        else { return nil }
+        let isEmptied = decision.held.isEvacuation && DecisionEngine.workload(on: view.localNode, in: view).isEmpty
+        let wouldBe = settings.mode != .act && !entry.carriedOut && ledger.escalated(to: .powerOff) != nil
+        return isEmptied || wouldBe ? entry : nil
     }
 
     /// The next diagnostic of a drive may say whether its alarm was true. A person's word stands above it.

@@ -130,10 +130,12 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     }
 
     /// The gate lets pass what it had stopped, or what was only recorded is done now.
-    package mutating func passed(value: Int, wall: Int64, grounds: Grounds, isDone: Bool) {
+    /// - Parameter moves: a workload is to leave by it.
+    package mutating func passed(value: Int, wall: Int64, grounds: Grounds, isDone: Bool, moves: Bool = false) {
         let isUntried = incident != nil && entries.last?.carriedOut == false
         guard waiting != nil || isDone && isUntried, var entry = entries.last else { return }
         (entry.value, entry.wall, entry.grounds) = (value, wall, grounds)
+        if isDone, moves { entry.follows = nil }
         entries[entries.count - 1] = entry
     }
 
