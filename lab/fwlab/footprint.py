@@ -53,6 +53,7 @@ def measure(build, seconds=SECONDS):
         say(f"footprint: {SETTLE} s to settle, then {seconds} s at the shipped schedules")
         # A fixed time on purpose: what is measured is what happens while nothing happens.
         time.sleep(SETTLE)
+        must_act()
         groups = {"forewarn": ours(), **others}
         first = {name: {pid: sample(pid) for pid in pids} for name, pids in groups.items()}
         fencer, agents = fence_agents()
@@ -70,6 +71,13 @@ def measure(build, seconds=SECONDS):
             }
         )
     return judge(rows, seconds)
+
+
+def must_act():
+    """In mode shadow nothing is read back, and a part of the cost would not be measured."""
+    asked = nodes.enter("node-a", ["attrd_updater", "-Q", "-n", "#health-forewarn"], check=False)
+    if 'value="0"' not in asked.stdout:
+        raise LabError(f"node-a has not published its health, so it is not idle in mode act: {asked.stdout.strip()}")
 
 
 def install():

@@ -18,6 +18,11 @@ cipher_suite = 3
 privilege = "user"
 workaround_flags = ["opensesspriv"]
 """
+# The shipped mode publishes nothing, and so has nothing to read back: it costs less than a node that is protected.
+SHIPPED_SCHEDULES = """
+[policy]
+mode = "{mode}"
+"""
 # Other values than the shipped defaults make a drill take seconds.
 LAB_SCHEDULES = """\
 poll_interval = "1s"
@@ -117,7 +122,7 @@ def extensions(etc, schedules):
 
 
 def configuration(node, mode="act", address=None, schedules="lab"):
-    text = CONFIGURATION + (LAB_SCHEDULES if schedules == "lab" else "")
+    text = CONFIGURATION + (LAB_SCHEDULES if schedules == "lab" else SHIPPED_SCHEDULES)
     return text.format(node=node, address=address or profile.BMCS[node], username=profile.PROBE_USER, mode=mode)
 
 
