@@ -20,7 +20,8 @@ package struct ActuatorService: Sendable {
         let recent = RecentHealthGround()
         simulator = PlacementSimulator(runner: runner, now: clock.now, recent: recent)
         statements = StatementWriter(runner: runner, reader: reader, clock: clock)
-        health = HealthPublisher(runner: runner, reader: reader, clock: clock, recent: recent)
+        health = HealthPublisher(
+            runner: runner, reader: reader, clock: clock, recent: recent, attrdLife: { AttrdMemory.socket() })
         standby = StandbyKeeper(runner: runner, clock: clock)
         fencing = PeerFencing(
             runner: runner, reader: reader, ledger: ledger, clock: clock, timeoutSeconds: fenceTimeoutSeconds)

@@ -22,12 +22,17 @@ package struct HealthPublisher: Sendable {
     private let reader: ClusterReader
     private let clock: ActuatorClock
     private let recent: RecentHealthGround
+    private let memory: AttrdMemory
 
     package init(runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock) {
         self.init(runner: runner, reader: reader, clock: clock, recent: RecentHealthGround())
     }
 
-    init(runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock, recent: RecentHealthGround) {
+    init(
+        runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock, recent: RecentHealthGround,
+        attrdLife: @escaping @Sendable () -> String? = { nil }
+    ) {
+        memory = AttrdMemory(life: attrdLife)
         self.runner = runner
         self.reader = reader
         self.clock = clock
@@ -37,6 +42,7 @@ package struct HealthPublisher: Sendable {
     /// The status section, through attrd.
     package func publish(_ value: Int) async throws(ClusterError) -> ActionOutcome {
         let node = try await reader.localName()
+        defer { memory.forget() }
         let expected = AttributeReading.integer(value)
         let ground: HealthGround
         // What seems to be refused or written already is looked at afresh.
@@ -74,9 +80,14 @@ package struct HealthPublisher: Sendable {
                 .unconfirmed, "\(HealthAttribute.name) \(value) of \(node) was written but could not be read back.")
     }
 
-    /// The transient value as attrd holds it: one command.
+    /// The transient value as attrd holds it, unless another hand has changed it there: that shows in the CIB's revision. One
+    /// command, and none while attrd is the one that was asked before.
     package func read() async throws(ClusterError) -> AttributeReading {
-        try await attrdValue(of: try await reader.localName())
+        let life = memory.life()
+        if let value = memory.value(in: life) { return .integer(value) }
+        let reading = try await attrdValue(of: try await reader.localName())
+        memory.note(reading, in: life)
+        return reading
     }
 
     /// The nodes section, which survives attrd, a reboot and a fencing.
