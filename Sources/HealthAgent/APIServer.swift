@@ -1,8 +1,11 @@
 internal import AgentAPI
 internal import Hummingbird
+internal import HummingbirdCore
 internal import LinuxAccess
 package import Logging
 internal import NIOCore
+internal import NIOHTTP1
+internal import NIOPosix
 internal import ServiceLifecycle
 internal import Synchronization
 
@@ -34,13 +37,30 @@ package struct APIServer: Service {
         routes = APIRoutes(loop: loop, desk: desk, rule: rule, summary: summary.document)
     }
 
+    /// The server without Hummingbird's `Application`, which wakes every second to make the Date header that only a cache would
+    /// read.
     package func run() async throws {
-        let application = Application(
-            router: routes.router(), server: .http1(configuration: .init(idleTimeout: .seconds(30))),
-            configuration: ApplicationConfiguration(
-                address: .unixDomainSocket(path: path), serverName: "forewarnd", backlog: 64),
-            onServerRunning: { _ in await opened() }, logger: quiet)
-        try await application.run()
+        let responder = routes.router().buildResponder()
+        let logger = quiet
+        let server = try HTTPServerBuilder.http1(configuration: .init(idleTimeout: .seconds(30))).buildServer(
+            configuration: ServerConfiguration(address: .unixDomainSocket(path: path), backlog: 64),
+            eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: logger
+        ) { (request, writer: consuming ResponseWriter, channel) in
+            let context = AgentRequestContext(source: ApplicationRequestContextSource(channel: channel, logger: logger))
+            let response: Response
+            do {
+                response = try await responder.respond(to: request, context: context)
+            } catch let error as HTTPParserError {
+                // The server answers it with 400 and closes the connection.
+                throw error
+            } catch {
+                response = Response(status: .internalServerError)
+            }
+            try await writer.write(response: response.head, body: response.body)
+        } onServerRunning: { _ in
+            await opened()
+        }
+        try await server.run()
     }
 
     /// Made under a umask that shuts everybody out; opened when its group is right.

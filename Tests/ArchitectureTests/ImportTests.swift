@@ -97,6 +97,7 @@ import Testing
         let rooms: [String: Set<String>] = [
             "Foundation": [],
             "Hummingbird": ["HealthAgent"],
+            "HummingbirdCore": ["HealthAgent"],
             "TOMLKit": ["AgentConfiguration"],
             "Subprocess": ["Cluster"],
             "NIOPosix": ["AgentAPI", "HealthAgent"],
