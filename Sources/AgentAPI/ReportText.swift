@@ -14,7 +14,7 @@ package enum ReportText {
                 + "evacuated \(evacuations.count - made - stopped) times more\(besides)"
         ]
         let powerOffs = entries.count { $0.rung == "power-off" }
-        if powerOffs > 0 { lines[0] += "; \(powerOffs) of these to end in a power-off" }
+        if powerOffs > 0 { lines[0] += "; a power-off was called for \(powerOffs) times" }
         let until = ledger.forgottenUntil ?? ledger.entries.first?.wall ?? ledger.wall
         if let forgotten = ledger.forgotten, forgotten > 0, ledger.wall - until <= seconds {
             let time = Date(timeIntervalSince1970: Double(until)).formatted(.iso8601)

@@ -121,7 +121,7 @@ extension DecisionLoop {
         let follows = evacuation(before: decision)
         // One episode counts once for a rule.
         let earlier = follows ?? ledger.escalated(to: decision.wanted)
-        let added = causes.filter { earlier?.causes.contains($0.id) != true }
+        let added = causes.filter { $0.consequence == .corruptsData || earlier?.causes.contains($0.id) != true }
         let causes = added.isEmpty ? causes : added
         ledger.decided(
             causes: causes.map(\.id), rules: causes.map(\.rule), value: value, carriedOut: false,

@@ -53,6 +53,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     private struct Incident: Codable, Equatable, Sendable {
         var number: Int
         var isCarriedOut = false
+        /// What called for it before a power-off was; nil if nothing did.
+        var earlierCauses: [String]?
+        /// A person has lifted what called for its power-off; nil is no.
+        var isCleared: Bool?
     }
 
     /// Verdicts on one rule, also of entries that are gone.
@@ -98,7 +102,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         guard let incident, let entry = entries.last, escalated(to: wanted) == nil else { return true }
         // What opened the gate is what a verdict has to count for.
         if moves, waiting != nil, causes.first != entry.causes.first { return true }
-        return (incident.isCarriedOut && moves) || (!causes.isEmpty && Set(causes).isDisjoint(with: entry.causes))
+        let known = entry.causes + (incident.earlierCauses ?? [])
+        return (incident.isCarriedOut && moves) || (!causes.isEmpty && Set(causes).isDisjoint(with: known))
     }
 
     /// The entry of what is called for now, if that was not to end in a power-off and `wanted` is one.
@@ -106,7 +111,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         guard wanted == .powerOff, incident != nil, let entry = entries.last, let rung = entry.grounds?.rung else {
             return nil
         }
-        return rung == .powerOff ? nil : entry
+        return rung != .powerOff || incident?.isCleared == true ? entry : nil
     }
 
     /// How many entries are gone.
@@ -148,7 +153,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     /// A person has lifted what called for a power-off: the same finding again is news.
     package mutating func cleared() {
-        if entries.last?.grounds?.rung == .powerOff { incident = nil }
+        if entries.last?.grounds?.rung == .powerOff { incident?.isCleared = true }
     }
 
     /// Nothing calls for an evacuation any more.
@@ -162,7 +167,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     ) -> Int {
         var entry = next(causes: causes, rules: rules, value: value, wall: wall, testMarks: testMarks, grounds: grounds)
         (entry.carriedOut, entry.follows) = (carriedOut, follows)
-        incident = Incident(number: entry.number)
+        let earlier = grounds.flatMap { escalated(to: $0.rung) }.map { incident?.earlierCauses ?? $0.causes }
+        incident = Incident(number: entry.number, earlierCauses: earlier)
         entries.append(entry)
         while entries.count > Self.entryLimit {
             // A fault that comes and goes before a shut gate must not push out what was done.
