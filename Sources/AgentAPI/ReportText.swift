@@ -13,7 +13,7 @@ package enum ReportText {
             "\(ledger.node), mode \(ledger.mode), last \(words(seconds)): evacuated \(made) times, would have "
                 + "evacuated \(evacuations.count - made - stopped) times more\(besides)"
         ]
-        let powerOffs = entries.count { $0.rung == "power-off" }
+        let powerOffs = entries.count { $0.rung == "power-off" && !$0.rules.isEmpty }
         if powerOffs > 0 { lines[0] += "; a power-off was called for \(powerOffs) times" }
         let until = ledger.forgottenUntil ?? ledger.entries.first?.wall ?? ledger.wall
         if let forgotten = ledger.forgotten, forgotten > 0, ledger.wall - until <= seconds {

@@ -38,6 +38,13 @@ extension DecisionLoop {
             addEntry(
                 decision, causes: causes,
                 value: LadderChoice.wanted(by: assessment)?.evacuateValue ?? RungValue.evacuate)
+        } else if let emptied = evacuation(before: decision), emptied == ledger.entries.last, emptied.carriedOut,
+            isPowerOffPutOff(decision), engine.state.putOff != nil || engine.state.hold != nil
+        {
+            // It names no rule: those are in the entry of the evacuation, which was to end in this.
+            ledger.decided(
+                causes: causes.map(\.id), rules: [], value: emptied.value, carriedOut: false, wall: Int64(time.wall()),
+                grounds: DecisionLedger.Grounds(decision, causes: causes), follows: emptied.number)
         } else if ledger.waiting == nil {
             // Announced, and then the gate closed.
             guard case .act(let action) = decision.step, case .withdraw = action.kind,
