@@ -5,6 +5,7 @@ import dataclasses
 import json
 import pathlib
 import random
+import re
 import time
 
 from . import agent, applog, bmc, cluster, faults, health, lab, preflight, profile, runner
@@ -190,6 +191,21 @@ def owes_nothing(name):
         return False
 
 
+def has_given_up(log):
+    """Whether pacemakerd's last word on attrd, in the text of its log, is that it does not start it again."""
+    words = re.findall(r"Starting Pacemaker \d|Not respawning pacemaker-attrd|for process pacemaker-attrd", log)
+    return bool(words) and words[-1].startswith("Not respawning")
+
+
+def lacks_attrd(name):
+    """Pacemaker 2.1.5 may take Corosync for gone when the CIB manager dies, and wait for its return for ever."""
+    if not nodes.running(name) or nodes.processes(name, "pacemaker-attrd"):
+        return False
+    if not nodes.processes(name, "corosync") or not nodes.processes(name, "pacemakerd"):
+        return False
+    return has_given_up(cluster.log_path(name).read_text(errors="replace"))
+
+
 def press(name):
     """A person at the power button."""
     if bmc.power(name) != "off":
@@ -213,6 +229,9 @@ def at_rest():
     # What a fault makes Pacemaker fence a moment later, a killed executor for one, is switched on as well.
     for name in profile.NODES:
         if owes_nothing(name):
+            press(name)
+        elif lacks_attrd(name):
+            say(f"       Pacemaker on {name} does not start its attrd again; the node is restarted, as a person would")
             press(name)
     return all(
         # A node that comes back while its fencing is delayed looks online and idle, and is switched off all the same.
