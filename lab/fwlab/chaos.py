@@ -191,6 +191,14 @@ def owes_nothing(name):
         return False
 
 
+def was_fenced(name):
+    """It is off, and its peer is done with that. One that was fenced as it joined again may stay "pending" there."""
+    peer = profile.other(name)
+    if nodes.running(name) or bmc.power(name) != "off":
+        return False
+    return not nodes.running(peer) or not cluster.fencing_pending(peer)
+
+
 def has_given_up(log):
     """Whether pacemakerd's last word on attrd, in the text of its log, is that it does not start it again."""
     words = re.findall(r"Starting Pacemaker \d|Not respawning pacemaker-attrd|for process pacemaker-attrd", log)
@@ -228,7 +236,7 @@ def back(client):
 def at_rest():
     # What a fault makes Pacemaker fence a moment later, a killed executor for one, is switched on as well.
     for name in profile.NODES:
-        if owes_nothing(name):
+        if owes_nothing(name) or was_fenced(name):
             press(name)
         elif lacks_attrd(name):
             say(f"       Pacemaker on {name} does not start its attrd again; the node is restarted, as a person would")
