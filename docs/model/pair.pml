@@ -16,9 +16,10 @@
 #define WISHES 2
 #endif
 
-/* LYING_BMC: "off" is read back though the node runs. A_LIE: the same, and only I7 is not asserted. */
-#ifdef A_LIE
-#define LYING_BMC
+/* The fence lies in every row (`fence`). PERFECT_LIE: also in a way that nothing can tell from the truth, which breaks I7.
+ * A_PERFECT_LIE: the same, and only I7 is not asserted. */
+#ifdef A_PERFECT_LIE
+#define PERFECT_LIE
 #endif
 
 /* REPLICATED: the service has replicated data. That breaks LATCH (README). A_REPLICA: the same, and only LATCH is not asserted. */
@@ -204,6 +205,59 @@ inline gone(m, how) {
     node[0].settling = false; node[1].settling = false
 }
 
+/* The other node loses its power, if it has any; `onRequest`: at its own request. */
+inline cutPower(onRequest) {
+    if
+    :: peer.up != OFF ->
+        if
+        :: onRequest ->
+            /* I1: what goes off carries nothing, and who orders it may run the service, unless it is in a standby that
+             * somebody else set, or in a drain that is about to be taken back because the other node is gone. */
+            assert(!peer.svc); /* I1 */
+            assert(my.standby == NOBODY || my.standby == FOREIGN || my.wish == DRAINED); /* I1 */
+            peer.condemned = (peer.health == DANGER && (peer.dying || peer.putOff))
+        :: else
+        fi;
+        gone(o, OFF)
+    :: else
+    fi
+}
+
+/* What the BMC answers in one run of the fence agent; all false between two runs. */
+bit taken;
+bit readsOff;
+bit readsOffAgain;
+bit isItself;
+#if defined(ORDER_BELIEVED)
+#define CONFIRMED (taken && isItself)
+#elif defined(ONE_READING)
+#define CONFIRMED (readsOff && isItself)
+#elif defined(NO_IDENTITY)
+#define CONFIRMED (readsOff && readsOffAgain)
+#else
+#define CONFIRMED (readsOff && readsOffAgain && isItself)
+#endif
+
+/* fence_forewarn at n against the other node: the order, "off" read, "off" read again in a new session, from the BMC that is the
+ * node's (I4). The device does as it likes, as often as it likes. */
+inline fence(onRequest) {
+    if
+    /* It works; or it does, and stops answering before that is confirmed. */
+    :: taken = true; cutPower(onRequest); readsOff = true; readsOffAgain = true; isItself = true
+    :: taken = true; cutPower(onRequest); isItself = true
+    /* It fails, or hangs. */
+    :: skip
+    /* It lies: takes the order and does nothing; says "off" as well, in that session; is another machine's, which is off. */
+    :: taken = true; isItself = true; readsOff = (peer.up == OFF); readsOffAgain = readsOff
+    :: taken = true; isItself = true; readsOff = true; readsOffAgain = (peer.up == OFF)
+    :: taken = true; readsOff = true; readsOffAgain = true
+#ifdef PERFECT_LIE
+    :: FAULT && peer.up == UP -> faults++; taken = true; readsOff = true; readsOffAgain = true; isItself = true
+#endif
+    fi
+}
+inline forgetAnswers() { taken = false; readsOff = false; readsOffAgain = false; isItself = false }
+
 /* I2: decided on words that are within their time to live, from a peer that is not unknown, by a node that knows itself. */
 #define ON_FRESH_WORDS assert(!peer.silent && my.sees && peer.said && my.health != UNKNOWN)
 
@@ -352,19 +406,12 @@ proctype Agent(byte n) {
         fi }
     :: atomic { my.doing == SHOOT -> my.shots++;
         assert(my.shots <= 1); /* ONCE */
+        fence(true);
         if
-        :: peer.up != OFF ->
-            /* I1: what goes off carries nothing, and who orders it may run the service, unless it is in a standby that
-             * somebody else set, or in a drain that is about to be taken back because the other node is gone. */
-            assert(!peer.svc); /* I1 */
-            assert(my.standby == NOBODY || my.standby == FOREIGN || my.wish == DRAINED); /* I1 */
-            peer.condemned = (peer.health == DANGER && (peer.dying || peer.putOff));
-            gone(o, OFF); my.sees = false; my.clean = true; my.owesLift = true
-        :: skip
-#ifdef LYING_BMC
-        :: FAULT && peer.up == UP -> faults++; my.sees = false; my.clean = true; my.owesLift = true
-#endif
+        :: CONFIRMED -> my.sees = false; my.clean = true; my.owesLift = true
+        :: else
         fi;
+        forgetAnswers();
 #ifdef NO_RECORD
         my.spent = false;
 #endif
@@ -425,25 +472,14 @@ proctype Pacemaker(byte n) {
         node[1].news = (node[1].news || (node[1].firstLook && node[0].said)) }
     /* Fencing before takeover. The agent says "off" only after it has read it back. */
     :: atomic { my.up == UP && !my.sees && !my.clean && my.quorate ->
-        if
-        :: peer.up != OFF -> gone(o, OFF); my.clean = true
-        :: peer.up == OFF -> my.clean = true
-        :: peer.up != OFF -> gone(o, OFF)
-        :: skip
-#ifdef UNCONFIRMED_OFF
-        :: my.clean = true
-#endif
-#ifdef LYING_BMC
-        :: FAULT -> faults++; my.clean = true
-#endif
-        fi }
+        fence(false); my.clean = CONFIRMED; forgetAnswers() }
 #ifdef NO_FENCING
     :: d_step { my.up == UP && !my.sees && !my.clean && my.quorate -> my.clean = true }
 #endif
     /* Placement: the better value, and where it runs already; a finite value only orders the nodes. */
     :: d_step { ABLE(n) && !my.svc && WRITABLE && NO_ORDER && ((my.sees && !peer.svc &&
         !(ABLE(o) && EFFECTIVE(n) && !EFFECTIVE(o))) || (!my.sees && my.clean)) ->
-#ifndef A_LIE
+#ifndef A_PERFECT_LIE
         assert(!peer.svc); /* I7 */
 #endif
         /* A node that was switched off for a finding that can corrupt data gets no work while the other can do it. */
