@@ -152,7 +152,7 @@ enum PolicyKeys {
     static let acknowledge = Key<[String]>.words(
         "policy", "acknowledge", [], among: Configuration.Weakness.allCases.map(\.rawValue),
         "What would take the gate its sense and is meant all the same: \"no-margin\" for `score_margin` = 0, \"no-budget\""
-            + " for `moves_per_day` = \"unlimited\", \"wide-margin\" for `score_margin` above 50,"
+            + " for `moves_per_day` = \"unlimited\" or a `move_interval` below a minute, \"wide-margin\" for `score_margin` above 50,"
             + " \"no-confirmation\" for `confirm_readings` = 1, \"long-silence\" for `peer_time_to_live` above 15 minutes."
     )
 

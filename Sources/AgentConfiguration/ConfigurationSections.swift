@@ -118,6 +118,10 @@ extension Configuration.Policy {
             "`moves_per_day` = \"unlimited\" lets a fault that comes and goes move a service all day: use a number, or"
                 + " say acknowledge = [\"no-budget\"].")
         reader.require(
+            moveInterval >= .seconds(60) || acknowledged.contains(.noBudget), [PolicyKeys.moveInterval.path],
+            "`move_interval` below a minute moves a service again before it has come up: use \"1m\" or more, or say"
+                + " acknowledge = [\"no-budget\"].")
+        reader.require(
             confirmReadings > 1 || acknowledged.contains(.noConfirmation), [PolicyKeys.confirmReadings.path],
             "`confirm_readings` = 1 moves a service for one wrong reading: use 2 or more, or say"
                 + " acknowledge = [\"no-confirmation\"].")
