@@ -13,7 +13,7 @@ extension Checker {
         var side: ClusterSide { world.sides[node] }
         guard case .absent = world.sides[node].attributes[node].health, let agent = world.agents[node],
             isFree(agent, world),
-            !nodes[node].held,
+            !nodes[node].held, !world.machines[node].previewFails,
             nodes[node].senses[Hardware.Probe.bmc.rawValue].readAt > world.now - 30 * .second,
             agent.assessment.health == .green, !agent.engine.state.held.isEvacuation,
             side.cib.permanent[node] == .integer(RungValue.permanentAtRest), side.cib.standby[node] == nil,

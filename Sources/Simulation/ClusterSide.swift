@@ -108,6 +108,8 @@ struct Machine {
         case lies
         /// Says "off" once while the node is on.
         case flickers
+        /// The CIB has none for this node.
+        case deleted
     }
 
     var power = true
@@ -124,6 +126,7 @@ struct Machine {
     /// Pacemaker's commands answer.
     var clusterAnswers = true
     var clusterIsSlow = false
+    var previewFails = false
     var attributeManagerRuns = true
     var stopsFail = false
     var diskIsFull = false

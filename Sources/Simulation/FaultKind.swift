@@ -24,6 +24,10 @@ package enum FaultKind: String, CaseIterable, Sendable {
     /// A probe ends as soon as it reads, and is started again by the supervisor's rule.
     case probeCrash = "probe-crash"
     case replicationLinkLost = "replication-link-lost"
+    /// A person has deleted the fence device of a node.
+    case fenceDeviceDeleted = "fence-device-deleted"
+    /// `crm_simulate` fails while everything else answers.
+    case previewFails = "preview-fails"
 
     static let ordinal: [FaultKind: Int] = Dictionary(
         uniqueKeysWithValues: allCases.enumerated().map { ($1, $0) })

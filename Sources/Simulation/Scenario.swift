@@ -73,6 +73,7 @@ struct Scenario: Sendable {
         readsReplica = !replicated && (focus.isEmpty ? seed % 6 == 1 : focus.contains(.replicationLinkLost))
         let late: KeyValuePairs<FaultKind, Bool> = [
             .probeCrash: focus.isEmpty && seed % 8 == 3, .replicationLinkLost: readsReplica,
+            .fenceDeviceDeleted: focus.isEmpty && seed % 11 == 4, .previewFails: focus.isEmpty && seed % 7 == 5,
         ]
         let kinds = FaultKind.allCases.filter { ($0 != .resync || replicated) && !late.map(\.key).contains($0) }
         // Most faults matter only to a node that has a reason to act.

@@ -74,7 +74,8 @@ extension Simulation {
         case .forgedStatement: forge(node, &salt)
         case .foreignHealth: changeCIB(on: node) { $0.otherHealth[node] = -10_000 }
         case .resync: break
-        case .fenceFails, .fenceHangs, .fenceLies, .fenceFlickers: setDevice(fault.kind, node)
+        case .fenceFails, .fenceHangs, .fenceLies, .fenceFlickers, .fenceDeviceDeleted: setDevice(fault.kind, node)
+        case .previewFails: for other in 0..<nodeCount { machines[other].previewFails = true }
         case .drain: drain(node, &salt)
         case .clear: repairAndClear(node)
         case .maintenance: changeCIB(on: node) { $0.maintenance = true }
@@ -138,7 +139,8 @@ extension Simulation {
         case .slowCluster: machines[node].clusterIsSlow = false
         case .stopFails: machines[node].stopsFail = false
         case .foreignHealth: changeCIB(on: node) { $0.otherHealth[node] = 0 }
-        case .fenceFails, .fenceHangs, .fenceLies, .fenceFlickers: setDevice(nil, node)
+        case .fenceFails, .fenceHangs, .fenceLies, .fenceFlickers, .fenceDeviceDeleted: setDevice(nil, node)
+        case .previewFails: for other in 0..<nodeCount { machines[other].previewFails = false }
         case .drain: order(.undrain(node: node), node)
         case .maintenance: changeCIB(on: node) { $0.maintenance = false }
         case .foreignStandby:
@@ -165,6 +167,7 @@ extension Simulation {
             case .fenceHangs: .hangs
             case .fenceLies: .lies
             case .fenceFlickers: .flickers
+            case .fenceDeviceDeleted: .deleted
             default: .works
             }
     }

@@ -32,7 +32,7 @@ extension Simulation {
     func fencePathIsProved(_ target: Int) -> Bool {
         let machine = machines[target]
         let device = now - machine.deviceChangedAt < Self.monitorLag ? machine.formerDevice : machine.device
-        return device != .fails
+        return device != .fails && device != .deleted && machine.device != .deleted
     }
 
     @discardableResult
@@ -69,7 +69,7 @@ extension Simulation {
                 advance(slot, to: .ordered, after: 120...300)
             case .lies: advance(slot, to: .ordered, after: 120...300)
             case .flickers: advance(slot, to: .ordered, after: 120...300)
-            case .fails: fail(slot, after: 300...1500)
+            case .fails, .deleted: fail(slot, after: 300...1500)
             case .hangs: fail(slot, after: 15_000...20_000)
             }
         case .ordered:
@@ -94,7 +94,7 @@ extension Simulation {
         switch machines[run.target].device {
         case .works, .lies: !machines[run.target].power
         case .flickers: first || !machines[run.target].power
-        case .fails, .hangs: false
+        case .fails, .hangs, .deleted: false
         }
     }
 

@@ -30,7 +30,8 @@ extension Simulation {
     }
 
     func preview(_ request: PreviewRequest, _ agent: NodeAgent, order: NodeAgent.Order?) {
-        let answer = machines[agent.node].clusterAnswers ? simulate(request, on: agent.node) : nil
+        let answers = machines[agent.node].clusterAnswers && !machines[agent.node].previewFails
+        let answer = answers ? simulate(request, on: agent.node) : nil
         // Maintenance or a loss of quorum that began since the view hides every move, as a change after the preview does.
         let isStill = sides[agent.node].cib.maintenance || !sides[agent.node].quorate
         checker.nodes[agent.node].previewedAt = isStill ? -1 : changes

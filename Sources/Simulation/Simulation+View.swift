@@ -39,10 +39,12 @@ extension Simulation {
                     standbyMark: side.cib.standby[other]?.mark, statement: nil))
             let proved = fencePathIsProved(other)
             if proved { facts.proved.insert(other) }
-            paths.append(
-                FencePath(
-                    target: name(other), device: "fence", node: nil, proved: proved, since: nil,
-                    evidence: proved ? "it is" : "it is not"))
+            if machines[other].device != .deleted {
+                paths.append(
+                    FencePath(
+                        target: name(other), device: "fence", node: nil, proved: proved, since: nil,
+                        evidence: proved ? "it is" : "it is not"))
+            }
             facts.statements.append(side.attributes[other].statement)
         }
         var views: [ResourceView] = []
