@@ -5,7 +5,7 @@ extension Assessor {
     func groupFindings(at now: MonotonicInstant) -> [JudgedFinding] {
         guard sensors.values.contains(where: { !$0.tracks.tracks.isEmpty }) else { return [] }
         let limit = Set(sensors.keys.map(\.probe)).map { readingLimit(of: $0, at: now) }.min() ?? .zero
-        let groups = [fansLost(), suppliesLost()].compactMap(\.self)
+        let groups = [fansLost(), mainsLost(), suppliesLost()].compactMap(\.self)
         guard !groups.isEmpty else { return [] }
         let standing = rulesAfterRecovery()
         return groups.map { judgement in
@@ -24,7 +24,7 @@ extension Assessor {
             if worst(of: record, rules: PowerSupplyRules.lost) != nil { recovered.sensors[key]?.wasPresent = true }
             recovered.sensors[key]?.tracks.remove(where: \.isReceding)
         }
-        return [recovered.fansLost(), recovered.suppliesLost()].compactMap { $0?.finding.rule }
+        return [recovered.fansLost(), recovered.mainsLost(), recovered.suppliesLost()].compactMap { $0?.finding.rule }
     }
 
     /// All fans, or at least two that are at least half: one of two is redundancy lost, and its own finding says so.
@@ -40,8 +40,26 @@ extension Assessor {
             sentence: "\(lost.count) of \(fans.count) fans are below their critical threshold")
     }
 
+    private var supplies: [SensorRecord] {
+        records { $0.isSupply && ($0.wasPresent || worst(of: $0, rules: PowerSupplyRules.lost) != nil) }
+    }
+
+    /// No supply has its input, or fewer than a person says are needed. It stands beside what the supplies themselves lack, and
+    /// never in its place: one more fault must not raise the score.
+    private func mainsLost() -> JudgedFinding? {
+        let supplies = supplies
+        let unfed = supplies.compactMap { worst(of: $0, rules: PowerSupplyRules.mainsLost) }
+        guard !unfed.isEmpty, supplies.count - unfed.count < configuration.needed(.powerSupplies) ?? 1 else {
+            return nil
+        }
+        let which = unfed.count == supplies.count ? "all" : "\(unfed.count) of"
+        return group(
+            RedundancyRules.mainsLost, kind: .powerSupply, name: "mains", parts: unfed,
+            sentence: "\(which) \(supplies.count) power supplies have lost their input")
+    }
+
     private func suppliesLost() -> JudgedFinding? {
-        let supplies = records { $0.isSupply && ($0.wasPresent || worst(of: $0, rules: PowerSupplyRules.lost) != nil) }
+        let supplies = supplies
         let lost = supplies.compactMap { worst(of: $0, rules: PowerSupplyRules.lost) }
         let ailing = records {
             $0.subject == .insideSupply && [.temperature, .current].contains($0.component.kind)
@@ -50,13 +68,11 @@ extension Assessor {
         guard !lost.isEmpty || !ailing.isEmpty else { return nil }
         let failed = lost.filter { !PowerSupplyRules.mainsLost.contains($0.rule.id) }
         let left = supplies.filter { worst(of: $0, rules: PowerSupplyRules.lost) == nil }
-        if left.isEmpty, failed.isEmpty, !lost.isEmpty {
-            return group(
-                RedundancyRules.mainsLost, kind: .powerSupply, name: "mains", parts: lost,
-                sentence: "all \(supplies.count) power supplies have lost their input")
-        }
-        let tooFew = configuration.needed(.powerSupplies).map { left.count < $0 } ?? false
-        guard !failed.isEmpty || tooFew || !ailing.isEmpty else { return nil }
+        // That one is needed need not be said.
+        let tooFew = configuration.needed(.powerSupplies).map { $0 > 1 && left.count < $0 } ?? false
+        let isOwnFault = !failed.isEmpty || tooFew || !ailing.isEmpty
+        let predicted = supplies.compactMap { worst(of: $0, rules: [PowerSupplyRules.predictive]) }
+        guard isOwnFault || !predicted.isEmpty else { return nil }
         let hot = Set(ailing.map(\.supply))
         // Where no supply has a sensor of its own, what is measured inside them tells how many there are.
         let others = supplies.isEmpty ? records { $0.subject == .insideSupply } : left
@@ -67,7 +83,7 @@ extension Assessor {
         let redundancyGone = sensors.values.contains { record in
             record.tracks.tracks.contains { $0.confirmed && RedundancyRules.gone.contains($0.rule.id) }
         }
-        guard sound.isEmpty || tooFew || (lost.count >= 2 && redundancyGone) else { return nil }
+        guard sound.isEmpty || tooFew || (isOwnFault && lost.count >= 2 && redundancyGone) else { return nil }
         let hottest = ailing.compactMap { worst(of: $0, rules: PowerSupplyRules.ailing) }
         guard !lost.isEmpty else {
             // Of the kind that warm air explains, where both nodes breathe it.

@@ -108,7 +108,10 @@ extension Assessor {
             guard serious.contains(key) || record.isDown else { continue }
             failing[key] = failing[key] == true || record.isDown
         }
-        let need = DeviceNeed(uses: uses, failing: failing, mounts: paths.map { MountNeed($0, configuration) })
+        let gone = Set(
+            measured.values.flatMap { $0.records.filter { $0.missed > 0 } }.map { ComponentKey($0.component) })
+        let need = DeviceNeed(
+            uses: uses, failing: failing, mounts: paths.map { MountNeed($0, configuration) }, gone: gone)
         return raw.map { judgement in
             guard let key = judgement.key, judgement.finding.consequence != .corruptsData else { return judgement }
             var judgement = judgement

@@ -119,7 +119,8 @@ extension MeasurementRecord {
         }
         let words = replicaWords.isEmpty ? "nothing said" : replicaWords.joined(separator: ", ")
         let isContradictory =
-            isSaid(.replicaInSync) && [.replicaOutOfSync, .resyncSource, .resyncTarget].contains(where: isSaid)
+            isSaid(.replicaInSync)
+            && [.replicaOutOfSync, .replicaDisconnected, .resyncSource, .resyncTarget].contains(where: isSaid)
         let sync: ReplicaState.Sync =
             missed > 0 || condition != .answered || isContradictory
             ? .unknown

@@ -19,7 +19,8 @@ extension Assessor {
         let groups = Dictionary(grouping: sensorReadings) { SensorKey(probe: probe, component: $0.component) }
         let ordered = groups.sorted { $0.key < $1.key }
         let news = ordered.filter { (sensors[$0.key]?.suspects ?? 0) < configuration.confirmReadings }.flatMap(\.value)
-        if let sentence = ReportPlausibility.sickness(in: news) {
+        let judged = ordered.compactMap { judge($0.value, key: $0.key, numbered: numbered) }
+        if let sentence = ReportPlausibility.sickness(in: news) ?? jump(in: judged, of: probe, at: instant) {
             let since = sicknesses[probe]?.firstSeen ?? instant
             sicknesses[probe] = Sickness(sentence: sentence, firstSeen: since, lastSeen: instant)
             forgetSuspicions(of: probe)
@@ -32,10 +33,9 @@ extension Assessor {
         // still.
         if !sweep, ReportPlausibility.isAllExtreme(news) { return false }
         sicknesses[probe] = nil
-        for (key, group) in ordered {
-            receivedSensor(
-                group.count == 1 ? group : group.sorted(by: SensorReading.precedes), key: key, at: instant,
-                complete: complete, numbered: numbered)
+        if !judged.isEmpty {
+            let pace = readingLimit(of: probe, at: instant)
+            for sensor in judged { received(sensor, at: instant, complete: complete, pace: pace) }
         }
         if complete {
             for key in sensors.keys.filter({ $0.probe == probe && groups[$0] == nil }) {
@@ -69,10 +69,9 @@ extension Assessor {
         }
     }
 
-    private mutating func receivedSensor(
-        _ readings: [SensorReading], key: SensorKey, at instant: MonotonicInstant, complete: Bool, numbered: Bool
-    ) {
-        guard let first = readings.first else { return }
+    private func judge(_ group: [SensorReading], key: SensorKey, numbered: Bool) -> JudgedSensor? {
+        let readings = group.count == 1 ? group : group.sorted(by: SensorReading.precedes)
+        guard let first = readings.first else { return nil }
         var record = sensors[key] ?? SensorRecord(first)
         record.wasSeen(first)
         var verdict = SensorVerdict(first, subject: record.subject, wasPresent: record.wasPresent)
@@ -80,15 +79,29 @@ extension Assessor {
             verdict.merge(SensorVerdict(reading, wasPresent: record.wasPresent))
         }
         if numbered, readings.count > 1 { verdict.suspectContradiction(in: readings, wasPresent: record.wasPresent) }
+        return JudgedSensor(key: key, record: record, reading: first, isAlone: readings.count == 1, verdict: verdict)
+    }
+
+    /// - Parameter pace: how old the readings of the pass before may be and still count.
+    private mutating func received(_ sensor: JudgedSensor, at instant: MonotonicInstant, complete: Bool, pace: Duration)
+    {
+        let (key, first, verdict) = (sensor.key, sensor.reading, sensor.verdict)
+        var record = sensor.record
+        let isSudden = sensor.jumpsNow && record.readAt.map { $0.age(at: instant) <= pace } == true
+        record.jump = isSudden ? SensorRecord.Jump(from: record.value) : nil
         switch verdict.quality {
         case .plausible:
+            var patience = FindingPatience(configuration)
+            // Two passes of a slow BMC that follow each other have no silence between them.
+            if record.missed == 0, record.suspects == 0 { patience.gap = max(patience.gap, pace) }
             record.wasRead(at: instant)
+            record.value = first.value
             if verdict.isPresent { record.wasPresent = true }
             record.trends.read(first, at: instant)
             if !verdict.bad.isEmpty {
-                record.contradictedUpTo = readings.count == 1 ? SecondSource.ceiling(for: first) : nil
+                record.contradictedUpTo = sensor.isAlone ? SecondSource.ceiling(for: first) : nil
             }
-            apply(verdict, to: &record, key: key, at: instant)
+            apply(verdict, to: &record, key: key, at: instant, patience: patience)
         case .suspect(let sentence):
             record.wasSuspect(sentence, at: instant)
             record.tracks.update { $0.wasUnreadable() }
@@ -100,9 +113,9 @@ extension Assessor {
     }
 
     private mutating func apply(
-        _ verdict: SensorVerdict, to record: inout SensorRecord, key: SensorKey, at instant: MonotonicInstant
+        _ verdict: SensorVerdict, to record: inout SensorRecord, key: SensorKey, at instant: MonotonicInstant,
+        patience: FindingPatience
     ) {
-        let patience = FindingPatience(configuration)
         for ruleID in verdict.bad.keys.sorted() {
             guard let rule = RuleBook.rule(ruleID)?.allowed(to: key.probe), let evidence = verdict.bad[ruleID] else {
                 continue

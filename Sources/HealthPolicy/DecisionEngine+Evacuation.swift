@@ -66,7 +66,7 @@ extension DecisionEngine {
             switch question {
             case .peerBetter where choice.consolidatesOn != nil: keeper.maySurvive()
             case .peerBetter: keeper.peerBetter(than: input.assessment, ahead: ahead)
-            case .notEnvironment: keeper.notEnvironment(choice.causes, own: input.assessment.sharedCauses)
+            case .notEnvironment: keeper.notEnvironment(choice.causes, own: input.assessment)
             default: nil
             }
         }

@@ -35,12 +35,22 @@ struct DeviceNeed: Sendable {
         case needed(String)
     }
 
-    /// - Parameter failing: components with a confirmed failing finding, and whether they are out of work already.
-    init(uses: [ComponentKey: DeviceUse], failing: [ComponentKey: Bool], mounts: MountNeed?) {
+    /// - Parameters:
+    ///   - failing: components with a confirmed failing finding, and whether they are out of work already.
+    ///   - gone: what these said last of a group counts only where no other member speaks: it may have been rebuilt since.
+    init(
+        uses: [ComponentKey: DeviceUse], failing: [ComponentKey: Bool], mounts: MountNeed?, gone: Set<ComponentKey> = []
+    ) {
         self.uses = uses
         self.mounts = mounts
+        let living =
+            gone.isEmpty
+            ? []
+            : Set(
+                uses.filter { !gone.contains($0.key) }.flatMap { $0.value.carries.filter { $0.redundancy != nil } }.map(
+                    Group.init))
         for (key, use) in uses {
-            for carried in use.carries {
+            for carried in use.carries where !(gone.contains(key) && living.contains(Group(carried))) {
                 guard let redundancy = carried.redundancy else { continue }
                 let known = redundancies[Group(carried)] ?? redundancy
                 redundancies[Group(carried)] = known.working <= redundancy.working ? known : redundancy
@@ -127,6 +137,12 @@ struct DeviceNeed: Sendable {
     /// Members that fail but still work are counted as lost; those that do not are not counted twice.
     private func survives(_ carried: Carried) -> Bool {
         guard let redundancy = redundancies[Group(carried)] else { return false }
+        // The last member is not there to say that it is gone: where all are known, they are counted as well.
+        if let known = carriers[Group(carried)], known >= redundancy.members,
+            known - (legs[Group(carried)]?.count ?? 0) < max(1, redundancy.needed)
+        {
+            return false
+        }
         let (left, overflow) = redundancy.working.subtractingReportingOverflow(failingWorkers(of: carried))
         return !overflow && left >= max(1, redundancy.needed)
     }

@@ -13,6 +13,10 @@ struct SensorRecord: Sendable {
     var levels = 0
     /// The newest reading that could be judged; nil if there was none.
     var readAt: MonotonicInstant?
+    /// Its value then, in the sensor's unit; nil for a discrete one.
+    var value: Double?
+    /// Its newest reading was a jump (`JudgedSensor`); nil if it was none.
+    var jump: Jump?
     /// Consecutive complete passes in which it was missing or gave nothing.
     var missed = 0
     var missedSince: MonotonicInstant?
@@ -31,6 +35,11 @@ struct SensorRecord: Sendable {
     var trends = TrendSet()
     private var name: String?
     private var entity: String?
+
+    struct Jump: Sendable {
+        /// The value before it; nil for a discrete sensor.
+        var from: Double?
+    }
 
     /// No finding comes of it.
     var isQuiet: Bool { missed == 0 && suspects == 0 && tracks.tracks.isEmpty && trends.isQuiet }

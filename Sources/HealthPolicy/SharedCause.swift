@@ -80,14 +80,26 @@ extension Assessment {
 
 extension GateKeeper {
     /// What the other node suffers from as well is no reason to go there. A node that is about to stop goes all the same.
-    func notEnvironment(_ causes: [Finding], own: [SharedCause]) -> GateAnswer {
-        for cause in own {
+    ///
+    /// Two nodes do not read their sensors at the same moment: that the peer does not say it counts only once it has had the time to.
+    func notEnvironment(_ causes: [Finding], own: Assessment) -> GateAnswer {
+        for cause in own.sharedCauses {
             let shared = targets.filter { $0.environment.contains(cause) }
             guard !shared.isEmpty, !causes.isEmpty, causes.allSatisfy(cause.explains) else { continue }
             let names = shared.map(\.node).joined(separator: ", ")
             return GateAnswer(
                 .notEnvironment, .no, "on \(names) as well \(cause.words), and nothing else speaks against \(source)",
                 ageMilliseconds: shared.compactMap(\.ageMilliseconds).max())
+        }
+        for cause in SharedCause.allCases where !causes.isEmpty && causes.allSatisfy(cause.explains) {
+            // Also what is only suspected: it is a reading behind the finding that it explains.
+            let ages = own.findings.filter { $0.scope == .environment && $0.severity > .advisory }
+                .filter { SharedCause(id: $0.rule) == cause }.map { $0.firstSeen.age(at: now) }
+            guard let age = ages.max(), age < configuration.peerTimeToLive else { continue }
+            return GateAnswer(
+                .notEnvironment, .unknown,
+                "\(cause.words), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to say the same",
+                ageMilliseconds: age.wholeMilliseconds)
         }
         return GateAnswer(.notEnvironment, .yes, "what speaks against \(source) is its own")
     }

@@ -61,7 +61,7 @@ import Testing
 
     @Test func aBondWithoutCarrierHasLostItsFunction() {
         let flags = #""flags": ["BROADCAST", "MASTER", "UP", "NO-CARRIER"], "operstate": "DOWN""#
-        #expect(assessed(#"[{"ifname": "bond0", \#(flags)}]"#).rules == ["bond.down"])
+        #expect(assessed(#"[{"ifname": "bond0", \#(flags)}]"#).rules == ["bond.member-down", "bond.down"])
         #expect(assessed(#"[{"ifname": "bond0", \#(flags)}]"#).verdict == .failing)
         let plain = #"[{"ifname": "eth0", "flags": ["BROADCAST", "UP", "NO-CARRIER"], "operstate": "DOWN"}]"#
         #expect(assessed(plain).verdict == .warning)

@@ -12,6 +12,7 @@ extension Hardware {
         let component = Component(kind: kind, id: name, name: name)
         if words.dropFirst() == ["gone"] {
             measured[sense]?.removeAll { $0.component == component }
+            uses[sense]?.removeAll { $0.component == component }
             return nil
         }
         if words.dropFirst().first == "carries" {

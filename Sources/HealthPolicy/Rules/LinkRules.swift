@@ -7,12 +7,13 @@ enum LinkRules {
     static let bondDown = "bond.down"
 
     static let rows: [MeasurementRule] = [
+        // It hides none of the next two: it is only a doubt at first, and the node would be better for it.
         row(
-            bondDown, .failing, .says(.bondDown), family: "bond", rank: 3,
+            bondDown, .failing, .says(.bondDown), family: bondDown, rank: 1,
             advice: "Move the workload away; check both switches and the cables of this bond.",
             source: "Linux Documentation/networking/bonding.rst: MII Status of the bond"),
         row(
-            "bond.member-down", .degraded, .says(.bondMemberDown), family: "bond", rank: 2,
+            "bond.member-down", .degraded, .any([.says(.bondMemberDown), .says(.bondDown)]), family: "bond", rank: 2,
             advice: "Check cable, optic and switch port of the member that is down; the bond has lost its redundancy.",
             source: "Linux Documentation/networking/bonding.rst: MII Status of a member"),
         row(
