@@ -30,9 +30,14 @@ extension DecisionLoop {
         } else {
             // The heartbeat keeps still as well.
             if action.countsAsMove { quietUntil = time.now().advanced(by: DecisionLoop.quietDuringMove) }
-            outcome = await asking("for: \(action.reason)") {
-                await self.outcome(of: action, input, through: actuators.hand)
+            if let refusal = await announce(action, input) {
+                outcome = refusal
+            } else {
+                outcome = await asking("for: \(action.reason)") {
+                    await self.outcome(of: action, input, through: actuators.hand)
+                }
             }
+            nextValue = nil
             engine.finished(action, outcome, input)
             recordOutcome(action, outcome)
         }

@@ -17,13 +17,12 @@ extension DecisionLoop {
         default: return
         }
         let causes = assessment.findings.filter { decision.causes.contains($0.id) }
-        if ledger.isNews(causes: decision.causes, moves: moves, wanted: decision.wanted) {
-            addEntry(decision, causes: causes, value: value)
-        } else {
-            ledger.passed(
+        let isEntered =
+            !ledger.isNews(causes: decision.causes, moves: moves, wanted: decision.wanted)
+            && ledger.passed(
                 value: value, wall: Int64(time.wall()), grounds: DecisionLedger.Grounds(decision, causes: causes),
                 isDone: settings.mode.allows(action), moves: moves)
-        }
+        if !isEntered { addEntry(decision, causes: causes, value: value) }
     }
 
     /// Likewise one that is called for and cannot begin.
@@ -38,7 +37,7 @@ extension DecisionLoop {
             addEntry(
                 decision, causes: causes,
                 value: LadderChoice.wanted(by: assessment)?.evacuateValue ?? RungValue.evacuate)
-        } else if let emptied = evacuation(before: decision), emptied == ledger.entries.last, emptied.carriedOut,
+        } else if let emptied = evacuation(before: decision), emptied == ledger.current, emptied.carriedOut,
             isPowerOffPutOff(decision), engine.state.putOff != nil || engine.state.hold != nil
         {
             // It names no rule: those are in the entry of the evacuation, which was to end in this.
@@ -48,7 +47,7 @@ extension DecisionLoop {
         } else if ledger.waiting == nil {
             // Announced, and then the gate closed.
             guard case .act(let action) = decision.step, case .withdraw = action.kind,
-                ledger.entries.last?.outcome == nil
+                ledger.current?.outcome == nil
             else { return }
         }
         ledger.stopped(by: closed)
@@ -112,7 +111,7 @@ extension DecisionLoop {
     func enter(_ outcome: ActionOutcome, of action: Action) {
         // Of an entry that only adds a power-off, the request alone is the outcome.
         let isRequest = if case .requestPowerOff = action.kind { true } else { false }
-        if action.evacuates, isRequest || ledger.entries.last?.follows == nil { ledger.tried(outcome) }
+        if action.evacuates, isRequest || ledger.current?.follows == nil { ledger.tried(outcome) }
         if action.avoids { ledger.avoided(outcome.status) }
         if case .fencePeer(let node, let nonce, _) = action.kind { ledger.fenced(node, nonce: nonce, outcome.status) }
     }
@@ -139,7 +138,8 @@ extension DecisionLoop {
     /// The entry of an evacuation that leaves only the power-off to `decision`: it has emptied this node, or would have.
     private func evacuation(before decision: Decision) -> DecisionLedger.Entry? {
         guard decision.wanted == .powerOff, let view = lastView,
-            let entry = ledger.entries.last(where: { $0.follows == nil }), entry.grounds?.stoppedBy == nil
+            let entry = (ledger.entries + [ledger.current].compactMap(\.self)).last(where: { $0.follows == nil }),
+            entry.grounds?.stoppedBy == nil
         else { return nil }
         let isEmptied = decision.held.isEvacuation && DecisionEngine.workload(on: view.localNode, in: view).isEmpty
         let wouldBe = settings.mode != .act && !entry.carriedOut && ledger.escalated(to: .powerOff) != nil

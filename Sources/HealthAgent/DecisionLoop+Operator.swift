@@ -107,8 +107,13 @@ extension DecisionLoop {
         case .refused(let why):
             await done(order, .refused, why, emit)
         case .cleared(let lifted, let remaining):
-            engine.cleared(keeping: assessor.assess(at: now).findings)
-            if !lifted.isEmpty { ledger.cleared() }
+            let left = assessor.assess(at: now)
+            engine.cleared(keeping: left.findings)
+            if !lifted.isEmpty,
+                !left.findings.contains(where: { $0.consequence == .corruptsData && $0.confidence == .confirmed })
+            {
+                ledger.cleared()
+            }
             record(.cleared(result))
             await keep()
             let message =

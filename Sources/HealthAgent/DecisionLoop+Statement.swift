@@ -111,6 +111,26 @@ extension DecisionLoop {
         await say(nil, input)
     }
 
+    /// Before a change to observe or avoid: says it, hears the peers, and has it simulated once more (`DecisionEngine+Mild`).
+    /// - Returns: the refusal of `action`; nil if it may be carried out.
+    func announce(_ action: Action, _ input: DecisionInput) async -> ActionOutcome? {
+        guard let value = DecisionEngine.nextValue(before: action, input) else { return nil }
+        nextValue = value
+        let said = await asking("to tell the peer") { await say(nil, input) }
+        judge()
+        var objection =
+            said.succeeded
+            ? engine.objection(toAnnouncement: makeInput(), decided: input)
+            : "it could not be announced: \(said.message)"
+        if objection == nil {
+            await preview(.health(node: localNode, value: value))
+            objection = engine.objection(toPublishing: value, makeInput())
+        }
+        return objection.map {
+            ActionOutcome(status: .refused, message: "\(value) is not published now: \($0)", finishedAt: time.now())
+        }
+    }
+
     /// Says our statement as it is after `action`, reads all statements back, and tells the engine how that ended.
     @discardableResult
     func say(_ action: Action?, _ input: DecisionInput) async -> ActionOutcome {
@@ -154,6 +174,7 @@ extension DecisionLoop {
     private func statement(of engine: DecisionEngine, _ input: DecisionInput, sequence: UInt64) -> PeerStatement {
         var statement = engine.statement(input, mode: settings.mode.rawValue, sequence: sequence)
         statement.cannotFence = fencingBook.unable
+        statement.nextValue = nextValue
         return statement.bounded
     }
 }

@@ -61,6 +61,8 @@ package actor DecisionLoop {
     var underWay: LongAction?
     /// Our statement as it was last read back, without its sequence number.
     var said: PeerStatement?
+    /// The value of observe or avoid that stands announced in our statement until it is published or refused.
+    var nextValue: Int?
     var lastSequence: UInt64 = 0
     var ledger: DecisionLedger
     /// Whether an earlier life of this daemon spoke in this boot, which matters where the state was lost: what it did is

@@ -29,6 +29,8 @@ extension PeerStatement {
         var word = self
         if let reason = powerOff?.reason {
             word.powerOff?.reason = StatementReason.plain(reason, limit: PeerStatement.longestReason)
+            // There is room for two of the three.
+            if nextValue != nil { word.why = nil }
         }
         var room = PeerStatement.longestNames
         let names = (cannotFence ?? []).filter { name in

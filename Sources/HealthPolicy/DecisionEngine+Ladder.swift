@@ -79,6 +79,13 @@ extension DecisionEngine {
                     + "target until it was looked at and forewarn clear \(view.localNode) was run")
             return
         }
+        if rung == .observe, local.transientHealth != .integer(RungValue.observe), let wait = mildBudgetWait(input) {
+            decision.reason =
+                "\(view.localNode) is well and stays avoided for \(wait.wholeMilliseconds / 60_000 + 1) min, or until forewarn "
+                + "clear \(view.localNode): its health value has changed \(Self.mildChangesPerDay) times in 24 hours"
+            publishMild(.avoid, input, view, local, &decision)
+            return
+        }
         let value = rung == .avoid ? RungValue.avoid : RungValue.observe
         if local.transientHealth == .integer(value) {
             state.held = rung
@@ -164,7 +171,7 @@ extension DecisionEngine {
             default: true
             }
         }
-        if let failure = failing?[key], !hasOwnAlarm, failure.since.age(at: input.now) >= Self.failurePatience,
+        if let failure = failing?[key], !hasOwnAlarm, isLate(.avoid, after: failure.since.age(at: input.now)),
             failure.last.age(at: input.now) < .seconds(120)
         {
             decision.alarms.append(
@@ -184,8 +191,6 @@ extension DecisionEngine {
         retryAfter[Self.retryKey(kind)].map { now < $0 } ?? false
     }
 
-    /// How long an action may fail before it is an alarm: what fails once often succeeds at the next attempt.
-    static let failurePatience = Duration.seconds(20)
     /// When an evacuation is tried again whose value the actuator refused: a move that it does not allow is not allowed a
     /// moment later, and the peer is not to hear of a new one all the time.
     static let refusalPause = Duration.seconds(30)

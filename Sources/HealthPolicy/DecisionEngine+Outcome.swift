@@ -79,10 +79,15 @@ extension DecisionEngine {
         guard mayStand else {
             // Nothing was written. An intent that stays announced would hold the peer back for nothing.
             announced = nil
-            if outcome.status == .refused, value <= RungValue.evacuate {
-                retryAfter[Self.retryKey(action.kind)] = stamp.at.advanced(by: Self.refusalPause)
+            if outcome.status == .refused {
+                let pause = value <= RungValue.evacuate ? Self.refusalPause : Self.mildRefusalPause(input)
+                retryAfter[Self.retryKey(action.kind)] = stamp.at.advanced(by: pause)
             }
             return
+        }
+        // One that is not confirmed is tried again and again, and is one change.
+        if outcome.succeeded, Self.nextValue(before: action, input) != nil {
+            state.mildChanges = (state.mildChanges ?? []) + [stamp]
         }
         if action.countsAsMove { recordMove(stamp, outcome, input) }
         if value <= RungValue.evacuate {

@@ -230,9 +230,10 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     private mutating func track(_ input: DecisionInput) {
         state.grow(at: input.now, boot: input.boot)
         if state.hold?.isOver(at: input.now, boot: input.boot) == true { state.hold = nil }
-        if let choice = LadderChoice.wanted(by: input.assessment), !choice.rung.isEvacuation,
-            input.assessment.complete
-        {
+        let isFailing = LadderChoice.wanted(by: input.assessment)?.rung.isEvacuation
+        // A person's clear is no answer to what stood all the same, or came after it.
+        if isFailing == true { state.mayRecover = nil }
+        if isFailing == false, input.assessment.complete {
             wellSince = wellSince ?? input.now
         } else {
             wellSince = nil
@@ -304,6 +305,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         let open = unanswered(standing)
         (state.putOff, state.withdrawn) = (state.putOff?.keeping(open), state.withdrawn?.keeping(open))
         wellSince = nil
+        state.mildChanges = nil
         guard !standing.contains(where: { $0.consequence == .corruptsData }) else { return }
         state.mayLiftMark = true
         state.mayRecover = true

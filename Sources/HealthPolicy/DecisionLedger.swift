@@ -55,6 +55,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         var isCarriedOut = false
         /// What called for it before a power-off was; nil if nothing did.
         var earlierCauses: [String]?
+        /// The number of that entry, which is the incident's again once a person has lifted what called for the power-off.
+        var earlierNumber: Int?
         /// A person has lifted what called for its power-off; nil is no.
         var isCleared: Bool?
     }
@@ -96,10 +98,17 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     package init() {}
 
+    /// The entry of what is called for now; nil if nothing is, or it is gone.
+    package var current: Entry? { currentIndex.map { entries[$0] } }
+
+    private var currentIndex: Int? { entries.lastIndex { $0.number == incident?.number } }
+
     /// Whether an evacuation that is decided now is another one than the last: that was over, or had other causes, or its workload
     /// has come back, or it was not to end in a power-off.
     package func isNews(causes: [String], moves: Bool, wanted: Rung = .evacuate) -> Bool {
-        guard let incident, let entry = entries.last, escalated(to: wanted) == nil else { return true }
+        guard let incident, let entry = current, escalated(to: wanted) == nil else { return true }
+        // One that only says that a power-off was put off has no rule to which a move could be charged.
+        if moves, entry.rules.isEmpty { return true }
         // What opened the gate is what a verdict has to count for.
         if moves, waiting != nil, causes.first != entry.causes.first { return true }
         let known = entry.causes + (incident.earlierCauses ?? [])
@@ -108,9 +117,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     /// The entry of what is called for now, if that was not to end in a power-off and `wanted` is one.
     package func escalated(to wanted: Rung) -> Entry? {
-        guard wanted == .powerOff, incident != nil, let entry = entries.last, let rung = entry.grounds?.rung else {
-            return nil
-        }
+        guard wanted == .powerOff, let entry = current, let rung = entry.grounds?.rung else { return nil }
         return rung != .powerOff || incident?.isCleared == true ? entry : nil
     }
 
@@ -119,32 +126,34 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     /// The entry of what is called for now, if the gate has not let it pass.
     package var waiting: Entry? {
-        incident != nil && entries.last?.grounds?.stoppedBy != nil ? entries.last : nil
+        current?.grounds?.stoppedBy != nil ? current : nil
     }
 
     /// The gate stops what `waiting` stands for, or what has just been entered. Each question keeps its first answer: numbers in
     /// it count up, and every change is written to the disk.
     /// - Parameter reasons: by question, or by rung for what is no question of the gate.
     package mutating func stopped(by reasons: [(name: String, words: String)]) {
-        guard var grounds = entries.last?.grounds else { return }
+        guard let index = currentIndex, var grounds = entries[index].grounds else { return }
         let answers = reasons.map { ($0.name, String($0.words.prefix(120))) }
         let all = (grounds.stoppedBy ?? [:]).merging(answers) { first, _ in first }
         grounds.stoppedBy = all
         grounds.gate.removeAll { all[$0] != nil }
-        entries[entries.count - 1].grounds = grounds
+        entries[index].grounds = grounds
     }
 
     /// The gate lets pass what it had stopped, or what was only recorded is done now.
     /// - Parameter moves: a workload is to leave by it.
-    package mutating func passed(value: Int, wall: Int64, grounds: Grounds, isDone: Bool, moves: Bool = false) {
-        let isUntried = incident != nil && entries.last?.carriedOut == false
-        guard waiting != nil || isDone && isUntried, var entry = entries.last else { return }
-        (entry.value, entry.wall, entry.grounds) = (value, wall, grounds)
-        if isDone, moves { entry.follows = nil }
-        entries[entries.count - 1] = entry
+    /// - Returns: false if it needs an entry of its own: the one that there is tells of a cause that a person has lifted since.
+    @discardableResult
+    package mutating func passed(value: Int, wall: Int64, grounds: Grounds, isDone: Bool, moves: Bool = false) -> Bool {
+        guard let index = currentIndex, waiting != nil || isDone && !entries[index].carriedOut else { return true }
+        guard incident?.isCleared != true else { return false }
+        (entries[index].value, entries[index].wall, entries[index].grounds) = (value, wall, grounds)
+        if isDone, moves { entries[index].follows = nil }
+        return true
     }
 
-    /// The evacuation of the newest entry was tried.
+    /// The evacuation of the current entry was tried.
     package mutating func tried(_ outcome: ActionOutcome) {
         guard let open = incident, !open.isCarriedOut, waiting == nil else { return }
         ended(open.number, as: outcome.status.rawValue)
@@ -153,7 +162,13 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     /// A person has lifted what called for a power-off: the same finding again is news.
     package mutating func cleared() {
-        if entries.last?.grounds?.rung == .powerOff { incident?.isCleared = true }
+        guard current?.grounds?.rung == .powerOff else { return }
+        guard let earlier = entries.first(where: { $0.number == incident?.earlierNumber }) else {
+            incident?.isCleared = true
+            return
+        }
+        let status = earlier.outcome.flatMap(ActionOutcome.Status.init(rawValue:))
+        incident = Incident(number: earlier.number, isCarriedOut: status == .confirmed || status == .already)
     }
 
     /// Nothing calls for an evacuation any more.
@@ -167,8 +182,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     ) -> Int {
         var entry = next(causes: causes, rules: rules, value: value, wall: wall, testMarks: testMarks, grounds: grounds)
         (entry.carriedOut, entry.follows) = (carriedOut, follows)
-        let earlier = grounds.flatMap { escalated(to: $0.rung) }.map { incident?.earlierCauses ?? $0.causes }
-        incident = Incident(number: entry.number, earlierCauses: earlier)
+        let earlier = grounds.flatMap { escalated(to: $0.rung) }
+        incident = Incident(
+            number: entry.number, earlierCauses: earlier.map { incident?.earlierCauses ?? $0.causes },
+            earlierNumber: earlier?.grounds?.rung == .powerOff ? nil : earlier?.number)
         entries.append(entry)
         while entries.count > Self.entryLimit {
             // A fault that comes and goes before a shut gate must not push out what was done.

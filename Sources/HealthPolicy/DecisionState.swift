@@ -26,6 +26,8 @@ package struct DecisionState: Codable, Equatable, Sendable {
     package var mayLiftMark: Bool?
     /// Evacuations of this node, oldest first, whether or not anything moved; nil in what the first version wrote.
     package var evacuations: [Stamp]?
+    /// Changes of this node to observe or avoid, oldest first; nil for none.
+    package var mildChanges: [Stamp]?
     /// A person cleared this node since it was evacuated; nil is no.
     package var mayRecover: Bool?
     /// The mark of the standby that moved what no health value moves; nil if there was none.
@@ -176,7 +178,8 @@ package struct DecisionState: Codable, Equatable, Sendable {
 
     /// Remembers how old everything is, for the next boot; no wall clock can be trusted with that.
     mutating func grow(at now: MonotonicInstant, boot: String) {
-        guard !moves.isEmpty || !fenced.isEmpty || evacuations?.isEmpty == false else {
+        if let last = mildChanges?.last, last.age(at: now, boot: boot) >= DecisionEngine.day { mildChanges = nil }
+        guard !moves.isEmpty || !fenced.isEmpty || evacuations?.isEmpty == false || mildChanges != nil else {
             seen = nil
             return
         }
@@ -189,6 +192,7 @@ package struct DecisionState: Codable, Equatable, Sendable {
             }
             moves = moves.map(carried)
             evacuations = evacuations?.map(carried)
+            mildChanges = mildChanges?.map(carried)
             for index in fenced.indices { fenced[index].at = carried(fenced[index].at) }
         }
         if let seen, seen.boot == boot, seen.at.age(at: now) < Self.seenInterval { return }
@@ -204,5 +208,8 @@ package struct DecisionState: Codable, Equatable, Sendable {
         if fenced.count > 16 { fenced = fenced.suffix(16) }
         if answeredCauses.count > 32 { answeredCauses = answeredCauses.suffix(32) }
         if let all = evacuations, all.count > 8 { evacuations = all.suffix(8) }
+        if let all = mildChanges, all.count > DecisionEngine.mildChangesPerDay {
+            mildChanges = all.suffix(DecisionEngine.mildChangesPerDay)
+        }
     }
 }

@@ -36,14 +36,14 @@ extension GateKeeper {
 extension DecisionEngine {
     /// How long a rung may take before it is an alarm.
     func isLate(_ rung: Rung, after age: Duration) -> Bool {
-        guard let limit = LadderStep.of(rung).deadline else { return false }
-        return age > configuration.duration(limit)
+        age > configuration.duration(LadderStep.of(rung).deadline)
     }
 }
 
 extension DecisionConfiguration {
     fileprivate func duration(_ limit: LadderStep.Limit) -> Duration {
         switch limit {
+        case .write: .seconds(20)
         case .vacateDeadline: vacateDeadline
         case .recoveryDwell: recoveryDwell
         }

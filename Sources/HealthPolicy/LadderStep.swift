@@ -1,39 +1,38 @@
 package import HealthModel
 
-/// One rung of the automatic ladder as data: what has to be answered yes before it, whether the peer is told first, how long
-/// it may take and what ends it. The engine goes by it, and docs/design.md shows it.
+/// One rung of the automatic ladder as data: what has to be answered yes before it, how long it may take and what ends it. The
+/// engine goes by it, and docs/design.md shows it. Every change is said to the peer, and read back with its word, before it is made.
 package struct LadderStep: Equatable, Sendable {
     package var rung: Rung
     /// Asked in this order; the answer of `crm_simulate` comes last, once all others are yes.
     package var gate: [GateQuestion]
     /// The same for a node that carries no workload, which moves nothing.
     package var gateOfEmpty: [GateQuestion]
-    /// Said to the peer, and read back together with its word, before it is done; what moves then counts in the budget.
-    package var isAnnounced: Bool
     /// Longer is an alarm that says what to look at.
-    package var deadline: Limit?
-    /// Kept for so long after its cause is gone; nil: ends with its cause.
+    package var deadline: Limit
+    /// Kept for so long after its cause is gone; nil: ends with its finding, which takes `recovery_readings` good readings.
     package var dwell: Limit?
 
-    /// By the name of its key in the configuration.
+    /// By the name of its key in the configuration, or by its value where it has none.
     package enum Limit: String, Sendable {
+        /// For a value to be written and read back: what fails once often succeeds at the next attempt.
+        case write = "20s"
         case vacateDeadline = "vacate_deadline"
         case recoveryDwell = "recovery_dwell"
     }
 
     package static let all: [LadderStep] = [
-        LadderStep(rung: .observe, gate: settled, gateOfEmpty: settled, isAnnounced: false),
-        LadderStep(rung: .avoid, gate: settled, gateOfEmpty: settled, isAnnounced: false),
+        LadderStep(rung: .observe, gate: settled, gateOfEmpty: settled, deadline: .write),
+        LadderStep(rung: .avoid, gate: settled, gateOfEmpty: settled, deadline: .write),
         LadderStep(
-            rung: .evacuate, gate: marking + moving, gateOfEmpty: marking, isAnnounced: true,
-            deadline: .vacateDeadline, dwell: .recoveryDwell),
+            rung: .evacuate, gate: marking + moving, gateOfEmpty: marking, deadline: .vacateDeadline,
+            dwell: .recoveryDwell),
         LadderStep(
-            rung: .standby, gate: marking + moving, gateOfEmpty: marking, isAnnounced: true,
-            deadline: .vacateDeadline, dwell: .recoveryDwell),
+            rung: .standby, gate: marking + moving, gateOfEmpty: marking, deadline: .vacateDeadline,
+            dwell: .recoveryDwell),
         // Asked by the peer, of which the node that is to go off has asked it; that one carries nothing any more.
         LadderStep(
-            rung: .powerOff, gate: switchingOff, gateOfEmpty: switchingOff, isAnnounced: true,
-            deadline: .vacateDeadline),
+            rung: .powerOff, gate: switchingOff, gateOfEmpty: switchingOff, deadline: .vacateDeadline),
     ]
 
     package static func of(_ rung: Rung) -> LadderStep {
@@ -45,7 +44,7 @@ package struct LadderStep: Equatable, Sendable {
     /// is asked as well.
     package static let consolidation = LadderStep(
         rung: .powerOff, gate: marking + staying + [.moveInterval, .budget], gateOfEmpty: marking + staying,
-        isAnnounced: true, deadline: .vacateDeadline, dwell: .recoveryDwell)
+        deadline: .vacateDeadline, dwell: .recoveryDwell)
 
     private static let settled: [GateQuestion] = [.clusterReachable, .quorate, .notInMaintenance, .noTransition]
     private static let marking = settled + [.peerAgentFresh, .noHold]

@@ -32,6 +32,9 @@ final class SimulatedCluster: ActuatorPort {
         /// What the peer announces, and how sick it says it is, as soon as we announce something.
         var intentWhenWeAnnounce: PeerStatement.Intent?
         var scoreWhenWeAnnounce: Int?
+        /// What happens in the cluster as soon as we announce a change to observe or avoid.
+        var whenWeAnnounceAValue: (@Sendable (inout Model) -> Void)?
+        var stickiness = 1000
         var fenceReasons: [String] = []
         /// Which state of the CIB stands; nil for a cluster that does not say.
         var revision: String?
@@ -118,7 +121,7 @@ final class SimulatedCluster: ActuatorPort {
     }
 
     func state(_ statement: PeerStatement) async throws(ActuatorFailure) -> [String: String] {
-        let intent = statement.intent.map { " intent \($0.value)" } ?? ""
+        let intent = statement.intent.map { " intent \($0.value)" } ?? statement.nextValue.map { " next \($0)" } ?? ""
         let request = statement.powerOff.map { " request \($0.nonce)" } ?? ""
         return try ask("say \(statement.health.rawValue) \(statement.rung.rawValue)\(intent)\(request)") { model in
             model.statements["a"] = Self.text(statement)
@@ -127,6 +130,7 @@ final class SimulatedCluster: ActuatorPort {
                 model.peer?.score = model.scoreWhenWeAnnounce
                 model.peer?.health = .red
             }
+            if statement.nextValue != nil { model.whenWeAnnounceAValue?(&model) }
             self.peerSpeaks(&model)
             return model.statements
         }
@@ -177,7 +181,7 @@ final class SimulatedCluster: ActuatorPort {
             return value
         }
         let other = model.service == "a" ? "b" : "a"
-        if points(other) > points(model.service) + 1000 { model.service = other }
+        if points(other) > points(model.service) + model.stickiness { model.service = other }
     }
 
     func finishMove() {

@@ -29,5 +29,7 @@ import Testing
         statement.cannotFence = [String(repeating: "a", count: 255)]
         #expect(statement.bounded.cannotFence == statement.cannotFence)
         #expect(try encoder.encode(statement.bounded).count <= 1_024)
+        statement.nextValue = -500
+        #expect(try encoder.encode(statement.bounded).count <= 1_024)
     }
 }

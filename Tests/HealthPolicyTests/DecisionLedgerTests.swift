@@ -108,11 +108,17 @@ import Testing
         let grounds = DecisionLedger.Grounds(agent.turn(&pair, at: MonotonicInstant(nanoseconds: 1)), causes: [])
         var ledger = DecisionLedger()
         for wall: Int64 in 0..<40 {
-            ledger.decided(causes: ["a"], rules: [], value: 0, carriedOut: wall == 0, wall: wall, grounds: grounds)
+            ledger.decided(causes: ["a"], rules: ["r"], value: 0, carriedOut: wall == 0, wall: wall, grounds: grounds)
             if wall > 0 { ledger.stopped(by: [("budget", "spent")]) }
         }
         #expect(ledger.entries.first?.number == 1 && ledger.forgottenUntil == 8)
         #expect(ledger.isNews(causes: ["b", "a"], moves: true) && !ledger.isNews(causes: ["a"], moves: true))
+    }
+
+    @Test func aMoveIsNotEnteredWhereAPowerOffWasOnlyPutOff() {
+        var ledger = DecisionLedger()
+        ledger.decided(causes: ["a"], rules: [], value: -60_000, carriedOut: false, wall: 1, follows: 1)
+        #expect(ledger.isNews(causes: ["a"], moves: true) && !ledger.isNews(causes: ["a"], moves: false))
     }
 
     /// A week in shadow, then the mode is changed: `report` is to show the move of today.

@@ -33,13 +33,13 @@ import Testing
 
     private static func table() -> String {
         func words(_ questions: [GateQuestion]) -> String { questions.map(\.rawValue).joined(separator: ", ") }
-        var lines = ["| rung | asked first | and if it carries workload | announced | deadline | kept for |"]
-        lines.append("|---|---|---|---|---|---|")
+        var lines = ["| rung | asked first | and if it carries workload | deadline | kept for |"]
+        lines.append("|---|---|---|---|---|")
         for step in LadderStep.all {
             let cells = [
                 step.rung.rawValue, words(step.gateOfEmpty),
-                words(step.gate.filter { !step.gateOfEmpty.contains($0) }), step.isAnnounced ? "yes" : "no",
-                step.deadline.map { "`\($0.rawValue)`" } ?? "", step.dwell.map { "`\($0.rawValue)`" } ?? "",
+                words(step.gate.filter { !step.gateOfEmpty.contains($0) }),
+                "`\(step.deadline.rawValue)`", step.dwell.map { "`\($0.rawValue)`" } ?? "as long as its finding",
             ]
             lines.append("| " + cells.joined(separator: " | ") + " |")
         }
