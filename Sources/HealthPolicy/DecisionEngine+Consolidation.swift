@@ -183,6 +183,8 @@ extension DecisionEngine {
             let names = ([view.localNode] + peers.map(\.name)).sorted().joined(separator: " and ")
             let words = peers.compactMap { peerKnowledge(of: $0.name, at: input.now).fresh }
             let isBegun = state.held.isEvacuation || words.contains { $0.intent != nil || $0.rung.isEvacuation }
+            // Evacuated or not, this node is not switched off for the sake of a red one.
+            let survivorIsRed = words.contains { $0.health == .red && !$0.rung.isEvacuation }
             let plan =
                 switch configuration.environmentPlan {
                 case .stay: "stay: nothing is moved because of it"
@@ -199,7 +201,7 @@ extension DecisionEngine {
                 case .consolidate
                 where !isBegun && hasOwnFault(input, beside: cause, excusing: ReplicaRules.ofCatchingUp):
                     "stay, because \(view.localNode) has a fault of its own"
-                case .consolidate where !isBegun && peers.contains(where: { ails($0, input) }):
+                case .consolidate where (!isBegun || survivorIsRed) && peers.contains(where: { ails($0, input) }):
                     "stay, because the other node is failing or would not switch this one off"
                 case .consolidate where state.answeredCauses.contains(where: { SharedCause(id: $0) == cause }):
                     "stay, because \(view.localNode) was switched off for it once, and a person has switched it on again"
