@@ -59,6 +59,10 @@ extension DecisionEngine {
             let peer = view.peers.first, leaves(input, view, to: peer)
         else { return choice }
         let causes = input.assessment.findings.filter { SharedCause.of($0) == cause }
+        // Nothing begins for what is getting better. A node that is evacuated already passes no gate that would say so.
+        if state.held.isEvacuation, state.powerOff == nil, causes.allSatisfy({ $0.isReceding == true }) {
+            return choice
+        }
         return LadderChoice(
             rung: .powerOff, evacuateValue: RungValue.evacuate, causes: causes, consolidatesOn: peer.name)
     }
