@@ -75,17 +75,23 @@ extension BMCSimulator {
                         + String(decoding: received, as: UTF8.self))
             }
             received.append(contentsOf: block[..<count])
-            guard zip(received, received.dropFirst()).contains(where: { $0 == (0x3E, 0x20) }) else { continue }
-            // The console is a telnet server: its three negotiations come first and are not text.
-            let text = String(decoding: received.filter { $0 < 0x80 && $0 != 0x0D }, as: UTF8.self)
-            if command.isEmpty { return text }
-            // Something else may be printed after the prompt.
-            guard text.contains(command), text.contains("\n> ") else { continue }
-            let lines = text.split(separator: "\n", omittingEmptySubsequences: true).dropFirst().dropLast()
-            return lines.joined(separator: "\n")
+            if let answer = Self.answer(in: received, isGreeting: command.isEmpty) { return answer }
         }
         throw BMCSimulatorError(
             "The console of \(address) did not answer \"\(command)\" within 10 s; it said "
-                + "\(received.suffix(400)).")
+                + "\"\(String(decoding: received.suffix(400), as: UTF8.self))\".")
+    }
+
+    /// What the console has printed between the first line and its prompt; nil while there is no prompt.
+    ///
+    /// The echo is not looked for: ipmi_sim reads 50 bytes at a time and logs every session to every console, also between two
+    /// pieces of one command, and after the prompt.
+    package static func answer(in received: [UInt8], isGreeting: Bool) -> String? {
+        // The console is a telnet server: its three negotiations come first and are not text.
+        let text = String(decoding: received.filter { $0 < 0x80 && $0 != 0x0D }, as: UTF8.self)
+        if isGreeting { return text.contains("> ") ? text : nil }
+        let lines = text.split(separator: "\n")
+        guard let prompt = lines.firstIndex(where: { $0.hasPrefix("> ") }) else { return nil }
+        return lines[..<prompt].dropFirst().joined(separator: "\n")
     }
 }

@@ -21,6 +21,15 @@ import Testing
         #expect(!isRunning(process))
     }
 
+    @Test func aSessionThatIsLoggedInTheMiddleOfTheEchoHidesNoAnswer() {
+        let pieces = [
+            "sel_add 0x20 0x02 0 0 0 0 0x20 0 0x04 7 13 111 161", "Session closed: Closed due to request\n\r",
+            " 0xff 0xff\n\rAdded record 2\n\r", "> Activate session: Session started, max priv 2\n\r",
+        ]
+        let answers = (1...4).map { BMCSimulator.answer(in: Array(pieces[..<$0].joined().utf8), isGreeting: false) }
+        #expect(answers == [nil, nil, nil, " 0xff 0xff\nAdded record 2"])
+    }
+
     /// What happens when the test process itself is killed: the guard's standard input ends.
     @Test func theGuardEndsAFrozenBMCAndItsDirectory() async throws {
         let bmc = try BMCSimulator()
