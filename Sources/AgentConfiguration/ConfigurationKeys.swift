@@ -109,7 +109,7 @@ enum PolicyKeys {
         "policy", "mode", .shadow,
         "\"shadow\" decides and records, \"advise\" also publishes the value that keeps new resources away from a node that"
             + " is not well, \"act\" also moves. In all three the agent takes back its own request for a power-off and"
-            + " the standby before it. Fencing of a crashed node is live in all three.")
+            + " a standby that it has set, where that moves nothing. Fencing of a crashed node is live in all three.")
     static let confirmReadings = Key<Int>.integer(
         "policy", "confirm_readings", 2, 1...10, "So many of the last `confirm_window` readings must agree.")
     static let confirmWindow = Key<Int>.integer("policy", "confirm_window", 3, 1...20, "See `confirm_readings`.")
@@ -153,7 +153,7 @@ enum PolicyKeys {
         "policy", "acknowledge", [], among: Configuration.Weakness.allCases.map(\.rawValue),
         "What would take the gate its sense and is meant all the same: \"no-margin\" for `score_margin` = 0, \"no-budget\""
             + " for `moves_per_day` = \"unlimited\" or a `move_interval` below a minute, \"wide-margin\" for `score_margin` above 50,"
-            + " \"no-confirmation\" for `confirm_readings` = 1, \"long-silence\" for `peer_time_to_live` above 15 minutes."
+            + " \"no-confirmation\" for `confirm_readings` = 1, \"long-silence\" for `peer_time_to_live` or `reading_time_to_live` above 15 minutes."
     )
 
     static let all = [

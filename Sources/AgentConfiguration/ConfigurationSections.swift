@@ -195,11 +195,16 @@ extension Configuration.Access {
 
 extension Configuration {
     func checkAcrossSections(_ reader: inout ConfigurationReader) {
-        reader.require(
-            cluster.peerTimeToLive <= .seconds(900) || policy.acknowledged.contains(.longSilence),
-            [ClusterKeys.peerTimeToLive.path],
-            "`peer_time_to_live` above 15 minutes moves a service to a node that nobody has watched for that long: use less,"
-                + " or say acknowledge = [\"long-silence\"] in [policy].")
+        let silences = [
+            (cluster.peerTimeToLive, ClusterKeys.peerTimeToLive.path),
+            (policy.readingTimeToLive, PolicyKeys.readingTimeToLive.path),
+        ]
+        for (silence, path) in silences {
+            reader.require(
+                silence <= .seconds(900) || policy.acknowledged.contains(.longSilence), [path],
+                "`\(path[1])` above 15 minutes moves a service to a node that nobody has watched for that long: use less,"
+                    + " or say acknowledge = [\"long-silence\"] in [policy].")
+        }
         reader.require(
             policy.readingTimeToLive > bmc.pollInterval,
             [PolicyKeys.readingTimeToLive.path, BMCKeys.pollInterval.path],

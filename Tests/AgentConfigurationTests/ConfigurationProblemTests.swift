@@ -58,6 +58,7 @@ import Testing
         ("[policy]\ngroups = [\"data=3:sda,sdb\"]", "2:1: `groups` must be \"power-supplies=2\""),
         ("[policy]\nconfirm_readings = 1", "2:1: `confirm_readings` = 1 moves a service for one wrong reading"),
         ("[cluster]\npeer_time_to_live = \"16m\"", "2:1: `peer_time_to_live` above 15 minutes moves a service"),
+        ("[policy]\nreading_time_to_live = \"16m\"", "2:1: `reading_time_to_live` above 15 minutes moves a service"),
         ("[policy]\nmove_interval = \"59s\"", "2:1: `move_interval` below a minute moves a service again"),
         ("[policy]\nscore_margin = 51", "2:1: `score_margin` above 50 keeps a service on a node with a failing part"),
         ("[policy]\nscore_margin = 0", "2:1: `score_margin` = 0 moves a service to a node that is no better, and back"),
