@@ -47,6 +47,8 @@ enum ThresholdLevel: Int, Sendable, CaseIterable {
 /// threshold is left out together with the BMC's bit for it, which compares with the same number.
 struct BelievableThresholds {
     private var limits: [ThresholdLevel: Double] = [:]
+    /// Those that were left out because they contradict each other.
+    private var disordered: [ThresholdLevel: Double] = [:]
     /// Bits of Get Sensor Reading that compare with a threshold that was left out.
     private(set) var disbelievedBits = 0
 
@@ -63,11 +65,24 @@ struct BelievableThresholds {
             }
         }
         guard !isOrdered else { return }
-        // Thresholds that contradict each other say nothing; what the BMC makes of them is all that is left.
-        limits = [:]
+        // Thresholds that contradict each other say nothing; what the BMC makes of them is all that is left. On a negative rail
+        // they run the other way round, and say nothing against the BMC either.
+        (limits, disordered) = ([:], limits.filter { $0.value >= 0 })
     }
 
     subscript(level: ThresholdLevel) -> Double? { limits[level] }
+
+    /// Of thresholds out of order: one that speaks against the BMC's claim that `value` is at `level`. Which of them is wrong nobody
+    /// can tell, so the claim needs a second one: a milder threshold that is crossed and in order with its own, or all milder ones.
+    func contradicts(_ level: ThresholdLevel, at value: Double, unit: SensorUnit?) -> Double? {
+        func inside(_ limit: Double) -> Double { level.isUpper ? limit - value : value - limit }
+        let own = disordered[level]
+        if let own, inside(own) > SensorMargin.margin(of: own, unit: unit) * SensorMargin.contradiction { return own }
+        let milder = ThresholdLevel.allCases.filter { $0.isUpper == level.isUpper && $0.rank < level.rank }
+            .compactMap { disordered[$0] }
+        if let own, milder.contains(where: { inside($0) <= min(0, inside(own)) }) { return nil }
+        return milder.first { inside($0) > 0 }
+    }
 
     private var isOrdered: Bool {
         let ascending: [ThresholdLevel] = [

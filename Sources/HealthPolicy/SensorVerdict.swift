@@ -60,7 +60,14 @@ struct SensorVerdict {
         for (level, rule) in RuleBook.thresholdRules(for: subject) {
             let claimed = bits & level.bit != 0
             guard let value = reading.value, let limit = limits[level] else {
-                if claimed { bad[rule.id] = reading.claim(level) }
+                guard claimed else { continue }
+                if let limit = reading.value.flatMap({ limits.contradicts(level, at: $0, unit: reading.unit) }) {
+                    bad[BMCRules.contradictedSensor.id] =
+                        "\(reading.claim(level)), yet its thresholds are out of order, and one that it has not "
+                        + "reached is \(Evidence.value(limit, reading.unit))"
+                } else {
+                    bad[rule.id] = reading.claim(level)
+                }
                 continue
             }
             let inside = level.isUpper ? limit - value : value - limit
