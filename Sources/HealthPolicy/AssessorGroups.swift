@@ -97,9 +97,20 @@ extension Assessor {
                 "\(lost.count) of \(supplies.count) power supplies are lost and \(sound.count) of the others sound")
     }
 
-    /// Whether the rest of a group that a person has named makes up for a part; nil if it is in none. A part of which nothing
-    /// is known carries nothing.
+    /// Whether the rest of a group that a person has named makes up for a part; nil if it is in none.
     func isSpared(_ key: ComponentKey, failing: Set<ComponentKey>) -> (Bool, String)? {
+        namedReserve(of: key, failing: failing).map {
+            let left = $0.redundancy
+            return (
+                left.working >= left.needed,
+                "\($0.group) works with \(left.working) of \(left.members) members and needs \(left.needed)"
+            )
+        }
+    }
+
+    /// What is left of the group that a person has named for a part. A part of which nothing is known carries nothing.
+    /// - Parameter failing: parts that count as lost although they work; nil: those with a confirmed failing rule.
+    func namedReserve(of key: ComponentKey, failing: Set<ComponentKey>? = nil) -> Reserve? {
         func part(_ name: String) -> MeasurementRecord? {
             measured.values.flatMap(\.records)
                 .first { ($0.component.name == name || $0.component.id == name) && $0.missed == 0 }
@@ -109,12 +120,13 @@ extension Assessor {
             guard parts.contains(where: { $0.map { ComponentKey($0.component) } == key }) else { continue }
             let working = parts.count { part in
                 guard let part else { return false }
-                return !part.isDown && !part.isShut && !failing.contains(ComponentKey(part.component))
+                let fails =
+                    failing?.contains(ComponentKey(part.component))
+                    ?? part.tracks.tracks.contains { $0.confirmed && $0.rule.severity >= .failing }
+                return !part.isDown && !part.isShut && !fails
             }
-            return (
-                working >= group.needed,
-                "\(group.name) works with \(working) of \(parts.count) members and needs \(group.needed)"
-            )
+            return Reserve(
+                group: group.name, redundancy: Redundancy(members: parts.count, working: working, needed: group.needed))
         }
         return nil
     }

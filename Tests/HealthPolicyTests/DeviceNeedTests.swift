@@ -84,6 +84,18 @@ import Testing
         #expect(assessment.findings.first?.evidence.last == "2 members of md0 fail together")
     }
 
+    @Test(arguments: [([], 1), ([.smartFailed], 0)] as [([StateName], Int)])
+    func aFindingTellsWhatIsLeftOfAConfiguredGroup(other: [StateName], working: Int) throws {
+        var configuration = AssessorConfiguration(requiredProbes: ["disk"], readingTimeToLive: .seconds(30))
+        configuration.groups = [try #require(PartGroup("data=1:sda,sdb"))]
+        var bench = Bench()
+        bench.assessor = Assessor(configuration: configuration)
+        bench.find(Bench.drive("sda", states: [.smartFailed]), Bench.drive("sdb", states: other))
+        let finding = try #require(bench.passes(3).findings.first { $0.component.name == "sda" })
+        let left = Redundancy(members: 2, working: working, needed: 1)
+        #expect(bench.assessor.reserve(for: finding) == Reserve(group: "data", redundancy: left))
+    }
+
     /// `bond-member-down` is said of the bond, which still works: its own failure is one more.
     @Test func aBondThatLostAMemberIsNotOutOfWork() {
         func link(_ name: String, _ states: [StateName]) -> Measurement {

@@ -2,7 +2,7 @@ package import HealthModel
 
 /// A group of parts that stand in for each other, and what is left of it.
 package struct Reserve: Equatable, Sendable {
-    /// "power supplies", "fans", "memory copies", or the name of an array or bond.
+    /// "power supplies", "fans", "memory copies", or the name of an array, a bond or a configured group.
     package var group: String
     package var redundancy: Redundancy
 }
@@ -11,6 +11,7 @@ extension Assessor {
     /// What is left of the group that the finding's component belongs to; nil where no group is known.
     package func reserve(for finding: Finding) -> Reserve? {
         let component = finding.component
+        if let named = namedReserve(of: ComponentKey(component)) { return named }
         if component.kind == .powerSupply {
             return reserve(
                 "power supplies", lost: PowerSupplyRules.lost,
