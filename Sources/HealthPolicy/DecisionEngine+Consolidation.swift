@@ -140,6 +140,16 @@ extension DecisionEngine {
         )
     }
 
+    /// The plan is for what both nodes suffer from now. The peer hears of its end here some readings later, and asks until then.
+    /// - Returns: nil if the request is not by the plan, or its cause stands on this node.
+    func planIsOver(
+        for request: PeerStatement.PowerOffRequest, saying word: PeerStatement, _ input: DecisionInput
+    ) -> GateAnswer? {
+        guard SharedCause.isOne(request.reason), word.corrupts != true else { return nil }
+        let stands = input.assessment.findings.contains { SharedCause.of($0) != nil && $0.isReceding != true }
+        return stands ? nil : GateAnswer(.causeStands, .no, "the newest reading of it on this node was a good one")
+    }
+
     /// Evacuated and empty, and not on its way to a power-off.
     private func staysOn(_ peer: NodeView, _ input: DecisionInput, _ view: ClusterView) -> Bool {
         guard let word = peerKnowledge(of: peer.name, at: input.now).fresh else { return false }

@@ -16,9 +16,8 @@ extension DecisionEngine {
             return
         }
         // Evacuated: latched for the recovery dwell, then straight to the rung that is called for.
-        let dwell = recoveryDwell(input)
-        let isLatched = !configuration.recoversByItself && state.mayRecover != true
-        guard let wellSince, !isLatched, wellSince.age(at: input.now) >= dwell else {
+        guard isDwellOver(input) else {
+            let dwell = recoveryDwell(input)
             let well = wellSince.map { $0.age(at: input.now).wholeMilliseconds / 1000 } ?? 0
             evacuate(input, view, local, choice, value: state.evacuateValue, &decision)
             guard case .wait = decision.step else { return }
@@ -40,6 +39,15 @@ extension DecisionEngine {
             return
         }
         publishMild(choice.rung, input, view, local, &decision)
+    }
+
+    /// Only a person ends this evacuation.
+    private var isLatched: Bool { !configuration.recoversByItself && state.mayRecover != true }
+
+    /// The node has been well for as long as it has to after an evacuation.
+    func isDwellOver(_ input: DecisionInput) -> Bool {
+        guard let wellSince, !isLatched else { return false }
+        return wellSince.age(at: input.now) >= recoveryDwell(input)
     }
 
     /// Longer with each evacuation of this node within a week: what comes back is not mended.
@@ -110,6 +118,8 @@ extension DecisionEngine {
             decision.reason = "Whether publishing \(value) moves anything has to be simulated first"
         case .failed(let message):
             decision.reason = "\(rung.rawValue) (\(value)) is not published: \(message)"
+            decision.alarms.append(
+                Self.unsimulatedAlarm("The health value of \(view.localNode) is not set to \(value)", message))
         case .ready(let preview):
             if preview.changesNothing {
                 let why = decision.causes.isEmpty ? "nothing is wrong" : decision.causes.joined(separator: ", ")

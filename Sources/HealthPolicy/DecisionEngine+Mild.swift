@@ -40,7 +40,7 @@ extension DecisionEngine {
         return switch preview(.health(node: view.localNode, value: value), input) {
         case .ready(let preview) where preview.changesNothing: nil
         case .ready(let preview): "it would now move \(preview.leaving.map(\.resource).joined(separator: ", "))"
-        case .failed(let message): message
+        case .failed(let message): Self.isAlone(in: view) ? nil : message
         case .needed: "crm_simulate took too long to say whether it would move anything"
         }
     }

@@ -98,8 +98,8 @@ extension DecisionEngine {
             state.evacuateValue = value
             announced?.published = true
             announced?.publishedAt = stamp.at
-        } else if value == RungValue.avoid, state.held.isEvacuation {
-            // It may be to be empty as before (`givesWay`); if its dwell is over, the next step says so.
+        } else if value == RungValue.avoid, state.held.isEvacuation, !isDwellOver(input) {
+            // It is to be empty as before (`givesWay`).
             announced = nil
         } else {
             state.held = value == RungValue.observe ? .observe : .avoid

@@ -97,6 +97,7 @@ extension DecisionEngine {
                 default: nil
                 }
             }
+            if let over = planIsOver(for: request, saying: word, input) { gate.append(over) }
             if gate.isOpen {
                 switch stranded(on: node.name, input, view) {
                 case .nothing: break
@@ -137,7 +138,7 @@ extension DecisionEngine {
     private mutating func refusalIsAnAlarm(
         _ gate: [GateAnswer], _ node: String, _ now: MonotonicInstant
     ) -> Bool {
-        let passing: [GateQuestion] = [.clusterReachable, .noTransition, .targetVacated]
+        let passing: [GateQuestion] = [.clusterReachable, .noTransition, .targetVacated, .causeStands]
         // By node, not by request: ever new words do not begin anew.
         let since = refusedSince?[node] ?? now
         refusedSince = (refusedSince ?? [:]).merging([node: since]) { first, _ in first }

@@ -123,7 +123,7 @@ extension DecisionEngine {
     }
 
     /// What `preview` starts or promotes on `node` and what is active in that role nowhere before: no move.
-    private static func revived(on node: String, _ preview: PlacementPreview) -> [String] {
+    static func revived(on node: String, _ preview: PlacementPreview) -> [String] {
         preview.arriving.filter { placement in
             placement.isWorkload && placement.node == node
                 && !preview.before.contains {
@@ -198,54 +198,6 @@ extension DecisionEngine {
             decision.step = .preview(request)
             decision.reason = "Where what is stopped would run has to be simulated first"
         case .resources(let names): stayOn(own.cause, for: names, input, view, &decision)
-        }
-        return true
-    }
-
-    /// A standby that we set and that no longer has a cause is lifted, if nothing moves because of it, or something that is
-    /// stopped everywhere then starts here: the rest of its group comes along.
-    mutating func liftOwnStandby(
-        _ local: NodeView, _ input: DecisionInput, _ view: ClusterView, _ decision: inout Decision
-    ) -> Bool {
-        guard local.standby, let mark = local.standbyMark, mark.owner == Self.markOwner, !needsStandby(local, view)
-        else { return false }
-        // A service that is restarted in place on the peer is stopped for a moment, and would come back here.
-        guard view.transition == .idle || !Self.isServed(without: view.localNode, in: view) else { return false }
-        switch preview(.unstandby(node: view.localNode), input) {
-        case .needed(let request):
-            decision.step = .preview(request)
-            decision.reason = "What lifting our standby moves has to be simulated first"
-        case .failed(let message): decision.reason = "Our standby is not lifted: \(message)"
-        case .ready(let preview):
-            // What is stopped and starts here does not move; what it draws along moves with a cause.
-            let isNeeded = !Self.revived(on: view.localNode, preview).isEmpty
-            let moved = preview.leaving.first { placement in
-                placement.isWorkload && placement.node != nil && placement.node != view.localNode
-            }
-            if !isNeeded, keepsStandby(local, view) { return false }
-            if let moved, !isNeeded {
-                decision.reason = "Our standby is not lifted: \(moved.resource) would move"
-                if let binding = binding(moved.resource, view) {
-                    // crm_resource(8), --move, leaves such names behind; any other location was meant.
-                    let way =
-                        binding.id.hasPrefix("cli-")
-                        ? "remove it with crm_resource --clear -r \(moved.resource)"
-                        : "with a score below INFINITY a node's health would decide"
-                    decision.alarms.append(
-                        "\(view.localNode) stays in standby, and serves only when nobody else does: \(binding.id) would bring "
-                            + "\(moved.resource) back; \(way)")
-                }
-            } else if let restarts = preview.restarts, !isNeeded {
-                decision.reason =
-                    "Our standby is not lifted: \(restarts.joined(separator: ", ")) would be restarted in place"
-                decision.alarms.append(
-                    "\(view.localNode) stays in standby, and serves only when nobody else does: ending that would restart "
-                        + "\(restarts.joined(separator: ", ")) (clones without interleave=true do that); to end it all the same: "
-                        + "crm_standby -N \(view.localNode) -D")
-            } else {
-                decision.reason = "The standby that we set has no cause any more"
-                act(.liftStandby(node: view.localNode, markID: mark.id), because: decision.reason, input, &decision)
-            }
         }
         return true
     }

@@ -53,7 +53,14 @@ extension DecisionEngine {
         guard gate.allSatisfy({ $0.verdict == .yes }) else { return false }
         switch preview(.health(node: view.localNode, value: RungValue.avoid), input) {
         case .needed(let request): decision.step = .preview(request)
-        case .failed: return false
+        case .failed(let message):
+            guard Self.isAlone(in: view) else {
+                decision.alarms.append(
+                    Self.unsimulatedAlarm(
+                        "The health value of \(view.localNode) is not set to \(RungValue.avoid)", message))
+                return false
+            }
+            act(.publishHealth(value: RungValue.avoid), because: reason, input, &decision)
         case .ready(let preview):
             guard preview.changesNothing else { return false }
             act(.publishHealth(value: RungValue.avoid), because: reason, input, &decision)

@@ -26,6 +26,8 @@ struct ClusterModel: Sendable {
         var fencingIsUnconfirmed = false
         /// Its actuator cannot reach the cluster.
         var away = false
+        /// It is away as soon as its next health value is written.
+        var isAwayAfterValue = false
         /// What is written is not there when it is read back.
         var losesWrites = false
     }
@@ -52,6 +54,7 @@ struct ClusterModel: Sendable {
         var prefers: [String: String] = [:]
         var apart: String?
         var failsToStop = false
+        var isManaged = true
         var failsOn: Set<String> = []
         /// Promotion scores by node.
         var promotionScores: [String: Int] = [:]
@@ -65,6 +68,8 @@ struct ClusterModel: Sendable {
     var quorate = true
     var maintenance = false
     var stonithEnabled = true
+    /// Whether `crm_simulate` answers.
+    var simulates = true
     /// Overrides what the DC says.
     var dcSays: TransitionState?
     var moveTakes = Duration.milliseconds(1500)
@@ -116,6 +121,7 @@ struct ClusterModel: Sendable {
         if maintenance || !quorate { return services.map { Places(at: $0.at, instances: $0.instances) } }
         var placed: [String: String] = [:]
         return services.map { service in
+            guard service.isManaged else { return Places(at: service.at, instances: service.instances) }
             // What runs on an unclean node stays there, as far as anybody knows, until the node is fenced.
             if let at = service.at, nodes[at]?.unclean == true || nodes[at]?.maintenance == true {
                 return Places(at: at, instances: service.instances)
@@ -237,6 +243,8 @@ struct ClusterModel: Sendable {
         switch verb {
         case .publishHealth(let value):
             nodes[local]?.transient = .integer(value)
+            if nodes[local]?.isAwayAfterValue == true { nodes[local]?.away = true }
+            nodes[local]?.isAwayAfterValue = false
             if value <= -60_000 { evacuations.insert(local) }
             happened.append("\(local) has health \(value)")
         case .recordPermanentHealth(let value):

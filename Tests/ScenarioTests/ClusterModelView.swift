@@ -63,7 +63,8 @@ extension ClusterModel {
         services.flatMap { service -> [ResourceView] in
             func view(_ role: String, _ at: [String], clone: Bool) -> ResourceView {
                 ResourceView(
-                    id: service.id, agent: "ocf:heartbeat:\(service.id)", role: role, nodes: at, managed: true,
+                    id: service.id, agent: "ocf:heartbeat:\(service.id)", role: role, nodes: at,
+                    managed: service.isManaged,
                     blocked: false, failed: false, clone: clone ? "\(service.id)-clone" : nil, group: nil)
             }
             switch service.kind {

@@ -55,7 +55,10 @@ struct ScenarioPort: ActuatorPort {
     }
 
     func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
-        try ask { $0.preview(request, observedAt: now()) }
+        guard cluster.with({ $0.simulates }) else {
+            throw ActuatorFailure(code: "unreadable-answer", message: "crm_simulate ended without an answer.")
+        }
+        return try ask { $0.preview(request, observedAt: now()) }
     }
 
     func state(_ statement: PeerStatement) async throws(ActuatorFailure) -> [String: String] {

@@ -139,6 +139,8 @@ extension World {
             case "names": model.paths.named.append(arguments(1)[0])
             case "may-use-any-path": model.paths.untold.append(id)
             case "does-not-stop": model.services[index].failsToStop = true
+            case "unmanaged": model.services[index].isManaged = false
+            case "managed": model.services[index].isManaged = true
             case "stops-again": model.services[index].failsToStop = false
             case "fails-on": model.services[index].failsOn.insert(arguments(1)[0])
             case "runs-again-on": model.services[index].failsOn.remove(arguments(1)[0])
@@ -164,6 +166,8 @@ extension World {
             case "transition stuck": model.dcSays = .active
             case "transition unknown": model.dcSays = .unknown
             case "transition ends": model.dcSays = nil
+            case "crm_simulate fails": model.simulates = false
+            case "crm_simulate works": model.simulates = true
             case "stonith off": model.stonithEnabled = false
             default:
                 guard words.first == "moves-take", let takes else { return false }
@@ -215,6 +219,7 @@ extension World {
         case "standby": cluster.with { $0.nodes[name]?.standby = ClusterModel.Standby(mark: nil) }
         case "unstandby": cluster.with { $0.nodes[name]?.standby = nil }
         case "cluster away": cluster.with { $0.nodes[name]?.away = true }
+        case "cluster away-after-value": cluster.with { $0.nodes[name]?.isAwayAfterValue = true }
         case "cluster back": cluster.with { $0.nodes[name]?.away = false }
         case "writes lost": cluster.with { $0.nodes[name]?.losesWrites = true }
         case "writes kept": cluster.with { $0.nodes[name]?.losesWrites = false }
