@@ -11,7 +11,14 @@ extension DecisionEngine {
         guard local.standby, let mark = local.standbyMark, mark.owner == Self.markOwner, !needsStandby(local, view)
         else { return false }
         // A service that is restarted in place on the peer is stopped for a moment, and would come back here.
-        guard view.transition == .idle || !Self.isServed(without: view.localNode, in: view) else { return false }
+        guard view.transition == .idle || !Self.isServed(without: view.localNode, in: view) else {
+            if let age = busySince?.age(at: input.now), isLate(.standby, after: age) {
+                decision.alarms.append(
+                    "\(view.localNode) stays in standby and takes over nothing, because the DC has not come to rest for "
+                        + "\(age.wholeMilliseconds / 60_000) min; crm_mon -rfj shows what hangs or is stopped")
+            }
+            return false
+        }
         switch preview(.unstandby(node: view.localNode), input) {
         case .needed(let request):
             decision.step = .preview(request)

@@ -74,7 +74,9 @@ struct BelievableThresholds {
 
     /// Of thresholds out of order: one that speaks against the BMC's claim that `value` is at `level`. Which of them is wrong nobody
     /// can tell, so the claim needs a second one: a milder threshold that is crossed and in order with its own, or all milder ones.
-    func contradicts(_ level: ThresholdLevel, at value: Double, unit: SensorUnit?) -> Double? {
+    /// Without a value nothing bears it out.
+    func contradicts(_ level: ThresholdLevel, at value: Double?, unit: SensorUnit?) -> Double? {
+        guard let value else { return disordered[level] }
         func inside(_ limit: Double) -> Double { level.isUpper ? limit - value : value - limit }
         let own = disordered[level]
         if let own, inside(own) > SensorMargin.margin(of: own, unit: unit) * SensorMargin.contradiction { return own }

@@ -61,10 +61,10 @@ struct SensorVerdict {
             let claimed = bits & level.bit != 0
             guard let value = reading.value, let limit = limits[level] else {
                 guard claimed else { continue }
-                if let limit = reading.value.flatMap({ limits.contradicts(level, at: $0, unit: reading.unit) }) {
+                if let limit = limits.contradicts(level, at: reading.value, unit: reading.unit) {
                     bad[BMCRules.contradictedSensor.id] =
-                        "\(reading.claim(level)), yet its thresholds are out of order, and one that it has not "
-                        + "reached is \(Evidence.value(limit, reading.unit))"
+                        "\(reading.claim(level)), yet its thresholds are out of order, and one that it is not "
+                        + "seen to have reached is \(Evidence.value(limit, reading.unit))"
                 } else {
                     bad[rule.id] = reading.claim(level)
                 }
