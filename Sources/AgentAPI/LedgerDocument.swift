@@ -23,11 +23,13 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var stoppedBy: [String: String]?
         /// The number of the evacuation to which this adds a power-off; nil if it is an evacuation itself.
         package var follows: Int?
+        /// It was ordered and did not succeed, or the node has not been seen empty since. nil is no.
+        package var unfinished: Bool?
 
         package init(
             number: Int, wall: Int64, causes: [String], rules: [String], value: Int, carriedOut: Bool, outcome: String?,
             verdict: String?, rung: String?, evidence: [String]?, gate: [String]?, stoppedBy: [String: String]?,
-            follows: Int? = nil
+            follows: Int? = nil, unfinished: Bool? = nil
         ) {
             self.number = number
             self.wall = wall
@@ -42,6 +44,7 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
             self.gate = gate
             self.stoppedBy = stoppedBy
             self.follows = follows
+            self.unfinished = unfinished
         }
     }
 

@@ -6,12 +6,16 @@ package enum ReportText {
     package static func lines(_ ledger: LedgerDocument, since seconds: Int64) -> [String] {
         let entries = ledger.entries.filter { ledger.wall - $0.wall <= seconds || $0.number == ledger.waiting }
         let evacuations = entries.filter { $0.follows == nil }
-        let made = evacuations.count(where: \.carriedOut)
+        let tried = evacuations.count(where: \.carriedOut)
+        let unfinished = evacuations.count { $0.unfinished == true }
         let stopped = evacuations.count { $0.stoppedBy != nil }
-        let besides = stopped == 0 ? "" : ", stopped by the gate \(stopped) times"
+        let recorded = evacuations.count - tried - stopped
+        let besides =
+            (stopped == 0 ? "" : ", stopped by the gate \(stopped) times")
+            + (unfinished == 0 ? "" : ", begun and not finished \(unfinished) times")
         var lines = [
-            "\(ledger.node), mode \(ledger.mode), last \(words(seconds)): evacuated \(made) times, would have "
-                + "evacuated \(evacuations.count - made - stopped) times more\(besides)"
+            "\(ledger.node), mode \(ledger.mode), last \(words(seconds)): evacuated \(tried - unfinished) times, would have "
+                + "evacuated \(recorded) times more\(besides)"
         ]
         let powerOffs = entries.count { $0.rung == "power-off" && !$0.rules.isEmpty }
         if powerOffs > 0 { lines[0] += "; a power-off was called for \(powerOffs) times" }
@@ -22,7 +26,15 @@ package enum ReportText {
                 "Not complete: \(forgotten) entries up to \(time) are no longer kept, and not counted; see forewarn explain --at"
             )
         }
-        lines += entries.flatMap { Self.lines($0, done: $0.follows == nil ? "evacuated" : "power-off asked for") }
+        if recorded > 1 {
+            lines.append(
+                "Each of these counts as if none had been made before it; dwell, move interval and budget may allow fewer"
+            )
+        }
+        lines += entries.flatMap { entry in
+            let evacuated = entry.unfinished == true ? "not empty after the order to evacuate" : "evacuated"
+            return Self.lines(entry, done: entry.follows == nil ? evacuated : "power-off asked for")
+        }
         let withoutMove = (ledger.withoutMove ?? []).filter { ledger.wall - $0.wall <= seconds }
         if !withoutMove.isEmpty { lines.append("Decisions that move nothing from this node") }
         lines += withoutMove.flatMap { Self.lines($0, done: $0.rung == "avoid" ? "avoided" : "power-off of the peer") }
@@ -62,6 +74,7 @@ package enum ReportText {
     }
 
     private static func words(_ seconds: Int64) -> String {
-        seconds % 86_400 == 0 ? "\(seconds / 86_400) days" : "\(seconds / 60) minutes"
+        if seconds % 86_400 == 0 { return "\(seconds / 86_400) days" }
+        return seconds % 60 == 0 ? "\(seconds / 60) minutes" : "\(seconds) seconds"
     }
 }

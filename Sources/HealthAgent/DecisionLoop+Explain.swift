@@ -26,9 +26,14 @@ extension DecisionLoop {
     /// Writes down what would have been decided otherwise, once a decision has come to rest: beside the loop's turn, so that
     /// nothing waits for it.
     package func noteOtherwise() async {
-        guard let otherwiseDue, otherwiseDue <= time.now(), underWay == nil, !isQuiet, !somethingMoves, let decision,
-            case .wait = decision.step
+        guard let otherwiseDue, otherwiseDue <= time.now(), underWay == nil, !isQuiet, !somethingMoves, let decision
         else { return }
+        switch decision.step {
+        case .wait: break
+        // What is only recorded stays the step for as long as it is called for.
+        case .act(let action) where !settings.mode.allows(action): break
+        default: return
+        }
         self.otherwiseDue = nil
         let (changes, _) = await otherwise(assessor as? Assessor)
         guard !changes.isEmpty else { return }

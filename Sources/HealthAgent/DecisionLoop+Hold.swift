@@ -65,7 +65,7 @@ extension DecisionLoop {
         await recorder.note(
             .alarm, node: localNode,
             "The hold that \(hold.owner) had set has run out (\(hold.reason)): what is decided is done again",
-            ["owner": .string(hold.owner), "reason": .string(hold.reason)])
+            ["owner": .string(hold.owner), "reason": .string(hold.reason), "hold": .string("over")])
     }
 
     private func settleHold(

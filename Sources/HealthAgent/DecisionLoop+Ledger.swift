@@ -53,6 +53,27 @@ extension DecisionLoop {
         ledger.stopped(by: closed)
     }
 
+    /// Likewise the plan for what both nodes share, which is not decided while the peer does not act.
+    func enterPlan(for causes: [Finding], stoppedBy words: String, _ decision: Decision) {
+        var planned = decision
+        (planned.wanted, planned.gate) = (.powerOff, [])
+        if ledger.isNews(causes: causes.map(\.id), moves: false, wanted: .powerOff) {
+            addEntry(planned, causes: causes, value: RungValue.evacuate)
+        } else if ledger.waiting == nil {
+            return
+        }
+        ledger.stopped(by: [("peer-mode", words)])
+    }
+
+    /// An evacuation is finished when the node is seen empty, not when its value is written.
+    func enterIfEmptied() {
+        if engine.state.held.isEvacuation, ledger.awaitsEmptying, !carriesWorkload { ledger.emptied() }
+    }
+
+    private var carriesWorkload: Bool {
+        lastView.map { !DecisionEngine.workload(on: $0.localNode, in: $0).isEmpty } ?? true
+    }
+
     /// Evacuated, and what keeps it from asking to be switched off is no answer of a gate: a hold, or that nobody would do it.
     private func isPowerOffPutOff(_ decision: Decision) -> Bool {
         decision.step == .wait && decision.wanted == .powerOff && decision.held.isEvacuation
@@ -81,11 +102,16 @@ extension DecisionLoop {
             if !stands { grounds.stoppedBy = [Rung.avoid.rawValue: String(decision.reason.prefix(120))] }
         default: return
         }
-        // In place of an evacuation, whose entry takes the verdict for the rules.
-        let rules = assessment.health == .red ? [] : causes.map(\.rule)
-        ledger.avoids(
-            causes: causes.map(\.id), rules: rules, wall: Int64(time.wall()), testMarks: testMarks(causes),
-            grounds: grounds)
+        let news = causes.filter { !ledger.isAvoided(for: $0.id) }
+        if !news.isEmpty {
+            grounds.evidence = DecisionLedger.Grounds(decision, causes: news).evidence
+            // In place of an evacuation, whose entry takes the verdict for the rules.
+            let rules = assessment.health == .red ? [] : news.map(\.rule)
+            ledger.avoids(
+                causes: news.map(\.id), rules: rules, wall: Int64(time.wall()), testMarks: testMarks(news),
+                grounds: grounds)
+        }
+        if grounds.stoppedBy == nil { ledger.avoidPassed(grounds.gate) }
         if stands { ledger.avoided(.already) }
     }
 
@@ -111,7 +137,9 @@ extension DecisionLoop {
     func enter(_ outcome: ActionOutcome, of action: Action) {
         // Of an entry that only adds a power-off, the request alone is the outcome.
         let isRequest = if case .requestPowerOff = action.kind { true } else { false }
-        if action.evacuates, isRequest || ledger.current?.follows == nil { ledger.tried(outcome) }
+        if action.evacuates, isRequest || ledger.current?.follows == nil {
+            ledger.tried(outcome, moves: carriesWorkload)
+        }
         if action.avoids { ledger.avoided(outcome.status) }
         if case .fencePeer(let node, let nonce, _) = action.kind { ledger.fenced(node, nonce: nonce, outcome.status) }
     }
@@ -237,7 +265,7 @@ extension DecisionLedger.Entry {
         LedgerDocument.Entry(
             number: number, wall: wall, causes: causes, rules: rules, value: value, carriedOut: carriedOut,
             outcome: outcome, verdict: verdict?.rawValue, rung: grounds?.rung.rawValue, evidence: grounds?.evidence,
-            gate: grounds?.gate, stoppedBy: grounds?.stoppedBy, follows: follows)
+            gate: grounds?.gate, stoppedBy: grounds?.stoppedBy, follows: follows, unfinished: isUnfinished)
     }
 }
 

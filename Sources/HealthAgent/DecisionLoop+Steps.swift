@@ -40,14 +40,14 @@ extension DecisionLoop {
             switch next.step {
             case .wait:
                 record(next, input, .settled)
-                await settle(on: next, carriedOut: false)
+                await settle(on: next, input, carriedOut: false)
                 return nil
             case .refresh:
                 refreshes += 1
                 guard refreshes <= DecisionLoop.refreshLimit else {
                     // The cluster answers too slowly for what it says to be young; the next wake tries again.
                     record(next, input, .settled)
-                    await settle(on: next, carriedOut: false)
+                    await settle(on: next, input, carriedOut: false)
                     return nil
                 }
                 record(next, input, .goesOn)
@@ -58,7 +58,7 @@ extension DecisionLoop {
             case .act(let action):
                 record(next, input, .settled)
                 let allowed = settings.mode.allows(action) && underWay == nil
-                await settle(on: next, carriedOut: allowed)
+                await settle(on: next, input, carriedOut: allowed)
                 enter(next, action)
                 guard allowed else {
                     if settings.mode == .advise { await advise() }
@@ -101,6 +101,7 @@ extension DecisionLoop {
         var peers: [String: PeerKnowledge]
         /// The state of the CIB; of a cluster that does not rest, the instant at which it was seen.
         var cluster: String?
+        var isPlanDue: Bool
     }
 
     private var grounds: Grounds {
@@ -113,7 +114,8 @@ extension DecisionLoop {
             peers: (lastView?.peers ?? []).reduce(into: [:]) {
                 $0[$1.name] = engine.peerKnowledge(of: $1.name, at: now).gist
             },
-            cluster: settledRevision ?? (lastView?.observedAt).map { "seen at \($0.nanoseconds)" })
+            cluster: settledRevision ?? (lastView?.observedAt).map { "seen at \($0.nanoseconds)" },
+            isPlanDue: engine.isPlanDue(at: now))
     }
 
     /// What was recorded holds for as long as it rests on the same, and not for ever: dwell and budget pass with time.
@@ -124,10 +126,15 @@ extension DecisionLoop {
 
     static let recordsAnew = Duration.seconds(600)
 
-    private func settle(on next: Decision, carriedOut: Bool) async {
+    private func settle(on next: Decision, _ input: DecisionInput, carriedOut: Bool) async {
         decision = next
+        enterIfEmptied()
         if !next.wanted.isEvacuation {
-            if assessment.health != .unknown, !assessment.suspectsFailure { ledger.calmed() }
+            if let (causes, words) = engine.planStoppedByMode(input) {
+                enterPlan(for: causes, stoppedBy: words, next)
+            } else if assessment.health != .unknown, !assessment.suspectsFailure {
+                ledger.calmed()
+            }
             troubles["state-move"] = nil
         } else {
             enterIfStopped(next)

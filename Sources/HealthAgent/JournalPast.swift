@@ -82,6 +82,7 @@ struct JournalPast: Sendable {
             actions = []
         case .otherwise: otherwise = entry
         case .alarm:
+            if entry.detail["hold"] != nil { hold = entry }
             alarms.append(entry)
             if alarms.count > Self.actionLimit { alarms.removeFirst() }
         case .hold: hold = entry

@@ -21,6 +21,8 @@ package struct Finding: Codable, Hashable, Sendable {
     package var advice: String
     /// Its newest reading was a good one, and it takes more of them to end it. nil is no.
     package var isReceding: Bool?
+    /// Its rule was wrong too often, and only advises. nil is no.
+    package var isDemoted: Bool?
 
     /// How bad. Loss of redundancy is `degraded`; loss of function or its imminent loss is `failing`.
     package enum Severity: String, Codable, Sendable, Comparable, CaseIterable {

@@ -222,7 +222,9 @@ extension Finding {
     /// What its rule's record does not bear out keeps new resources away, and no more. What can corrupt data is left out:
     /// a few wrong words must not take away the only protection of the data.
     fileprivate mutating func advise(if demoted: Set<String>) {
-        guard severity > .degraded, onlyAdvises(rule, consequence, demoted: demoted) else { return }
+        guard onlyAdvises(rule, consequence, demoted: demoted) else { return }
+        isDemoted = true
+        guard severity > .degraded else { return }
         severity = .degraded
         consequence = .none
         if penalty > 0 { penalty = ScoreTable.penalty(severity, scope) }

@@ -99,7 +99,7 @@ extension Assessor {
 
     /// Whether the rest of a group that a person has named makes up for a part; nil if it is in none.
     func isSpared(_ key: ComponentKey, failing: Set<ComponentKey>) -> (Bool, String)? {
-        namedReserve(of: key, failing: failing).map {
+        namedReserve(of: key, isLost: { failing.contains(ComponentKey($0.component)) }).map {
             let left = $0.redundancy
             return (
                 left.working >= left.needed,
@@ -109,8 +109,8 @@ extension Assessor {
     }
 
     /// What is left of the group that a person has named for a part. A part of which nothing is known carries nothing.
-    /// - Parameter failing: parts that count as lost although they work; nil: those with a confirmed failing rule.
-    func namedReserve(of key: ComponentKey, failing: Set<ComponentKey>? = nil) -> Reserve? {
+    /// - Parameter isLost: whether a part counts as lost although it works.
+    func namedReserve(of key: ComponentKey, isLost: (MeasurementRecord) -> Bool) -> Reserve? {
         func part(_ name: String) -> MeasurementRecord? {
             measured.values.flatMap(\.records)
                 .first { ($0.component.name == name || $0.component.id == name) && $0.missed == 0 }
@@ -120,10 +120,7 @@ extension Assessor {
             guard parts.contains(where: { $0.map { ComponentKey($0.component) } == key }) else { continue }
             let working = parts.count { part in
                 guard let part else { return false }
-                let fails =
-                    failing?.contains(ComponentKey(part.component))
-                    ?? part.tracks.tracks.contains { $0.confirmed && $0.rule.severity >= .failing }
-                return !part.isDown && !part.isShut && !fails
+                return !part.isDown && !part.isShut && !isLost(part)
             }
             return Reserve(
                 group: group.name, redundancy: Redundancy(members: parts.count, working: working, needed: group.needed))

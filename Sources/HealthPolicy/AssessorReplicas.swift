@@ -121,6 +121,7 @@ extension MeasurementRecord {
         let isContradictory =
             isSaid(.replicaInSync)
             && [.replicaOutOfSync, .replicaDisconnected, .resyncSource, .resyncTarget].contains(where: isSaid)
+            || isSaid(.replicaPeerCurrent) && [.replicaDisconnected, .resyncSource].contains(where: isSaid)
         let sync: ReplicaState.Sync =
             missed > 0 || condition != .answered || isContradictory
             ? .unknown

@@ -1,4 +1,4 @@
-import HealthModel
+package import HealthModel
 
 /// What is done when both nodes of a pair suffer from what they share: warm air, or no mains.
 package enum EnvironmentPlan: String, Codable, Sendable, CaseIterable {
@@ -18,7 +18,7 @@ extension DecisionEngine {
             let peer = view.peers.first, Self.mayServe(local), Self.mayServe(peer),
             let word = peerKnowledge(of: peer.name, at: input.now).fresh
         else { return nil }
-        return input.assessment.sharedCausesOfOwnSenses.first { word.environment?.contains($0.rawValue) == true }
+        return input.assessment.sharedCausesForThePlan.first { word.environment?.contains($0.rawValue) == true }
     }
 
     /// Our own standby is a part of the plan.
@@ -47,21 +47,45 @@ extension DecisionEngine {
         if isOver { state.answeredCauses.removeAll(where: SharedCause.isOne) }
     }
 
-    private func hasLasted(_ input: DecisionInput) -> Bool {
-        sharedSince.map { $0.age(at: input.now) >= configuration.consolidateAfter } ?? false
+    /// The plan is to consolidate, and both nodes have suffered from the same for long enough.
+    package func isPlanDue(at now: MonotonicInstant) -> Bool {
+        configuration.environmentPlan == .consolidate
+            && sharedSince.map { $0.age(at: now) >= configuration.consolidateAfter } ?? false
     }
 
     /// By the plan this node leaves, if its peer is the one to stay. What is the node's own comes first.
     func byThePlan(_ choice: LadderChoice?, _ input: DecisionInput, _ view: ClusterView) -> LadderChoice? {
-        guard configuration.environmentPlan == .consolidate, let choice, choice.dangerous.isEmpty, hasLasted(input),
+        guard let planned = planned(for: choice, input, view), mode(ofSurvivor: planned, input) == "act" else {
+            return choice
+        }
+        return planned
+    }
+
+    /// What the plan would have this node do but for the peer's mode, which is how a pair is after its installation.
+    /// - Returns: the findings that would call for the power-off, and what stops it in words; nil if it is not so.
+    package func planStoppedByMode(_ input: DecisionInput) -> (causes: [Finding], words: String)? {
+        guard isPlanDue(at: input.now), case .view(let view) = input.cluster,
+            let planned = planned(for: LadderChoice.wanted(by: input.assessment), input, view),
+            let peer = planned.consolidatesOn, let mode = mode(ofSurvivor: planned, input), mode != "act"
+        else { return nil }
+        return (planned.causes, "\(peer) is in mode \(mode); with both in mode act the plan switches this node off")
+    }
+
+    private func mode(ofSurvivor planned: LadderChoice, _ input: DecisionInput) -> String? {
+        planned.consolidatesOn.flatMap { peerKnowledge(of: $0, at: input.now).fresh?.mode }
+    }
+
+    /// nil unless this node is the one to leave, in whatever mode its peer is.
+    private func planned(for choice: LadderChoice?, _ input: DecisionInput, _ view: ClusterView) -> LadderChoice? {
+        guard let choice, choice.dangerous.isEmpty, isPlanDue(at: input.now),
             let cause = sharedTrouble(input),
             choice.causes.allSatisfy({ !cause.leavesUnexplained($0) || $0.rule == ReplicaRules.behind }),
             let peer = view.peers.first, leaves(input, view, to: peer)
-        else { return choice }
-        let causes = input.assessment.findings.filter { SharedCause.of($0) == cause }
+        else { return nil }
+        let causes = input.assessment.findingsForThePlan.filter { SharedCause.of($0) == cause }
         // Nothing begins for what is getting better. A node that is evacuated already passes no gate that would say so.
         if state.held.isEvacuation, state.powerOff == nil, causes.allSatisfy({ $0.isReceding == true }) {
-            return choice
+            return nil
         }
         return LadderChoice(
             rung: .powerOff, evacuateValue: RungValue.evacuate, causes: causes, consolidatesOn: peer.name)
@@ -81,7 +105,7 @@ extension DecisionEngine {
     /// The one that is about to stop leaves, then the one that carries less, then the worse, then the greater name: both nodes come to the same by what the
     /// cluster says. Whether the peer has the data is asked of the gate.
     private func leaves(_ input: DecisionInput, _ view: ClusterView, to peer: NodeView) -> Bool {
-        guard let word = peerKnowledge(of: peer.name, at: input.now).fresh, word.mode == "act" else { return false }
+        guard let word = peerKnowledge(of: peer.name, at: input.now).fresh else { return false }
         // The plan is over when the one that was to stay fails: this node has to become a target again.
         if word.health == .red || word.corrupts == true { return false }
         let ends = input.assessment.endsBySharedCause
@@ -141,12 +165,15 @@ extension DecisionEngine {
     }
 
     /// The plan is for what both nodes suffer from now. The peer hears of its end here some readings later, and asks until then.
-    /// - Returns: nil if the request is not by the plan, or its cause stands on this node.
+    /// - Returns: nil if the request is not by the plan, or this node still suffers from something that the other one names.
     func planIsOver(
         for request: PeerStatement.PowerOffRequest, saying word: PeerStatement, _ input: DecisionInput
     ) -> GateAnswer? {
         guard SharedCause.isOne(request.reason), word.corrupts != true else { return nil }
-        let stands = input.assessment.findings.contains { SharedCause.of($0) != nil && $0.isReceding != true }
+        let stands = input.assessment.findingsForThePlan.contains { finding in
+            guard let cause = SharedCause.of(finding), finding.isReceding != true else { return false }
+            return word.environment?.contains(cause.rawValue) == true
+        }
         return stands ? nil : GateAnswer(.causeStands, .no, "the newest reading of it on this node was a good one")
     }
 
@@ -174,9 +201,8 @@ extension DecisionEngine {
     /// By its own word it is no place for everything, or would switch nobody off.
     private func ails(_ peer: NodeView, _ input: DecisionInput) -> Bool {
         // It says that it would only when it has heard that the trouble is shared.
-        guard hasLasted(input), !peer.standby, let word = peerKnowledge(of: peer.name, at: input.now).fresh else {
-            return false
-        }
+        guard isPlanDue(at: input.now), !peer.standby, let word = peerKnowledge(of: peer.name, at: input.now).fresh
+        else { return false }
         // One whose replica is behind says the same, and leaves.
         let isBehind = input.assessment.replicas.contains { $0.isSource == true }
         return word.health == .red || word.health == .yellow && word.fences != true && !isBehind
@@ -202,8 +228,8 @@ extension DecisionEngine {
             let plan =
                 switch configuration.environmentPlan {
                 case .stay: "stay: nothing is moved because of it"
-                case .consolidate where !input.assessment.sharedCausesOfOwnSenses.contains(cause):
-                    "stay, because on \(view.localNode) only an extension says so, and its word switches nothing off"
+                case .consolidate where !input.assessment.sharedCausesForThePlan.contains(cause):
+                    "stay, because on \(view.localNode) only an extension or a demoted rule says so, whose word switches nothing off"
                 case .consolidate where !peers.allSatisfy({ consolidates($0, input) }):
                     "stay, because environment_plan is \"consolidate\" on \(view.localNode) only; set it on both"
                 case .consolidate where words.contains(where: { $0.mode != "act" }):

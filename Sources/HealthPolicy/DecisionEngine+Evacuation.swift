@@ -62,7 +62,9 @@ extension DecisionEngine {
         let isOrderedAgain = choice.rung.isEvacuation && state.unseenMove != nil
         if isOrderedAgain { keeper.state.moves.removeAll { !$0.isSeen } }
         let step = choice.consolidatesOn == nil ? LadderStep.of(.evacuate) : LadderStep.consolidation
-        var answers = keeper.answers(to: workload.isEmpty ? step.gateOfEmpty : step.gate) { question in
+        // What both nodes suffer from ends no evacuation: a value that a boot took away is written again.
+        let ofEmpty = step.gateOfEmpty.filter { $0 != .notEnvironment || !state.held.isEvacuation }
+        var answers = keeper.answers(to: workload.isEmpty ? ofEmpty : step.gate) { question in
             switch question {
             case .peerBetter where choice.consolidatesOn != nil: keeper.maySurvive()
             case .peerBetter: keeper.peerBetter(than: input.assessment, ahead: ahead)

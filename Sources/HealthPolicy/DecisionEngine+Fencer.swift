@@ -31,7 +31,10 @@ extension DecisionEngine {
         _ decision: inout Decision
     ) -> Bool {
         let isDue = isLate(.powerOff, after: own.since.age(at: input.now, boot: input.boot))
-        guard !own.requested || !local.standby || isDue, let (why, passes) = objection(input, view) else {
+        let needed = needOfOwnCopy(input, view, local)
+        guard !own.requested || !local.standby || isDue,
+            let (why, passes) = needed.map({ ($0, true) }) ?? objection(input, view)
+        else {
             withoutFencerSince = nil
             state.putOff = nil
             return true
@@ -42,7 +45,11 @@ extension DecisionEngine {
         // One that was never made has another nonce each time, and is not worth a write of the state.
         if state.putOff?.cause != own.cause || own.requested { state.putOff = own }
         decision.reason = "\(view.localNode) does not ask to be switched off: \(why)"
-        if !passes || hasLasted {
+        if needed != nil, hasLasted {
+            decision.alarms.append(
+                "\(view.localNode) should be switched off (\(own.cause)), and stays on because it may have the only good copy of "
+                    + "the data: \(why); bring the replica in sync before you switch it off")
+        } else if !passes || hasLasted {
             let remedy =
                 view.quorumRisk(without: view.localNode) == nil
                 ? "see to that, or" : "only if corosync-quorumtool -s shows more total votes than the quorum,"
@@ -58,6 +65,14 @@ extension DecisionEngine {
 
     /// Nothing calls for a power-off any more.
     mutating func needsNoFencer() { (withoutFencerSince, state.putOff, state.withdrawn) = (nil, nil, nil) }
+
+    /// A node that carries nothing has passed no question about its data, and a DRBD primary whose own disk is behind reads from
+    /// this one. Asked until the standby, which stops the replica.
+    /// - Returns: the evidence; nil if the others have all the data.
+    private func needOfOwnCopy(_ input: DecisionInput, _ view: ClusterView, _ local: NodeView) -> String? {
+        guard !local.standby else { return nil }
+        return [gateKeeper(input, view, source: view.localNode).replicaInSync()].closed.first?.evidence
+    }
 
     /// Why no other node would, and whether that may pass by itself in a moment; nil if one would.
     private func objection(_ input: DecisionInput, _ view: ClusterView) -> (why: String, passes: Bool)? {

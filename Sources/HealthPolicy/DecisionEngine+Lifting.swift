@@ -37,8 +37,8 @@ extension DecisionEngine {
             if maintenance.verdict != .yes, !elsewhere.isEmpty, !isNeeded {
                 decision.reason = "Our standby is not lifted: \([maintenance].closedInWords)"
                 decision.alarms.append(
-                    "\(view.localNode) stays in standby until the maintenance has ended, and serves only when nobody else does: "
-                        + "what would come back to it cannot be told before")
+                    "\(view.localNode) stays in standby until the maintenance has ended: what would come back to it "
+                        + "cannot be told before")
             } else if let moved, !isNeeded {
                 decision.reason = "Our standby is not lifted: \(moved) would move"
                 if let binding = binding(moved, view) {
@@ -83,20 +83,6 @@ extension DecisionEngine {
         }
         decision.reason = "Nothing runs on another node, so the standby that we set is lifted without a simulation"
         act(.liftStandby(node: view.localNode, markID: mark.id), because: decision.reason, input, &decision)
-    }
-
-    /// No other node runs a workload or may run one, so that nothing that makes this node more welcome can move anything.
-    static func isAlone(in view: ClusterView) -> Bool {
-        !isServed(without: view.localNode, in: view) && nothingRunsElsewhere(in: view)
-    }
-
-    /// A node that is about to be fenced may still run it all, and so may one in standby while it is in maintenance.
-    private static func nothingRunsElsewhere(in view: ClusterView) -> Bool {
-        workloadOfPeers(in: view).isEmpty && !view.peers.contains(where: \.unclean)
-    }
-
-    private static func workloadOfPeers(in view: ClusterView) -> [ResourceView] {
-        view.peers.flatMap { workload(on: $0.name, in: view) }
     }
 
     static func unsimulatedAlarm(_ what: String, _ failure: String) -> String {

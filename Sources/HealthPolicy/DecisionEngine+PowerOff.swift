@@ -145,14 +145,6 @@ extension DecisionEngine {
                 + view.localNode)
     }
 
-    /// Another node is there that may run something.
-    static func isServed(without node: String, in view: ClusterView) -> Bool {
-        view.nodes.contains { other in
-            other.name != node && other.online && !other.unclean && !other.standby && !other.pending
-                && !other.shutdown
-        }
-    }
-
     /// The last node serves, whatever its memory is worth (I1): the request is taken back, and without it our standby
     /// has no cause. The mark in the nodes section stays, so that a peer that comes back takes over again.
     private mutating func stayOn(

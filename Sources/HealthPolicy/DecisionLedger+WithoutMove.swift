@@ -4,34 +4,53 @@ package import HealthModel
 extension DecisionLedger {
     static let withoutMoveLimit = 12
 
-    /// One entry for as long as one of its findings is left.
+    /// Further findings wait for one of these to end: more would push each other out, and write the state at every pass.
+    static let standingAvoidLimit = 6
+
+    private var standing: [Int] {
+        guard let standingAvoids, let withoutMove else { return [] }
+        return withoutMove.indices.filter { standingAvoids.contains(withoutMove[$0].number) }
+    }
+
+    /// Whether an entry that stands names the finding.
+    package func isAvoided(for cause: String) -> Bool {
+        standing.contains { withoutMove?[$0].causes.contains(cause) == true }
+    }
+
+    /// An entry for findings that none names yet. It stands for as long as one of them is left.
     /// - Parameter grounds: with `stoppedBy` while the value cannot be published.
     package mutating func avoids(
         causes: [String], rules: [String], wall: Int64, testMarks: [String: Int], grounds: Grounds
     ) {
-        guard let index = withoutMove?.firstIndex(where: { $0.number == avoiding }) else {
-            let entry = next(
-                causes: causes, rules: rules, value: RungValue.avoid, wall: wall,
-                testMarks: testMarks, grounds: grounds)
-            avoiding = entry.number
-            keep(entry)
-            return
+        guard standing.count < Self.standingAvoidLimit else { return }
+        let entry = next(
+            causes: causes, rules: rules, value: RungValue.avoid, wall: wall, testMarks: testMarks, grounds: grounds)
+        standingAvoids = (standingAvoids ?? []) + [entry.number]
+        keep(entry)
+    }
+
+    /// Nothing stops the value any more.
+    /// - Parameter gate: the questions that were answered yes.
+    package mutating func avoidPassed(_ gate: [String]) {
+        for index in standing {
+            guard var grounds = withoutMove?[index].grounds else { continue }
+            (grounds.gate, grounds.stoppedBy) = (gate, nil)
+            passes(withoutMoveAt: index, grounds)
         }
-        passes(withoutMoveAt: index, grounds)
     }
 
     /// The value that `avoids` stands for was tried, or stands already. What succeeded once stays so.
     package mutating func avoided(_ status: ActionOutcome.Status) {
-        guard let index = withoutMove?.firstIndex(where: { $0.number == avoiding }),
-            withoutMove?[index].outcome != ActionOutcome.Status.confirmed.rawValue
-        else { return }
-        ended(withoutMoveAt: index, status)
+        for index in standing where withoutMove?[index].outcome != ActionOutcome.Status.confirmed.rawValue {
+            ended(withoutMoveAt: index, status)
+        }
     }
 
     /// - Parameter findings: all that stand or are suspected.
     package mutating func endAvoiding(unlessAmong findings: [Finding]) {
-        guard let entry = withoutMove?.first(where: { $0.number == avoiding }) else { return }
-        if !findings.contains(where: { entry.causes.contains($0.id) }) { avoiding = nil }
+        let left = standing.compactMap { withoutMove?[$0] }
+            .filter { entry in findings.contains { entry.causes.contains($0.id) } }
+        standingAvoids = left.isEmpty ? nil : left.map(\.number)
     }
 
     /// One entry a request. It names no rule: those are in the ledger of the node that asks.
@@ -68,7 +87,8 @@ extension DecisionLedger {
         var kept = withoutMove ?? []
         if kept.count >= Self.withoutMoveLimit {
             // A power-off outlasts the warnings.
-            forget(kept.remove(at: kept.firstIndex { $0.grounds?.rung == .avoid && $0.number != avoiding } ?? 0))
+            let over = kept.indices.filter { standingAvoids?.contains(kept[$0].number) != true }
+            forget(kept.remove(at: over.first { kept[$0].grounds?.rung == .avoid } ?? over.first ?? 0))
         }
         withoutMove = kept + [entry]
     }

@@ -29,6 +29,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         package var grounds: Grounds?
         /// The number of the evacuation to which this adds a power-off; nil if it is an evacuation itself.
         package var follows: Int?
+        /// It was ordered, and the node has not been seen empty since. nil is no.
+        package var isUnfinished: Bool?
     }
 
     /// Why it was decided, in short: the file has a fixed size, and the journal has every word.
@@ -80,8 +82,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     /// Decisions to avoid this node, and to switch a peer off; nil in what earlier versions wrote. They have room of their own, so
     /// that a warning that comes and goes pushes out no evacuation.
     package internal(set) var withoutMove: [Entry]?
-    /// The number of the entry whose findings still call for avoid.
-    var avoiding: Int?
+    /// The numbers of the entries whose findings still call for avoid.
+    var standingAvoids: [Int]?
     package private(set) var tallies: [String: Tally] = [:]
     /// Seconds since 1970 of the newest entry that is gone; nil for none, and in what earlier versions wrote.
     package private(set) var forgottenUntil: Int64?
@@ -154,10 +156,22 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     }
 
     /// The evacuation of the current entry was tried.
-    package mutating func tried(_ outcome: ActionOutcome) {
+    /// - Parameter moves: a workload has yet to leave.
+    package mutating func tried(_ outcome: ActionOutcome, moves: Bool = false) {
         guard let open = incident, !open.isCarriedOut, waiting == nil else { return }
         ended(open.number, as: outcome.status.rawValue)
         incident?.isCarriedOut = outcome.succeeded
+        if let index = currentIndex { entries[index].isUnfinished = moves || !outcome.succeeded ? true : nil }
+    }
+
+    private var lastTried: Int? { entries.lastIndex { $0.carriedOut && $0.follows == nil } }
+
+    /// The last evacuation that was tried has not been seen to its end.
+    package var awaitsEmptying: Bool { lastTried.map { entries[$0].isUnfinished == true } ?? false }
+
+    /// The node is evacuated, and carries nothing.
+    package mutating func emptied() {
+        if let lastTried { entries[lastTried].isUnfinished = nil }
     }
 
     /// A person has lifted what called for a power-off: the same finding again is news.

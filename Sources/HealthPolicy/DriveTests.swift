@@ -50,7 +50,10 @@ extension DecisionLedger {
             let known = marks.compactMap { mark in tests(mark.key).map { (since: mark.value, tests: $0) } }
             // The hour of the decision itself is neither before nor after it.
             if known.contains(where: { ($0.tests.failedAt ?? -1) > $0.since }) { return (entry.number, .trueAlarm) }
-            guard known.count == entry.causes.count, standing.isDisjoint(with: entry.causes),
+            let isOfDrives = entry.causes.allSatisfy { cause in
+                marks.keys.contains { cause.hasSuffix("/\(ComponentKind.drive.rawValue)/\($0)") }
+            }
+            guard isOfDrives, known.count == marks.count, standing.isDisjoint(with: entry.causes),
                 known.allSatisfy({ ($0.tests.passedAt ?? -1) > $0.since })
             else { return nil }
             return (entry.number, .falseAlarm)

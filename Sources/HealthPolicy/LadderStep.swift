@@ -6,7 +6,8 @@ package struct LadderStep: Equatable, Sendable {
     package var rung: Rung
     /// Asked in this order; the answer of `crm_simulate` comes last, once all others are yes.
     package var gate: [GateQuestion]
-    /// The same for a node that carries no workload, which moves nothing.
+    /// The same for a node that carries no workload, which moves nothing. Its dwell would outlast what both nodes suffer from, and
+    /// leave the pair without a target.
     package var gateOfEmpty: [GateQuestion]
     /// Longer is an alarm that says what to look at.
     package var deadline: Limit
@@ -25,10 +26,11 @@ package struct LadderStep: Equatable, Sendable {
         LadderStep(rung: .observe, gate: settled, gateOfEmpty: settled, deadline: .write),
         LadderStep(rung: .avoid, gate: settled, gateOfEmpty: settled, deadline: .write),
         LadderStep(
-            rung: .evacuate, gate: marking + moving, gateOfEmpty: marking, deadline: .vacateDeadline,
+            rung: .evacuate, gate: marking + moving, gateOfEmpty: marking + [.notEnvironment],
+            deadline: .vacateDeadline,
             dwell: .recoveryDwell),
         LadderStep(
-            rung: .standby, gate: marking + moving, gateOfEmpty: marking, deadline: .vacateDeadline,
+            rung: .standby, gate: marking + moving, gateOfEmpty: marking + [.notEnvironment], deadline: .vacateDeadline,
             dwell: .recoveryDwell),
         // Asked by the peer, of which the node that is to go off has asked it; that one carries nothing any more.
         LadderStep(

@@ -53,16 +53,23 @@ struct ReplicaJudge: Sendable {
         if let device = question.resource.device,
             let state = question.replicas.first(where: { $0.name == device && $0.isPrimary != nil })
         {
-            return ReplicaJudge.verdict(of: state, away: question.isAway, at: question.now)
+            let own = ReplicaJudge.verdict(of: state, away: question.isAway, at: question.now)
+            // The reading is up to a pass old, and the score may be the newer word.
+            guard own.verdict == .yes, let score = question.promotionScore, score < upToDateAlone else { return own }
+            return ReplicaVerdict(
+                .unknown, "\(own.evidence), but the promotion score of \(question.target) is \(score)", age: own.age)
         }
         guard let score = question.promotionScore else { return question.noScore }
         if score >= 10_000 {
             return ReplicaVerdict(.yes, "\(question.target) is up to date by its promotion score of \(score)")
         }
         return ReplicaVerdict(
-            score >= 1000 ? .unknown : .no,
+            score >= upToDateAlone ? .unknown : .no,
             "the promotion score of \(question.target) is \(score), so its data may be outdated")
     }
+
+    /// The least score that ocf:linbit:drbd gives a node whose own disk is up to date.
+    private static let upToDateAlone = 1000
 
     /// PostgreSQL by ocf:heartbeat:pgsql: `<resource>-data-status` says how the standby streams, `<resource>-status` what
     /// it is.

@@ -75,13 +75,14 @@ struct BelievableThresholds {
     /// Of thresholds out of order: one that speaks against the BMC's claim that `value` is at `level`. Which of them is wrong nobody
     /// can tell, so the claim needs a second one: a milder threshold that is crossed and in order with its own, or all milder ones.
     /// Without a value nothing bears it out.
-    func contradicts(_ level: ThresholdLevel, at value: Double?, unit: SensorUnit?) -> Double? {
-        guard let value else { return disordered[level] }
-        func inside(_ limit: Double) -> Double { level.isUpper ? limit - value : value - limit }
+    func limit(against level: ThresholdLevel, at value: Double?, unit: SensorUnit?) -> Double? {
+        guard !disordered.isEmpty else { return nil }
         let own = disordered[level]
-        if let own, inside(own) > SensorMargin.margin(of: own, unit: unit) * SensorMargin.contradiction { return own }
         let milder = ThresholdLevel.allCases.filter { $0.isUpper == level.isUpper && $0.rank < level.rank }
             .compactMap { disordered[$0] }
+        guard let value else { return own ?? milder.first }
+        func inside(_ limit: Double) -> Double { level.isUpper ? limit - value : value - limit }
+        if let own, inside(own) > SensorMargin.margin(of: own, unit: unit) * SensorMargin.contradiction { return own }
         if let own, milder.contains(where: { inside($0) <= min(0, inside(own)) }) { return nil }
         return milder.first { inside($0) > 0 }
     }

@@ -61,7 +61,7 @@ struct SensorVerdict {
             let claimed = bits & level.bit != 0
             guard let value = reading.value, let limit = limits[level] else {
                 guard claimed else { continue }
-                if let limit = limits.contradicts(level, at: reading.value, unit: reading.unit) {
+                if let limit = limits.limit(against: level, at: reading.value, unit: reading.unit) {
                     bad[BMCRules.contradictedSensor.id] =
                         "\(reading.claim(level)), yet its thresholds are out of order, and one that it is not "
                         + "seen to have reached is \(Evidence.value(limit, reading.unit))"

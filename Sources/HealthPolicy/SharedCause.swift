@@ -71,9 +71,14 @@ extension Assessment {
     /// One of `sharedStops` is confirmed.
     var endsBySharedCause: Bool { sharedStops.contains { SharedCause.of($0) != nil } }
 
-    /// `sharedCauses` without what only an extension says, whose word never ends in a power-off.
-    var sharedCausesOfOwnSenses: [SharedCause] {
-        let found = Set(findings.filter { !ExtensionLimit.isFromExtension($0) }.compactMap(SharedCause.of))
+    /// Without what an extension or a demoted rule says: their word never ends in a power-off.
+    var findingsForThePlan: [Finding] {
+        findings.filter { SharedCause.of($0) != nil && !ExtensionLimit.isFromExtension($0) && $0.isDemoted != true }
+    }
+
+    /// `sharedCauses` by `findingsForThePlan` alone.
+    var sharedCausesForThePlan: [SharedCause] {
+        let found = Set(findingsForThePlan.compactMap(SharedCause.of))
         return SharedCause.allCases.filter(found.contains)
     }
 }
@@ -83,23 +88,35 @@ extension GateKeeper {
     ///
     /// Two nodes do not read their sensors at the same moment: that the peer does not say it counts only once it has had the time to.
     func notEnvironment(_ causes: [Finding], own: Assessment) -> GateAnswer {
-        for cause in own.sharedCauses {
-            let shared = targets.filter { $0.environment.contains(cause) }
-            guard !shared.isEmpty, !causes.isEmpty, causes.allSatisfy(cause.explains) else { continue }
-            let names = shared.map(\.node).joined(separator: ", ")
-            return GateAnswer(
-                .notEnvironment, .no, "on \(names) as well \(cause.words), and nothing else speaks against \(source)",
-                ageMilliseconds: shared.compactMap(\.ageMilliseconds).max())
+        /// Those of `shared` that explain something, if together they explain all.
+        func explaining(_ shared: [SharedCause]) -> [SharedCause] {
+            let isAll = causes.allSatisfy { finding in shared.contains { $0.explains(finding) } }
+            return isAll ? shared.filter { causes.contains(where: $0.explains) } : []
         }
-        for cause in SharedCause.allCases where !causes.isEmpty && causes.allSatisfy(cause.explains) {
+        func words(_ shared: [SharedCause]) -> String { shared.map(\.words).joined(separator: " and ") }
+        let said = own.sharedCauses.filter { cause in targets.contains { $0.environment.contains(cause) } }
+        let shared = explaining(said)
+        if !shared.isEmpty {
+            let others = targets.filter { $0.environment.contains(where: shared.contains) }
+            let names = others.map(\.node).joined(separator: ", ")
+            return GateAnswer(
+                .notEnvironment, .no, "on \(names) as well \(words(shared)), and nothing else speaks against \(source)",
+                ageMilliseconds: others.compactMap(\.ageMilliseconds).max())
+        }
+        func age(of cause: SharedCause) -> Duration? {
             // Also what is only suspected: it is a reading behind the finding that it explains.
-            let ages = own.findings.filter { $0.scope == .environment && $0.severity > .advisory }
-                .filter { SharedCause(id: $0.rule) == cause }.map { $0.firstSeen.age(at: now) }
-            guard let age = ages.max(), age < configuration.peerTimeToLive else { continue }
+            own.findings.filter { $0.scope == .environment && $0.severity > .advisory }
+                .filter { SharedCause(id: $0.rule) == cause }.map { $0.firstSeen.age(at: now) }.max()
+        }
+        let young = SharedCause.allCases.filter { cause in
+            !said.contains(cause) && age(of: cause).map { $0 < configuration.peerTimeToLive } == true
+        }
+        let awaited = explaining(said + young).filter(young.contains)
+        if !awaited.isEmpty {
             return GateAnswer(
                 .notEnvironment, .unknown,
-                "\(cause.words), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to say the same",
-                ageMilliseconds: age.wholeMilliseconds)
+                "\(words(awaited)), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to say the same",
+                ageMilliseconds: awaited.compactMap(age).max()?.wholeMilliseconds)
         }
         return GateAnswer(.notEnvironment, .yes, "what speaks against \(source) is its own")
     }

@@ -165,6 +165,14 @@ import Testing
         #expect(await entries() == 1)
     }
 
+    @Test func soItIsForADecisionThatIsOnlyRecorded() async {
+        var node = await Node(mode: .shadow)
+        await node.read(.powerSupply("PSU1 Status", bits: 0b11))
+        node.stage.clock.advance(DecisionLoop.restBeforeOtherwise)
+        await node.stage.loop.noteOtherwise()
+        #expect(await node.stage.journal.count(.otherwise) == 1)
+    }
+
     @Test func scoreAndFindingsAreFollowedWithinOneColour() async throws {
         let stage = await AgentStage()
         await stage.settle()

@@ -103,6 +103,12 @@ import Testing
         #expect(await stage.store.saved?.decision.hold == nil)
         let alarms = await stage.journal.entries.filter { $0.kind == .alarm && $0.message.contains("has run out") }
         #expect(alarms.count == 1)
+        let then = await stage.loop.explain(at: stage.clock.time.wall(), node: nil)
+        guard case .past(let past) = then else {
+            Issue.record("\(then)")
+            return
+        }
+        #expect(past.hold?.message.contains("has run out") == true)
     }
 
     /// How long a node was off is not known: after a reboot the time counts anew.

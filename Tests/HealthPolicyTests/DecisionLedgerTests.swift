@@ -40,10 +40,10 @@ import Testing
 
     // MARK: - The next diagnostic
 
-    private func mistrusted(_ marks: [String: Int], causes: Int = 1) -> DecisionLedger {
+    private func mistrusted(_ marks: [String: Int], besides: [String] = []) -> DecisionLedger {
         var ledger = DecisionLedger()
         _ = ledger.decided(
-            causes: (0..<causes).map { "drive.pending/drive/\($0)" }, rules: ["drive.pending"], value: -60_000,
+            causes: ["drive.pending/drive/sda"] + besides, rules: ["drive.pending"], value: -60_000,
             carriedOut: true, wall: 1, testMarks: marks)
         return ledger
     }
@@ -66,20 +66,26 @@ import Testing
     @Test func whatStillStandsIsNotFalse() {
         let ledger = mistrusted(["sda": 100])
         let passed = ["sda": DriveTests(hours: 120, passedAt: 101)]
-        #expect(verdict(ledger, passed, standing: ["drive.pending/drive/0"]) == nil)
-        #expect(verdict(ledger, passed, standing: ["drive.pending/drive/1"]) == .falseAlarm)
+        #expect(verdict(ledger, passed, standing: ["drive.pending/drive/sda"]) == nil)
+        #expect(verdict(ledger, passed, standing: ["drive.pending/drive/sdb"]) == .falseAlarm)
     }
 
     @Test func aTestThatFindsAFaultLaterMakesItTrue() {
         let ledger = mistrusted(["sda": 100])
         let both = DriveTests(hours: 130, passedAt: 125, failedAt: 101)
-        #expect(verdict(ledger, ["sda": both], standing: ["drive.pending/drive/0"]) == .trueAlarm)
+        #expect(verdict(ledger, ["sda": both], standing: ["drive.pending/drive/sda"]) == .trueAlarm)
         #expect(verdict(ledger, ["sda": DriveTests(hours: 130, failedAt: 100)]) == nil)
+    }
+
+    @Test func oneTestSpeaksForAllFindingsOfItsDrive() {
+        let passed = ["sda": DriveTests(hours: 120, passedAt: 101)]
+        #expect(verdict(mistrusted(["sda": 100], besides: ["drive.media/drive/sda"]), passed) == .falseAlarm)
+        #expect(verdict(mistrusted(["sda": 100, "sdb": 5], besides: ["drive.media/drive/sdb"]), passed) == nil)
     }
 
     /// A drive's test says nothing of the fan beside it.
     @Test func causesWithoutATestKeepItFromBeingFalse() {
-        let ledger = mistrusted(["sda": 100], causes: 2)
+        let ledger = mistrusted(["sda": 100], besides: ["fan.lower-critical/fan/1"])
         #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 101)]) == nil)
         #expect(verdict(ledger, ["sda": DriveTests(hours: 120, failedAt: 101)]) == .trueAlarm)
     }

@@ -11,7 +11,10 @@ extension Assessor {
     /// What is left of the group that the finding's component belongs to; nil where no group is known.
     package func reserve(for finding: Finding) -> Reserve? {
         let component = finding.component
-        if let named = namedReserve(of: ComponentKey(component)) { return named }
+        let named = namedReserve(of: ComponentKey(component)) { part in
+            part.tracks.tracks.contains { $0.confirmed && $0.rule.severity >= .failing }
+        }
+        if let named { return named }
         if component.kind == .powerSupply {
             return reserve(
                 "power supplies", lost: PowerSupplyRules.lost,
