@@ -11,14 +11,14 @@ package enum EnvironmentPlan: String, Codable, Sendable, CaseIterable {
 /// The plan "consolidate" is ScanCore's (https://github.com/ClusterLabs/anvil: both nodes hot or on batteries for two
 /// minutes), by our own means: the node that leaves is evacuated, goes into standby, and is switched off at its peer's hand.
 extension DecisionEngine {
-    /// A cause that both nodes of a whole pair see, with a peer that acts by itself; nil else.
-    func sharedTrouble(_ input: DecisionInput) -> SharedCause? {
+    /// The causes that both nodes of a whole pair see.
+    func sharedTroubles(_ input: DecisionInput) -> [SharedCause] {
         guard input.assessment.hasEnvironmentFinding, case .view(let view) = input.cluster, view.nodes.count == 2,
             let local = view.local,
             let peer = view.peers.first, Self.mayServe(local), Self.mayServe(peer),
             let word = peerKnowledge(of: peer.name, at: input.now).fresh
-        else { return nil }
-        return input.assessment.sharedCausesForThePlan.first { word.environment?.contains($0.rawValue) == true }
+        else { return [] }
+        return input.assessment.sharedCausesForThePlan.filter(word.names)
     }
 
     /// Our own standby is a part of the plan.
@@ -30,7 +30,12 @@ extension DecisionEngine {
     /// Since when it has been shared without a break; and with its end the causes that it was, so that the next heat may be
     /// answered as well.
     mutating func trackEnvironment(_ input: DecisionInput) {
-        if sharedTrouble(input) != nil { sharedSince = sharedSince ?? input.now } else { sharedSince = nil }
+        sharedSince = sharedTroubles(input).isEmpty ? nil : sharedSince ?? input.now
+        if input.assessment.sharedCauses.contains(.heat),
+            peers.keys.contains(where: { peerKnowledge(of: $0, at: input.now).fresh?.names(.heat) == true })
+        {
+            heatSharedAt = input.now
+        }
         let answered = state.answeredCauses.compactMap(SharedCause.init(id:))
         guard !answered.isEmpty else { return }
         // What is only suspected counts: so it is in the first pass after a boot. And heat that grows or eases is the same heat.
@@ -42,7 +47,7 @@ extension DecisionEngine {
         // A sensor that gives nothing for a while, or a cool minute on one node, does not end it: the peer has to say so too.
         let isOver = view.peers.allSatisfy { peer in
             guard let word = peerKnowledge(of: peer.name, at: input.now).fresh else { return false }
-            return !answered.contains { word.environment?.contains($0.rawValue) == true }
+            return !answered.contains(where: word.names)
         }
         if isOver { state.answeredCauses.removeAll(where: SharedCause.isOne) }
     }
@@ -77,18 +82,27 @@ extension DecisionEngine {
 
     /// nil unless this node is the one to leave, in whatever mode its peer is.
     private func planned(for choice: LadderChoice?, _ input: DecisionInput, _ view: ClusterView) -> LadderChoice? {
-        guard let choice, choice.dangerous.isEmpty, isPlanDue(at: input.now),
-            let cause = sharedTrouble(input),
-            choice.causes.allSatisfy({ !cause.leavesUnexplained($0) || $0.rule == ReplicaRules.behind }),
+        guard let choice, choice.dangerous.isEmpty, isPlanDue(at: input.now) else { return nil }
+        let shared = sharedTroubles(input)
+        guard !shared.isEmpty,
+            choice.causes.allSatisfy({ !$0.isOwnFault(beside: shared) || $0.rule == ReplicaRules.behind }),
             let peer = view.peers.first, leaves(input, view, to: peer)
         else { return nil }
-        let causes = input.assessment.findingsForThePlan.filter { SharedCause.of($0) == cause }
+        // A node that a person has switched on again stays on while that cause lasts, whatever other one joins it.
+        let answered = shared.filter(isAnswered)
+        let calling = answered.isEmpty ? shared : answered
+        let causes = input.assessment.findingsForThePlan.filter { SharedCause.of($0).map(calling.contains) == true }
         // Nothing begins for what is getting better. A node that is evacuated already passes no gate that would say so.
         if state.held.isEvacuation, state.powerOff == nil, causes.allSatisfy({ $0.isReceding == true }) {
             return nil
         }
         return LadderChoice(
             rung: .powerOff, evacuateValue: RungValue.evacuate, causes: causes, consolidatesOn: peer.name)
+    }
+
+    /// This node was switched off for it, and it has not ended since.
+    private func isAnswered(_ cause: SharedCause) -> Bool {
+        state.answeredCauses.contains { SharedCause(id: $0) == cause }
     }
 
     /// An evacuation by the plan says nothing against the node, and makes no later dwell longer.
@@ -110,6 +124,8 @@ extension DecisionEngine {
         if word.health == .red || word.corrupts == true { return false }
         let ends = input.assessment.endsBySharedCause
         if word.ends == true, !ends { return false }
+        // The only node that has mains is not switched off for warm air: the other one's battery will end.
+        if word.names(.mains), !input.assessment.sharedCauses.contains(.mains), !ends { return false }
         // One that has another plan would not switch off who asks for it; and the copy that is being brought up to date is of no
         // use to the other. Both hold for a node that is evacuated already, which it may be for a fault that has passed.
         guard word.consolidates == true, !input.assessment.replicas.contains(where: { $0.isSource == true }) else {
@@ -137,9 +153,9 @@ extension DecisionEngine {
     /// vacated one off.
     func staysByThePlan(_ input: DecisionInput, excusing excused: Set<String>) -> Bool {
         guard configuration.environmentPlan == .consolidate, input.assessment.complete,
-            input.assessment.health == .yellow, let cause = sharedTrouble(input)
+            input.assessment.health == .yellow
         else { return false }
-        return !hasOwnFault(input, beside: cause, excusing: excused)
+        return !sharedTroubles(input).isEmpty && !hasOwnFault(input, excusing: excused)
     }
 
     /// `PeerStatement.ends` of this node.
@@ -165,14 +181,22 @@ extension DecisionEngine {
     }
 
     /// The plan is for what both nodes suffer from now. The peer hears of its end here some readings later, and asks until then.
-    /// - Returns: nil if the request is not by the plan, or this node still suffers from something that the other one names.
+    /// - Returns: nil if the request is not by the plan, or this node still suffers from something that the other one
+    ///   names, and is not alone in having lost its mains.
     func planIsOver(
         for request: PeerStatement.PowerOffRequest, saying word: PeerStatement, _ input: DecisionInput
     ) -> GateAnswer? {
         guard SharedCause.isOne(request.reason), word.corrupts != true else { return nil }
+        let lost = input.assessment.findings(of: .mains)
+        if !lost.isEmpty, !word.names(.mains), word.ends != true {
+            let isConfirmed = lost.contains { $0.confidence == .confirmed }
+            return GateAnswer(
+                .causeStands, isConfirmed ? .no : .unknown,
+                "this node \(isConfirmed ? "has" : "may have") lost its mains, and the one that asks has not")
+        }
         let stands = input.assessment.findingsForThePlan.contains { finding in
             guard let cause = SharedCause.of(finding), finding.isReceding != true else { return false }
-            return word.environment?.contains(cause.rawValue) == true
+            return word.names(cause)
         }
         return stands ? nil : GateAnswer(.causeStands, .no, "the newest reading of it on this node was a good one")
     }
@@ -188,9 +212,12 @@ extension DecisionEngine {
         sharedSince.map { isLate(.evacuate, after: $0.age(at: input.now) - configuration.consolidateAfter) } ?? false
     }
 
-    private func hasOwnFault(_ input: DecisionInput, beside cause: SharedCause, excusing excused: Set<String>) -> Bool {
-        input.assessment.findings.contains {
-            $0.confidence == .confirmed && cause.leavesUnexplained($0) && !excused.contains($0.rule)
+    private func hasOwnFault(_ input: DecisionInput, beside more: [SharedCause] = [], excusing excused: Set<String>)
+        -> Bool
+    {
+        let shared = sharedTroubles(input) + more
+        return input.assessment.findings.contains {
+            $0.confidence == .confirmed && $0.isOwnFault(beside: shared) && !excused.contains($0.rule)
         }
     }
 
@@ -216,9 +243,7 @@ extension DecisionEngine {
     /// Both nodes see the same: it is told apart from their faults, and the plan is said.
     func environmentAlarms(_ input: DecisionInput, _ view: ClusterView) -> [String] {
         input.assessment.sharedCauses.compactMap { cause in
-            let peers = view.peers.filter { node in
-                peerKnowledge(of: node.name, at: input.now).fresh?.environment?.contains(cause.rawValue) == true
-            }
+            let peers = view.peers.filter { peerKnowledge(of: $0.name, at: input.now).fresh?.names(cause) == true }
             guard !peers.isEmpty else { return nil }
             let names = ([view.localNode] + peers.map(\.name)).sorted().joined(separator: " and ")
             let words = peers.compactMap { peerKnowledge(of: $0.name, at: input.now).fresh }
@@ -239,14 +264,18 @@ extension DecisionEngine {
                 case .consolidate where words.contains(where: { survivorIsEvacuated(input, peer: $0) }):
                     "stay for as long as the node that is not about to stop is evacuated"
                 case .consolidate
-                where !isBegun && hasOwnFault(input, beside: cause, excusing: ReplicaRules.ofCatchingUp):
+                where !isBegun && hasOwnFault(input, beside: [cause], excusing: ReplicaRules.ofCatchingUp):
                     "stay, because \(view.localNode) has a fault of its own"
                 case .consolidate where (!isBegun || survivorIsRed) && peers.contains(where: { ails($0, input) }):
                     "stay, because the other node is failing or would not switch this one off"
-                case .consolidate where state.answeredCauses.contains(where: { SharedCause(id: $0) == cause }):
-                    "stay, because \(view.localNode) was switched off for it once, and a person has switched it on again"
+                case .consolidate where isAnswered(cause) || sharedTroubles(input).contains(where: isAnswered):
+                    "stay, because \(view.localNode) was switched off \(isAnswered(cause) ? "for it " : "")once, and a person has switched it on again"
                 case .consolidate where isPlanOverdue(input) && peers.contains(where: { staysOn($0, input, view) }):
                     "stay, because the other node is empty and does not ask to be switched off; forewarn explain there says why"
+                case .consolidate
+                where !isBegun && isPlanOverdue(input)
+                    && words.contains(where: { $0.names(.mains) != input.assessment.sharedCauses.contains(.mains) }):
+                    "stay for now: only one of them has mains, and that one is not switched off; forewarn explain on the other says more"
                 case .consolidate where !isBegun && isPlanOverdue(input):
                     "run everything on one of them and switch the other off, which is overdue; forewarn explain on each says why"
                 case .consolidate:
@@ -258,11 +287,15 @@ extension DecisionEngine {
     }
 }
 
-extension SharedCause {
-    /// Whether the finding is a fault of the node itself.
-    fileprivate func leavesUnexplained(_ finding: Finding) -> Bool {
-        finding.severity > .advisory && finding.scope != .environment && !explains(finding)
+extension Finding {
+    /// Whether it is a fault of the node itself, which none of `shared` explains.
+    fileprivate func isOwnFault(beside shared: [SharedCause]) -> Bool {
+        severity > .advisory && scope != .environment && !shared.contains { $0.explains(self) }
     }
+}
+
+extension PeerStatement {
+    fileprivate func names(_ cause: SharedCause) -> Bool { environment?.contains(cause.rawValue) == true }
 }
 
 extension GateKeeper {

@@ -29,6 +29,7 @@ extension DecisionEngine {
             view: view, now: input.now, boot: input.boot, configuration: configuration, source: source,
             targets: targets, state: state, replicas: input.assessment.replicas)
         keeper.replicationLinks = input.assessment.replicationLinks
+        keeper.heatSharedAt = heatSharedAt
         guard anyPeerSays({ $0.hold == true }) else { return keeper }
         keeper.heldPeers = view.peers.map(\.name).filter {
             peerKnowledge(of: $0, at: input.now).statement?.hold == true

@@ -8,6 +8,9 @@ package enum SharedCause: String, Codable, Sendable, CaseIterable {
     /// No supply has mains, or all of them run from a battery.
     case mains
 
+    /// How long a part may stay hot after the air has cooled: heat sinks follow the inlet within a minute or so.
+    static let coolingDown = Duration.seconds(120)
+
     /// By the rule of an environment finding.
     private static let rules: [(prefix: String, cause: SharedCause)] = [
         ("temperature.inlet-upper", .heat), ("power-supply.mains-lost", .mains), ("battery.on-battery", .mains),
@@ -49,8 +52,18 @@ package enum SharedCause: String, Codable, Sendable, CaseIterable {
     }
 }
 
+extension Finding {
+    /// Not what an extension or a demoted rule says: their word never ends in a power-off.
+    fileprivate var countsForThePlan: Bool { !ExtensionLimit.isFromExtension(self) && isDemoted != true }
+}
+
 extension Assessment {
     var hasEnvironmentFinding: Bool { findings.contains { $0.scope == .environment } }
+
+    /// Also what is only suspected.
+    func findings(of cause: SharedCause) -> [Finding] {
+        findings.filter { $0.scope == .environment && $0.severity > .advisory && SharedCause(id: $0.rule) == cause }
+    }
 
     /// In one order.
     package var sharedCauses: [SharedCause] {
@@ -59,11 +72,11 @@ extension Assessment {
         return SharedCause.allCases.filter(found.contains)
     }
 
-    /// It is so hot here that the node may cut its own power, or its battery is nearly empty; not by an extension's word.
-    /// What is only suspected is among them.
+    /// It is so hot here that the node may cut its own power, or its battery is nearly empty; not by the word of an extension
+    /// or of a demoted rule. What is only suspected is among them.
     var sharedStops: [Finding] {
         findings.filter {
-            $0.scope == .environment && SharedCause.isOne($0.rule) && !ExtensionLimit.isFromExtension($0)
+            $0.scope == .environment && SharedCause.isOne($0.rule) && $0.countsForThePlan
                 && ($0.consequence == .imminentStop || $0.rule == "battery.low-on-battery")
         }
     }
@@ -71,10 +84,7 @@ extension Assessment {
     /// One of `sharedStops` is confirmed.
     var endsBySharedCause: Bool { sharedStops.contains { SharedCause.of($0) != nil } }
 
-    /// Without what an extension or a demoted rule says: their word never ends in a power-off.
-    var findingsForThePlan: [Finding] {
-        findings.filter { SharedCause.of($0) != nil && !ExtensionLimit.isFromExtension($0) && $0.isDemoted != true }
-    }
+    var findingsForThePlan: [Finding] { findings.filter { SharedCause.of($0) != nil && $0.countsForThePlan } }
 
     /// `sharedCauses` by `findingsForThePlan` alone.
     var sharedCausesForThePlan: [SharedCause] {
@@ -105,8 +115,7 @@ extension GateKeeper {
         }
         func age(of cause: SharedCause) -> Duration? {
             // Also what is only suspected: it is a reading behind the finding that it explains.
-            own.findings.filter { $0.scope == .environment && $0.severity > .advisory }
-                .filter { SharedCause(id: $0.rule) == cause }.map { $0.firstSeen.age(at: now) }.max()
+            own.findings(of: cause).map { $0.firstSeen.age(at: now) }.max()
         }
         let young = SharedCause.allCases.filter { cause in
             !said.contains(cause) && age(of: cause).map { $0 < configuration.peerTimeToLive } == true
@@ -117,6 +126,15 @@ extension GateKeeper {
                 .notEnvironment, .unknown,
                 "\(words(awaited)), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to say the same",
                 ageMilliseconds: awaited.compactMap(age).max()?.wholeMilliseconds)
+        }
+        if let age = heatSharedAt?.age(at: now), age < SharedCause.coolingDown,
+            explaining(said + young + [.heat]).contains(.heat)
+        {
+            return GateAnswer(
+                .notEnvironment, .unknown,
+                "the air that comes in was too warm on the peer as well, and \(source) has "
+                    + "\(SharedCause.coolingDown.wholeMilliseconds / 1000) s to cool down",
+                ageMilliseconds: age.wholeMilliseconds)
         }
         return GateAnswer(.notEnvironment, .yes, "what speaks against \(source) is its own")
     }
