@@ -13,6 +13,20 @@ package enum JSONValue: Equatable, Sendable {
         return text
     }
 
+    /// Also of the words that the journal keeps in place of the two values.
+    package var truth: Bool? {
+        switch self {
+        case .bool(let value): value
+        case .string(let text): text == "true"
+        default: nil
+        }
+    }
+
+    package var strings: [String]? {
+        guard case .array(let elements) = self else { return nil }
+        return elements.compactMap(\.string)
+    }
+
     package subscript(key: String) -> JSONValue? {
         guard case .object(let members) = self else { return nil }
         return members[key]

@@ -75,6 +75,9 @@ package struct PastDocument: Codable, Equatable, Sendable {
     package var journal: [JournalDocument]
     /// What would have been decided otherwise, and what would have had to change for it; nil in answers of earlier versions.
     package var changes: [String]?
+    /// The evacuation that begins within a second after the time, or else the one that held then, or else one that begins
+    /// within a minute; nil for none.
+    package var evacuation: Evacuation?
 
     package init(
         node: String, at: Double, begins: Double, startedAt: Double?, mode: String?, health: String, score: Int?,
@@ -103,6 +106,21 @@ package struct PastDocument: Codable, Equatable, Sendable {
 }
 
 extension PastDocument {
+    /// A move takes a second or two, and then the decision in force is to wait: this keeps what allowed it.
+    package struct Evacuation: Codable, Equatable, Sendable {
+        /// The one with which it began.
+        package var decision: JournalDocument
+        package var gate: [GateDocument]
+        /// What was done from then on, and how it ended.
+        package var actions: [JournalDocument]
+
+        package init(decision: JournalDocument, gate: [GateDocument], actions: [JournalDocument]) {
+            self.decision = decision
+            self.gate = gate
+            self.actions = actions
+        }
+    }
+
     /// What one node's journal holds of another, which may be off and unable to answer for itself.
     package struct About: Codable, Equatable, Sendable {
         package var node: String

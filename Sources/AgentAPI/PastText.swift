@@ -40,6 +40,7 @@ package enum PastText {
             lines.append("Done on it")
             lines += past.actions.map { entry($0, past.at) }
         }
+        lines += evacuation(past)
         if let changes = past.changes, !changes.isEmpty {
             lines.append("Would have been decided otherwise")
             lines += changes.map { "  \($0)" }
@@ -67,9 +68,8 @@ package enum PastText {
         let step = decision.detail["step"]?.string ?? "unknown"
         let wanted = decision.detail["wanted"]?.string ?? "unknown"
         let held = decision.detail["held"]?.string ?? "unknown"
-        let isDone = decision.detail["carried_out"] == .bool(true) || decision.detail["carried_out"]?.string == "true"
         let title = past.lastSignOfLife == nil ? "Decision in force" : "Last decision written down"
-        let only = isDone || step == "wait" ? "" : ", only recorded"
+        let only = isDone(decision) || step == "wait" ? "" : ", only recorded"
         var lines = [
             "\(title), of \(ExplainText.time(decision.wallTime)): \(step)\(only)",
             "  why      \(decision.message)", "  rung     \(held), \(wanted) called for",
@@ -80,6 +80,20 @@ package enum PastText {
         }
         return lines
     }
+
+    private static func evacuation(_ past: PastDocument) -> [String] {
+        guard let evacuation = past.evacuation else { return [] }
+        let decision = evacuation.decision
+        let title = decision.wallTime > past.at ? "Evacuation that followed" : "Last evacuation"
+        let causes = decision.detail["causes"]?.strings ?? []
+        let why = causes.isEmpty ? decision.message : causes.joined(separator: ", ")
+        let head =
+            "\(title), decided at \(ExplainText.time(decision.wallTime))\(isDone(decision) ? "" : ", only recorded")"
+        return ["\(head): \(why)"] + (evacuation.gate == past.gate ? [] : ExplainText.gate(evacuation.gate))
+            + evacuation.actions.map { entry($0, past.at) }
+    }
+
+    private static func isDone(_ decision: JournalDocument) -> Bool { decision.detail["carried_out"]?.truth == true }
 
     private static func entry(_ entry: JournalDocument, _ at: Double) -> String {
         let mark = entry.wallTime > at ? "+" : " "

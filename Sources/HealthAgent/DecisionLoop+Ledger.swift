@@ -11,17 +11,23 @@ extension DecisionLoop {
         case .announce(let intent) where intent.moves || decision.wanted.isEvacuation && !decision.causes.isEmpty:
             (value, moves) = (intent.value, intent.moves)
         case .requestPowerOff: break
+        // On a node that is evacuated already, a mode that does not act gets no further towards the request than these.
+        case .recordPermanentHealth, .standby:
+            guard decision.wanted == .powerOff, decision.held.isEvacuation, !settings.mode.allows(action) else {
+                return
+            }
         case .fencePeer(let node, let nonce, let reason) where reason != PeerStatement.PowerOffRequest.inquiry:
             enterPowerOff(of: node, nonce: nonce, reason: reason, decision)
             return
         default: return
         }
         let causes = assessment.findings.filter { decision.causes.contains($0.id) }
+        let isDone = settings.mode.allows(action)
         let isEntered =
-            !ledger.isNews(causes: decision.causes, moves: moves, wanted: decision.wanted)
+            !ledger.isNews(causes: decision.causes, moves: moves, wanted: decision.wanted, isDone: isDone)
             && ledger.passed(
                 value: value, wall: Int64(time.wall()), grounds: DecisionLedger.Grounds(decision, causes: causes),
-                isDone: settings.mode.allows(action), moves: moves)
+                isDone: isDone, moves: moves)
         if !isEntered { addEntry(decision, causes: causes, value: value) }
     }
 
@@ -226,7 +232,7 @@ extension DecisionLoop {
             await done(.refused, "A verdict is the number of an entry of forewarn report, and true or false")
             return
         }
-        guard await judge(number, verdict, owner: owner) != nil else {
+        guard let entry = await judge(number, verdict, owner: owner) else {
             await done(.refused, "The ledger of \(localNode) has no entry \(number); see forewarn report")
             return
         }
@@ -237,8 +243,10 @@ extension DecisionLoop {
             signal.fire()
             return
         }
+        let note = entry.rules.isEmpty ? "; it counts for no rule, judge the entry of the evacuation for that" : ""
         await done(
-            .ok, "Entry \(number) is a \(verdict.rawValue) alarm" + (troubles["demoted"].map { ". \($0)" } ?? ""))
+            .ok, "Entry \(number) is a \(verdict.rawValue) alarm\(note)" + (troubles["demoted"].map { ". \($0)" } ?? "")
+        )
         signal.fire()
     }
 

@@ -1,4 +1,6 @@
 internal import AgentAPI
+internal import HealthModel
+internal import HealthPolicy
 
 /// What stood at a time that is over: the journal's entries, taken in their order, one at a time.
 struct JournalPast: Sendable {
@@ -22,10 +24,14 @@ struct JournalPast: Sendable {
     private var after: [JournalDocument] = []
     /// Another decision took the place of the one in force.
     private var isFollowed = false
+    /// The decision with which the last evacuation began, and what was done since.
+    private var evacuation: (decision: JournalDocument, actions: [JournalDocument], isOver: Bool)?
 
     /// Entries shown before the time, and after it.
     private static let around = (before: 15, after: 8)
     private static let actionLimit = 30
+    /// The report cuts a time down to the second, and people to the minute, which counts where no evacuation held.
+    private static let lookAhead = (second: 1.0, minute: 60.0)
     /// Findings of one moment; more are not those of a node.
     private static let foundLimit = 4096
     private static let doing: Set<JournalEntry.Kind> = [.action, .fence, .powerOffRequested, .refused, .drain, .clear]
@@ -40,6 +46,8 @@ struct JournalPast: Sendable {
         if before.count > Self.around.before { before.removeFirst() }
         judge(kind, entry)
         act(kind, entry)
+        trackEvacuation(kind, entry, mayBegin: true)
+        if evacuation?.isOver == true { evacuation = nil }
     }
 
     /// An entry of after the time: it changes nothing of what stood, and tells how that ended.
@@ -48,6 +56,26 @@ struct JournalPast: Sendable {
         if after.count < Self.around.after { after.append(entry) }
         if kind == .decision || kind == .start { isFollowed = true }
         if !isFollowed { act(kind, entry) }
+        let ahead = evacuation.map { $0.decision.wallTime > at ? 0 : Self.lookAhead.second } ?? Self.lookAhead.minute
+        trackEvacuation(kind, entry, mayBegin: entry.wallTime - at < ahead)
+    }
+
+    private mutating func trackEvacuation(_ kind: JournalEntry.Kind, _ entry: JournalDocument, mayBegin: Bool) {
+        if kind == .decision {
+            let begins = entry.detail["step"]?.string == "announce"
+            let holds = ["held", "wanted"].contains { key in
+                entry.detail[key]?.string.flatMap(Rung.init(rawValue:))?.isEvacuation == true
+            }
+            if begins, mayBegin {
+                evacuation = (entry, [], false)
+            } else if begins || !holds {
+                evacuation?.isOver = true
+            }
+        } else if Self.doing.contains(kind),
+            evacuation.map({ !$0.isOver && $0.actions.count < Self.actionLimit }) == true
+        {
+            evacuation?.actions.append(entry)
+        }
     }
 
     private mutating func act(_ kind: JournalEntry.Kind, _ entry: JournalDocument) {
@@ -125,6 +153,12 @@ struct JournalPast: Sendable {
             journal: (before + after).map(JournalStore.unfolded),
             changes: otherwise.map(JournalStore.unfolded)?.detail["changes"]?.strings ?? [])
         document.stoppedAt = stoppedAt
+        document.evacuation = evacuation.map { evacuation in
+            let decision = JournalStore.unfolded(evacuation.decision)
+            return PastDocument.Evacuation(
+                decision: decision, gate: decision.detail["gate"]?.answers ?? [],
+                actions: evacuation.actions.map(JournalStore.unfolded))
+        }
         if stoppedAt == nil, after.first?.kind == JournalEntry.Kind.start.rawValue {
             document.lastSignOfLife = before.last?.wallTime
         }
@@ -141,19 +175,6 @@ extension JSONValue {
         case .string(let text): Int(text)
         default: nil
         }
-    }
-
-    var truth: Bool? {
-        switch self {
-        case .bool(let value): value
-        case .string(let text): text == "true"
-        default: nil
-        }
-    }
-
-    var strings: [String]? {
-        guard case .array(let elements) = self else { return nil }
-        return elements.compactMap(\.string)
     }
 
     fileprivate var answers: [GateDocument]? {

@@ -29,6 +29,16 @@ extension DecisionLedger {
         keep(entry)
     }
 
+    /// One episode counts once for a rule: the entry of an evacuation takes the verdict that a warning has not had yet.
+    mutating func handRulesOver(to evacuation: Entry) {
+        for index in standing {
+            guard let warning = withoutMove?[index], warning.verdict == nil,
+                warning.causes.contains(where: evacuation.causes.contains)
+            else { continue }
+            withoutMove?[index].rules.removeAll(where: evacuation.rules.contains)
+        }
+    }
+
     /// Nothing stops the value any more.
     /// - Parameter gate: the questions that were answered yes.
     package mutating func avoidPassed(_ gate: [String]) {

@@ -105,16 +105,22 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     private var currentIndex: Int? { entries.lastIndex { $0.number == incident?.number } }
 
-    /// Whether an evacuation that is decided now is another one than the last: that was over, or had other causes, or its workload
-    /// has come back, or it was not to end in a power-off.
-    package func isNews(causes: [String], moves: Bool, wanted: Rung = .evacuate) -> Bool {
+    /// Whether an evacuation that is decided now is another one than the last: that was over, or was for other components, or its
+    /// workload has come back, or it was not to end in a power-off.
+    /// - Parameter isDone: the mode lets it be carried out.
+    package func isNews(causes: [String], moves: Bool, wanted: Rung = .evacuate, isDone: Bool = false) -> Bool {
         guard let incident, let entry = current, escalated(to: wanted) == nil else { return true }
         // One that only says that a power-off was put off has no rule to which a move could be charged.
         if moves, entry.rules.isEmpty { return true }
         // What opened the gate is what a verdict has to count for.
         if moves, waiting != nil, causes.first != entry.causes.first { return true }
-        let known = entry.causes + (incident.earlierCauses ?? [])
-        return (incident.isCarriedOut && moves) || (!causes.isEmpty && Set(causes).isDisjoint(with: known))
+        // A finding's id is its rule's, a slash, and its component. A reading that swings between two thresholds changes the rule,
+        // which matters only where it is now done: a verdict on that counts for the rule that moved.
+        func subject(_ id: String) -> Substring {
+            isDone && !entry.carriedOut ? id[...] : id[(id.firstIndex(of: "/") ?? id.startIndex)...]
+        }
+        let known = Set((entry.causes + (incident.earlierCauses ?? [])).map(subject))
+        return (incident.isCarriedOut && moves) || (!causes.isEmpty && known.isDisjoint(with: causes.map(subject)))
     }
 
     /// The entry of what is called for now, if that was not to end in a power-off and `wanted` is one.
@@ -201,6 +207,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
             number: entry.number, earlierCauses: earlier.map { incident?.earlierCauses ?? $0.causes },
             earlierNumber: earlier?.grounds?.rung == .powerOff ? nil : earlier?.number)
         entries.append(entry)
+        handRulesOver(to: entry)
         while entries.count > Self.entryLimit {
             // A fault that comes and goes before a shut gate must not push out what was done.
             forget(entries.remove(at: entries.dropLast().firstIndex { $0.grounds?.stoppedBy != nil } ?? 0))

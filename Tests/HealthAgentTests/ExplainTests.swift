@@ -140,6 +140,26 @@ import Testing
         #expect(then.journal.contains { $0.wallTime > yellow })
     }
 
+    /// The report cuts the time down to the second, a person to the minute, and the move is over a moment later.
+    @Test func theGateOfAMoveIsToldShortlyBeforeItAndForAsLongAsItHolds() async throws {
+        let stage = await AgentStage()
+        await stage.loop.started()
+        await stage.settle()
+        let begin = stage.clock.time.wall()
+        stage.clock.advance(.seconds(120))
+        stage.judge.say(.red, [Judge.heat(.imminentStop)])
+        await stage.pass(.seconds(30))
+        let moved = Double(try #require(await stage.loop.ledgerDocument().entries.first).wall)
+        for time in [moved - 50, moved, stage.clock.time.wall()] {
+            let text = PastText.lines(try #require(await past(stage, time)))
+            #expect(text.contains { $0.contains("fence-path-proved") }, "\(text.joined(separator: "\n"))")
+            let evacuation = try #require(await past(stage, time)?.evacuation)
+            #expect(evacuation.gate.count > 5 && evacuation.gate.allSatisfy { $0.verdict == .yes })
+            #expect(evacuation.actions.contains { $0.detail["verb"]?.string == "publish-health" })
+        }
+        #expect(try #require(await past(stage, begin)).evacuation == nil)
+    }
+
     /// Tried when the decision had come to rest, and written down once.
     @Test func whatWouldHaveBeenDecidedOtherwiseIsInTheJournal() async throws {
         var node = await Node()
