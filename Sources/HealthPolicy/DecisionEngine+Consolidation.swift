@@ -31,11 +31,7 @@ extension DecisionEngine {
     /// answered as well.
     mutating func trackEnvironment(_ input: DecisionInput) {
         sharedSince = sharedTroubles(input).isEmpty ? nil : sharedSince ?? input.now
-        if input.assessment.sharedCauses.contains(.heat),
-            peers.keys.contains(where: { peerKnowledge(of: $0, at: input.now).fresh?.names(.heat) == true })
-        {
-            heatSharedAt = input.now
-        }
+        trackSharedHeat(input)
         let answered = state.answeredCauses.compactMap(SharedCause.init(id:))
         guard !answered.isEmpty else { return }
         // What is only suspected counts: so it is in the first pass after a boot. And heat that grows or eases is the same heat.
@@ -50,6 +46,26 @@ extension DecisionEngine {
             return !answered.contains(where: word.names)
         }
         if isOver { state.answeredCauses.removeAll(where: SharedCause.isOne) }
+    }
+
+    private mutating func trackSharedHeat(_ input: DecisionInput) {
+        let isShared =
+            input.assessment.sharedCauses.contains(.heat)
+            && peers.keys.contains { peerKnowledge(of: $0, at: input.now).fresh?.names(.heat) == true }
+        guard isShared || state.coolsDown == true else { return }
+        // After a start nobody knows when it ended: the wait begins anew.
+        let sharedAt = isShared ? input.now : heatSharedAt ?? input.now
+        heatSharedAt = sharedAt
+        state.coolsDown = sharedAt.age(at: input.now) < SharedCause.coolingDown ? true : nil
+    }
+
+    /// Where heat alone makes the plan due, a loss of mains counts once it has lasted as long, and until the first good reading.
+    private func isWithoutMains(_ input: DecisionInput) -> Bool {
+        let isHot = input.assessment.sharedCauses.contains(.heat)
+        return input.assessment.findings(of: .mains).contains {
+            let lasts = $0.isReceding != true && $0.firstSeen.age(at: input.now) >= configuration.consolidateAfter
+            return $0.confidence == .confirmed && (lasts || !isHot)
+        }
     }
 
     /// The plan is to consolidate, and both nodes have suffered from the same for long enough.
@@ -125,7 +141,7 @@ extension DecisionEngine {
         let ends = input.assessment.endsBySharedCause
         if word.ends == true, !ends { return false }
         // The only node that has mains is not switched off for warm air: the other one's battery will end.
-        if word.names(.mains), !input.assessment.sharedCauses.contains(.mains), !ends { return false }
+        if word.names(.mains), !isWithoutMains(input), !ends { return false }
         // One that has another plan would not switch off who asks for it; and the copy that is being brought up to date is of no
         // use to the other. Both hold for a node that is evacuated already, which it may be for a fault that has passed.
         guard word.consolidates == true, !input.assessment.replicas.contains(where: { $0.isSource == true }) else {

@@ -19,6 +19,8 @@ package struct DecisionState: Codable, Equatable, Sendable {
     package var withdrawn: OwnPowerOff?
     /// Findings for which this node has been switched off already; emptied by `clear`.
     package var answeredCauses: [String]
+    /// Warm air is shared with another node, or was so a moment ago; nil is no.
+    var coolsDown: Bool?
     /// Power-offs of the peer that we carried out or tried.
     package var fenced: [FencedPeer]
     package var hold: OperatorHold?
