@@ -52,11 +52,14 @@ extension DecisionEngine {
         let isShared =
             input.assessment.sharedCauses.contains(.heat)
             && peers.keys.contains { peerKnowledge(of: $0, at: input.now).fresh?.names(.heat) == true }
-        guard isShared || state.coolsDown == true else { return }
-        // After a start nobody knows when it ended: the wait begins anew.
-        let sharedAt = isShared ? input.now : heatSharedAt ?? input.now
-        heatSharedAt = sharedAt
-        state.coolsDown = sharedAt.age(at: input.now) < SharedCause.coolingDown ? true : nil
+        if isShared {
+            (heatSharedAt, state.coolsDown) = (input.now, true)
+        } else if let heatSharedAt {
+            if heatSharedAt.age(at: input.now) >= SharedCause.coolingDown { state.coolsDown = nil }
+        } else if state.coolsDown == true {
+            // After a start nobody knows when it ended. The wait begins anew, but once: a daemon may start again and again.
+            (heatSharedAt, state.coolsDown) = (input.now, nil)
+        }
     }
 
     /// Where heat alone makes the plan due, a loss of mains counts once it has lasted as long, and until the first good reading.

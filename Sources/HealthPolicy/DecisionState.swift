@@ -19,7 +19,7 @@ package struct DecisionState: Codable, Equatable, Sendable {
     package var withdrawn: OwnPowerOff?
     /// Findings for which this node has been switched off already; emptied by `clear`.
     package var answeredCauses: [String]
-    /// Warm air is shared with another node, or was so a moment ago; nil is no.
+    /// Warm air is shared with another node, or was so a moment ago: the next start waits for parts to cool. nil is no.
     var coolsDown: Bool?
     /// Power-offs of the peer that we carried out or tried.
     package var fenced: [FencedPeer]
