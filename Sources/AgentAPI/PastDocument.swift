@@ -113,11 +113,14 @@ extension PastDocument {
         package var gate: [GateDocument]
         /// What was done from then on, and how it ended.
         package var actions: [JournalDocument]
+        /// true if it was announced and taken back, and moved nothing; nil is no.
+        package var calledOff: Bool?
 
-        package init(decision: JournalDocument, gate: [GateDocument], actions: [JournalDocument]) {
+        package init(decision: JournalDocument, gate: [GateDocument], actions: [JournalDocument], calledOff: Bool?) {
             self.decision = decision
             self.gate = gate
             self.actions = actions
+            self.calledOff = calledOff
         }
     }
 

@@ -84,7 +84,8 @@ package enum PastText {
     private static func evacuation(_ past: PastDocument) -> [String] {
         guard let evacuation = past.evacuation else { return [] }
         let decision = evacuation.decision
-        let title = decision.wallTime > past.at ? "Evacuation that followed" : "Last evacuation"
+        let made = decision.wallTime > past.at ? "Evacuation that followed" : "Last evacuation"
+        let title = evacuation.calledOff == true ? "Evacuation that was called off before anything moved" : made
         let causes = decision.detail["causes"]?.strings ?? []
         let why = causes.isEmpty ? decision.message : causes.joined(separator: ", ")
         let head =

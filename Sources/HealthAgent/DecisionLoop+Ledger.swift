@@ -243,7 +243,8 @@ extension DecisionLoop {
             signal.fire()
             return
         }
-        let note = entry.rules.isEmpty ? "; it counts for no rule, judge the entry of the evacuation for that" : ""
+        let place = entry.isRequestOfPeer ? "on the node that asked to be switched off" : "of the evacuation"
+        let note = entry.rules.isEmpty ? "; it counts for no rule, judge the entry \(place) for that" : ""
         await done(
             .ok, "Entry \(number) is a \(verdict.rawValue) alarm\(note)" + (troubles["demoted"].map { ". \($0)" } ?? "")
         )

@@ -25,7 +25,7 @@ struct JournalPast: Sendable {
     /// Another decision took the place of the one in force.
     private var isFollowed = false
     /// The decision with which the last evacuation began, and what was done since.
-    private var evacuation: (decision: JournalDocument, actions: [JournalDocument], isOver: Bool)?
+    private var evacuation: (decision: JournalDocument, actions: [JournalDocument], isOver: Bool, isCalledOff: Bool)?
 
     /// Entries shown before the time, and after it.
     private static let around = (before: 15, after: 8)
@@ -67,9 +67,11 @@ struct JournalPast: Sendable {
                 entry.detail[key]?.string.flatMap(Rung.init(rawValue:))?.isEvacuation == true
             }
             if begins, mayBegin {
-                evacuation = (entry, [], false)
-            } else if begins || !holds {
-                evacuation?.isOver = true
+                evacuation = (entry, [], false, false)
+            } else if evacuation?.isOver == false {
+                // Only an announcement that has moved nothing yet is withdrawn.
+                if entry.detail["step"]?.string == "withdraw" { evacuation?.isCalledOff = true }
+                evacuation?.isOver = begins || !holds
             }
         } else if Self.doing.contains(kind),
             evacuation.map({ !$0.isOver && $0.actions.count < Self.actionLimit }) == true
@@ -157,7 +159,7 @@ struct JournalPast: Sendable {
             let decision = JournalStore.unfolded(evacuation.decision)
             return PastDocument.Evacuation(
                 decision: decision, gate: decision.detail["gate"]?.answers ?? [],
-                actions: evacuation.actions.map(JournalStore.unfolded))
+                actions: evacuation.actions.map(JournalStore.unfolded), calledOff: evacuation.isCalledOff ? true : nil)
         }
         if stoppedAt == nil, after.first?.kind == JournalEntry.Kind.start.rawValue {
             document.lastSignOfLife = before.last?.wallTime

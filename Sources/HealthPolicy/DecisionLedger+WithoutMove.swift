@@ -80,7 +80,9 @@ extension DecisionLedger {
         ended(withoutMoveAt: index, status)
     }
 
-    private static func request(of node: String, _ nonce: String) -> String { "request \(nonce) of \(node)" }
+    fileprivate static let requestPrefix = "request "
+
+    private static func request(of node: String, _ nonce: String) -> String { "\(requestPrefix)\(nonce) of \(node)" }
 
     /// What was stopped is so no longer. Otherwise the first grounds stay: every change is written to the disk.
     private mutating func passes(withoutMoveAt index: Int, _ grounds: Grounds) {
@@ -102,4 +104,9 @@ extension DecisionLedger {
         }
         withoutMove = kept + [entry]
     }
+}
+
+extension DecisionLedger.Entry {
+    /// It tells of a peer's request to be switched off, whose rules are in that node's ledger.
+    package var isRequestOfPeer: Bool { causes.first?.hasPrefix(DecisionLedger.requestPrefix) == true }
 }

@@ -2,6 +2,7 @@ import AgentAPI
 import HealthAgent
 import HealthModel
 import HealthPolicy
+import Synchronization
 import Testing
 
 /// `forewarn report` leaves nothing out in silence.
@@ -103,6 +104,19 @@ import Testing
         await stage.pass(.seconds(30))
         let refused = await stage.loop.ledgerDocument().withoutMove?.filter { $0.rung == "power-off" }
         #expect(refused?.map { $0.stoppedBy?["self-green"] != nil && !$0.carriedOut } == [true])
+    }
+
+    @Test func aVerdictOnThePowerOffOfAPeerSaysWhereItsRulesAreJudged() async throws {
+        let stage = await AgentStage()
+        await stage.settle()
+        stage.cluster.change { $0.peerAsks("9f") }
+        await stage.pass(.seconds(30))
+        let entry = try #require(await stage.loop.ledgerDocument().withoutMove?.first)
+        let said = Mutex("")
+        await stage.loop.verdict(OperatorRequest(node: "\(entry.number)", reason: "false"), owner: "root") { line in
+            said.withLock { $0 = line.message }
+        }
+        #expect(said.withLock { $0 }.contains("on the node that asked to be switched off"))
     }
 
     @Test func warningsThatComeAndGoPushOutNoEvacuationAndTakeAVerdict() async throws {

@@ -10,7 +10,7 @@ import Testing
     private var worn: Finding {
         let now = MonotonicInstant(nanoseconds: 1)
         return Finding(
-            id: "drive.pending/drive/sda", rule: "drive.pending",
+            id: "drive.pending-sectors/drive/sda", rule: "drive.pending-sectors",
             component: Component(kind: .drive, id: "sda", name: "sda"), severity: .failing, confidence: .confirmed,
             scope: .node, consequence: .none, penalty: 60, firstSeen: now, lastSeen: now, latched: false,
             evidence: ["8 pending sectors"], advice: "Replace it.")

@@ -1,7 +1,8 @@
 import HealthModel
-import HealthPolicy
 import HealthTestKit
 import Testing
+
+@testable import HealthPolicy
 
 @Suite struct DecisionLedgerTests {
     private func ledger(_ verdicts: [DecisionLedger.Verdict], rule: String = "x.y") -> DecisionLedger {
@@ -43,7 +44,7 @@ import Testing
     private func mistrusted(_ marks: [String: Int], besides: [String] = []) -> DecisionLedger {
         var ledger = DecisionLedger()
         _ = ledger.decided(
-            causes: ["drive.pending/drive/sda"] + besides, rules: ["drive.pending"], value: -60_000,
+            causes: ["drive.pending-sectors/drive/sda"] + besides, rules: ["drive.pending-sectors"], value: -60_000,
             carriedOut: true, wall: 1, testMarks: marks)
         return ledger
     }
@@ -66,21 +67,21 @@ import Testing
     @Test func whatStillStandsIsNotFalse() {
         let ledger = mistrusted(["sda": 100])
         let passed = ["sda": DriveTests(hours: 120, passedAt: 101)]
-        #expect(verdict(ledger, passed, standing: ["drive.pending/drive/sda"]) == nil)
-        #expect(verdict(ledger, passed, standing: ["drive.pending/drive/sdb"]) == .falseAlarm)
+        #expect(verdict(ledger, passed, standing: ["drive.pending-sectors/drive/sda"]) == nil)
+        #expect(verdict(ledger, passed, standing: ["drive.pending-sectors/drive/sdb"]) == .falseAlarm)
     }
 
     @Test func aTestThatFindsAFaultLaterMakesItTrue() {
         let ledger = mistrusted(["sda": 100])
         let both = DriveTests(hours: 130, passedAt: 125, failedAt: 101)
-        #expect(verdict(ledger, ["sda": both], standing: ["drive.pending/drive/sda"]) == .trueAlarm)
+        #expect(verdict(ledger, ["sda": both], standing: ["drive.pending-sectors/drive/sda"]) == .trueAlarm)
         #expect(verdict(ledger, ["sda": DriveTests(hours: 130, failedAt: 100)]) == nil)
     }
 
     @Test func oneTestSpeaksForAllFindingsOfItsDrive() {
         let passed = ["sda": DriveTests(hours: 120, passedAt: 101)]
-        #expect(verdict(mistrusted(["sda": 100], besides: ["drive.media/drive/sda"]), passed) == .falseAlarm)
-        #expect(verdict(mistrusted(["sda": 100, "sdb": 5], besides: ["drive.media/drive/sdb"]), passed) == nil)
+        #expect(verdict(mistrusted(["sda": 100], besides: ["drive.smart-failed/drive/sda"]), passed) == .falseAlarm)
+        #expect(verdict(mistrusted(["sda": 100, "sdb": 5], besides: ["drive.smart-failed/drive/sdb"]), passed) == nil)
     }
 
     /// A drive's test says nothing of the fan beside it.
@@ -88,6 +89,26 @@ import Testing
         let ledger = mistrusted(["sda": 100], besides: ["fan.lower-critical/fan/1"])
         #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 101)]) == nil)
         #expect(verdict(ledger, ["sda": DriveTests(hours: 120, failedAt: 101)]) == .trueAlarm)
+    }
+
+    @Test func aTestOfTheSurfaceSaysNothingOfACable() {
+        let ledger = mistrusted(["sda": 100], besides: ["drive.offline/drive/sda"])
+        #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 101)]) == nil)
+    }
+
+    @Test func theRulesOfTheMediumExist() {
+        let known = MeasurementBook.standard.rows.map(\.rule.id)
+        #expect(DecisionLedger.rulesOfTheMedium.filter { RuleBook.rule($0) == nil && !known.contains($0) } == [])
+    }
+
+    @Test func oneTestJudgesOnlyTheLastOfWhatCameAgainAndAgain() {
+        var ledger = mistrusted(["sda": 100])
+        let first = ledger.entries[0]
+        ledger.decided(
+            causes: first.causes, rules: first.rules, value: first.value, carriedOut: true, wall: 2,
+            testMarks: ["sda": 101])
+        let judged = ledger.diagnosed(by: { _ in DriveTests(hours: 120, passedAt: 110) }, standing: [])
+        #expect(judged.map(\.number) == [2])
     }
 
     @Test func aPersonsWordStands() {
