@@ -27,10 +27,14 @@ extension DecisionEngine {
         return node.online && !node.unclean && !node.pending && !node.shutdown && !standsAside
     }
 
-    /// Since when it has been shared without a break; and with its end the causes that it was, so that the next heat may be
+    /// Of the cause that has lasted longest: one that follows another does not inherit its time.
+    private var sharedSince: MonotonicInstant? { causesSharedSince?.values.min() }
+
+    /// Since when each cause has been shared without a break; and with its end the causes that it was, so that the next heat may be
     /// answered as well.
     mutating func trackEnvironment(_ input: DecisionInput) {
-        sharedSince = sharedTroubles(input).isEmpty ? nil : sharedSince ?? input.now
+        let since = sharedTroubles(input).map { ($0.rawValue, causesSharedSince?[$0.rawValue] ?? input.now) }
+        causesSharedSince = since.isEmpty ? nil : Dictionary(uniqueKeysWithValues: since)
         trackSharedHeat(input)
         let answered = state.answeredCauses.compactMap(SharedCause.init(id:))
         guard !answered.isEmpty else { return }
@@ -48,26 +52,36 @@ extension DecisionEngine {
         if isOver { state.answeredCauses.removeAll(where: SharedCause.isOne) }
     }
 
+    /// The wait for heat sinks is in the state: no start of the daemon shortens it, and none begins it a second time.
     private mutating func trackSharedHeat(_ input: DecisionInput) {
-        let isShared =
-            input.assessment.sharedCauses.contains(.heat)
-            && peers.keys.contains { peerKnowledge(of: $0, at: input.now).fresh?.names(.heat) == true }
-        if isShared {
-            (heatSharedAt, state.coolsDown) = (input.now, true)
-        } else if let heatSharedAt {
-            if heatSharedAt.age(at: input.now) >= SharedCause.coolingDown { state.coolsDown = nil }
+        if isHeatShared(input) {
+            (state.coolsDown, state.coolingSince) = (true, nil)
         } else if state.coolsDown == true {
-            // After a start nobody knows when it ended. The wait begins anew, but once: a daemon may start again and again.
-            (heatSharedAt, state.coolsDown) = (input.now, nil)
+            (state.coolsDown, state.coolingSince) = (nil, .init(boot: input.boot, at: input.now, node: ""))
+        } else if let since = state.coolingSince, since.age(at: input.now, boot: input.boot) >= SharedCause.coolingDown
+        {
+            state.coolingSince = nil
         }
+    }
+
+    /// With a node that the gate asks. It stays so while none of those knows how it is, unless this node knows that it is cool.
+    private func isHeatShared(_ input: DecisionInput) -> Bool {
+        let isHot = input.assessment.sharedCauses.contains(.heat)
+        guard isHot || state.coolsDown == true else { return false }
+        var names = Array(peers.keys)
+        if case .view(let view) = input.cluster { names = asked(beside: view.localNode, input, view).map(\.name) }
+        let words = names.compactMap { peerKnowledge(of: $0, at: input.now).fresh }
+        if isHot, words.contains(where: { $0.names(.heat) }) { return true }
+        let mayBeHot = input.assessment.health == .unknown || !input.assessment.findings(of: .heat).isEmpty
+        return state.coolsDown == true && mayBeHot && words.allSatisfy { $0.health == .unknown }
     }
 
     /// Where heat alone makes the plan due, a loss of mains counts once it has lasted as long, and until the first good reading.
     private func isWithoutMains(_ input: DecisionInput) -> Bool {
         let isHot = input.assessment.sharedCauses.contains(.heat)
-        return input.assessment.findings(of: .mains).contains {
+        return input.assessment.findingsForThePlan.contains {
             let lasts = $0.isReceding != true && $0.firstSeen.age(at: input.now) >= configuration.consolidateAfter
-            return $0.confidence == .confirmed && (lasts || !isHot)
+            return SharedCause.of($0) == .mains && (lasts || !isHot)
         }
     }
 
@@ -141,10 +155,10 @@ extension DecisionEngine {
         guard let word = peerKnowledge(of: peer.name, at: input.now).fresh else { return false }
         // The plan is over when the one that was to stay fails: this node has to become a target again.
         if word.health == .red || word.corrupts == true { return false }
-        let ends = input.assessment.endsBySharedCause
-        if word.ends == true, !ends { return false }
+        if word.ends == true, !input.assessment.endsBySharedCause { return false }
+        let stillEnds = input.assessment.stillEndsBySharedCause
         // The only node that has mains is not switched off for warm air: the other one's battery will end.
-        if word.names(.mains), !isWithoutMains(input), !ends { return false }
+        if word.names(.mains), !isWithoutMains(input), !stillEnds { return false }
         // One that has another plan would not switch off who asks for it; and the copy that is being brought up to date is of no
         // use to the other. Both hold for a node that is evacuated already, which it may be for a fault that has passed.
         guard word.consolidates == true, !input.assessment.replicas.contains(where: { $0.isSource == true }) else {
@@ -158,7 +172,7 @@ extension DecisionEngine {
         if let local = view.local, hasBegun(state.held, local) { return true }
         // Nor would one with a fault of its own.
         guard word.health == .green || word.fences == true else { return false }
-        if ends, word.ends != true { return true }
+        if stillEnds, word.ends != true { return true }
         if input.assessment.replicas.contains(where: { $0.isSource == false }) { return true }
         let loads = (
             Self.workload(on: view.localNode, in: view).count, Self.workload(on: peer.name, in: view).count

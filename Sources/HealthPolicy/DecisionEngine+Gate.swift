@@ -1,12 +1,8 @@
 package import HealthModel
 
 extension DecisionEngine {
-    /// The gate for moving what runs on `source`, with every other node as a target.
-    package func gateKeeper(_ input: DecisionInput, _ view: ClusterView, source: String) -> GateKeeper {
-        // As it tells its peer: a node that suspects something failing is no target until it knows.
-        let doubts = input.assessment.suspectsFailure
-        let own = input.statements.first { $0.node == view.localNode }?.reading
-        let unreached: [String] = if case .statement(let word) = own { word.cannotFence ?? [] } else { [] }
+    /// The nodes whose word counts for a move from `source`.
+    func asked(beside source: String, _ input: DecisionInput, _ view: ClusterView) -> [NodeView] {
         // One in standby takes nothing, as a node for the quorum alone; where it is the only other one it is asked all the same.
         // One that is off or silent is asked too, unless a person set it aside: it may have moved unheard (I3).
         let others = view.nodes.filter { $0.name != source }
@@ -15,7 +11,16 @@ extension DecisionEngine {
                 || node.standbyMark?.owner == Self.markOwner && node.name != view.localNode
                     && (!node.online || peerKnowledge(of: node.name, at: input.now).fresh == nil)
         }
-        let targets = (able.isEmpty ? others : able).map { node in
+        return able.isEmpty ? others : able
+    }
+
+    /// The gate for moving what runs on `source`, with every other node as a target.
+    package func gateKeeper(_ input: DecisionInput, _ view: ClusterView, source: String) -> GateKeeper {
+        // As it tells its peer: a node that suspects something failing is no target until it knows.
+        let doubts = input.assessment.suspectsFailure
+        let own = input.statements.first { $0.node == view.localNode }?.reading
+        let unreached: [String] = if case .statement(let word) = own { word.cannotFence ?? [] } else { [] }
+        let targets = asked(beside: source, input, view).map { node in
             node.name == view.localNode
                 ? GateKeeper.Target(
                     node: node.name, health: doubts ? .unknown : input.assessment.health,
@@ -29,7 +34,6 @@ extension DecisionEngine {
             view: view, now: input.now, boot: input.boot, configuration: configuration, source: source,
             targets: targets, state: state, replicas: input.assessment.replicas)
         keeper.replicationLinks = input.assessment.replicationLinks
-        keeper.heatSharedAt = heatSharedAt
         guard anyPeerSays({ $0.hold == true }) else { return keeper }
         keeper.heldPeers = view.peers.map(\.name).filter {
             peerKnowledge(of: $0, at: input.now).statement?.hold == true

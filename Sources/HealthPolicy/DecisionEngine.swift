@@ -15,10 +15,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     var announced: Announcement?
     /// Since when nothing has called for an evacuation.
     var wellSince: MonotonicInstant?
-    /// Since when both nodes have suffered from the same.
-    var sharedSince: MonotonicInstant?
-    /// When this node and another one last both had warm air; nil if never.
-    var heatSharedAt: MonotonicInstant?
+    /// Since when both nodes have suffered from each `SharedCause`, by its name; nil for none.
+    var causesSharedSince: [String: MonotonicInstant]?
     /// No new announcement before this.
     var backOffUntil: MonotonicInstant?
     /// The nonce of the peer's intent for which ours was last taken back; nil if it never was.

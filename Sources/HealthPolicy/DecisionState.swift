@@ -19,8 +19,10 @@ package struct DecisionState: Codable, Equatable, Sendable {
     package var withdrawn: OwnPowerOff?
     /// Findings for which this node has been switched off already; emptied by `clear`.
     package var answeredCauses: [String]
-    /// Warm air is shared with another node, or was so a moment ago: the next start waits for parts to cool. nil is no.
+    /// Warm air is shared with another node: parts will have to cool when that ends. nil is no.
     var coolsDown: Bool?
+    /// When it was first seen to have ended; nil once parts have had their time.
+    var coolingSince: Stamp?
     /// Power-offs of the peer that we carried out or tried.
     package var fenced: [FencedPeer]
     package var hold: OperatorHold?
@@ -47,7 +49,7 @@ package struct DecisionState: Codable, Equatable, Sendable {
     package struct Stamp: Codable, Equatable, Sendable {
         package var boot: String
         package var at: MonotonicInstant
-        /// Whose move: the node's name.
+        /// Whose move: the node's name; empty for what is nobody's.
         package var node: String
         /// That of the move's intent; nil for what is no move, and in what the first version wrote.
         package var nonce: String?

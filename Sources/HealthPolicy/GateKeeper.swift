@@ -18,8 +18,6 @@ package struct GateKeeper: Sendable {
     package var replicas: [ReplicaState]
     /// What they say of the links that carry replication.
     package var replicationLinks: [ReplicationLink] = []
-    /// When this node and another one last both had warm air; nil if never.
-    var heatSharedAt: MonotonicInstant?
 
     package struct Target: Equatable, Sendable {
         package var node: String

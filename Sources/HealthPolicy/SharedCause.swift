@@ -84,6 +84,9 @@ extension Assessment {
     /// One of `sharedStops` is confirmed.
     var endsBySharedCause: Bool { sharedStops.contains { SharedCause.of($0) != nil } }
 
+    /// And its newest reading still says so.
+    var stillEndsBySharedCause: Bool { sharedStops.contains { SharedCause.of($0) != nil && $0.isReceding != true } }
+
     var findingsForThePlan: [Finding] { findings.filter { SharedCause.of($0) != nil && $0.countsForThePlan } }
 
     /// `sharedCauses` by `findingsForThePlan` alone.
@@ -127,7 +130,8 @@ extension GateKeeper {
                 "\(words(awaited)), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to say the same",
                 ageMilliseconds: awaited.compactMap(age).max()?.wholeMilliseconds)
         }
-        if let age = heatSharedAt?.age(at: now), age < SharedCause.coolingDown,
+        let cooled = state.coolsDown == true ? .zero : state.coolingSince?.age(at: now, boot: boot)
+        if let age = cooled, age < SharedCause.coolingDown,
             explaining(said + young + [.heat]).contains(.heat)
         {
             return GateAnswer(

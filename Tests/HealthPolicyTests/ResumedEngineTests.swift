@@ -14,7 +14,7 @@ import Testing
             intent: PeerStatement.Intent(nonce: "n1", value: -60000, moves: true), at: instant, rounds: 2,
             published: true)
         engine.wellSince = instant
-        engine.sharedSince = instant
+        engine.causesSharedSince = ["heat": instant]
         engine.backOffUntil = instant
         engine.retryAfter = ["standby": instant]
         engine.refusedSince = ["node-b": instant]
