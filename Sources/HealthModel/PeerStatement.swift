@@ -34,6 +34,8 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var consolidates: Bool?
     /// What both share is about to stop this node, so that it is not the one to stay. nil is no; said only with `consolidates`.
     package var ends: Bool?
+    /// Only an extension or a demoted rule says that its mains are lost. nil is no; said only with `consolidates`.
+    package var mainsUnsure: Bool?
     /// Nodes that this one could not switch off if they died now, by its own newest tests; nil for none that is known.
     package var cannotFence: [String]?
     /// It would switch a peer off although it is not green: what is wrong is explained by the peer, or by the plan. nil is no.

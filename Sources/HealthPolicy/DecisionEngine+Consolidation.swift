@@ -76,12 +76,14 @@ extension DecisionEngine {
         return state.coolsDown == true && mayBeHot && words.allSatisfy { $0.health == .unknown }
     }
 
-    /// Where heat alone makes the plan due, a loss of mains counts once it has lasted as long, and until the first good reading.
-    private func isWithoutMains(_ input: DecisionInput) -> Bool {
+    /// Until the first good reading; and where heat alone makes the plan due, once it has lasted as long. An extension or a
+    /// demoted rule counts only against a peer that has no better word either: it may lift what its like has stopped.
+    private func isWithoutMains(_ input: DecisionInput, like peer: PeerStatement) -> Bool {
         let isHot = input.assessment.sharedCauses.contains(.heat)
-        return input.assessment.findingsForThePlan.contains {
-            let lasts = $0.isReceding != true && $0.firstSeen.age(at: input.now) >= configuration.consolidateAfter
-            return SharedCause.of($0) == .mains && (lasts || !isHot)
+        let findings = peer.mainsUnsure == true ? input.assessment.findings : input.assessment.findingsForThePlan
+        return findings.contains {
+            SharedCause.of($0) == .mains && $0.isReceding != true
+                && (!isHot || $0.firstSeen.age(at: input.now) >= configuration.consolidateAfter)
         }
     }
 
@@ -158,7 +160,7 @@ extension DecisionEngine {
         if word.ends == true, !input.assessment.endsBySharedCause { return false }
         let stillEnds = input.assessment.stillEndsBySharedCause
         // The only node that has mains is not switched off for warm air: the other one's battery will end.
-        if word.names(.mains), !isWithoutMains(input), !stillEnds { return false }
+        if word.names(.mains), !isWithoutMains(input, like: word), !stillEnds { return false }
         // One that has another plan would not switch off who asks for it; and the copy that is being brought up to date is of no
         // use to the other. Both hold for a node that is evacuated already, which it may be for a fault that has passed.
         guard word.consolidates == true, !input.assessment.replicas.contains(where: { $0.isSource == true }) else {
@@ -194,6 +196,12 @@ extension DecisionEngine {
     /// `PeerStatement.ends` of this node.
     func saysThatItEnds(_ input: DecisionInput) -> Bool {
         configuration.environmentPlan == .consolidate && input.assessment.endsBySharedCause
+    }
+
+    /// `PeerStatement.mainsUnsure` of this node.
+    func saysThatMainsAreUnsure(_ input: DecisionInput) -> Bool {
+        configuration.environmentPlan == .consolidate && input.assessment.sharedCauses.contains(.mains)
+            && !input.assessment.sharedCausesForThePlan.contains(.mains)
     }
 
     /// One of the two is about to stop, and the other is no target yet.

@@ -136,6 +136,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             consolidates: !shared.isEmpty && configuration.environmentPlan == .consolidate ? true : nil)
         if input.assessment.corruptsData { statement.corrupts = true }
         if saysThatItEnds(input) { statement.ends = true }
+        if saysThatMainsAreUnsure(input) { statement.mainsUnsure = true }
         // What a peer's replica has yet to catch up is cut off by its standby, and counts no more then.
         if input.assessment.health == .yellow, case .view(let view) = input.cluster,
             selfGreen(input, view, excusing: [ReplicaRules.disconnected, ReplicaRules.outOfSync]).verdict == .yes
