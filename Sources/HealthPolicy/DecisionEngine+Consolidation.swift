@@ -228,8 +228,10 @@ extension DecisionEngine {
         for request: PeerStatement.PowerOffRequest, saying word: PeerStatement, _ input: DecisionInput
     ) -> GateAnswer? {
         guard SharedCause.isOne(request.reason), word.corrupts != true else { return nil }
-        let lost = input.assessment.findings(of: .mains)
-        if !lost.isEmpty, !word.names(.mains), word.ends != true {
+        let lost = input.assessment.findings(of: .mains).filter {
+            !word.names(.mains) || word.mainsUnsure == true && $0.countsForThePlan
+        }
+        if !lost.isEmpty, word.ends != true {
             let isConfirmed = lost.contains { $0.confidence == .confirmed }
             return GateAnswer(
                 .causeStands, isConfirmed ? .no : .unknown,
@@ -279,6 +281,25 @@ extension DecisionEngine {
     private func sourceEnds(_ input: DecisionInput, peer word: PeerStatement) -> Bool {
         let ends = input.assessment.endsBySharedCause
         return ends != (word.ends == true) && input.assessment.replicas.contains { $0.isSource == ends }
+    }
+
+    /// What only this node suffers from makes it no more than yellow, also when it is about to stop it: a person has to know.
+    func loneStopAlarm(_ input: DecisionInput, _ view: ClusterView) -> [String] {
+        guard input.assessment.hasEnvironmentFinding, input.assessment.health != .red, !state.held.isEvacuation,
+            let stop = input.assessment.findings.first(where: { $0.isSharedStop && $0.isReceding != true }),
+            let cause = SharedCause.of(stop), !Self.workload(on: view.localNode, in: view).isEmpty,
+            // Two nodes do not read their sensors at the same moment.
+            stop.firstSeen.age(at: input.now) >= configuration.peerTimeToLive,
+            configuration.environmentPlan == .stay || sharedTroubles(input).isEmpty,
+            let spared = asked(beside: view.localNode, input, view).first(where: { peer in
+                peerKnowledge(of: peer.name, at: input.now).fresh.map { $0.health != .unknown && !$0.names(cause) }
+                    == true
+            })
+        else { return [] }
+        return [
+            "\(view.localNode) is about to be stopped (\(stop.id)) and \(spared.name) does not say the same; heat and lost mains "
+                + "move nothing by themselves, so run forewarn drain \(view.localNode) now"
+        ]
     }
 
     /// Both nodes see the same: it is told apart from their faults, and the plan is said.

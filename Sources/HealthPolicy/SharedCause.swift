@@ -54,7 +54,13 @@ package enum SharedCause: String, Codable, Sendable, CaseIterable {
 
 extension Finding {
     /// Not what an extension or a demoted rule says: their word never ends in a power-off.
-    fileprivate var countsForThePlan: Bool { !ExtensionLimit.isFromExtension(self) && isDemoted != true }
+    var countsForThePlan: Bool { !ExtensionLimit.isFromExtension(self) && isDemoted != true }
+
+    /// It is so hot that the node may cut its own power, or its battery is nearly empty.
+    var isSharedStop: Bool {
+        scope == .environment && SharedCause.isOne(rule)
+            && (consequence == .imminentStop || rule == "battery.low-on-battery")
+    }
 }
 
 extension Assessment {
@@ -72,14 +78,8 @@ extension Assessment {
         return SharedCause.allCases.filter(found.contains)
     }
 
-    /// It is so hot here that the node may cut its own power, or its battery is nearly empty; not by the word of an extension
-    /// or of a demoted rule. What is only suspected is among them.
-    var sharedStops: [Finding] {
-        findings.filter {
-            $0.scope == .environment && SharedCause.isOne($0.rule) && $0.countsForThePlan
-                && ($0.consequence == .imminentStop || $0.rule == "battery.low-on-battery")
-        }
-    }
+    /// Not by the word of an extension or of a demoted rule. What is only suspected is among them.
+    var sharedStops: [Finding] { findings.filter { $0.isSharedStop && $0.countsForThePlan } }
 
     /// One of `sharedStops` is confirmed.
     var endsBySharedCause: Bool { sharedStops.contains { SharedCause.of($0) != nil } }
