@@ -285,20 +285,21 @@ extension DecisionEngine {
 
     /// What only this node suffers from makes it no more than yellow, also when it is about to stop it: a person has to know.
     func loneStopAlarm(_ input: DecisionInput, _ view: ClusterView) -> [String] {
-        guard input.assessment.hasEnvironmentFinding, input.assessment.health != .red, !state.held.isEvacuation,
-            let stop = input.assessment.findings.first(where: { $0.isSharedStop && $0.isReceding != true }),
-            let cause = SharedCause.of(stop), !Self.workload(on: view.localNode, in: view).isEmpty,
+        let node = view.localNode
+        func isLone(_ stop: Finding) -> Bool {
             // Two nodes do not read their sensors at the same moment.
-            stop.firstSeen.age(at: input.now) >= configuration.peerTimeToLive,
-            configuration.environmentPlan == .stay || sharedTroubles(input).isEmpty,
-            let spared = asked(beside: view.localNode, input, view).first(where: { peer in
-                peerKnowledge(of: peer.name, at: input.now).fresh.map { $0.health != .unknown && !$0.names(cause) }
-                    == true
-            })
+            guard stop.isSharedStop, stop.isReceding != true, let cause = SharedCause.of(stop),
+                stop.firstSeen.age(at: input.now) >= configuration.peerTimeToLive
+            else { return false }
+            return !asked(beside: node, input, view).contains {
+                peerKnowledge(of: $0.name, at: input.now).fresh?.names(cause) == true
+            }
+        }
+        guard let stop = input.assessment.findings.first(where: isLone), !Self.workload(on: node, in: view).isEmpty
         else { return [] }
         return [
-            "\(view.localNode) is about to be stopped (\(stop.id)) and \(spared.name) does not say the same; heat and lost mains "
-                + "move nothing by themselves, so run forewarn drain \(view.localNode) now"
+            "\(node) is about to be stopped (\(stop.id)) and no other node says the same, which moves nothing by itself; "
+                + "remove the cause, or run forewarn drain \(node) if another node is fit to serve"
         ]
     }
 
