@@ -283,23 +283,16 @@ extension DecisionEngine {
         return ends != (word.ends == true) && input.assessment.replicas.contains { $0.isSource == ends }
     }
 
-    /// What only this node suffers from makes it no more than yellow, also when it is about to stop it: a person has to know.
-    func loneStopAlarm(_ input: DecisionInput, _ view: ClusterView) -> [String] {
+    /// The environment makes a node no more than yellow, also when it is about to stop it: a person has to know.
+    func stopAlarm(_ input: DecisionInput, _ view: ClusterView) -> [String] {
         let node = view.localNode
-        func isLone(_ stop: Finding) -> Bool {
-            // Two nodes do not read their sensors at the same moment.
-            guard stop.isSharedStop, stop.isReceding != true, let cause = SharedCause.of(stop),
-                stop.firstSeen.age(at: input.now) >= configuration.peerTimeToLive
-            else { return false }
-            return !asked(beside: node, input, view).contains {
-                peerKnowledge(of: $0.name, at: input.now).fresh?.names(cause) == true
-            }
+        let stop = input.assessment.findings.first {
+            $0.isSharedStop && $0.confidence == .confirmed && $0.isReceding != true
         }
-        guard let stop = input.assessment.findings.first(where: isLone), !Self.workload(on: node, in: view).isEmpty
-        else { return [] }
+        guard let stop, !Self.workload(on: node, in: view).isEmpty else { return [] }
         return [
-            "\(node) is about to be stopped (\(stop.id)) and no other node says the same, which moves nothing by itself; "
-                + "remove the cause, or run forewarn drain \(node) if another node is fit to serve"
+            "\(node) is about to be stopped (\(stop.id)) and carries workload; remove the cause, or run forewarn drain "
+                + "\(node) if another node will last longer"
         ]
     }
 
@@ -316,6 +309,8 @@ extension DecisionEngine {
             let plan =
                 switch configuration.environmentPlan {
                 case .stay: "stay: nothing is moved because of it"
+                case .consolidate where view.nodes.count != 2 || !view.nodes.allSatisfy(Self.mayServe):
+                    "stay, because consolidation takes a pair of which both nodes are online and not in a person's standby"
                 case .consolidate where !input.assessment.sharedCausesForThePlan.contains(cause):
                     "stay, because on \(view.localNode) only an extension or a demoted rule says so, whose word switches nothing off"
                 case .consolidate where !peers.allSatisfy({ consolidates($0, input) }):

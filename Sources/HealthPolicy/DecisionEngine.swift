@@ -188,7 +188,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             return decision
         }
         decision.alarms = environmentAlarms(input, view) + Self.settingsAlarms(view) + silenceAlarms(input, view)
-        decision.alarms += loneStopAlarm(input, view)
+        decision.alarms += stopAlarm(input, view)
         decision.alarms += fencePathAlarm(input, view) + stalledAlarms(choice, input, view, local)
         if serve(input, view, &decision) { return decision }
         let owed = (reason: decision.reason, gate: decision.gate)
