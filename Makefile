@@ -69,6 +69,8 @@ test: packages ## everything that must hold: tests, lint, each drill once withou
 	@$(MAKE) --no-print-directory lint
 	@echo "== fence agent under Pacemaker's own fencer"
 	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(TEST_BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
+	@echo "== a simulated BMC starts again while its chassis is busy"
+	@if lab/possible "the restart check"; then lab/bmc-restart-check; else [ $$? -eq 2 ]; fi
 	@echo "== drills and chaos"
 	@if lab/possible; then lab/side-by-side $(TEST_BUILD)/release; else [ $$? -eq 2 ]; fi
 

@@ -70,9 +70,16 @@ def prepare(name):
     shutil.copytree(place / "sensors", place / "nominal", dirs_exist_ok=True)
 
 
+def bound_ports(name):
+    """The lines of ss(8) for what listens at the address of a BMC."""
+    return network.in_switch(["ss", "-Hlntu", "src", profile.BMCS[name]]).stdout.splitlines()
+
+
 def start(name):
     """Starts the simulator and waits until it answers; ipmi_sim says nothing when its file has an error."""
     place = directory(name)
+    # A chassis.sh inherits the sockets of its simulator and may outlive it; the next one would end at its bind(2).
+    wait_for(f"the ports of the BMC {name} to be free", lambda: not bound_ports(name), 15, 0.05)
     with open(place / "sim.log", "ab") as log:
         child = subprocess.Popen(
             [
