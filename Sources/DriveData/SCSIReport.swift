@@ -11,6 +11,8 @@ package struct SCSIReport: DriveReport, Equatable, Sendable {
     /// The drive's own reference temperature.
     package var tripTemperature: Double?
     package var grownDefects: Double?
+    /// Blocks that cannot be read and are not yet reassigned (SBC-4, pending defects log page 15h/01h).
+    package var pendingDefects: Double?
     package var uncorrectedReads: Double?
     package var uncorrectedWrites: Double?
     package var uncorrectedVerifies: Double?
@@ -76,6 +78,7 @@ package struct SCSIReport: DriveReport, Equatable, Sendable {
             .temperature, temperature, .celsius, .gauge,
             limits: tripTemperature.map { QuantityLimits(upperCritical: $0) })
         put(.grownDefects, grownDefects, .count)
+        put(.pendingSectors, pendingDefects, .count)
         put(.uncorrectedReads, uncorrectedReads, .count)
         put(.uncorrectedWrites, uncorrectedWrites, .count)
         put(.uncorrectedVerifies, uncorrectedVerifies, .count)
@@ -101,7 +104,7 @@ package struct SCSIReport: DriveReport, Equatable, Sendable {
         CounterTrouble.absurd([
             ("grown defects", grownDefects), ("uncorrected reads", uncorrectedReads),
             ("uncorrected writes", uncorrectedWrites), ("uncorrected verifies", uncorrectedVerifies),
-            ("percentage used", percentageUsed), ("power on hours", powerOnHours),
+            ("percentage used", percentageUsed), ("power on hours", powerOnHours), ("pending defects", pendingDefects),
         ])
     }
 

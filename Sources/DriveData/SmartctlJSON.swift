@@ -188,6 +188,7 @@ extension SmartctlJSON {
         report.tripTemperature = tree["temperature", "drive_trip"]?.number.flatMap { $0 > 0 ? $0 : nil }
         report.take(celsius: tree["temperature", "current"]?.number.flatMap { $0 > 0 ? $0 : nil })
         report.grownDefects = tree["scsi_grown_defect_list"]?.number
+        report.pendingDefects = tree["scsi_pending_defects", "count"]?.number
         let log = tree["scsi_error_counter_log"]
         report.uncorrectedReads = log?["read", "total_uncorrected_errors"]?.number
         report.uncorrectedWrites = log?["write", "total_uncorrected_errors"]?.number

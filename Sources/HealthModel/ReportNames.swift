@@ -2,6 +2,8 @@
 extension QuantityName {
     /// Received frames with errors in a million; only where the number of frames is known.
     package static let receiveErrorShare = QuantityName("receive-error-share")
+    /// The same of frames that were sent.
+    package static let transmitErrorShare = QuantityName("transmit-error-share")
     /// InfiniBand: the link went down to be trained anew and came back (IBTA port counter LinkErrorRecovery).
     package static let linkRecoveries = QuantityName("link-recoveries")
     /// Queues of a link that did not move in time (NETDEV WATCHDOG).

@@ -98,7 +98,8 @@ private struct JudgementDraft {
         }
         if case .suspect(let sentence) = verdict.quality {
             obstacle = obstacle ?? "\(sentence)."
-            if !sensor.readsSentinel { disbelieved("\(sentence).") }
+            // Where the BMC itself raises an alarm about it, a dead rail cannot be told from an empty socket.
+            if !sensor.readsSentinel || sensor.state == .critical { disbelieved("\(sentence).") }
             return
         }
         known = true

@@ -15,6 +15,8 @@ extension SmartctlLines {
         report.take(celsius: number("Current Drive Temperature"))
         report.tripTemperature = number("Drive Trip Temperature").flatMap { $0 > 0 ? $0 : nil }
         report.grownDefects = number("Elements in grown defect list")
+        if value("Elements in grown defect list") == nil { report.grownDefects = number("Total new blocks reassigned") }
+        report.pendingDefects = number("Pending defect count")
         report.percentageUsed = number("Percentage used endurance indicator", "SS Media used endurance indicator")
         report.powerOnHours = powerOnHours ?? number("number of hours powered up")
         report.uncorrectedReads = lastOfErrorCounters("read")

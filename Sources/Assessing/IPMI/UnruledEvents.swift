@@ -29,7 +29,8 @@ struct UnruledEvents {
             words: [
                 "transition to non-critical", "non-critical from", "lower non-critical going low",
                 "upper non-critical going high", "redundancy lost", "redundancy degraded", "non-redundant",
-                "transition to degraded", "install error", "performance lags", "limit exceeded",
+                "transition to degraded", "transition to off line", "install error", "performance lags",
+                "limit exceeded",
                 "predictive failure",
             ], state: .reportedWarning),
         UnruledEvents(words: partWords + firmwareWords + busWords, state: .reportedWarning),

@@ -13,6 +13,11 @@ enum KernelArrays {
             report.change(.array, "drbd \(name)", because: line) { $0.say(.arrayDegraded) }
             return
         }
+        // OpenZFS, module/zfs/zio.c: zio_suspend.
+        if line.has("has been suspended"), let pool = line.text.between("Pool '", "'") {
+            report.change(.array, "pool \(pool)", because: line) { $0.say(.arrayFailed) }
+            return
+        }
         guard let name = arrayName(line) else { return }
         func change(_ body: (inout Measurement) -> Void) { report.change(.array, name, because: line, body) }
         if line.hasAny("disk failure on ", "fail event detected", "failspare event") {
@@ -75,7 +80,7 @@ enum KernelArrays {
                 ?? line.word(after: "on device ") ?? line.word(after: "on dev ") ?? line.word(after: "file data on ")
                 ?? line.word(after: "fsid="))?.split(whereSeparator: {
                     " :-,".contains($0)
-                }).first.map(String.init)
+                }).first.map(String.init), !KernelDrives.isNoDrive(name)
         else { return }
         if line.hasAny(
             "remounting filesystem read-only", "forced readonly", "forced shutdown", "force_shutdown",

@@ -27,7 +27,7 @@ enum KernelDrives {
     }
 
     /// Media that come and go, and devices that no hardware stands behind.
-    private static func isNoDrive(_ name: String) -> Bool {
+    static func isNoDrive(_ name: String) -> Bool {
         ["fd", "sr", "loop", "zram", "nbd", "ram", "cdrom"].contains { name.hasPrefix($0) }
     }
 
@@ -78,6 +78,13 @@ enum KernelDrives {
         {
             // Not a port, or a feature, that is disabled.
             report.change(.drive, port, because: line) { $0.say(.driveOffline) }
+            report.offlinePorts.insert(port)
+        } else if line.has("configured for "), report.offlinePorts.remove(port) != nil {
+            // Exchanged, or back by itself: the log does not tell which.
+            report.change(.drive, port, because: line) {
+                $0.unsay(.driveOffline)
+                $0.say(.kernelTransportError)
+            }
         } else if line.hasAny(
             "exception emask", "failed command", "hard resetting link", "comreset failed", "limiting sata link speed",
             "failed to identify", "disabled due to excessive errors")

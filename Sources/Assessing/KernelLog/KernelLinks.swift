@@ -22,7 +22,7 @@ enum KernelLinks {
             report.change(.nic, line.device(before: words) ?? "nic", because: line) { $0.count(.transmitTimeouts) }
             return
         }
-        guard line.has("link"), !line.hasAny("sata link", "not ready", "becomes ready", "ata", "pcieport", "link layer")
+        guard line.has("link"), !line.hasAny("sata link", "not ready", "becomes ready", "pcieport", "link layer")
         else { return }
         // The name stands before the first of these words.
         for words in [
@@ -47,10 +47,11 @@ enum KernelLinks {
 
     private static func isLinkName(_ name: String) -> Bool {
         name.count <= 32 && !name.contains(".") && name.first?.isLetter ?? false && !LinkNames.isVirtual(name)
+            && !name.hasPrefix("ata")
     }
 
     private static func bond(_ line: KernelLine, into report: inout KernelLogReport) -> Bool {
-        guard line.hasAny("link status definitely", "without any active interface", "first active interface up") else {
+        guard line.hasAny("link status definitely", "without any active interface", "active interface up") else {
             return false
         }
         let words = line.text.blankSeparated
@@ -59,9 +60,13 @@ enum KernelLinks {
             ?? "bond"
         if line.has("without any active interface") {
             report.change(.nic, name, because: line) { $0.say(.bondDown) }
-        } else if line.has("first active interface up") {
-            report.change(.nic, name, because: line) { $0.unsay(.bondDown) }
-        } else if let member = line.word(after: "for interface ") {
+        } else if line.has("active interface up") {
+            report.change(.nic, name, because: line) {
+                $0.unsay(.bondDown)
+                $0.say(.carrierUp)
+            }
+        } else if let member = line.word(after: "(slave ") ?? line.word(after: "for interface ") {
+            // The first wording is that of Linux 5.3 and later.
             if line.has("definitely down") {
                 report.downMembers[name, default: []].insert(member)
             } else {
@@ -70,11 +75,11 @@ enum KernelLinks {
             let isDown = !(report.downMembers[name] ?? []).isEmpty
             report.change(.nic, name, because: line) { bond in
                 if line.has("definitely down") { bond.count(.bondLinkFailures) }
+                if line.has("definitely up") { bond.unsay(.bondDown) }
                 if isDown {
                     bond.say(.bondMemberDown)
                 } else {
                     bond.unsay(.bondMemberDown)
-                    bond.unsay(.bondDown)
                     bond.say(.carrierUp)
                 }
             }

@@ -30,9 +30,10 @@ enum KernelMemory {
         let label = (quoted ?? named.map { String($0.prefix { !" (,".contains($0) }) } ?? "").trimmingBlanks()
         let id = label.isEmpty || label == "unknown" ? controller : label
         let uncounted: QuantityName = uncorrected ? .uncorrectedErrors : .correctedErrors
-        // "0 UE 0 CE" says that there is nothing.
+        // "0 UE 0 CE" says that there is nothing; "0 CE memory read error on" is one of a bank that does not count.
+        let least = line.has(" error on ") && counts.count { $0.count != nil } == 1 ? 1.0 : 0
         for (name, count) in isCounted ? counts : [(uncounted, 1)] {
-            guard let count, count > 0 else { continue }
+            guard let count = count.map({ max(least, $0) }), count > 0 else { continue }
             report.change(.memory, id, because: line) { $0.count(name, count < 1e9 ? count : 1) }
         }
     }

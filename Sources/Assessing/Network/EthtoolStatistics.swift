@@ -38,7 +38,7 @@ package enum EthtoolStatistics: ForeignFormat {
         guard rows > 0 else { throw ForeignFormatError("\(document.name) holds no counter.") }
         if hasOnes, link.quantities.isEmpty { doubts.add("none of its counters is known, and some read all ones") }
         link.say(.working)
-        link.addReceiveErrorShare()
+        link.addErrorShares()
         // The counter of a queue has a colon within its name.
         let lacksNumber = document.unfinishedLine?.cutAtLastColon.map { $0.value.leadingNumber == nil } ?? false
         let isCut = document.endsBeforeAValue || lacksNumber
@@ -72,7 +72,7 @@ struct DriverCounter {
                 "rx_frame_check_sequence_errors", "rx_align_errors", "align_errors", "rx_crc_align_errors",
                 "rx_bad_fcs", "rx_fcs_error", "rx_crc_error", "rx_bad", "rx_crc_errors_ieee", "rx_bad_crc",
                 "rx_in_range_length_errors_crc", "in_fcs_error", "rx_dot3statsfcserrors", "rx_mac_error_frames",
-                "rx_fcs_err_frames", "fcserrors",
+                "rx_fcs_err_frames", "fcserrors", "mmc_rx_crc_error",
             ]),
         DriverCounter(
             quantity: .symbolErrors,
@@ -86,6 +86,7 @@ struct DriverCounter {
                 "rx_nodesc_drops", "rx_overflow",
             ]),
         DriverCounter(quantity: .receiveDropped, names: ["rx_dropped", "rx_discards", "rx_discarded"]),
+        DriverCounter(quantity: .transmittedPackets, names: ["tx_packets", "tx_frames"]),
         DriverCounter(quantity: .transmitDropped, names: ["tx_dropped", "tx_discards"]),
         DriverCounter(quantity: .linkDowned, names: ["link_down_events", "link_downs", "link_failures"]),
         DriverCounter(quantity: .transmitTimeouts, names: ["tx_timeout_count", "tx_timeout", "tx_watchdog_timeout"]),

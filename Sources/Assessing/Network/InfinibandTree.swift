@@ -80,14 +80,20 @@ package enum InfinibandTree: ForeignFormat {
             if text.isEmpty { doubts.add("its counter \(file) holds no number") }
             port.add(quantity, doubts.counter(in: text, named: file), kind: .counter)
         }
-        port.addReceiveErrorShare()
+        port.addErrorShares()
         return [.measurement(port)] + doubts.readings
     }
 }
 
 extension Measurement {
     /// Derived where the number of frames is known: on a busy link a count says little by itself.
-    mutating func addReceiveErrorShare() {
+    mutating func addErrorShares() {
+        // A tunnel counts an error for each packet to a peer that is away.
+        if let errors = self[.transmitErrors], let packets = self[.transmittedPackets], packets >= 1,
+            !LinkNames.isVirtual(component.id)
+        {
+            add(.transmitErrorShare, errors / packets * 1_000_000)
+        }
         let errors = [self[.receiveCRCErrors], self[.receiveErrors]].compactMap { $0 }.max()
         guard let errors, let packets = self[.receivedPackets], packets >= 1 else { return }
         add(.receiveErrorShare, errors / packets * 1_000_000)

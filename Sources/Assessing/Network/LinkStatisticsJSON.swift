@@ -66,7 +66,7 @@ package enum LinkStatisticsJSON: JSONFormat {
             if let value, value != .null, value.number == nil { doubts.add("its counter \(name) holds no number") }
             measurement.add(quantity, doubts.counter(value?.number, named: name), kind: .counter)
         }
-        measurement.addReceiveErrorShare()
+        measurement.addErrorShares()
         return [.measurement(measurement)] + doubts.readings
     }
 }

@@ -87,7 +87,7 @@ package enum NetworkTree: ForeignFormat {
             if number == nil { doubts.add("its counter \(file) holds no number") }
             link.add(quantity, doubts.counter(number, named: file), kind: .counter)
         }
-        link.addReceiveErrorShare()
+        link.addErrorShares()
         return [.measurement(link)] + doubts.readings
     }
 }
@@ -97,6 +97,7 @@ enum LinkNames {
     private static let prefixes = [
         "docker", "br-", "virbr", "veth", "vnet", "tap", "tun", "dummy", "cni", "flannel", "cali", "lxc", "lxd", "ifb",
         "wg", "kube", "podman", "vxlan", "ovs", "sit", "gre", "ip6", "erspan", "tunl", "nlmon", "bonding_masters",
+        "vmbr", "incusbr",
     ]
 
     static func isVirtual(_ name: String) -> Bool { prefixes.contains { name.hasPrefix($0) } }

@@ -17,6 +17,16 @@ package enum SavedText {
         return plain
     }
 
+    /// Without the blanks that every line begins with, as mail and Markdown quote; nil if there are none.
+    static func unindented(_ document: ForeignDocument) -> ForeignDocument? {
+        guard document.bytes.first(where: { $0 != 0x0A }) == 0x20 else { return nil }
+        let lines = document.bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
+        let depths = lines.compactMap { line in line.firstIndex { $0 != 0x20 }.map { $0 - line.startIndex } }
+        guard let depth = depths.min(), depth > 0 else { return nil }
+        return ForeignDocument(
+            name: document.name, bytes: Array(lines.map { $0.dropFirst(depth) }.joined(separator: [0x0A])))
+    }
+
     // MARK: - Encoding
 
     /// As UTF-8, if the text says by its mark that it is UTF-16 (RFC 2781, section 3.2).

@@ -160,8 +160,8 @@ struct SeverityLog {
         let isBad = ["warning", "critical", "caution", "non-critical", "non-recoverable", "major", "minor", "error"]
             .contains(severity)
         let kind = component(of: entry).kind
-        // A lid that was opened is no news of the hardware, as in the SEL.
-        guard kind != .intrusion else { return nil }
+        // A lid that was opened is no news of the hardware, as in the SEL; nor is who tried to log in.
+        guard kind != .intrusion, !text.hasAny(["login attempt", "unable to log in", "login fail"]) else { return nil }
         let isMemory = kind == .memory
         guard isBad else { return SeverityLog.graveState(text, isMemory: isMemory) }
         if isMemory, text.hasAny(["uncorrectable", "multi-bit", "multi bit"]) { return .uncorrectedEvent }
@@ -171,7 +171,9 @@ struct SeverityLog {
         case "critical", "major", "error":
             // The loss of one of several is no loss of function, whatever the severity says.
             let isLoss = text.hasAny(["redundan", "power supply", "psu", "fan "]) && !text.has("insufficient")
-            return isLoss ? .reportedWarning : .reportedCritical
+            // The cause may be a switch, or software.
+            let isOutside = text.hasAny(["link is down", "links are down", "watchdog"])
+            return isLoss || isOutside ? .reportedWarning : .reportedCritical
         default: return .reportedWarning
         }
     }
@@ -215,7 +217,7 @@ extension SeverityLog.Line {
     fileprivate var isGoodNews: Bool {
         message.lowercased().hasAny([
             "redundant", "restored", "normal", "ok", "back in range", "within range", "operating properly",
-            " is installed",
+            " is installed", "link is started", "link is up",
         ])
     }
 }

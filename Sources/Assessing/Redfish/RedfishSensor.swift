@@ -109,7 +109,11 @@ struct RedfishStatus {
         state = status?["State"]?.text
     }
 
-    var isAbsent: Bool { ["Absent", "Disabled", "Deferring"].contains(state ?? "") }
+    /// A part that is switched off and ill may have been switched off for that.
+    var isAbsent: Bool {
+        state == "Disabled"
+            ? !["warning", "critical"].contains(health?.lowercased()) : ["Absent", "Deferring"].contains(state)
+    }
 
     /// It says something of its health, and in no word that is known (DSP0268, Resource.Health).
     var isNonsense: Bool {

@@ -6,8 +6,9 @@ package enum DocumentParts {
 
     /// One if the document is of one format, or of none.
     package static func split(_ saved: ForeignDocument) -> [ForeignDocument] {
-        let document = SavedText.plain(saved)
+        var document = SavedText.plain(saved)
         guard document.tree.isEmpty, document.isText else { return [document] }
+        if let unindented = SavedText.unindented(document), !FormatRegistry.knows(document) { document = unindented }
         var parts: [ForeignDocument] = []
         var start = 0
         for cut in beginnings(document.bytes) + [document.bytes.count] where cut > start {

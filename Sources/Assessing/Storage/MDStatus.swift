@@ -208,7 +208,19 @@ private struct MDListing {
         }
         let lost = max(all - working, gone)
         guard lost > 0 else { return }
-        part.say(lost >= all || lost > spare ? .arrayFailed : .arrayDegraded)
+        part.say(lost >= all || lost > spare || Self.lacksAllCopies(text, map) ? .arrayFailed : .arrayDegraded)
+    }
+
+    /// In RAID 10 with "2 near-copies" those of a chunk lie on neighbouring members (md(4)).
+    private static func lacksAllCopies(_ text: String, _ map: String) -> Bool {
+        guard !text.hasAny(["far-copies", "offset-copies"]),
+            let copies = text.cut(at: " near-copies")?.before.blankSeparated.last.flatMap({ Int($0) }),
+            copies > 1, copies <= map.count
+        else { return false }
+        let isGone = map.map { $0 == "_" }
+        return isGone.indices.contains { chunk in
+            (0..<copies).allSatisfy { isGone[(chunk * copies + $0) % isGone.count] }
+        }
     }
 
     /// How many members an array of this level can lose; of a mirror, all but one (md(4)).

@@ -14,6 +14,11 @@ enum HwmonRules {
         .all([.identity("source", contains: "processor"), .below(.input, HwmonPlausibility.openThermistor)]),
     ])
 
+    /// k10temp gives no limit for Zen, whose highest is 105 celsius (AMD's product specifications, Tjmax).
+    private static let isHotWithoutLimits = MeasurementCondition.all([
+        .identity("chip", contains: "k10temp"), .atLeast(.input, 106),
+    ])
+
     static let rows: [MeasurementRule] = [
         row(
             "hwmon.temperature-emergency", .failing, [.temperature],
@@ -27,7 +32,8 @@ enum HwmonRules {
             advice: "Move the workload away and check heat sink, fans and airflow of this node."),
         row(
             "hwmon.temperature-high", .degraded, [.temperature],
-            .any([.beyond(.input, .upperWarning), .says(.alarm), isCritical]), family: "hwmon.temperature-high",
+            .any([.beyond(.input, .upperWarning), .says(.alarm), isCritical, isHotWithoutLimits]),
+            family: "hwmon.temperature-high",
             rank: 1,
             advice: "Check fans, filters and airflow of this node."),
         row(

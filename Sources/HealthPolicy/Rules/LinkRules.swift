@@ -66,6 +66,11 @@ enum LinkRules {
             ]), family: "link.errors", rank: 1, advice: "Check cable, optic and switch port of this link.",
             source: "InfiniBand PortCounters, SymbolErrorCounter: more than 10 an hour is a bad link"),
         row(
+            "link.transmit-errors", .degraded,
+            .inFile(.all([.atLeast(.transmitErrors, 1000), .atLeast(.transmitErrorShare, 1000)])),
+            family: "link.transmit-errors", rank: 1, advice: "Check cable, duplex and switch port of this link.",
+            source: "Linux Documentation/networking/statistics.rst: tx_errors; a full-duplex link has none"),
+        row(
             "link.recoveries", .degraded,
             .any([.atLeast(.linkRecoveries, 255), .grew(.linkRecoveries, by: 2, within: .seconds(3600))]),
             family: "link.recovery", rank: 1, advice: "Check cable and optic; the link had to be trained anew.",
