@@ -205,8 +205,14 @@ extension BMCProbe: Sense {
         // A BMC that does not answer has to come to rest, however long the pass took: every attempt is a session that it
         // may keep.
         if outcome.status == .failed { next = max(next, plan.briskInterval) }
-        return SenseResult(
+        var result = SenseResult(
             outcome: outcome, readings: readings, sweep: pass == .sweep, next: next, nextWithin: .zero)
+        if wasHeard, pass == .look([]), outcome == .complete, readings.count == 1,
+            case .selStatus(let status) = readings[0], status.change == .unchanged
+        {
+            (result.isNews, isHeard) = (false, true)
+        }
+        return result
     }
 
     /// Requests that the budget still allows within this minute.

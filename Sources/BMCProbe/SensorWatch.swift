@@ -6,7 +6,7 @@ struct SensorWatch: Equatable, Sendable {
     static let calmLooks = 3
     /// So many at most: a BMC that is all excitement is looked at as a whole.
     static let limit = 16
-    /// A part of a threshold's size: nearer than that a value is near it.
+    /// A part of a threshold's size, or of the room between the thresholds if that is less: nearer than that a value is near it.
     private static let nearness = 0.1
     /// A part of the last value: more than that it is on the move.
     private static let movement = 0.05
@@ -49,9 +49,11 @@ struct SensorWatch: Equatable, Sendable {
     private static func isNear(_ sensor: SensorReading) -> Bool {
         if sensor.state == .warning || sensor.state == .critical { return true }
         guard let value = sensor.value, let thresholds = sensor.thresholds else { return false }
-        let upper = [thresholds.upperNonCritical, thresholds.upperCritical, thresholds.upperNonRecoverable]
-        let lower = [thresholds.lowerNonCritical, thresholds.lowerCritical, thresholds.lowerNonRecoverable]
-        return upper.contains { $0.map { value >= $0 - $0.magnitude * nearness } ?? false }
-            || lower.contains { $0.map { value <= $0 + $0.magnitude * nearness } ?? false }
+        let upper = thresholds.upperNonCritical ?? thresholds.upperCritical ?? thresholds.upperNonRecoverable
+        let lower = thresholds.lowerNonCritical ?? thresholds.lowerCritical ?? thresholds.lowerNonRecoverable
+        // All the room of a rail is a tenth of its size to either side: by its size alone each would be near for ever.
+        let room = max(0, (upper ?? .infinity) - (lower ?? -.infinity))
+        return upper.map { value >= $0 - min($0.magnitude, room) * nearness } ?? false
+            || lower.map { value <= $0 + min($0.magnitude, room) * nearness } ?? false
     }
 }

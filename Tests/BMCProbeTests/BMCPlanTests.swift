@@ -22,6 +22,14 @@ struct BMCPlanTests {
             thresholds: SensorThresholds(lowerCritical: lower, upperNonCritical: upper))
     }
 
+    @Test(
+        "a rail in the middle of its narrow room is not near", arguments: [(12.0, false), (11.0, true), (13.0, true)])
+    func rail(volts: Double, isNear: Bool) {
+        var watch = SensorWatch()
+        watch.saw([sensor(1, volts, upper: 13.2, lower: 10.8)])
+        #expect(watch.records == (isNear ? [1] : []))
+    }
+
     // MARK: - Budget
 
     @Test("what was asked within a minute counts, and a pass waits until it fits")
@@ -240,6 +248,7 @@ extension RealBMC {
                     let result = await probe.read(request)
                     #expect(result.outcome == .complete)
                     #expect(result.sweep == (request == .sweep))
+                    #expect(result.isNews == (index != 1), "only the look at a log that is unchanged is none")
                     await probe.delivered()
                     costs.append((relay.requests, left - (await probe.requestsLeft)))
                     // The change detector sees the new entry with a look, and asks for a sweep at once.
