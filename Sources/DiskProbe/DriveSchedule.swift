@@ -7,6 +7,8 @@ package struct DriveSchedule: Sendable {
         var readAt: MonotonicInstant
         var interval: Duration
         var last: Measurement
+        /// Reads in a row that it did not answer.
+        var silences: Int
     }
 
     private let slow: Duration
@@ -29,7 +31,9 @@ package struct DriveSchedule: Sendable {
         let calls = DriveSchedule.calls(measurement, after: before?.last)
         let doubled = min(slow, (before?.interval ?? slow) * 2)
         let interval = calls ? fast : doubled
-        entries[id] = Entry(due: now.advanced(by: interval), readAt: now, interval: interval, last: measurement)
+        entries[id] = Entry(
+            due: now.advanced(by: interval), readAt: now, interval: interval, last: measurement,
+            silences: measurement.condition == .silent ? (before?.silences ?? 0) + 1 : 0)
     }
 
     /// Something happened to a drive: it is due, but not so soon after its last read.
@@ -43,8 +47,9 @@ package struct DriveSchedule: Sendable {
         for id in ids where entries[id]?.last.condition == .asleep { hadEvent(id, spacing: spacing) }
     }
 
-    /// Whether the last read did not succeed for want of an answer.
-    package func isSuspect(_ id: String) -> Bool { entries[id]?.last.condition == .silent }
+    /// Whether the last read did not succeed for want of an answer. Each third time it is not: a dying drive may be slow, and
+    /// must get the time to say so.
+    package func isSuspect(_ id: String) -> Bool { !(entries[id]?.silences ?? 0).isMultiple(of: 3) }
 
     /// How long ago it was read; nil if never.
     package func age(_ id: String, at now: MonotonicInstant) -> Duration? { entries[id]?.readAt.age(at: now) }

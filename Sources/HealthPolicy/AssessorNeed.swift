@@ -160,8 +160,10 @@ extension Assessor {
         guard uses[key]?.carries.contains(where: { $0.kind == .bond && $0.name != key.id }) != true else {
             return false
         }
+        // A bridge keeps its carrier for as long as one guest is in it, and so does a VLAN on that.
+        let above = Set((uses[key]?.carries ?? []).filter { $0.kind == .bridge || $0.kind == .vlan }.map(\.name))
         let others = uses.filter { other, _ in
-            other != key
+            other != key && !above.contains(other.id)
                 && measured.values.contains { sense in
                     sense.record(of: other).map { !$0.isDown && !$0.isShut && $0.missed == 0 } ?? false
                 }

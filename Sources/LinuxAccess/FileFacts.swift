@@ -1,7 +1,7 @@
 import Glibc
 
 /// What tells whether a file is the same and unchanged, without opening it (stat(2)).
-package struct FileFacts: Equatable, Sendable {
+package struct FileFacts: Codable, Equatable, Sendable {
     package var isRegular: Bool
     package var device: UInt64
     package var inode: UInt64

@@ -16,13 +16,21 @@ package actor MemorySense: Sense {
     private let pci: PCIErrors
     private let throttling: ProcessorThrottling
     private let checks: MachineChecks
-    private let record: RasRecord?
+    private let isolation: DeviceIsolation?
+    private var record: RasRecord?
+    private var looksWithoutRecord = 0
+    private static let looksPerSearch = 10
     private var devices: [PCIErrors.Device]?
     private var processors: [ProcessorThrottling.Processor] = []
     private var memory = ChangeMemory()
     private var interval: AdaptiveInterval
 
-    package init(_ configuration: MemoryConfiguration = MemoryConfiguration()) {
+    /// What it hands to processes of their own.
+    package static let reads: [any DeviceRead.Type] = [RecordRead.self]
+
+    /// - Parameter isolation: nil: the record is read in this process.
+    package init(_ configuration: MemoryConfiguration = MemoryConfiguration(), isolation: DeviceIsolation? = nil) {
+        self.isolation = isolation
         source = "\(configuration.sys)/devices/system/edac"
         controllers = MemoryControllers(sys: configuration.sys)
         pci = PCIErrors(sys: configuration.sys)
@@ -48,12 +56,30 @@ package actor MemorySense: Sense {
             measurements = controllers.read() + known.compactMap { $0.read() }
             measurements += ProcessorThrottling.read(processors)
             if let checks = checks.read() { measurements.append(checks) }
-            if let record = record?.read() { measurements.append(record) }
+            if let record = await readRecord(isSweep: request == .sweep) { measurements.append(record) }
         }
         let hasMoved = memory.update(measurements, isWhole: isSweep)
         return SenseResult(
             readings: measurements.map { .measurement($0) }, sweep: isSweep,
             next: interval.next(isRestless: hasMoved), nextWithin: interval.within)
+    }
+
+    /// Most nodes have none, and then no process is started for it at every look.
+    private func readRecord(isSweep: Bool) async -> Measurement? {
+        guard let record, isSweep || looksWithoutRecord.isMultiple(of: Self.looksPerSearch) else {
+            looksWithoutRecord += 1
+            return nil
+        }
+        let read = RecordRead(record: record)
+        switch await isolation?.ask(read) ?? .success(read.answer()) {
+        case .success(let answer):
+            self.record = answer.record
+            looksWithoutRecord = answer.measurement == nil && isolation != nil ? 1 : 0
+            return answer.measurement
+        case .failure(let silence):
+            looksWithoutRecord = 0
+            return record.failed(.silent, silence.sentence)
+        }
     }
 
     package nonisolated func wakes() -> AsyncStream<SenseWake> {

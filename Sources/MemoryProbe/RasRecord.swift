@@ -6,23 +6,23 @@ internal import ProbeRuntime
 /// counts. Read on from the last row that was seen, and not opened at all while the files are unchanged.
 ///
 /// Source: rasdaemon's ras-record.c (tables), ras-mc-ctl(8).
-final class RasRecord {
+struct RasRecord: Codable, Sendable {
     /// Rows that one look takes from one table at most.
     static let rowsALook = 100_000
     static let labelLimit = 256
 
-    private let path: String
+    let path: String
     private var seen: [FileFacts?] = []
     private var tables: [String: TableState] = [:]
     private var totals: [QuantityName: Double] = [:]
     private var labels: [String: LabelState] = [:]
     private var last: Measurement?
 
-    private struct TableState {
+    private struct TableState: Codable {
         var lastID: Int64 = 0
     }
 
-    private struct LabelState {
+    private struct LabelState: Codable {
         var corrected = 0.0
         var uncorrected = 0.0
         var lastSeen = ""
@@ -33,7 +33,7 @@ final class RasRecord {
     }
 
     /// - Returns: nil where there is no record.
-    func read() -> Measurement? {
+    mutating func read() -> Measurement? {
         do {
             guard let facts = try FileFacts.read(path) else {
                 forget()
@@ -59,7 +59,7 @@ final class RasRecord {
         }
     }
 
-    private func forget() {
+    private mutating func forget() {
         seen = []
         tables = [:]
         totals = [:]
@@ -84,7 +84,7 @@ final class RasRecord {
     ]
 
     /// - Returns: whether everything was read.
-    private func readOn() throws(RecordError) -> Bool {
+    private mutating func readOn() throws(RecordError) -> Bool {
         let database = try RecordDatabase.open(path)
         var present: Set<String> = []
         let names = RasRecord.known.map { "'\($0.name)'" }.joined(separator: ", ")
@@ -117,7 +117,7 @@ final class RasRecord {
         return isWhole
     }
 
-    private func readOn(_ table: Table, in database: borrowing RecordDatabase) throws(RecordError) -> Int {
+    private mutating func readOn(_ table: Table, in database: borrowing RecordDatabase) throws(RecordError) -> Int {
         var state = tables[table.name] ?? TableState()
         var count = 0
         let query = """
@@ -149,7 +149,7 @@ final class RasRecord {
         }
     }
 
-    private func note(_ row: borrowing RecordRow, of table: String) {
+    private mutating func note(_ row: borrowing RecordRow, of table: String) {
         guard table == "mc_event" else {
             totals[RasRecord.quantity(of: table), default: 0] += 1
             return
@@ -190,7 +190,25 @@ final class RasRecord {
         return measurement
     }
 
-    private func failed(_ condition: ReadCondition, _ message: String) -> Measurement {
+    func failed(_ condition: ReadCondition, _ message: String) -> Measurement {
         Measurement(component: RasRecord.component, condition: condition, message: message, identity: ["record": path])
+    }
+}
+
+/// One look at the record. It lies on a disk, which may hang; what was read so far goes to the reading process and comes back.
+struct RecordRead: DeviceRead {
+    struct Answer: Codable, Sendable {
+        var record: RasRecord
+        var measurement: Measurement?
+    }
+
+    static let kind = "record"
+    var record: RasRecord
+    var device: String { record.path }
+
+    func answer() -> Answer {
+        var record = record
+        let measurement = record.read()
+        return Answer(record: record, measurement: measurement)
     }
 }

@@ -45,7 +45,9 @@ struct LinkMeasurement {
     private var states: Set<StateName> {
         var states: Set<StateName> = []
         // Administratively down is a person's will, and what follows from it is no fault.
-        guard link.isAdministrativelyUp else { return [.administrativelyDown] }
+        guard link.isAdministrativelyUp else {
+            return isShutInUse ? [.administrativelyDown, .reportedWarning] : [.administrativelyDown]
+        }
         if link.hasCarrier {
             states.insert(.carrierUp)
         } else {
@@ -68,6 +70,9 @@ struct LinkMeasurement {
         if !states.contains(.unconnected) { states.formUnion(opticStates) }
         return states
     }
+
+    /// So looks a link that never came up at boot, too. Of a member its bond speaks.
+    private var isShutInUse: Bool { !link.isAdministrativelyUp && link.bondMember == nil && topology.hasRole(link) }
 
     /// It has carrier and passes nothing, where something is to run over it: it waits for 802.1X, or for the end of a test
     /// (Documentation/networking/operstates.rst).
@@ -176,6 +181,7 @@ struct LinkMeasurement {
 
     private var notes: [String] {
         var notes = details.notes
+        if isShutInUse { notes.append("It is set down, although something is to run over it: set it up.") }
         if isHeldBack { notes.append("It has carrier, and its operational state is \(link.operationalState).") }
         if link.hasCarrier, link.bondMember?.isLeftOut == true {
             notes.append("Its switch port does not answer LACP, so that the bond leaves it out.")

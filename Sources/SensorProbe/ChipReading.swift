@@ -11,15 +11,20 @@ struct ChipReading {
 
     let feature: ChipFeature
     private var knownLimits: [String: Double] = [:]
+    /// Sentences on the limits that are there and could not be read.
+    private var unreadLimits: [String] = []
 
     init(_ feature: ChipFeature) {
         self.feature = feature
     }
 
     mutating func readLimits(_ library: any ChipLibrary) {
-        knownLimits = [:]
+        (knownLimits, unreadLimits) = ([:], [])
         for (name, subfeature) in feature.subfeatures where ChipReading.limits.contains(name) {
-            if case .success(let value) = library.value(subfeature) { knownLimits[name] = value }
+            switch library.value(subfeature) {
+            case .success(let value): knownLimits[name] = value
+            case .failure(let error): unreadLimits += error.sentences
+            }
         }
     }
 
@@ -37,16 +42,25 @@ struct ChipReading {
             case .failure(let error): failure = error
             }
         }
+        var unread = unreadLimits
         for (name, subfeature) in feature.subfeatures where ChipReading.flags.contains(name) {
             switch library.value(subfeature) {
             case .success(let value): hwmon.values[name] = value
-            case .failure(let error): if source == nil { failure = failure ?? error }
+            case .failure(let error):
+                if source == nil { failure = failure ?? error }
+                unread += error.sentences
             }
         }
         if failure == .gone { return nil }
         // An input whose sensor has a fault has no value (sysfs-interface.rst): the flag says more than the failed read.
         if let failure, hwmon.values["fault"] ?? 0 < 1 { return ChipReading.failed(hwmon, failure) }
-        return hwmon.measurement
+        var measurement = hwmon.measurement
+        // Without its limits any value looks well.
+        if !unread.isEmpty, measurement.condition == .answered, !measurement.says(.unconnected) {
+            measurement.states = (measurement.states + [.partlyGarbled]).sorted()
+            measurement.notes += unread.sorted().prefix(2)
+        }
+        return measurement
     }
 
     /// Of a chip that gave no answer at all.
@@ -77,5 +91,15 @@ struct ChipReading {
             measurement.message = sentence
         }
         return measurement
+    }
+}
+
+extension ChipReadError {
+    /// None where there is nothing to be read.
+    fileprivate var sentences: [String] {
+        switch self {
+        case .gone, .noValue: []
+        case .silent(let sentence), .garbled(let sentence), .refused(let sentence): [sentence]
+        }
     }
 }

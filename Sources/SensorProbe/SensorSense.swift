@@ -32,6 +32,7 @@ package actor SensorSense: Sense {
     private nonisolated let problemNews = ToldOnce()
     private var memory = ChangeMemory()
     private var fans = TurningFans()
+    private var rails = LiveRails()
     private var interval: AdaptiveInterval
 
     /// What it hands to processes of their own.
@@ -122,7 +123,7 @@ package actor SensorSense: Sense {
         for reading in readings {
             if case .devices(let names) = request, !isRescan, !names.contains(reading.feature.device) { continue }
             if let measurement = reading.measure(library) {
-                measurements.append(fans.completed(measurement))
+                measurements.append(rails.completed(fans.completed(measurement)))
             } else if !isRescan {
                 return nil
             }
@@ -143,7 +144,7 @@ package actor SensorSense: Sense {
             switch answer {
             case .success([]):
                 isolated[device, default: []].map { $0.silent("The reader of \(device) did not find it.") }
-            case .success(let measurements): measurements.map { fans.completed($0) }
+            case .success(let measurements): measurements.map { rails.completed(fans.completed($0)) }
             case .failure(let silence): isolated[device, default: []].map { $0.silent(silence.sentence) }
             }
         }

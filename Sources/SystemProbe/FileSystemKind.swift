@@ -7,7 +7,7 @@ enum FileSystemKind {
         "ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "reiserfs", "zfs", "bcachefs", "nilfs2",
     ]
     /// Answers statfs(2) by itself. All others (nfs, cifs, ceph, fuse, 9p, gfs2, ocfs2 ...) wait for a server, another
-    /// node or a user's process, perhaps for ever: they are never asked, and nothing behind them is.
+    /// node or a user's process, perhaps for ever: the service itself never asks them, nor anything behind them.
     static let answersByItself = onDisk.union(["tmpfs", "ramfs", "vfat", "overlay"])
 
     static func canBeAsked(_ mount: Mount, in table: MountTable) -> Bool {

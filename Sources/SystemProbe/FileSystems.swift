@@ -20,12 +20,12 @@ struct FileSystems {
 
     /// - Parameter isEvent: a host of containers has many of those; only what is newly mounted is worth a process then.
     mutating func read(_ isolation: DeviceIsolation?, isEvent: Bool) async -> (
-        measurements: [Measurement], problem: String?
+        measurements: [Measurement], uses: [DeviceUse], problem: String?
     ) {
         let answer = KernelFile.answer(
             "\(configuration.proc)/self/mountinfo", limit: MountTable.limit, parse: MountTable.init)
         guard let table = answer.value else {
-            return ([], answer.sentence ?? "\(configuration.proc)/self/mountinfo is missing; mount /proc.")
+            return ([], [], answer.sentence ?? "\(configuration.proc)/self/mountinfo is missing; mount /proc.")
         }
         let intended = (try? KernelFile.read(configuration.fileSystemTable, limit: 1 << 20)).map(FileSystemTable.init)
         var wanted = table.distinct { FileSystemKind.onDisk.contains($0.type) }
@@ -40,22 +40,37 @@ struct FileSystems {
             if !wanted.contains(where: { $0.device == mount.device }) { wanted.append(mount) }
         }
         writtenTo = configuration.writes.isEmpty ? [] : isForSpace
+        // What may wait for a server is asked only where the workload writes, and only by a process that can be given up. To ask
+        // a trigger would mount what is behind it.
+        let mayWait = isolation == nil ? [] : writtenTo
         let asked = wanted.filter {
-            FileSystemKind.canBeAsked($0, in: table)
+            (FileSystemKind.canBeAsked($0, in: table) || mayWait.contains($0.device) && $0.type != "autofs")
                 && ($0.type == "xfs" || isForSpace.contains($0.device) && !$0.isReadOnly)
         }
         let known = Set(asked.filter { isEvent && answers[$0.key] != nil }.map(\.point))
         let new = await Self.ask(
-            VolumeRead.of(asked).filter { !$0.mayHang || !known.isSuperset(of: $0.points) }, isolation)
+            VolumeRead.of(asked, in: table).filter { !$0.mayHang || !known.isSuperset(of: $0.points) }, isolation)
         answers = asked.reduce(into: [:]) { $0[$1.key] = new[$1.point] ?? answers[$1.key] }
-        let measurements = wanted.sorted { $0.point < $1.point }.map { mount in
+        wanted.sort { $0.point < $1.point }
+        let measurements = wanted.map { mount in
             measure(mount, answers[mount.key], intended: intended, withSpace: isForSpace.contains(mount.device))
         }
         seenWritable = seenWritable.intersection(table.mounts.map(\.key))
         for mount in wanted where !mount.isReadOnly { seenWritable.insert(mount.key) }
         let problem =
             missing.isEmpty ? nil : "No file system is mounted at or above \(missing.joined(separator: ", "))."
-        return (measurements, problem)
+        return (measurements, zip(wanted, measurements).compactMap { Self.use(of: $0, $1, in: table) }, problem)
+    }
+
+    /// Everywhere it is mounted, for one that no drive is known to carry: of the others the disk sense tells.
+    private static func use(of mount: Mount, _ measurement: Measurement, in table: MountTable) -> DeviceUse? {
+        guard !measurement.states.isEmpty,
+            mount.type == "zfs" || ["/dev/loop", "/dev/nbd", "/dev/rbd"].contains(where: mount.source.hasPrefix)
+        else { return nil }
+        let points = table.mounts.filter { $0.device == mount.device }.map { Printable.clean($0.point, limit: 128) }
+        // A report is bounded, and a part of the list would be a wrong one.
+        guard points.count <= 32 else { return nil }
+        return DeviceUse(component: measurement.component, carries: points.map { Carried(kind: .mount, name: $0) })
     }
 
     /// - Returns: by mount point.
@@ -111,8 +126,8 @@ struct FileSystems {
         if mount.isShutDown { return "the file system stopped itself after an error" }
         // Made writable for a moment, as hooks of apt do for a /usr that is read-only.
         guard intended?.isReadOnly[mount.point] != true else { return nil }
-        // XFS stops altogether: read-only it becomes by a person's hand.
-        guard mount.type != "xfs" else { return nil }
+        // XFS stops altogether, and ZFS suspends its pool: read-only they become by a person's hand.
+        guard mount.type != "xfs", mount.type != "zfs" else { return nil }
         let wasMeant =
             seenWritable.contains(mount.key) || intended?.isReadOnly[mount.point] == false || hasErredSinceStart(mount)
         // An old disk that is mounted to look at it has its old errors.

@@ -55,7 +55,7 @@ package actor SystemSense: Sense {
         let isOfBatteries = names != [SystemSense.mounts]
         async let batteries = isOfBatteries ? supplies.read(isolation) : []
         var systems = fileSystems
-        let (mounted, problem) = isOfMounts ? await systems.read(isolation, isEvent: !isSweep) : ([], nil)
+        let (mounted, uses, problem) = isOfMounts ? await systems.read(isolation, isEvent: !isSweep) : ([], [], nil)
         fileSystems = systems
         var measurements = mounted
         if isSweep { measurements += [kernel.read(), ClockState.measurement(clock)] }
@@ -68,7 +68,7 @@ package actor SystemSense: Sense {
         }
         return SenseResult(
             // Without the table of mounts a file system that is not in the report is not gone.
-            outcome: outcome ?? .complete, readings: measurements.map { .measurement($0) },
+            outcome: outcome ?? .complete, readings: measurements.map { .measurement($0) } + uses.map { .use($0) },
             sweep: isWhole, next: interval.next(isRestless: hasMoved || isTight), nextWithin: interval.within)
     }
 

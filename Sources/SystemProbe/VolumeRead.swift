@@ -14,15 +14,21 @@ struct VolumeRead: DeviceRead {
     var device: String
     var type: String
     var points: [String]
+    /// The way to one of them leads over a file system that may wait for a server.
+    var isBehindServer = false
 
     /// These give their space from counters in memory. The others may wait for a transaction, and that for a disk.
-    var mayHang: Bool { !["ext2", "ext3", "ext4", "tmpfs", "ramfs"].contains(type) }
+    var mayHang: Bool { isBehindServer || !["ext2", "ext3", "ext4", "tmpfs", "ramfs"].contains(type) }
 
     /// One for each device that these are on.
-    static func of(_ mounts: [Mount]) -> [VolumeRead] {
+    static func of(_ mounts: [Mount], in table: MountTable) -> [VolumeRead] {
         Dictionary(grouping: mounts) { mount in
             mount.type == "zfs" ? "The pool \(mount.source.prefix { $0 != "/" })" : "\(mount.source) (\(mount.device))"
-        }.map { VolumeRead(device: $0.key, type: $0.value[0].type, points: $0.value.map(\.point)) }
+        }.map { device, mounts in
+            VolumeRead(
+                device: device, type: mounts[0].type, points: mounts.map(\.point),
+                isBehindServer: !mounts.allSatisfy { FileSystemKind.canBeAsked($0, in: table) })
+        }
     }
 
     /// In the order of `points`.

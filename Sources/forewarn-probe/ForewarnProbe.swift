@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import MemoryProbe
 internal import NICProbe
 internal import ProbeRuntime
 internal import SensorProbe
@@ -17,7 +18,7 @@ struct ForewarnProbe: AsyncParsableCommand {
         let arguments = CommandLine.arguments.dropFirst()
         guard arguments.first == DeviceIsolation.command else { return await main(nil) }
         // Past the parser, which costs more than the read.
-        let kinds = SensorSense.reads + NICSense.reads + SystemSense.reads
+        let kinds = SensorSense.reads + NICSense.reads + SystemSense.reads + MemorySense.reads
         exit(withError: ExitCode(DeviceIsolation.serve(Array(arguments.dropFirst()), kinds: kinds)))
     }
 }

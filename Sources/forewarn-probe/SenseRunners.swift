@@ -49,7 +49,7 @@ extension AgentConfiguration.Configuration {
         var configuration = MemoryConfiguration()
         configuration.longest = senses.memory.interval
         configuration.shortest = min(configuration.shortest, configuration.longest)
-        return runner(MemorySense(configuration), senses.memory)
+        return runner(MemorySense(configuration, isolation: isolation(senses.memory)), senses.memory)
     }
 
     func systemRunner() -> SenseRunner {

@@ -22,6 +22,20 @@ extension DiskSenseTests {
         #expect(sweeps >= 12, "in two hours")
     }
 
+    @Test func aDriveThatIsSlowGetsAllItsTimeNowAndThen() async throws {
+        let fixture = try server()
+        let (reader, clock) = (FakeReader(), HandClock())
+        reader.set("serial-SDA", .silent(isStuck: false))
+        let sense = sense(fixture, reader, clock: clock)
+        _ = await sense.read(.sweep)
+        for _ in 0..<6 {
+            clock.advance(60)
+            _ = await sense.read(.due)
+        }
+        let deadlines = reader.calls.filter { $0.device == "serial-SDA" }.map(\.deadline)
+        #expect(deadlines == [20, 5, 5, 20, 5, 5, 20].map { .seconds($0) })
+    }
+
     /// A link reset takes a drive away and gives it back under another name: the mount still stands on what went.
     @Test func aDriveThatComesBackUnderAnotherNameIsStillLostToItsMount() async throws {
         let fixture = try FixtureTree()

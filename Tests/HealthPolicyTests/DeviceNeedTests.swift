@@ -126,6 +126,27 @@ import Testing
         #expect(bench.pass().health == .yellow)
     }
 
+    @Test func aBridgeThatAGuestKeepsUpIsNoSecondLink() {
+        var bench = Bench(book: .standard)
+        let service = Carried(kind: .service, name: "br0")
+        bench.find(
+            Measurement(component: Component(kind: .nic, id: "eth0", name: "eth0"), states: [.carrierLost]),
+            Measurement(component: Component(kind: .nic, id: "br0", name: "br0"), states: [.carrierUp]))
+        bench.use("eth0", kind: .nic, [Carried(kind: .bridge, name: "br0"), service])
+        bench.use("br0", kind: .nic, [service])
+        #expect(bench.passes(6).health == .red)
+    }
+
+    @Test(arguments: [(["/mnt/a"], NodeHealth.green), (["/mnt/a", "/data"], .red)])
+    func aFileSystemWithoutADriveIsNeededByWhereItIsMounted(points: [String], health: NodeHealth) {
+        var bench = Bench(book: .standard)
+        bench.assessor.workloadUses(WorkloadPaths(named: ["/data"]))
+        let component = Component(kind: .fileSystem, id: "/mnt/a", name: "/mnt/a")
+        bench.find(Measurement(component: component, states: [.remountedReadOnly]))
+        bench.use("/mnt/a", kind: .fileSystem, points.map { Carried(kind: .mount, name: $0) })
+        #expect(bench.passes(6).health == health)
+    }
+
     @Test func theClustersAddressNamesTheLinkOfTheService() {
         func health(lost: [UInt8], other: [UInt8], named: String? = nil) -> NodeHealth {
             var bench = Bench(book: .standard)

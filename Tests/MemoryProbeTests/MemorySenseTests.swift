@@ -3,6 +3,7 @@ import HealthModel
 import HealthTestKit
 import LinuxAccess
 import ProbeRuntime
+import Synchronization
 import Testing
 
 @testable import MemoryProbe
@@ -80,5 +81,28 @@ import Testing
         #expect(
             result.measurements.contains { $0.component.kind == .memory && $0.component.id.hasPrefix("mc") }
                 == controllers.contains { $0.hasPrefix("mc") })
+    }
+
+    /// The built program reads, until the disk below the record hangs.
+    @Test func aRecordThatHangsHidesNoCounterAndLosesNoRow() async throws {
+        let tree = try MemoryTree()
+        try tree.controller(0, corrected: 0, uncorrected: 3)
+        let writer = try RasRecordTests.Writer(tree)
+        try writer.event("Corrected", 2, "A1")
+        let program = try BuiltProgram.path("forewarn-probe")
+        let hangs = Mutex(false)
+        let reader = OwnProgramReader { arguments, deadline, _ in
+            guard !hangs.withLock({ $0 }) else { return (.silent(isStuck: false), "") }
+            return await ChildProcess.runWithComplaint(program, arguments, deadline: deadline)
+        }
+        let sense = MemorySense(tree.configuration, isolation: DeviceIsolation(reader: reader, deadline: .seconds(60)))
+        #expect(await sense.read(.sweep).measurements.last?[.recordedCorrectedErrors] == 2)
+        hangs.withLock { $0 = true }
+        let result = await sense.read(.due)
+        #expect(result.measurements.first?[.uncorrectedErrors] == 3)
+        #expect(result.measurements.last?.condition == .silent)
+        hangs.withLock { $0 = false }
+        try writer.event("Corrected", 5, "A1")
+        #expect(await sense.read(.due).measurements.last?[.recordedCorrectedErrors] == 7)
     }
 }

@@ -41,6 +41,15 @@ import Testing
         }
     }
 
+    /// Hands what was read from one look to the next, as the sense does.
+    final class Reader {
+        private var record: RasRecord
+
+        init(_ path: String) { record = RasRecord(path: path) }
+
+        func read() -> Measurement? { record.read() }
+    }
+
     @Test func itCountsOnFromTheLastRowItSaw() throws {
         let tree = try MemoryTree()
         let writer = try Writer(tree)
@@ -48,7 +57,7 @@ import Testing
         try writer.event("Uncorrected", 1, "DIMM_B1")
         try writer.run(
             "INSERT INTO aer_event (timestamp) VALUES ('x'); INSERT INTO mce_record (timestamp) VALUES ('y')")
-        let record = RasRecord(path: writer.path)
+        let record = Reader(writer.path)
         let first = try #require(record.read())
         #expect(first.component.id == "rasdaemon" && first.condition == .answered)
         #expect(first[.recordedCorrectedErrors] == 3 && first[.recordedUncorrectedErrors] == 1)
@@ -70,7 +79,7 @@ import Testing
         let writer = try Writer(tree)
         try writer.event("Corrected", 3, "A")
         try writer.event("Corrected", 3, "A")
-        let record = RasRecord(path: writer.path)
+        let record = Reader(writer.path)
         #expect(record.read()?[.recordedCorrectedErrors] == 6)
         try writer.run("DELETE FROM mc_event")
         try writer.event("Corrected", 1, "A")
@@ -86,7 +95,7 @@ import Testing
         let tree = try MemoryTree()
         let writer = try Writer(tree, "PRAGMA journal_mode=WAL; PRAGMA wal_autocheckpoint=0;" + Self.schema)
         try writer.event("Corrected", 3, "A")
-        let record = RasRecord(path: writer.path)
+        let record = Reader(writer.path)
         #expect(record.read()?[.recordedCorrectedErrors] == 3)
         try writer.event("Corrected", 1, "A")
         #expect(record.read()?[.recordedCorrectedErrors] == 4)
@@ -95,7 +104,7 @@ import Testing
     @Test func aLockedRecordIsSilentAndReadLater() throws {
         let tree = try MemoryTree()
         let writer = try Writer(tree)
-        let record = RasRecord(path: writer.path)
+        let record = Reader(writer.path)
         try writer.run("BEGIN EXCLUSIVE")
         let locked = try #require(record.read())
         #expect(locked.condition == .silent && locked.quantities.isEmpty)
@@ -113,13 +122,13 @@ import Testing
             Array("SQLite format 3\u{0}".utf8) + [UInt8](repeating: 0xFF, count: 4080),
         ] {
             try tree.tree.write(bytes, to: "ras.db")
-            let measurement = try #require(RasRecord(path: path).read())
+            let measurement = try #require(Reader(path).read())
             #expect(measurement.condition == .garbled && measurement.quantities.isEmpty)
             #expect(measurement.message?.contains(path) == true)
         }
         // An empty file is an empty database to SQLite, but none of rasdaemon's.
         try tree.tree.write("", to: "ras.db")
-        #expect(RasRecord(path: path).read()?.condition == .garbled)
+        #expect(Reader(path).read()?.condition == .garbled)
     }
 
     @Test func aForeignDatabaseIsASentence() throws {
@@ -129,7 +138,7 @@ import Testing
         ] {
             let tree = try MemoryTree()
             let writer = try Writer(tree, statements)
-            let measurement = try #require(RasRecord(path: writer.path).read())
+            let measurement = try #require(Reader(writer.path).read())
             #expect(measurement.condition == .garbled && measurement.quantities.isEmpty, "\(statements)")
         }
     }
@@ -137,7 +146,8 @@ import Testing
     @Test func aDirectoryInItsPlaceIsASentence() throws {
         let tree = try MemoryTree()
         try tree.tree.write("x", to: "ras.db/x")
-        #expect(RasRecord(path: "\(tree.tree.root)/ras.db").read()?.condition == .garbled)
+        #expect(
+            Reader("\(tree.tree.root)/ras.db").read()?.condition == .garbled)
     }
 
     @Test func columnsOfTheWrongKindCountAsOneEvent() throws {
@@ -149,7 +159,7 @@ import Testing
             INSERT INTO mc_event (err_count, err_type, label) VALUES (-5, 'Corrected', NULL);
             INSERT INTO mc_event (err_count, err_type, label) VALUES (9223372036854775807, NULL, '');
             """)
-        let measurement = try #require(RasRecord(path: writer.path).read())
+        let measurement = try #require(Reader(writer.path).read())
         #expect(measurement[.recordedCorrectedErrors] == 2)
         #expect(
             measurement[.recordedUncorrectedErrors] == Double(1 << 32), "bounded, and an unknown type is no good news")
@@ -169,13 +179,13 @@ import Testing
                 var damaged = whole
                 for place in offset..<min(offset + 64, damaged.count) { damaged[place] = filler }
                 try tree.tree.write(damaged, to: "damaged.db")
-                let measurement = RasRecord(path: "\(tree.tree.root)/damaged.db").read()
+                let measurement = Reader("\(tree.tree.root)/damaged.db").read()
                 #expect(measurement?.condition == .answered || measurement?.message != nil)
             }
         }
         for count in stride(from: 0, to: whole.count, by: 777) {
             try tree.tree.write(Array(whole[..<count]), to: "cut.db")
-            _ = RasRecord(path: "\(tree.tree.root)/cut.db").read()
+            _ = Reader("\(tree.tree.root)/cut.db").read()
         }
     }
 
@@ -187,7 +197,7 @@ import Testing
             WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < \(RasRecord.rowsALook + 10))
             INSERT INTO mc_event (err_count, err_type, label) SELECT 1, 'Corrected', 'A' FROM n
             """)
-        let record = RasRecord(path: writer.path)
+        let record = Reader(writer.path)
         let first = try #require(record.read())
         #expect(first.condition == .unsupported && first.quantities.isEmpty)
         #expect(record.read()?[.recordedCorrectedErrors] == Double(RasRecord.rowsALook + 10))

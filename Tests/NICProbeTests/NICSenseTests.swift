@@ -199,6 +199,8 @@ import Testing
         }
         let result = await Self.sense(kernel, service: ["wanted"]).read(.sweep)
         #expect(Self.measurement("off", in: result)?.states == [.administrativelyDown])
+        let named = await Self.sense(kernel, service: ["off"]).read(.sweep)
+        #expect(Self.measurement("off", in: named)?.states == [.administrativelyDown, .reportedWarning])
         #expect(Self.measurement("empty", in: result)?.states == [.unconnected])
         #expect(Self.measurement("lost", in: result)?.states == [.carrierLost])
         #expect(Self.measurement("wanted", in: result)?.states == [.carrierLost])

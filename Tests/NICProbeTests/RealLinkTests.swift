@@ -58,7 +58,7 @@ struct RealLinkTests {
         try await stage.space.command(["ip", "link", "set", "fw1", "up"])
         _ = try await Self.reading(of: "fw0", &stage) { $0.states == [.carrierUp] }
         try await stage.space.command(["ip", "link", "set", "fw0", "down"])
-        _ = try await Self.reading(of: "fw0", &stage) { $0.states == [.administrativelyDown] }
+        _ = try await Self.reading(of: "fw0", &stage) { $0.states == [.administrativelyDown, .reportedWarning] }
     }
 
     @Test func aRemovedLinkIsSaidToBeRemovedAndWhatItCarried() async throws {

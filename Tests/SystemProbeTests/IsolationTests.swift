@@ -43,4 +43,23 @@ import Testing
         #expect(await sense.read(.devices(["mounts"])).measurement("/")?[.spaceFree] != nil)
         #expect(started.withLock { $0 } == 0, "nothing is newly mounted")
     }
+
+    @Test(arguments: ["/share", "/share/below"])
+    func aServerIsAskedWhereTheWorkloadWritesAndNowhereElse(path: String) async throws {
+        let tree = try SystemTree()
+        try tree.mounts([
+            "22 1 8:1 / / rw - ext4 /dev/sda1 rw", "23 22 0:50 / /share rw - nfs4 filer:/a rw",
+            "24 22 0:51 / /other rw - nfs4 filer:/b rw", "25 23 8:17 / /share/below rw - ext4 /dev/sdb1 rw",
+        ])
+        let asked = Mutex(0)
+        let reader = OwnProgramReader { _, _, _ in
+            asked.withLock { $0 += 1 }
+            return (.silent(isStuck: false), "")
+        }
+        var configuration = tree.configuration
+        configuration.writes = [path]
+        let sense = SystemSense(configuration, isolation: DeviceIsolation(reader: reader, deadline: .seconds(60)))
+        #expect(await sense.read(.sweep).measurements.filter { $0.condition == .silent }.map(\.component.id) == [path])
+        #expect(asked.withLock { $0 } == 1)
+    }
 }

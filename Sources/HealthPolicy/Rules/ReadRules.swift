@@ -29,9 +29,10 @@ enum ReadRules {
         MeasurementRule(
             Rule(
                 id: "read.partly-garbled", trigger: .derived, severity: .advisory,
-                advice: "See with forewarn-probe disk --once --pretty which part it is, and ask the vendor's tool.",
+                advice:
+                    "See with forewarn-probe disk (or sensors) --once --pretty which part it is, and ask the vendor's tool.",
                 source: "docs/probe-protocol.md: state partly-garbled", family: family, rank: 1),
-            kinds: [.drive], when: .says(.partlyGarbled)),
+            kinds: [.drive, .temperature, .fan, .voltage, .current, .power, .humidity], when: .says(.partlyGarbled)),
         row(
             "read.refused", .refused, .advisory,
             advice: "Give the probe the right that its message names, or leave this device out in the configuration.",

@@ -1,0 +1,34 @@
+import HealthModel
+import ProbeRuntime
+import Testing
+
+@testable import SystemProbe
+
+/// File systems of which the disk sense cannot tell who needs them.
+@Suite struct DrivelessFileSystemTests {
+    private func remounted(_ type: String, _ source: String) async throws -> SenseResult {
+        let tree = try SystemTree()
+        let sense = tree.sense()
+        func mount(_ options: String) throws {
+            try tree.mounts([
+                "22 1 8:1 / / rw - ext4 /dev/sda1 rw", "23 22 0:50 / /mnt/a rw - \(type) \(source) \(options)",
+                "24 22 0:50 /db /data rw - \(type) \(source) \(options)",
+            ])
+        }
+        try mount("rw")
+        _ = await sense.read(.sweep)
+        try mount("ro")
+        return await sense.read(.sweep)
+    }
+
+    @Test(arguments: [("/dev/loop3", ["/mnt/a", "/data"]), ("/dev/sdb", [])])
+    func oneInTroubleSaysEverywhereItIsMounted(source: String, points: [String]) async throws {
+        let result = try await remounted("btrfs", source)
+        let carried = result.readings.flatMap { if case .use(let use) = $0 { use.carries } else { [Carried]() } }
+        #expect(carried == points.map { Carried(kind: .mount, name: $0) })
+    }
+
+    @Test func zfsBecomesReadOnlyByAPersonsHandAlone() async throws {
+        #expect(try await remounted("zfs", "tank/a").measurement("/mnt/a")?.states == [.madeReadOnly])
+    }
+}
