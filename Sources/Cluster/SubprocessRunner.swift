@@ -35,11 +35,7 @@ package final class SubprocessRunner: CommandRunner {
         self.outputLimit = outputLimit
         self.abandonGrace = abandonGrace
         // Nothing is inherited: CIB_file, CIB_shadow or a PCMK_ variable would change what the commands speak to.
-        // They link GnuTLS and use it for remote nodes alone, where they start it themselves; its start when it is loaded is a
-        // twentieth of a command's time (the GnuTLS manual, "Debugging and auditing").
-        environment = .custom([
-            "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": home, "LC_ALL": "C", "GNUTLS_NO_IMPLICIT_INIT": "1",
-        ])
+        environment = .custom(["PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": home, "LC_ALL": "C"])
     }
 
     /// Children that could not be killed since the start of this process.

@@ -101,11 +101,14 @@ package struct SCSIReport: DriveReport, Equatable, Sendable {
     }
 
     private var absurd: String? {
-        CounterTrouble.absurd([
-            ("grown defects", grownDefects), ("uncorrected reads", uncorrectedReads),
-            ("uncorrected writes", uncorrectedWrites), ("uncorrected verifies", uncorrectedVerifies),
-            ("percentage used", percentageUsed), ("power on hours", powerOnHours), ("pending defects", pendingDefects),
-        ])
+        // Defects are counted in 32 bits, and all of them set is no count.
+        CounterTrouble.absurd(
+            [("grown defects", grownDefects), ("pending defects", pendingDefects)], limit: 0x1p32 - 2)
+            ?? CounterTrouble.absurd([
+                ("uncorrected reads", uncorrectedReads), ("uncorrected writes", uncorrectedWrites),
+                ("uncorrected verifies", uncorrectedVerifies), ("percentage used", percentageUsed),
+                ("power on hours", powerOnHours),
+            ])
     }
 
     /// A verdict alone is not enough: a drive whose counters nobody read is not known to be well.

@@ -187,7 +187,8 @@ extension SmartctlJSON {
         // 0 with a trip point of 0 is a drive that gives neither.
         report.tripTemperature = tree["temperature", "drive_trip"]?.number.flatMap { $0 > 0 ? $0 : nil }
         report.take(celsius: tree["temperature", "current"]?.number.flatMap { $0 > 0 ? $0 : nil })
-        report.grownDefects = tree["scsi_grown_defect_list"]?.number
+        report.grownDefects =
+            (tree["scsi_grown_defect_list"] ?? tree["scsi_format_status", "total_new_block_since_format"])?.number
         report.pendingDefects = tree["scsi_pending_defects", "count"]?.number
         let log = tree["scsi_error_counter_log"]
         report.uncorrectedReads = log?["read", "total_uncorrected_errors"]?.number
@@ -195,6 +196,7 @@ extension SmartctlJSON {
         report.uncorrectedVerifies = log?["verify", "total_uncorrected_errors"]?.number
         let counters: [(String, JSONTree?)] = [
             ("grown defects", tree["scsi_grown_defect_list"]),
+            ("pending defects", tree["scsi_pending_defects", "count"]),
             ("uncorrected reads", log?["read", "total_uncorrected_errors"]),
             ("uncorrected writes", log?["write", "total_uncorrected_errors"]),
             ("uncorrected verifies", log?["verify", "total_uncorrected_errors"]),

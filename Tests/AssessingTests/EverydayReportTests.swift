@@ -20,6 +20,17 @@ import Testing
         ),
         (["EDAC MC1: 0 CE memory read error on CPU_SrcID#1_Chan#0_DIMM#0 (channel:0 slot:0)"], .warning),
         (["EDAC MC1: 0 UE memory read error on CPU_SrcID#1_Chan#0_DIMM#0 (channel:0 slot:0)"], .failing),
+        (["ata2.01: disabled", "ata2.00: configured for UDMA/133"], .failing),
+        (["device offline error, dev sdb, sector 2048 op 0x1:(WRITE) flags 0x800"], .failing),
+        (["EXT4-fs (nbd0): Remounting filesystem read-only"], .failing),
+        (["Bluetooth: adapter removed"], .healthy),
+        (["WARNING: Pool 'a' has been suspended.", "WARNING: Pool 'a' was suspended and is being resumed."], .warning),
+        (
+            [
+                "bond0: now running without any active interface!",
+                "bond0: (slave eno1): Enslaving as an active interface with an up link",
+            ], .healthy
+        ),
         (["ata3.00: configured for UDMA/133"], .healthy),
         (["ata3.00: disabled", "ata3.00: configured for UDMA/133"], .warning),
         (["ata3.00: disabled", "ata4.00: configured for UDMA/133"], .failing),
@@ -41,6 +52,14 @@ import Testing
                 ("OK", "The NIC Integrated 1 Port 1 network link is started."),
             ], .healthy
         ),
+        (
+            [
+                ("Critical", "The NIC in Slot 1 Port 2 network link is down."),
+                ("OK", "The NIC in Slot 1 Port 1 network link is started."),
+            ], .warning
+        ),
+        ([("Critical", "Network Adapter Link Down (Slot 0, Port 1)")], .warning),
+        ([("Critical", "Fault detected on drive 3."), ("OK", "Drive 3 is operating normally.")], .healthy),
         ([("Critical", "The watchdog timer reset the system.")], .warning),
         ([("Critical", "Login attempt alert for root from 10.0.0.1 using SSH.")], .healthy),
     ]
@@ -78,6 +97,14 @@ import Testing
                 + #""ReadingUnits":"Percent","Status":{"Health":"Critical","State":"Disabled"}}]}"#, .failing
         ),
         (sas + "Elements in grown defect list: 0\n  Pending defect count:120 Pending Defects: index\n", .failing),
+        (sas + "Elements in grown defect list: 0\n  Pending defect count:4294967295 Pending Defects\n", .unknown),
+        (sas + "Elements in grown defect list: 0\n  Pending defect count:many\n", .unknown),
+        (sas + "Current temperature = 85\nElements in grown defect list: 0\n", .warning),
+        (
+            #"  Pending defect count:{"json_format_version":[1,0],"smartctl":{"version":[7,2]},"#
+                + #""device":{"protocol":"SCSI"},"smart_status":{"passed":false},"scsi_grown_defect_list":0}"#, .failing
+        ),
+        ("NIC statistics:\n     rx_crc_errors: 0\n     rx_packets: 64", .unknown),
         (sas + "Total new blocks reassigned = 3000\n", .warning),
         ((sas + "Elements in grown defect list: 3000").split(separator: "\n").map { "    \($0)\n" }.joined(), .warning),
         ("NIC statistics:\n     tx_packets: 1000000\n     tx_errors: 500000\n", .warning),

@@ -23,6 +23,7 @@ import Testing
                  rx_crc_errors_phy: 0
                  rx_discards_phy: 991200
                  rx_out_of_buffer: 5000
+
             """),
         Variant(
             "ethtool, gigabit at 100", "ethtool", .warning,

@@ -49,7 +49,7 @@ import Testing
         let (result, _) = try await run("env | sort | grep -v '^_=' | grep -v '^PWD=' | grep -v '^SHLVL='")
         #expect(
             String(decoding: result.output, as: UTF8.self)
-                == "GNUTLS_NO_IMPLICIT_INIT=1\nHOME=/nonexistent/home\nLC_ALL=C\nPATH=/usr/sbin:/usr/bin:/sbin:/bin\n")
+                == "HOME=/nonexistent/home\nLC_ALL=C\nPATH=/usr/sbin:/usr/bin:/sbin:/bin\n")
     }
 
     @Test func reportsExitCodeAndFirstErrorLine() async throws {

@@ -12,7 +12,7 @@ extension SmartctlLines {
             names.lazy.compactMap { value($0).flatMap { SmartctlLines.leadingNumber($0) } }.first
         }
         // A trip point of 0 is a drive that gives none.
-        report.take(celsius: number("Current Drive Temperature"))
+        report.take(celsius: number("Current Drive Temperature", "Current temperature"))
         report.tripTemperature = number("Drive Trip Temperature").flatMap { $0 > 0 ? $0 : nil }
         report.grownDefects = number("Elements in grown defect list")
         if value("Elements in grown defect list") == nil { report.grownDefects = number("Total new blocks reassigned") }
@@ -25,6 +25,9 @@ extension SmartctlLines {
         report.selfTests = selfTests
         if report.grownDefects == nil, value("Elements in grown defect list") != nil {
             report.unreadable.append("grown defects")
+        }
+        if report.pendingDefects == nil, value("Pending defect count") != nil {
+            report.unreadable.append("pending defects")
         }
         for (name, count) in [
             ("read", report.uncorrectedReads), ("write", report.uncorrectedWrites),

@@ -11,7 +11,8 @@ struct UnruledEvents {
     static let rows: [UnruledEvents] = [
         UnruledEvents(
             words: [
-                "transition to ok", "transition to idle", "transition to running", "predictive failure deasserted",
+                "transition to ok", "transition to idle", "transition to running", "transition to on line",
+                "predictive failure deasserted",
                 "limit not exceeded", "performance met", "fully redundant", "full redundancy",
             ], state: .working),
         UnruledEvents(

@@ -13,9 +13,12 @@ enum KernelArrays {
             report.change(.array, "drbd \(name)", because: line) { $0.say(.arrayDegraded) }
             return
         }
-        // OpenZFS, module/zfs/zio.c: zio_suspend.
-        if line.has("has been suspended"), let pool = line.text.between("Pool '", "'") {
-            report.change(.array, "pool \(pool)", because: line) { $0.say(.arrayFailed) }
+        // OpenZFS, module/zfs/zio.c: zio_suspend, zio_resume.
+        if line.hasAny("has been suspended", "being resumed"), let pool = line.text.between("Pool '", "'") {
+            report.change(.array, "pool \(pool)", because: line) {
+                $0.unsay(.arrayFailed)
+                $0.say(line.has("being resumed") ? .reportedWarning : .arrayFailed)
+            }
             return
         }
         guard let name = arrayName(line) else { return }
@@ -80,7 +83,7 @@ enum KernelArrays {
                 ?? line.word(after: "on device ") ?? line.word(after: "on dev ") ?? line.word(after: "file data on ")
                 ?? line.word(after: "fsid="))?.split(whereSeparator: {
                     " :-,".contains($0)
-                }).first.map(String.init), !KernelDrives.isNoDrive(name)
+                }).first.map(String.init), !name.hasPrefix("loop")
         else { return }
         if line.hasAny(
             "remounting filesystem read-only", "forced readonly", "forced shutdown", "force_shutdown",

@@ -27,12 +27,13 @@ enum KernelDrives {
     }
 
     /// Media that come and go, and devices that no hardware stands behind.
-    static func isNoDrive(_ name: String) -> Bool {
+    private static func isNoDrive(_ name: String) -> Bool {
         ["fd", "sr", "loop", "zram", "nbd", "ram", "cdrom"].contains { name.hasPrefix($0) }
     }
 
     private static func block(_ line: KernelLine, into report: inout KernelLogReport) {
-        if line.hasAny("medium error", "i/o error", "critical target error", "critical nexus error"),
+        if line.hasAny(
+            "medium error", "i/o error", "critical target error", "critical nexus error", "device offline error"),
             let name = line.word(after: " dev ") ?? line.word(after: "on device "), !isNoDrive(name)
         {
             // A device that does not know a discard says so and is none the worse for it.
@@ -40,7 +41,7 @@ enum KernelDrives {
             let state: StateName =
                 line.hasAny("medium error", "lost async page write", "lost page write")
                 ? .kernelMediumError : .kernelTransportError
-            report.change(.drive, disk(name), because: line) { $0.say(state) }
+            report.change(.drive, disk(name), because: line) { $0.say(line.has("offline") ? .driveOffline : state) }
         }
     }
 
@@ -78,8 +79,12 @@ enum KernelDrives {
         {
             // Not a port, or a feature, that is disabled.
             report.change(.drive, port, because: line) { $0.say(.driveOffline) }
-            report.offlinePorts.insert(port)
-        } else if line.has("configured for "), report.offlinePorts.remove(port) != nil {
+            report.offlineDevices[port, default: []].insert(String(word))
+        } else if line.has("configured for "), let gone = report.offlineDevices[port] {
+            // A port may have two devices; what was said of the port itself ends with either.
+            let left = gone.subtracting([String(word), "\(port):"])
+            report.offlineDevices[port] = left.isEmpty ? nil : left
+            guard left.isEmpty else { return }
             // Exchanged, or back by itself: the log does not tell which.
             report.change(.drive, port, because: line) {
                 $0.unsay(.driveOffline)

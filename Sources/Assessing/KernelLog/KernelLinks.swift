@@ -51,7 +51,10 @@ enum KernelLinks {
     }
 
     private static func bond(_ line: KernelLine, into report: inout KernelLogReport) -> Bool {
-        guard line.hasAny("link status definitely", "without any active interface", "active interface up") else {
+        guard
+            line.hasAny(
+                "link status definitely", "without any active interface", "active interface up", "with an up link")
+        else {
             return false
         }
         let words = line.text.blankSeparated
@@ -75,7 +78,7 @@ enum KernelLinks {
             let isDown = !(report.downMembers[name] ?? []).isEmpty
             report.change(.nic, name, because: line) { bond in
                 if line.has("definitely down") { bond.count(.bondLinkFailures) }
-                if line.has("definitely up") { bond.unsay(.bondDown) }
+                if line.hasAny("definitely up", "with an up link") { bond.unsay(.bondDown) }
                 if isDown {
                     bond.say(.bondMemberDown)
                 } else {

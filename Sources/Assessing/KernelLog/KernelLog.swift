@@ -112,7 +112,7 @@ struct KernelLine {
         "compromised", "administrator", "ipmievd", "hpasm", "amsd", "emask", "dpc:", "aer:", "machine check", "killing",
         "fault", "operational", "pcie link", "crash dump", "assert", "parity", "not responding", "crit)", "warn)",
         "/dead)", "bit set", "recovery mode", "resetting", "failing path", "reinstating path", "pciehp",
-        "loop up", "loop down", "mcgstatus", "configured for",
+        "loop up", "loop down", "mcgstatus", "configured for", "being resumed",
     ]
 
     func has(_ words: String) -> Bool { lowered.has(words) }
@@ -149,8 +149,8 @@ struct KernelLogReport {
     private var parts = ControllerReport()
     /// Members of a bond that are down now.
     var downMembers: [String: Set<String>] = [:]
-    /// ATA ports whose drive is gone now.
-    var offlinePorts: Set<String> = []
+    /// ATA devices that are gone now ("ata2.01:"), by port.
+    var offlineDevices: [String: Set<String>] = [:]
 
     mutating func change(
         _ kind: ComponentKind, _ id: String, name: String? = nil, because line: KernelLine,

@@ -136,7 +136,7 @@ extension KernelSign {
             ["be2net", "error detected in the"], ["be2net", "ue: ", "bit set"]),
         row(
             .link, .deviceFailed, "drivers/net/ethernet/chelsio/cxgb4/t4_hw.c, intel/i40e/i40e_main.c, ixgbe, igb",
-            ["encountered fatal error, adapter stopped"], ["i40e", "recovery mode"], ["adapter removed"],
+            ["encountered fatal error, adapter stopped"], ["i40e", "recovery mode"], ["adapter removed", "ixgbe"],
             ["firmware fatal error"], ["fw fatal"], ["pcie link lost"]),
         row(
             .link, .reportedWarning, "drivers/net/ethernet/intel/ice/ice_main.c: ice_handle_mdd_event, PFINT_OICR",

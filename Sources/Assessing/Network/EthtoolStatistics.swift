@@ -40,8 +40,7 @@ package enum EthtoolStatistics: ForeignFormat {
         link.say(.working)
         link.addErrorShares()
         // The counter of a queue has a colon within its name.
-        let lacksNumber = document.unfinishedLine?.cutAtLastColon.map { $0.value.leadingNumber == nil } ?? false
-        let isCut = document.endsBeforeAValue || lacksNumber
+        let isCut = document.unfinishedLine != nil
         return [.measurement(link)] + doubts.readings + Doubts.readings(of: document, isCut: isCut)
     }
 

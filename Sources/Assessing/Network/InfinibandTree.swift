@@ -87,10 +87,10 @@ package enum InfinibandTree: ForeignFormat {
 
 extension Measurement {
     /// Derived where the number of frames is known: on a busy link a count says little by itself.
-    mutating func addErrorShares() {
+    mutating func addErrorShares(isSoftware: Bool = false) {
         // A tunnel counts an error for each packet to a peer that is away.
         if let errors = self[.transmitErrors], let packets = self[.transmittedPackets], packets >= 1,
-            !LinkNames.isVirtual(component.id)
+            !isSoftware, !LinkNames.isVirtual(component.id)
         {
             add(.transmitErrorShare, errors / packets * 1_000_000)
         }

@@ -66,7 +66,8 @@ package enum LinkStatisticsJSON: JSONFormat {
             if let value, value != .null, value.number == nil { doubts.add("its counter \(name) holds no number") }
             measurement.add(quantity, doubts.counter(value?.number, named: name), kind: .counter)
         }
-        measurement.addErrorShares()
+        measurement.addErrorShares(
+            isSoftware: link["linkinfo"]?["info_kind"] != nil || link["link_type"]?.text ?? "ether" != "ether")
         return [.measurement(measurement)] + doubts.readings
     }
 }

@@ -10,6 +10,9 @@ package enum SavedText {
         if let text = utf16(document.bytes) { plain.bytes = text }
         guard plain.isText else { return document }
         if plain.bytes.starts(with: [0xEF, 0xBB, 0xBF]) { plain.bytes.removeFirst(3) }
+        // smartctl before 7.3 prints this before the JSON of some SAS drives.
+        let stray = "  Pending defect count:".utf8
+        if plain.bytes.starts(with: Array(stray) + [UInt8(ascii: "{")]) { plain.bytes.removeFirst(stray.count) }
         if plain.bytes.contains(escape) { plain.bytes = withoutEscapes(plain.bytes) }
         if plain.bytes.contains(0x0D) { plain.bytes = withoutReturns(plain.bytes) }
         plain.bytes = withoutPrompts(plain.bytes)

@@ -96,7 +96,7 @@ struct SeverityLog {
                 unread.add("\(entry.severity) \(entry.message)")
             }
             let component = component(of: entry)
-            let key = "\(component.kind.rawValue)/\(component.id)"
+            let key = "\(component.kind.rawValue)/\(component.id.lowercased())"
             if entry.isOver {
                 // It ends what it names, or all of a part that is normal again; an uncorrectable error is not undone.
                 let names = entry.isDeassertion || entry.message.lowercased().has("deassert")
@@ -107,6 +107,9 @@ struct SeverityLog {
             guard let state = state(of: entry) else {
                 // "The power supplies are redundant" ends what was said of them before.
                 if entry.isGoodNews { parts[key]?.events.removeAll { $0.state != .uncorrectedEvent } }
+                if let loss = entry.endedLinkLoss {
+                    parts[key]?.events.removeAll { $0.what == SeverityLog.event(loss) }
+                }
                 continue
             }
             parts[key, default: Part(component: component)].events.append(
@@ -161,7 +164,8 @@ struct SeverityLog {
             .contains(severity)
         let kind = component(of: entry).kind
         // A lid that was opened is no news of the hardware, as in the SEL; nor is who tried to log in.
-        guard kind != .intrusion, !text.hasAny(["login attempt", "unable to log in", "login fail"]) else { return nil }
+        guard kind != .intrusion, !text.hasAny(["login attempt", "unable to log in", "login fail", "security state"])
+        else { return nil }
         let isMemory = kind == .memory
         guard isBad else { return SeverityLog.graveState(text, isMemory: isMemory) }
         if isMemory, text.hasAny(["uncorrectable", "multi-bit", "multi bit"]) { return .uncorrectedEvent }
@@ -172,7 +176,7 @@ struct SeverityLog {
             // The loss of one of several is no loss of function, whatever the severity says.
             let isLoss = text.hasAny(["redundan", "power supply", "psu", "fan "]) && !text.has("insufficient")
             // The cause may be a switch, or software.
-            let isOutside = text.hasAny(["link is down", "links are down", "watchdog"])
+            let isOutside = text.hasAny(["link is down", "links are down", "link down", "link failure", "watchdog"])
             return isLoss || isOutside ? .reportedWarning : .reportedCritical
         default: return .reportedWarning
         }
@@ -214,10 +218,20 @@ struct SeverityLog {
 }
 
 extension SeverityLog.Line {
+    /// Of an entry that says that a link is back: the words in which the loss of that same link is told.
+    fileprivate var endedLinkLoss: String? {
+        let text = message.lowercased()
+        let words = [
+            ("at least one link is up", "all links are down"), ("link is started", "link is down"),
+            ("link is up", "link is down"), ("link up", "link down"),
+        ]
+        return words.lazy.compactMap { back, lost in text.cut(at: back).map { "\($0.before)\(lost)\($0.after)" } }.first
+    }
+
     fileprivate var isGoodNews: Bool {
         message.lowercased().hasAny([
             "redundant", "restored", "normal", "ok", "back in range", "within range", "operating properly",
-            " is installed", "link is started", "link is up",
+            " is installed",
         ])
     }
 }

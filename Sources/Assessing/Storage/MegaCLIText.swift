@@ -19,8 +19,8 @@ package enum MegaCLIText: ForeignFormat {
         guard !readings.isEmpty else { throw ForeignFormatError("\(document.name) names no drive, volume or battery.") }
         var doubts = Doubts(about: Component(.other, id: document.name))
         if let sentence = reader.cut { doubts.add(sentence) }
-        if document.endsBeforeAValue { doubts.add("it ends in the middle of a line") }
-        return readings + doubts.readings
+        let isCut = document.unfinishedLine?.hasPrefix("Exit Code") == false
+        return readings + doubts.readings + Doubts.readings(of: document, isCut: isCut)
     }
 
     private struct Reader {

@@ -19,7 +19,8 @@ package enum SSACLIText: ForeignFormat {
         guard !readings.isEmpty else {
             throw ForeignFormatError("\(document.name) names no drive, array or controller.")
         }
-        return readings + Doubts.readings(of: document, isCut: document.endsBeforeAValue && !reader.lastIsPart)
+        let isOpen = document.unfinishedLine?.hasSuffix(": OK") == false
+        return readings + Doubts.readings(of: document, isCut: isOpen && !reader.lastIsPart)
     }
 
     /// "Smart Array P440ar in Slot 0 (Embedded)", "HPE Smart Array E208i-a SR Gen10 in Slot 12".

@@ -34,7 +34,13 @@ enum DriveRules {
             warns: true, advice: "Check airflow and fans at this drive.",
             source: "NVM Express base specification: WCTEMP; the drive's own limit"),
         row(
-            "drive.too-hot", .degraded, .beyond(.temperature, .upperCritical), family: "drive.temperature", rank: 2,
+            "drive.too-hot", .degraded,
+            // smartctl -x leaves out the limit of a SAS drive; none is made for more than 85 celsius (data sheets).
+            .any([
+                .beyond(.temperature, .upperCritical),
+                .inFile(.all([.identity("transport", contains: "SCSI"), .atLeast(.temperature, 85)])),
+            ]),
+            family: "drive.temperature", rank: 2,
             advice: "Restore the cooling of this drive at once; it is beyond its own limit.",
             source: "NVM Express base specification: CCTEMP; SPC-4, temperature log page 0Dh: reference temperature"),
     ]
