@@ -138,18 +138,18 @@ enum ReportLine {
     static func decode(_ line: [UInt8]) -> Result<ProbeReport, Refusal> {
         struct Schema: Decodable { var schema: String }
         let data = Data(line)
-        guard let schema = (try? JSONDecoder().decode(Schema.self, from: data))?.schema else {
+        let report = try? JSONDecoder().decode(ProbeReport.self, from: data)
+        guard let schema = report?.schema ?? (try? JSONDecoder().decode(Schema.self, from: data))?.schema else {
             return .failure(Refusal(why: "it is no JSON object with a schema"))
         }
         guard major(of: schema) == major(of: ProbeReport.currentSchema) else {
             let found = Printable.clean(schema, limit: 64)
             return .failure(Refusal(why: "its schema is \(found), this daemon reads \(ProbeReport.currentSchema)"))
         }
-        do {
-            return .success(try JSONDecoder().decode(ProbeReport.self, from: data))
-        } catch {
+        guard let report else {
             return .failure(Refusal(why: "it does not hold what \(ProbeReport.currentSchema) promises"))
         }
+        return .success(report)
     }
 
     /// "forewarn.probe/1.2" is "forewarn.probe/1".

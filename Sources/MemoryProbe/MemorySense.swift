@@ -18,6 +18,7 @@ package actor MemorySense: Sense {
     private let checks: MachineChecks
     private let isolation: DeviceIsolation?
     private var record: RasRecord?
+    private var hasRecord = false
     private var looksWithoutRecord = 0
     private static let looksPerSearch = 10
     private var devices: [PCIErrors.Device]?
@@ -75,10 +76,12 @@ package actor MemorySense: Sense {
         case .success(let answer):
             self.record = answer.record
             looksWithoutRecord = answer.measurement == nil && isolation != nil ? 1 : 0
+            hasRecord = answer.measurement != nil
             return answer.measurement
         case .failure(let silence):
             looksWithoutRecord = 0
-            return record.failed(.silent, silence.sentence)
+            // What never was there must not go missing afterwards.
+            return hasRecord ? record.failed(.silent, silence.sentence) : nil
         }
     }
 

@@ -72,12 +72,17 @@ struct LinkMeasurement {
     }
 
     /// So looks a link that never came up at boot, too. Of a member its bond speaks.
-    private var isShutInUse: Bool { !link.isAdministrativelyUp && link.bondMember == nil && topology.hasRole(link) }
+    private var isShutInUse: Bool { !link.isAdministrativelyUp && link.bondMember == nil && isInUse }
+
+    /// Which link has the cluster's address is known to the daemon alone: it is one of those that were given an address.
+    private var isInUse: Bool {
+        topology.hasRole(link) || ([link] + topology.uppers(of: link)).contains(where: topology.hasGivenAddress)
+    }
 
     /// It has carrier and passes nothing, where something is to run over it: it waits for 802.1X, or for the end of a test
     /// (Documentation/networking/operstates.rst).
     private var isHeldBack: Bool {
-        link.hasCarrier && [.dormant, .testing].contains(link.operationalState) && topology.hasRole(link)
+        link.hasCarrier && [.dormant, .testing].contains(link.operationalState) && isInUse
     }
 
     /// Whether carrier is missed: it was there since the driver started, or something is to run over this link. A port that

@@ -59,7 +59,9 @@ struct FileSystems {
         for mount in wanted where !mount.isReadOnly { seenWritable.insert(mount.key) }
         let problem =
             missing.isEmpty ? nil : "No file system is mounted at or above \(missing.joined(separator: ", "))."
-        return (measurements, zip(wanted, measurements).compactMap { Self.use(of: $0, $1, in: table) }, problem)
+        let pools = PoolState.read(in: table, proc: configuration.proc)
+        let uses = zip(wanted, measurements).compactMap { Self.use(of: $0, $1, in: table) }
+        return (measurements + pools.map(\.measurement), uses + pools.compactMap(\.use), problem)
     }
 
     /// Everywhere it is mounted, for one that no drive is known to carry: of the others the disk sense tells.
@@ -67,10 +69,7 @@ struct FileSystems {
         guard !measurement.states.isEmpty,
             mount.type == "zfs" || ["/dev/loop", "/dev/nbd", "/dev/rbd"].contains(where: mount.source.hasPrefix)
         else { return nil }
-        let points = table.mounts.filter { $0.device == mount.device }.map { Printable.clean($0.point, limit: 128) }
-        // A report is bounded, and a part of the list would be a wrong one.
-        guard points.count <= 32 else { return nil }
-        return DeviceUse(component: measurement.component, carries: points.map { Carried(kind: .mount, name: $0) })
+        return DeviceUse(component: measurement.component, mountedAt: table.mounts.filter { $0.device == mount.device })
     }
 
     /// - Returns: by mount point.

@@ -90,13 +90,15 @@ import Testing
         let writer = try RasRecordTests.Writer(tree)
         try writer.event("Corrected", 2, "A1")
         let program = try BuiltProgram.path("forewarn-probe")
-        let hangs = Mutex(false)
+        let hangs = Mutex(true)
         let reader = OwnProgramReader { arguments, deadline, _ in
             guard !hangs.withLock({ $0 }) else { return (.silent(isStuck: false), "") }
             return await ChildProcess.runWithComplaint(program, arguments, deadline: deadline)
         }
         let sense = MemorySense(tree.configuration, isolation: DeviceIsolation(reader: reader, deadline: .seconds(60)))
-        #expect(await sense.read(.sweep).measurements.last?[.recordedCorrectedErrors] == 2)
+        #expect(await sense.read(.sweep).measurements.map(\.component.id) == ["mc0"], "none is known to be there")
+        hangs.withLock { $0 = false }
+        #expect(await sense.read(.due).measurements.last?[.recordedCorrectedErrors] == 2)
         hangs.withLock { $0 = true }
         let result = await sense.read(.due)
         #expect(result.measurements.first?[.uncorrectedErrors] == 3)

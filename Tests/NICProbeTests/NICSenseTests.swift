@@ -200,7 +200,11 @@ import Testing
         let result = await Self.sense(kernel, service: ["wanted"]).read(.sweep)
         #expect(Self.measurement("off", in: result)?.states == [.administrativelyDown])
         let named = await Self.sense(kernel, service: ["off"]).read(.sweep)
-        #expect(Self.measurement("off", in: named)?.states == [.administrativelyDown, .reportedWarning])
+        // With an address it may be that of the service.
+        kernel.change { $0.addresses.append(Frame.address(2, [192, 168, 7, 1])) }
+        for used in [named, await Self.sense(kernel).read(.sweep)] {
+            #expect(Self.measurement("off", in: used)?.states == [.administrativelyDown, .reportedWarning])
+        }
         #expect(Self.measurement("empty", in: result)?.states == [.unconnected])
         #expect(Self.measurement("lost", in: result)?.states == [.carrierLost])
         #expect(Self.measurement("wanted", in: result)?.states == [.carrierLost])

@@ -1,4 +1,5 @@
 import HealthModel
+import HealthTestKit
 import ProbeRuntime
 import Testing
 
@@ -26,6 +27,23 @@ import Testing
         let result = try await remounted("btrfs", source)
         let carried = result.readings.flatMap { if case .use(let use) = $0 { use.carries } else { [Carried]() } }
         #expect(carried == points.map { Carried(kind: .mount, name: $0) })
+    }
+
+    @Test(arguments: [("ONLINE", StateName.working), ("DEGRADED", .reportedWarning), ("SUSPENDED", .reportedCritical)])
+    func aPoolTellsItsStateOnce(word: String, state: StateName) async throws {
+        let tree = try SystemTree()
+        try tree.mounts([
+            "22 1 8:1 / / rw - ext4 /dev/sda1 rw", "23 22 0:50 / /a rw - zfs tank rw",
+            "24 22 0:51 / /b rw - zfs tank/b rw",
+        ])
+        try tree.tree.write("\(word)\n", to: "proc/spl/kstat/zfs/tank/state")
+        let result = await tree.sense().read(.sweep)
+        #expect(
+            result.measurements.filter { $0.says(state) && $0.component.kind == .fileSystem }.map(\.component.id) == [
+                "pool tank"
+            ])
+        let carried = result.readings.flatMap { if case .use(let use) = $0 { use.carries } else { [Carried]() } }
+        #expect(carried.map(\.name) == ["/a", "/b"])
     }
 
     @Test func zfsBecomesReadOnlyByAPersonsHandAlone() async throws {

@@ -22,6 +22,7 @@ enum ReportRules {
             [
                 .chassis, .powerSupply, .memory, .processor, .fan, .temperature, .voltage, .current, .drive, .driveSlot,
                 .array, .storageController, .nic, .battery, .pciDevice, .bmc, .other, .power, .kernel, .intrusion,
+                .fileSystem,
             ], condition, family: "reported", rank: rank,
             advice: "Look at this part in the tool that reported it, and replace it if that tool says so.",
             source: source)
