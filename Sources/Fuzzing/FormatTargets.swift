@@ -7,7 +7,11 @@ extension FuzzTarget {
     static let formats: [FuzzTarget] =
         [
             FuzzTarget("assess", seeds: texts) { bytes in
-                _ = DocumentAssessment(of: ForeignDocument(name: "fuzz", bytes: bytes)).verdict
+                let document = ForeignDocument(name: "fuzz", bytes: bytes)
+                for part in DocumentParts.split(document) {
+                    if case .read(_, let readings) = FormatRegistry.read(part) { Invariants.check(readings) }
+                }
+                _ = DocumentAssessment(of: document).verdict
             },
             FuzzTarget("assess-trees", seeds: [Array("hwmon0/name\u{1}coretemp\0hwmon0/temp1_input\u{1}42000\0".utf8)])
             {

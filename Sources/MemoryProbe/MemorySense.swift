@@ -49,6 +49,7 @@ package actor MemorySense: Sense {
         let known = devices ?? []
         var measurements: [Measurement] = []
         var isSweep = true
+        var outcome = ProbeOutcome.complete
         if case .devices(let names) = request {
             isSweep = false
             measurements = known.filter { names.contains($0.address) }.compactMap { $0.read() }
@@ -57,16 +58,16 @@ package actor MemorySense: Sense {
             measurements = controllers.read() + known.compactMap { $0.read() }
             measurements += ProcessorThrottling.read(processors)
             if let checks = checks.read() { measurements.append(checks) }
-            if let record = await readRecord(isSweep: request == .sweep) { measurements.append(record) }
+            if let record = await readRecord(isSweep: request == .sweep, &outcome) { measurements.append(record) }
         }
         let hasMoved = memory.update(measurements, isWhole: isSweep)
         return SenseResult(
-            readings: measurements.map { .measurement($0) }, sweep: isSweep,
+            outcome: outcome, readings: measurements.map { .measurement($0) }, sweep: isSweep,
             next: interval.next(isRestless: hasMoved), nextWithin: interval.within)
     }
 
     /// Most nodes have none, and then no process is started for it at every look.
-    private func readRecord(isSweep: Bool) async -> Measurement? {
+    private func readRecord(isSweep: Bool, _ outcome: inout ProbeOutcome) async -> Measurement? {
         guard let record, isSweep || looksWithoutRecord.isMultiple(of: Self.looksPerSearch) else {
             looksWithoutRecord += 1
             return nil
@@ -80,8 +81,10 @@ package actor MemorySense: Sense {
             return answer.measurement
         case .failure(let silence):
             looksWithoutRecord = 0
-            // What never was there must not go missing afterwards.
-            return hasRecord ? record.failed(.silent, silence.sentence) : nil
+            if hasRecord { return record.failed(.silent, silence.sentence) }
+            // No component: what never was there must not go missing afterwards.
+            outcome = ProbeOutcome(status: .partial, code: "timeout", message: silence.sentence)
+            return nil
         }
     }
 

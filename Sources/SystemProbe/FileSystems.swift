@@ -59,7 +59,7 @@ struct FileSystems {
         for mount in wanted where !mount.isReadOnly { seenWritable.insert(mount.key) }
         let problem =
             missing.isEmpty ? nil : "No file system is mounted at or above \(missing.joined(separator: ", "))."
-        let pools = PoolState.read(in: table, proc: configuration.proc)
+        let pools = PoolState.read(in: table, proc: configuration.proc, sys: configuration.sys)
         let uses = zip(wanted, measurements).compactMap { Self.use(of: $0, $1, in: table) }
         return (measurements + pools.map(\.measurement), uses + pools.compactMap(\.use), problem)
     }

@@ -60,6 +60,9 @@ import Testing
         ),
         ([("Critical", "Network Adapter Link Down (Slot 0, Port 1)")], .warning),
         ([("Critical", "Fault detected on drive 3."), ("OK", "Drive 3 is operating normally.")], .healthy),
+        ([("Critical", "System board has failed."), ("OK", "Session token created for user admin.")], .failing),
+        ([("Critical", "Fault detected on drive 3."), ("OK", "Drive 3 is not operating normally.")], .failing),
+        ([("Critical", "Uncorrectable Machine Check Exception (Processor 1): internal watchdog timeout")], .failing),
         ([("Critical", "The watchdog timer reset the system.")], .warning),
         ([("Critical", "Login attempt alert for root from 10.0.0.1 using SSH.")], .healthy),
     ]

@@ -96,7 +96,8 @@ import Testing
             return await ChildProcess.runWithComplaint(program, arguments, deadline: deadline)
         }
         let sense = MemorySense(tree.configuration, isolation: DeviceIsolation(reader: reader, deadline: .seconds(60)))
-        #expect(await sense.read(.sweep).measurements.map(\.component.id) == ["mc0"], "none is known to be there")
+        let first = await sense.read(.sweep)
+        #expect(first.measurements.map(\.component.id) == ["mc0"] && first.outcome.status == .partial)
         hangs.withLock { $0 = false }
         #expect(await sense.read(.due).measurements.last?[.recordedCorrectedErrors] == 2)
         hangs.withLock { $0 = true }

@@ -22,7 +22,7 @@ import Testing
         return await sense.read(.sweep)
     }
 
-    @Test(arguments: [("/dev/loop3", ["/mnt/a", "/data"]), ("/dev/sdb", [])])
+    @Test(arguments: [("/dev/loop3", ["/data", "/mnt/a"]), ("/dev/sdb", [])])
     func oneInTroubleSaysEverywhereItIsMounted(source: String, points: [String]) async throws {
         let result = try await remounted("btrfs", source)
         let carried = result.readings.flatMap { if case .use(let use) = $0 { use.carries } else { [Carried]() } }
@@ -44,6 +44,19 @@ import Testing
             ])
         let carried = result.readings.flatMap { if case .use(let use) = $0 { use.carries } else { [Carried]() } }
         #expect(carried.map(\.name) == ["/a", "/b"])
+    }
+
+    @Test(arguments: [("sda", ["/tank"]), ("zd0", [])])
+    func aPoolIsNeededByItsTopmostMountsUnlessThereAreVolumes(device: String, points: [String]) async throws {
+        let tree = try SystemTree()
+        try tree.mounts(
+            ["22 1 8:1 / / rw - ext4 /dev/sda1 rw", "23 22 0:50 / /tank rw - zfs tank rw"]
+                + (100..<140).map { "\($0) 23 0:\($0) / /tank/\($0) rw - zfs tank/\($0) rw" })
+        try tree.tree.write("SUSPENDED\n", to: "proc/spl/kstat/zfs/tank/state")
+        try tree.tree.write("8\n", to: "sys/block/\(device)/size")
+        let result = await tree.sense().read(.sweep)
+        let carried = result.readings.flatMap { if case .use(let use) = $0 { use.carries } else { [Carried]() } }
+        #expect(carried.map(\.name) == points)
     }
 
     @Test func zfsBecomesReadOnlyByAPersonsHandAlone() async throws {

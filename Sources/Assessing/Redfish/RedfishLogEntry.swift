@@ -176,7 +176,9 @@ struct SeverityLog {
             // The loss of one of several is no loss of function, whatever the severity says.
             let isLoss = text.hasAny(["redundan", "power supply", "psu", "fan "]) && !text.has("insufficient")
             // The cause may be a switch, or software.
-            let isOutside = text.hasAny(["link is down", "links are down", "link down", "link failure", "watchdog"])
+            let isOutside =
+                text.hasAny(["link is down", "links are down", "link down", "link failure", "watchdog"])
+                && kind != .processor && !isMemory && !text.hasAny(["machine check", "uncorrectable"])
             return isLoss || isOutside ? .reportedWarning : .reportedCritical
         default: return .reportedWarning
         }
@@ -228,11 +230,14 @@ extension SeverityLog.Line {
         return words.lazy.compactMap { back, lost in text.cut(at: back).map { "\($0.before)\(lost)\($0.after)" } }.first
     }
 
+    /// By whole words: a "token" is not "ok", nor is "abnormal" normal.
     fileprivate var isGoodNews: Bool {
-        message.lowercased().hasAny([
-            "redundant", "restored", "normal", "ok", "back in range", "within range", "operating properly",
-            " is installed",
-        ])
+        let words = " " + message.lowercased().split { !$0.isLetter }.joined(separator: " ") + " "
+        return !words.hasAny([" not ", " non ", " no longer "])
+            && words.hasAny([
+                " redundant ", " restored ", " normal ", " normally ", " ok ", " back in range ", " within range ",
+                " operating properly ", " is installed ",
+            ])
     }
 }
 
