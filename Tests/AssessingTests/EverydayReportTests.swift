@@ -63,6 +63,13 @@ import Testing
         ([("Critical", "System board has failed."), ("OK", "Session token created for user admin.")], .failing),
         ([("Critical", "Fault detected on drive 3."), ("OK", "Drive 3 is not operating normally.")], .failing),
         ([("Critical", "Uncorrectable Machine Check Exception (Processor 1): internal watchdog timeout")], .failing),
+        ([("Critical", "PCIe Link Failure in Slot 2")], .failing),
+        ([("Critical", "Fatal TPM failure; security state compromised")], .failing),
+        ([("Warning", "iLO network link down."), ("OK", "iLO network link up at 1000 Mbps.")], .healthy),
+        (
+            [("Warning", "Temp 1 temperature is high"), ("OK", "Temp 1 temperature is normal, from non-critical")],
+            .healthy
+        ),
         ([("Critical", "The watchdog timer reset the system.")], .warning),
         ([("Critical", "Login attempt alert for root from 10.0.0.1 using SSH.")], .healthy),
     ]

@@ -17,8 +17,8 @@ package enum EthtoolModule: ForeignFormat {
             guard let (label, value) = line.labelled, !value.isEmpty else { continue }
             module.read(label, value)
         }
-        return module.readings
-            + Doubts.readings(of: document, isCut: document.unfinishedLine?.hasSuffix(": Off") == false)
+        let isCut = document.unfinishedLine.map { !$0.hasSuffix(": Off") && !$0.hasSuffix("%") } ?? false
+        return module.readings + Doubts.readings(of: document, isCut: isCut)
     }
 }
 

@@ -96,7 +96,7 @@ struct SeverityLog {
                 unread.add("\(entry.severity) \(entry.message)")
             }
             let component = component(of: entry)
-            let key = "\(component.kind.rawValue)/\(component.id.lowercased())"
+            let key = Self.key(of: component)
             if entry.isOver {
                 // It ends what it names, or all of a part that is normal again; an uncorrectable error is not undone.
                 let names = entry.isDeassertion || entry.message.lowercased().has("deassert")
@@ -107,8 +107,10 @@ struct SeverityLog {
             guard let state = state(of: entry) else {
                 // "The power supplies are redundant" ends what was said of them before.
                 if entry.isGoodNews { parts[key]?.events.removeAll { $0.state != .uncorrectedEvent } }
-                if let loss = entry.endedLinkLoss {
-                    parts[key]?.events.removeAll { $0.what == SeverityLog.event(loss) }
+                for loss in entry.endedLinkLosses {
+                    var lost = entry
+                    lost.message = loss
+                    parts[Self.key(of: self.component(of: lost))]?.events.removeAll { $0.what == Self.event(loss) }
                 }
                 continue
             }
@@ -128,6 +130,8 @@ struct SeverityLog {
         }
         return [.measurement(log)] + measured.sorted { $0.key < $1.key }.map { .measurement($0.value) }
     }
+
+    private static func key(of part: Component) -> String { "\(part.kind.rawValue)/\(part.id.lowercased())" }
 
     /// Words by which services and vendors' commands say how bad an entry is; some give none.
     private static let severities: Set<String> = [
@@ -164,7 +168,8 @@ struct SeverityLog {
             .contains(severity)
         let kind = component(of: entry).kind
         // A lid that was opened is no news of the hardware, as in the SEL; nor is who tried to log in.
-        guard kind != .intrusion, !text.hasAny(["login attempt", "unable to log in", "login fail", "security state"])
+        guard kind != .intrusion,
+            !text.hasAny(["login attempt", "unable to log in", "login fail", "security state of"])
         else { return nil }
         let isMemory = kind == .memory
         guard isBad else { return SeverityLog.graveState(text, isMemory: isMemory) }
@@ -178,7 +183,8 @@ struct SeverityLog {
             // The cause may be a switch, or software.
             let isOutside =
                 text.hasAny(["link is down", "links are down", "link down", "link failure", "watchdog"])
-                && kind != .processor && !isMemory && !text.hasAny(["machine check", "uncorrectable"])
+                && ![.processor, .memory, .drive].contains(kind)
+                && !text.hasAny(["machine check", "uncorrectable", "fatal", "pcie link"])
             return isLoss || isOutside ? .reportedWarning : .reportedCritical
         default: return .reportedWarning
         }
@@ -220,20 +226,23 @@ struct SeverityLog {
 }
 
 extension SeverityLog.Line {
-    /// Of an entry that says that a link is back: the words in which the loss of that same link is told.
-    fileprivate var endedLinkLoss: String? {
+    /// Of an entry that says that a link is back: the words in which the loss of that same link is told, with what
+    /// follows (a port) and without (a speed).
+    fileprivate var endedLinkLosses: [String] {
         let text = message.lowercased()
         let words = [
             ("at least one link is up", "all links are down"), ("link is started", "link is down"),
             ("link is up", "link is down"), ("link up", "link down"),
         ]
-        return words.lazy.compactMap { back, lost in text.cut(at: back).map { "\($0.before)\(lost)\($0.after)" } }.first
+        return words.flatMap { back, lost in
+            text.cut(at: back).map { ["\($0.before)\(lost)\($0.after)", "\($0.before)\(lost)"] } ?? []
+        }
     }
 
     /// By whole words: a "token" is not "ok", nor is "abnormal" normal.
     fileprivate var isGoodNews: Bool {
         let words = " " + message.lowercased().split { !$0.isLetter }.joined(separator: " ") + " "
-        return !words.hasAny([" not ", " non ", " no longer "])
+        return !words.hasAny([" not ", " non redundant ", " no longer "])
             && words.hasAny([
                 " redundant ", " restored ", " normal ", " normally ", " ok ", " back in range ", " within range ",
                 " operating properly ", " is installed ",

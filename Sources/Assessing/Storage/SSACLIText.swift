@@ -19,7 +19,7 @@ package enum SSACLIText: ForeignFormat {
         guard !readings.isEmpty else {
             throw ForeignFormatError("\(document.name) names no drive, array or controller.")
         }
-        let isOpen = document.unfinishedLine?.hasSuffix(": OK") == false
+        let isOpen = document.unfinishedLine.map { ![": OK", ": None", "=>"].contains(where: $0.hasSuffix) } ?? false
         return readings + Doubts.readings(of: document, isCut: isOpen && !reader.lastIsPart)
     }
 
