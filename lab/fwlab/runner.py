@@ -100,7 +100,7 @@ def attempt(name, long, timed, is_healthy=False):
     product = not state["stock"]
     say(f"== {name}")
     drill = Drill(name, product, long, timed)
-    began = time.monotonic()
+    began, ticks = time.monotonic(), processor_ticks()
     try:
         if not is_healthy:
             health.bring_about(product)
@@ -127,8 +127,22 @@ def attempt(name, long, timed, is_healthy=False):
             examine(drill)
         lab.down()
         lab.up(pathlib.Path(state["build"]), state["fence"], state["stock"], quiet=True)
+    if drill.failure:
+        drill.notes.append(crowding(ticks, processor_ticks()))
     say(f"== {name}: {'fail' if drill.failure else 'pass'} ({time.monotonic() - began:.0f} s)")
     return drill, dead
+
+
+def processor_ticks():
+    """User, nice, system, idle, iowait, irq, softirq and steal of all processors since the boot (proc(5))."""
+    return [int(word) for word in pathlib.Path("/proc/stat").read_text().split()[1:9]]
+
+
+def crowding(before, after):
+    """How much room the machine had between two `processor_ticks`. It explains a failure and never excuses one."""
+    spent = [late - early for early, late in zip(before, after)]
+    total = max(sum(spent), 1)
+    return f"meanwhile the processors were idle {spent[3] / total:.0%}, and taken by the host {spent[7] / total:.0%}"
 
 
 def words(error):
