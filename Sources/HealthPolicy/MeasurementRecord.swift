@@ -29,6 +29,7 @@ struct MeasurementRecord: Sendable {
     private let isDie: Bool
     var tracks = TrackSet()
     private var counters = CounterBook()
+    private var repertoire = Repertoire()
     var trends = TrendSet()
 
     init(_ component: Component, shelf: MeasurementBook.Shelf, at instant: MonotonicInstant) {
@@ -62,7 +63,7 @@ struct MeasurementRecord: Sendable {
                 serial?.hasPrefix("\(number) ") == false
             {
                 // Another drive in a slot that gives the component its id: it has a past of its own.
-                (tracks, counters, trends) = (TrackSet(), CounterBook(), TrendSet())
+                (tracks, counters, trends, repertoire) = (TrackSet(), CounterBook(), TrendSet(), Repertoire())
             }
             if component.kind == .replica { replicaWords = measurement.states.map(\.rawValue) + measurement.notes }
             if !watched.isEmpty { counters.read(measurement, watched: watched, at: instant) }
@@ -73,9 +74,11 @@ struct MeasurementRecord: Sendable {
             if isDie { dieCelsius = measurement.quantities.first { $0.name == .input && $0.unit == .celsius }?.value }
             trends.read(measurement, at: instant)
         }
-        return MeasurementVerdict(
+        let verdict = MeasurementVerdict(
             MeasurementView(measurement: measurement, counters: counters, at: instant, isLive: true), rows: rows,
-            watching: tracks)
+            watching: tracks, of: repertoire)
+        if !verdict.bad.isEmpty { repertoire.read(measurement) }
+        return verdict
     }
 
     func isOverdue(at now: MonotonicInstant, limit: Duration) -> Bool { seenAt.age(at: now) > limit }

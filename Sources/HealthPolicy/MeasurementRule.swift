@@ -57,7 +57,7 @@ indirect enum MeasurementCondition: Sendable {
     case all([MeasurementCondition])
     case any([MeasurementCondition])
 
-    enum Limit: Sendable {
+    enum Limit: UInt8, CaseIterable, Sendable {
         case lowerCritical
         case lowerWarning
         case upperWarning

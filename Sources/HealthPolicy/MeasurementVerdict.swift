@@ -8,13 +8,17 @@ struct MeasurementVerdict {
     private var others: [(id: String, truth: MeasurementTruth)] = []
 
     /// - Parameter watching: findings that there are already; of other rows only what holds is of interest.
-    init(_ view: MeasurementView, rows: [MeasurementRule], watching tracks: TrackSet = TrackSet()) {
+    init(
+        _ view: MeasurementView, rows: [MeasurementRule], watching tracks: TrackSet = TrackSet(),
+        of repertoire: Repertoire? = nil
+    ) {
         for row in rows {
             let truth = view.truth(of: row.condition)
             if truth == .yes {
                 bad.append((row, view.evidence(for: row.condition)))
             } else if !tracks.tracks.isEmpty {
-                others.append((row.rule.id, truth))
+                let isOver = truth == .unmeasured && repertoire?.rulesOut(row.condition, in: view) == true
+                others.append((row.rule.id, isOver ? .no : truth))
             }
         }
     }
