@@ -65,8 +65,11 @@ package struct NVMeReport: DriveReport, Equatable, Sendable {
         put(
             .temperature, compositeTemperature, .celsius, .gauge,
             limits: warm ? QuantityLimits(upperWarning: warningTemperature, upperCritical: criticalTemperature) : nil)
+        // A controller that keeps no account of its spare leaves both bytes zero, as QEMU's does; one that has used it up has a
+        // threshold, or raises its warning.
+        let isUnkept = availableSpare == 0 && spareThreshold == 0 && criticalWarning.map { $0 & 0x01 } == 0
         put(
-            .spareLeft, availableSpare, .percent, .gauge,
+            .spareLeft, isUnkept ? nil : availableSpare, .percent, .gauge,
             limits: spareThreshold.map { QuantityLimits(lowerCritical: $0) })
         put(.enduranceUsed, percentageUsed, .percent)
         put(.mediaErrors, mediaErrors, .count)

@@ -6,6 +6,13 @@ import Testing
 @Suite struct NVMeDecoderTests {
     typealias Builder = NVMePageBuilder
 
+    @Test(arguments: [(0, 0, nil), (0, 10, 0), (1, 0, 0)] as [(UInt8, UInt8, Double?)])
+    func noSpareIsToldFromNoAccountOfIt(warning: UInt8, threshold: UInt8, left: Double?) {
+        let made = Builder.measure(Builder.health(warning: warning, spare: 0, threshold: threshold))
+        #expect(made.condition == .answered)
+        #expect(made[.spareLeft] == left)
+    }
+
     @Test func aHealthyControllerIsAnsweredWithEverythingItSays() {
         let made = Builder.measure(Builder.health())
         #expect(made.condition == .answered)
