@@ -11,6 +11,8 @@ package struct BMCChoice: Sendable {
     package var settings: [String] = []
     /// The cluster's configuration; nil for this node's.
     package var configuration: String?
+    /// Where cibsecret(8) keeps values, each in the file RESOURCE/OPTION.
+    package var secrets = "/var/lib/pacemaker/lrm/secrets"
 
     package init(node: String) {
         self.node = node
@@ -51,12 +53,16 @@ package struct BMCChoice: Sendable {
         }
         if ownNames.contains("ip") { options["port_as_ip"] = nil }
         for (name, value) in own { options[name] = value }
-        if let secret = options.first(where: { $0.value == Array("lrm://".utf8) })?.key {
-            throw OperationsError(
-                "The option \(secret) of \(found?.id ?? node) is kept by cibsecret(8), which is not read here; "
-                    + (FenceDevice.passwordSources.contains(secret)
-                        ? "give the password with --set password_file=FILE."
-                        : "give it to fence_forewarn itself, on standard input."))
+        if let found {
+            for (name, written) in found.secretNames where options[name] != nil && !ownNames.contains(name) {
+                // Every other value may be shown in a sentence.
+                guard name == "password" else {
+                    throw OperationsError(
+                        "The option \(written) of \(found.id) is kept by cibsecret(8), from which only a password is read "
+                            + "here; give it with --set \(name)=VALUE.")
+                }
+                options[name] = try secret(written, of: found.id)
+            }
         }
         options["action"] = Array("status".utf8)
         var lines: [UInt8] = []
@@ -71,6 +77,17 @@ package struct BMCChoice: Sendable {
             return Resolved(
                 id: found?.id, device: try FenceDevice(options: UnsafeRawBufferPointer(buffer)),
                 nodes: found?.targets ?? [], devices: devices)
+        }
+    }
+
+    private func secret(_ name: String, of device: String) throws(OperationsError) -> [UInt8] {
+        do throws(SecretFileError) {
+            return try SecretFile.read("\(secrets)/\(device)/\(name)").withUnsafeBytes { Array($0) }
+        } catch {
+            var error = error
+            error.option = "\(name) of \(device), kept by cibsecret"
+            throw OperationsError(
+                "\(error) cibsecret sync, on a node that has it, brings it here; or give --set password_file=FILE.")
         }
     }
 

@@ -16,6 +16,8 @@ struct ConfiguredDevice {
     /// Instance attributes by their present names, of which the first one of a name counts; values as bytes, because some are
     /// secrets.
     private(set) var options: [String: [UInt8]] = [:]
+    /// Of the options whose value cibsecret(8) has taken out of the CIB, the names as they are written there.
+    private(set) var secretNames: [String: String] = [:]
     /// Its own target-role is Stopped, so that the fencer does not use it.
     private var isDisabled = false
 
@@ -103,7 +105,9 @@ struct ConfiguredDevice {
     private mutating func add(_ set: [String: [UInt8]]) {
         for (name, value) in set {
             let present = FenceDevice.present(name)
-            if name == present || set[present] == nil, options[present] == nil { options[present] = value }
+            guard name == present || set[present] == nil, options[present] == nil else { continue }
+            options[present] = value
+            if value == Array("lrm://".utf8) { secretNames[present] = name }
         }
     }
 

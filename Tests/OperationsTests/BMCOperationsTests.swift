@@ -157,6 +157,24 @@ import Testing
         }
     }
 
+    @Test(arguments: ["password", "passwd"])
+    func aPasswordThatCibsecretKeepsIsRead(name: String) throws {
+        try BMCSimulator.withSimulator { bmc in
+            var choice = try choice(bmc, working.merging(["password_file": "", name: "lrm://"]) { _, later in later })
+            choice.secrets = bmc.directory
+            mkdir("\(bmc.directory)/fence-a", 0o700)
+            try write("fencepass\n", to: "\(bmc.directory)/fence-a/\(name)")
+            #expect(run { try $0.status(choice) }.failure == nil)
+        }
+    }
+
+    @Test func noOtherSecretIsRead() throws {
+        try BMCSimulator.withSimulator { bmc in
+            let choice = try choice(bmc, working.merging(["ip": "lrm://"]) { _, later in later })
+            #expect(run { try $0.status(choice) }.failure?.contains("--set ip=VALUE") == true)
+        }
+    }
+
     /// The one option bmc_identity cannot be for two BMCs.
     @Test func oneDeviceForBothNodesIsAskedAndNotEnrolled() throws {
         try BMCSimulator.withSimulator { bmc in
