@@ -74,6 +74,12 @@ enum ErrorCounterRules {
             "memory.recorded-corrected", .advisory, [.memory], .atLeast(.recordedCorrectedErrors, 1000),
             family: "memory.recorded", rank: 1, advice: "Find the module in rasdaemon's record and watch it.",
             source: "ras-mc-ctl(8): corrected memory errors on record", warns: true),
+        // Where no EDAC driver is loaded, nothing else tells of a machine check that was corrected.
+        ArrayRules.row(
+            "memory.recorded-machine-checks", .advisory, [.memory], .atLeast(.recordedMachineChecks, 1),
+            family: "memory.recorded-machine-checks", rank: 1,
+            advice: "Read what they name with ras-mc-ctl --errors, and watch it.",
+            source: "ras-mc-ctl(8): MCE records", warns: true),
         ArrayRules.row(
             "pci.fatal", .failing, [.pciDevice], .inFile(.atLeast(.fatalErrors, 1)), family: "pci", rank: 4,
             advice: "Move the workload away; replace the card or its slot.", source: aer),
