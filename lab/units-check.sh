@@ -7,7 +7,7 @@
 # nothing of this machine is touched. Needs root, and systemd as a program, not as process 1.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-services=(forewarnd forewarn-actuator forewarn-probe-{bmc,disk,host,extensions})
+services=(forewarnd forewarn-actuator forewarn-probe@{bmc,disk,host,extensions})
 
 if [ -z "${UNITS_CHECK_WORK:-}" ]; then
     build=$(realpath "${1:-$here/../.build/release}")
@@ -86,7 +86,7 @@ cp "$UNITS_CHECK_BUILD"/{forewarnd,forewarn,forewarn-actuator,forewarn-probe} /u
 
 units=$work/layer/units
 mkdir "$units"
-cp "$here"/../systemd/*.service "$units/"
+cp -r "$here"/../systemd/* "$units/"
 for target in basic sysinit multi-user shutdown network check; do
     printf '[Unit]\nDefaultDependencies=no\n' >"$units/$target.target"
 done
@@ -111,8 +111,8 @@ printf 'Wants=%s.service\n' "${services[@]}" >>"$units/check.target"
     grep 'system: fresh' <<<"$told" || verdict=1
     if grep 'read.silent/file-system' <<<"$told"; then verdict=1; fi
     # One that is killed waits before it begins again, and a person's restart does not.
-    probe=forewarn-probe-host
-    failures() { grep -o '"shortLives":[0-9]*' /run/$probe/life | cut -d: -f2 || true; }
+    probe=forewarn-probe@host
+    failures() { grep -o '"shortLives":[0-9]*' /run/${probe/@/-}/life | cut -d: -f2 || true; }
     counts() {
         for _ in $(seq 150); do
             [ "$(failures)" = "$1" ] && return

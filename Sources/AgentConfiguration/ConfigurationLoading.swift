@@ -10,13 +10,19 @@ extension Configuration {
     ///
     /// - Throws: `ConfigurationError` with all problems, in the order of the file.
     package static func load(path: String) throws(ConfigurationError) -> Configuration {
-        let bytes: [UInt8]
+        try parse(try read(path), file: path)
+    }
+
+    static func read(_ path: String) throws(ConfigurationError) -> [UInt8] {
         do {
-            bytes = try TextFile.read(path, limit: sizeLimit, trust: .ownerOnly)
+            return try TextFile.read(path, limit: sizeLimit, trust: .ownerOnly)
         } catch {
             throw ConfigurationError(
                 file: path, problems: [ConfigurationProblem(position: .start, message: advice(error, path))])
         }
+    }
+
+    static func parse(_ bytes: [UInt8], file path: String) throws(ConfigurationError) -> Configuration {
         guard let text = String(validating: bytes, as: UTF8.self) else {
             let before = String(decoding: bytes.prefix(validPrefix(bytes)), as: UTF8.self).unicodeScalars
             let line = before.count { $0 == "\n" } + 1

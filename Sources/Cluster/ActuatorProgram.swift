@@ -147,7 +147,12 @@ package struct ActuatorProgram: Sendable {
 
     /// Tells a person why the program ends.
     package static func complain(_ error: any Error) {
-        Logger(label: label, factory: { StreamLogHandler.standardError(label: $0) }).error("\(error)")
+        complain(that: "\(error)")
+    }
+
+    /// One sentence on standard error.
+    package static func complain(that sentence: String) {
+        Logger(label: label, factory: { StreamLogHandler.standardError(label: $0) }).error("\(sentence)")
     }
 }
 

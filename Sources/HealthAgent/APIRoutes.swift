@@ -13,13 +13,13 @@ struct APIRoutes: Sendable {
     let loop: DecisionLoop
     let desk: OperatorDesk
     let rule: AccessRule
-    let summary: JSONValue
+    let summary: @Sendable () async -> ConfigurationSummary
 
     func router() -> Router<AgentRequestContext> {
         let router = Router(context: AgentRequestContext.self)
         router.get("/v1/status") { _, _ in APIRoutes.answer(await loop.status()) }
         router.get("/v1/explain") { request, _ in await explain(request) }
-        router.get("/v1/config-summary") { _, _ in APIRoutes.answer(summary) }
+        router.get("/v1/config-summary") { _, _ in APIRoutes.answer(await summary().document) }
         router.get("/v1/ledger") { _, _ in APIRoutes.answer(await loop.ledgerDocument()) }
         router.post("/v1/verdict") { request, context in
             try await order(request, context) { order, owner, emit in await loop.verdict(order, owner: owner, emit) }

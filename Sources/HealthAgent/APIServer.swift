@@ -28,13 +28,13 @@ package struct APIServer: Service {
     let logger: Logger
 
     package init(
-        path: String, loop: DecisionLoop, desk: OperatorDesk, rule: AccessRule, summary: ConfigurationSummary,
-        readiness: Readiness, logger: Logger
+        path: String, loop: DecisionLoop, desk: OperatorDesk, rule: AccessRule,
+        summary: @escaping @Sendable () async -> ConfigurationSummary, readiness: Readiness, logger: Logger
     ) {
         self.path = path
         self.readiness = readiness
         self.logger = logger
-        routes = APIRoutes(loop: loop, desk: desk, rule: rule, summary: summary.document)
+        routes = APIRoutes(loop: loop, desk: desk, rule: rule, summary: summary)
     }
 
     /// The server without Hummingbird's `Application`, which wakes every second to make the Date header that only a cache would

@@ -14,6 +14,7 @@ package struct Agent: Sendable {
     private let services: [any Service]
     private let decision: any Service
     private let logger: Logger
+    private var probation = Probation(directory: nil)
 
     /// - Parameters:
     ///   - decision: its end is the end of all.
@@ -33,12 +34,14 @@ package struct Agent: Sendable {
         configurationPath: String, withProbes: Bool = false, logger: Logger
     ) async throws(AgentFailure) -> Agent {
         ForeignSocket.keepNewFilesPrivate()
-        let configuration = try loadConfiguration(configurationPath)
         do {
+            let found = try AcceptedConfiguration(path: configurationPath)
+            let user = found.configuration.access.extensionUser
             return try await make(
-                configuration,
-                probes: withProbes ? try probeWorld(configurationPath, configuration.access.extensionUser) : nil,
+                found, path: configurationPath, probes: withProbes ? try probeWorld(configurationPath, user) : nil,
                 logger: logger)
+        } catch let error as ConfigurationError {
+            throw AgentFailure(.configuration, error.description)
         } catch let error as AgentFailure {
             throw error
         } catch {
@@ -72,6 +75,7 @@ package struct Agent: Sendable {
                 gracefulShutdownSignals: [.sigterm, .sigint], logger: logger))
         do {
             try await group.run()
+            probation.end()
         } catch {
             throw AgentFailure(.service, "A part of forewarnd ended by itself, so all of it ends: \(error)")
         }
@@ -99,8 +103,9 @@ package struct Agent: Sendable {
     }
 
     private static func make(
-        _ configuration: Configuration, probes: ProbeSupervisor.World?, logger: Logger
+        _ found: AcceptedConfiguration, path: String, probes: ProbeSupervisor.World?, logger: Logger
     ) async throws -> Agent {
+        let configuration = found.configuration
         var authorities = probeAuthorities(configuration, logger)
         // Its own children have its own user.
         if probes != nil { authorities = ProbeSupervisor.authorities(authorities, own: ForeignSocket.ownUser) }
@@ -136,6 +141,13 @@ package struct Agent: Sendable {
             actuators: Actuators(hand: connection(), voice: connection(), fencer: connection()),
             store: store, journal: journal, logger: logger, history: history
         ) { Assessor(configuration: assessing, memory: $0) }
+        let probation = Probation(directory: Environment.value("RUNTIME_DIRECTORY"))
+        let doubts = [found.refusal, probation.begin(at: MonotonicClock.now(), reason: loop.damagedState)]
+            .compactMap { $0 }
+        if !doubts.isEmpty { await loop.observeOnly(because: doubts.joined(separator: "; ")) }
+        let reloads = ConfigurationKeeper(
+            loop: loop, running: configuration, path: path, directory: Environment.value("STATE_DIRECTORY"),
+            probation: probation)
         let group = try UserDatabase.gid(named: configuration.access.adminGroup)
         if group == nil {
             logger.warning(
@@ -158,13 +170,15 @@ package struct Agent: Sendable {
             path: configuration.paths.apiSocket, loop: loop, desk: desk,
             rule: AccessRule(
                 users: [0, ForeignSocket.ownUser], adminGroup: group, adminGroupName: configuration.access.adminGroup),
-            summary: ConfigurationSummary(configuration), readiness: readiness, logger: logger)
-        return Agent(
+            summary: { await reloads.summary }, readiness: readiness, logger: logger)
+        var agent = Agent(
             decision: DecisionService(loop: loop) { readiness.isReached },
             services: [
-                HeartbeatService(loop: loop), drives, FencingWatch(loop: loop, port: connection()),
+                reloads, HeartbeatService(loop: loop), drives, FencingWatch(loop: loop, port: connection()),
                 ProbeIngest(listener: listener, authorities: authorities, loop: loop, logger: logger), desk, api,
             ] + keepers + (probes.map { [ProbeSupervisor(loop: loop, world: $0)] } ?? []), logger: logger)
+        agent.probation = probation
+        return agent
     }
 
     private static func probeAuthorities(

@@ -51,8 +51,10 @@ extension DecisionLoop {
         let mode = settings.mode
         let before = lastMode.flatMap { $0 == mode.rawValue ? nil : $0 }
         let change = before.map { ", it was \($0)" } ?? ""
+        // The fencer has it, and cannot be called back.
+        let begun = underWay.map { "; what was begun before goes on: \($0.action.reason)" } ?? ""
         await recorder.note(
-            .mode, node: localNode, "Mode \(mode.rawValue)\(change): \(mode.words)",
+            .mode, node: localNode, "Mode \(mode.rawValue)\(change): \(mode.words)\(begun)",
             ["mode": .string(mode.rawValue), "before": before.map { .string($0) } ?? .null])
         lastMode = mode.rawValue
         await keep()

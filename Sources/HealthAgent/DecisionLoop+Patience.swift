@@ -45,7 +45,7 @@ extension DecisionLoop {
 
     /// Says what is waited for until the caller's scope ends: started with `async let`, which cancels it there.
     nonisolated func talk(_ order: Order, _ emit: ProgressSink) async {
-        let patience = settings.patience
+        let patience = await settings.patience
         var pause = patience.firstWord
         // Only a cancelled sleep throws.
         while (try? await Task.sleep(for: pause)) != nil {

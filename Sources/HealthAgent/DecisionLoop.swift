@@ -7,8 +7,8 @@ package import Logging
 /// Where everything meets: reports come in, the cluster is read, the engine says the next step, and the step is carried
 /// out, recorded and read back. One step at a time; time is a parameter, so that a test can run it in virtual time.
 ///
-/// The files `DecisionLoop+Steps`, `+Acting`, `+Mode`, `+Ledger`, `+Statement`, `+Operator`, `+Patience`, `+Status` and
-/// `+History` hold one concern each.
+/// The files `DecisionLoop+Steps`, `+Acting`, `+Mode`, `+Ledger`, `+Statement`, `+Operator`, `+Patience`, `+Status`,
+/// `+Reload` and `+History` hold one concern each.
 package actor DecisionLoop {
     /// What `wake` left to be done outside of the loop.
     package struct LongAction: Sendable {
@@ -16,7 +16,7 @@ package actor DecisionLoop {
         var input: DecisionInput
     }
 
-    let settings: AgentSettings
+    var settings: AgentSettings
     let time: AgentTime
     let actuators: Actuators
     let keeper: StateKeeper
@@ -78,6 +78,8 @@ package actor DecisionLoop {
     var fencingBook = FencingBook()
     /// Sentences of the daemon itself, beside those of the decision, by subject.
     var troubles: [String: String] = [:]
+    /// `StateKeeper.damage` of this life's start.
+    package let damagedState: String?
 
     /// Of the loop's steps and of an operator's plan with its action.
     nonisolated let turn = Turn()
@@ -97,6 +99,7 @@ package actor DecisionLoop {
         keeper = StateKeeper(store: store)
         recorder = Recorder(journal: journal, time: time, logger: logger)
         let (state, trouble) = await keeper.load()
+        damagedState = await keeper.damage
         engine = DecisionEngine(configuration: settings.decision, state: state.decision)
         lastMode = state.mode
         ledger = state.ledger ?? DecisionLedger()
@@ -170,7 +173,8 @@ package actor DecisionLoop {
 
     var alarms: [String] {
         // Who cannot reach the cluster cannot tell the peer anything either: one sentence for one cause.
-        let standing = troubles.filter { $0.key != "statement" || troubles["cluster"] == nil }
+        var standing = troubles.filter { $0.key != "statement" || troubles["cluster"] == nil }
+        if damagedState != nil, troubles["observe-only"] != nil { standing["state-read"] = nil }
         return (decision?.alarms ?? []) + (sickness.map { [$0] } ?? [])
             + standing.sorted { $0.key < $1.key }.map(\.value)
     }

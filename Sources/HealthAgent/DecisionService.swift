@@ -62,9 +62,10 @@ package struct HeartbeatService: Service {
             while !Task.isCancelled {
                 if let rest = await loop.restBeforeBeat() { try? await Task.sleep(for: rest) }
                 await loop.beat()
-                let due = ContinuousClock.now + loop.settings.heartbeatInterval
+                let interval = await loop.settings.heartbeatInterval
+                let due = ContinuousClock.now + interval
                 // Only a cancelled sleep throws: the loop's condition ends it.
-                guard (try? await Task.sleep(for: loop.settings.heartbeatInterval / 2)) != nil else { continue }
+                guard (try? await Task.sleep(for: interval / 2)) != nil else { continue }
                 if await !loop.attributeIsLost() { try? await Task.sleep(until: due) }
             }
         }

@@ -7,6 +7,8 @@ actor StateKeeper {
     private var saved: AgentState?
     /// What this life began without is told already.
     private var isUnread = false
+    /// There was a state, and it is damaged or of a newer version: a sentence without its end.
+    private(set) var damage: String?
 
     init(store: any AgentStateStore) {
         self.store = store
@@ -20,6 +22,9 @@ actor StateKeeper {
             return (state ?? AgentState(), nil)
         } catch {
             isUnread = true
+            if let error = error as? DecisionStateError, [.damaged, .newerVersion, .undecodable].contains(error.code) {
+                damage = "\(error) What was moved, latched or held is not known"
+            }
             return (AgentState(), unread(error))
         }
     }

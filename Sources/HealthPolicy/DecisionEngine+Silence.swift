@@ -61,7 +61,7 @@ extension DecisionEngine {
                 .compactMap { $0.message.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 } }
             return "The health of \(node) has been unknown for \(minutes) min, so that nothing is moved to or from it: "
                 + (why.isEmpty ? "forewarn status says what is in doubt" : why.joined(separator: "; "))
-                + "; see journalctl -u 'forewarn-probe-*'"
+                + "; see journalctl -u 'forewarn-probe@*'"
         }
     }
 }

@@ -67,6 +67,11 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         self.configuration = configuration
     }
 
+    /// As a restart does: the next statement has no intent, and a move that is still called for is announced anew.
+    package mutating func forgetAnnouncement() {
+        announced = nil
+    }
+
     /// Takes in what the peers say, and nothing else.
     package mutating func hear(_ input: DecisionInput) {
         var copy = self

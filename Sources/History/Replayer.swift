@@ -103,6 +103,8 @@ package struct Replayer: Sendable {
         summary.wall = chapter.wall
         summary.saw(instant)
         summary.node = chapter.node
+        // As the daemon does when a reload changes its mode.
+        if summary.mode != chapter.mode { engine.forgetAnnouncement() }
         summary.mode = chapter.mode
         summary.then = (chapter.engine.configuration, chapter.assessor)
         // In the middle of what is known the chapter says nothing new.

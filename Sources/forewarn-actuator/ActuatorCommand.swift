@@ -55,7 +55,7 @@ struct ActuatorCommand: AsyncParsableCommand {
     }
 
     private func settings() throws -> ActuatorProgram.Settings {
-        let configuration = try Configuration.load(path: config)
+        let configuration = try AcceptedConfiguration.load(path: config, say: ActuatorProgram.complain(that:))
         return ActuatorProgram.Settings(
             pacemakerDirectory: configuration.cluster.pacemakerDirectory,
             socketPath: configuration.paths.actuatorSocket, agentUser: configuration.access.agentUser,

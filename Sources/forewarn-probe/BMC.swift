@@ -40,7 +40,7 @@ struct BMC: AsyncParsableCommand {
             let configuration =
                 once
                 ? try Configuration.loadForOneLook(named: config, say: StandardError.log)
-                : try Configuration.load(path: config ?? Configuration.defaultPath)
+                : try AcceptedConfiguration.load(path: config ?? Configuration.defaultPath, say: StandardError.log)
             command = try ProbeCommand(configuration)
         } catch {
             StandardError.log("\(error)")

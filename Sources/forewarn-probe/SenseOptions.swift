@@ -21,8 +21,8 @@ struct SenseOptions: ParsableArguments {
         do {
             return once
                 ? try AgentConfiguration.Configuration.loadForOneLook(named: config, say: StandardError.log)
-                : try AgentConfiguration.Configuration.load(
-                    path: config ?? AgentConfiguration.Configuration.defaultPath)
+                : try AcceptedConfiguration.load(
+                    path: config ?? AgentConfiguration.Configuration.defaultPath, say: StandardError.log)
         } catch {
             StandardError.log("\(error)")
             throw ExitCode(78)

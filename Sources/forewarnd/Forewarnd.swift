@@ -10,7 +10,8 @@ struct Forewarnd: AsyncParsableCommand {
         version: DaemonFacts.version, subcommands: [Run.self, CheckConfig.self], defaultSubcommand: Run.self)
 
     struct Run: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Runs until SIGTERM.")
+        static let configuration = CommandConfiguration(
+            abstract: "Runs until SIGTERM; SIGHUP reloads the configuration.")
 
         @Option(help: "The configuration file.")
         var config = DaemonFacts.configurationPath

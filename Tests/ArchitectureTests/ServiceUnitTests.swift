@@ -2,14 +2,26 @@ import Testing
 
 /// What systemd would refuse our services, by the units as they are.
 @Suite struct ServiceUnitTests {
+    private static let probes = ["bmc", "disk", "host", "extensions"].map { "forewarn-probe@\($0)" }
+
+    /// Of an instance: those of its template, then those of its drop-in.
+    private func lines(of unit: String) throws -> [Substring] {
+        let isInstance = Self.probes.contains(unit)
+        let files = isInstance ? ["forewarn-probe@.service", "\(unit).service.d/10-rights.conf"] : ["\(unit).service"]
+        return try files.flatMap { try SourceTree.text("systemd/\($0)").split(separator: "\n") }
+    }
+
+    @Test(arguments: probes)
+    func noDropInGivesAProbeUp(_ unit: String) throws {
+        let said = try lines(of: unit).filter { $0.hasPrefix("Restart=") || $0.hasPrefix("StartLimitIntervalSec=") }
+        #expect(said == ["StartLimitIntervalSec=0", "Restart=always"])
+    }
+
     /// Every worker thread of libdispatch calls setpriority(2) as it starts (seen with strace(1) in each service). The call is
     /// in the group @resources, and one that a filter refuses kills the process (systemd.exec(5), SystemCallFilter=).
-    @Test(arguments: [
-        "forewarnd", "forewarn-actuator", "forewarn-probe-bmc", "forewarn-probe-disk", "forewarn-probe-host",
-        "forewarn-probe-extensions",
-    ])
+    @Test(arguments: ["forewarnd", "forewarn-actuator"] + probes)
     func threadsMayStart(_ unit: String) throws {
-        let lines = try SourceTree.text("systemd/\(unit).service").split(separator: "\n")
+        let lines = try lines(of: unit)
         var isAllowed = false
         // The last word counts.
         for line in lines where line.hasPrefix("SystemCallFilter=") {

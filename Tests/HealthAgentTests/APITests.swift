@@ -200,9 +200,10 @@ import Testing
         let socket = "\(directory.path)/api"
         let readiness = APIServer.Readiness()
         let desk = OperatorDesk()
+        let summary = ConfigurationSummary(try Configuration.defaults())
         let server = APIServer(
             path: socket, loop: stage.loop, desk: desk, rule: rule,
-            summary: ConfigurationSummary(try Configuration.defaults()), readiness: readiness, logger: quietLogger)
+            summary: { summary }, readiness: readiness, logger: quietLogger)
         let group = ServiceGroup(services: [desk, server], logger: quietLogger)
         async let running: Void = group.run()
         while !readiness.isReached { await Task.yield() }

@@ -32,6 +32,7 @@ final class SimulatedCluster: ActuatorPort {
         /// What the peer announces, and how sick it says it is, as soon as we announce something.
         var intentWhenWeAnnounce: PeerStatement.Intent?
         var scoreWhenWeAnnounce: Int?
+        var healthWhenWeAnnounce = NodeHealth.red
         /// What happens in the cluster as soon as we announce a change to observe or avoid.
         var whenWeAnnounceAValue: (@Sendable (inout Model) -> Void)?
         var stickiness = 1000
@@ -128,7 +129,7 @@ final class SimulatedCluster: ActuatorPort {
             if statement.intent != nil, let intent = model.intentWhenWeAnnounce {
                 model.peer?.intent = intent
                 model.peer?.score = model.scoreWhenWeAnnounce
-                model.peer?.health = .red
+                model.peer?.health = model.healthWhenWeAnnounce
             }
             if statement.nextValue != nil { model.whenWeAnnounceAValue?(&model) }
             self.peerSpeaks(&model)

@@ -1,0 +1,83 @@
+package import AgentConfiguration
+internal import ServiceLifecycle
+internal import UnixSignals
+
+/// Knows the configuration that the daemon runs on, and reads the file anew at SIGHUP.
+///
+/// What only the decisions read is switched as a whole, between two turns of the loop. The rest is built into sockets, files,
+/// the past of the findings and other processes: a file that changes any of that takes a restart, and an alarm says so.
+package actor ConfigurationKeeper: Service {
+    private let loop: DecisionLoop
+    private let path: String
+    private let directory: String?
+    private let probation: Probation
+    private var running: Configuration
+
+    /// - Parameter directory: of the copy that `AcceptedConfiguration` keeps.
+    package init(loop: DecisionLoop, running: Configuration, path: String, directory: String?, probation: Probation) {
+        self.loop = loop
+        self.running = running
+        self.path = path
+        self.directory = directory
+        self.probation = probation
+    }
+
+    package var summary: ConfigurationSummary { ConfigurationSummary(running) }
+
+    package func run() async throws {
+        await cancelWhenGracefulShutdown {
+            for await _ in await UnixSignalsSequence(trapping: .sighup) { await self.reload() }
+        }
+    }
+
+    package func reload() async {
+        let wanted: Configuration
+        do {
+            wanted = try AcceptedConfiguration.accept(path: path, directory: directory)
+        } catch {
+            await loop.refuseReload(
+                "\(path) is refused (\(error.inShort)), so the configuration stands as it was; correct the file, and run "
+                    + "systemctl reload forewarnd")
+            return
+        }
+        let waiting = running.deciding(as: wanted).parts(differingFrom: wanted)
+        guard waiting.isEmpty else {
+            let trouble =
+                "\(path) is not in force, but for a mode that does less: a reload cannot switch what has changed in "
+                + "\(waiting.joined(separator: ", ")); run systemctl restart 'forewarn*'"
+            if await loop.refuseReload(trouble, but: AgentSettings(wanted).mode) {
+                running.policy.mode = wanted.policy.mode
+            }
+            return
+        }
+        running = wanted
+        probation.end()
+        await loop.switchOver(to: AgentSettings(wanted))
+    }
+}
+
+extension Configuration {
+    /// With the keys of `other` that only decisions read.
+    fileprivate func deciding(as other: Configuration) -> Configuration {
+        var result = self
+        result.policy.mode = other.policy.mode
+        result.policy.moveInterval = other.policy.moveInterval
+        result.policy.movesPerDay = other.policy.movesPerDay
+        result.policy.scoreMargin = other.policy.scoreMargin
+        result.policy.recovery = other.policy.recovery
+        result.policy.recoveryDwell = other.policy.recoveryDwell
+        result.policy.recoveryDwellLimit = other.policy.recoveryDwellLimit
+        result.policy.environmentPlan = other.policy.environmentPlan
+        result.policy.acknowledged = other.policy.acknowledged
+        return result
+    }
+
+    fileprivate func parts(differingFrom other: Configuration) -> [String] {
+        [
+            ("[node]", node == other.node), ("[bmc]", bmc == other.bmc),
+            ("the sections of the senses", senses == other.senses),
+            ("the readings and groups of [policy]", policy == other.policy), ("[cluster]", cluster == other.cluster),
+            ("[paths]", paths == other.paths), ("[access]", access == other.access),
+        ].filter { !$0.1 }.map(\.0)
+    }
+}

@@ -1,0 +1,158 @@
+import AgentAPI
+import AgentConfiguration
+import HealthAgent
+import HealthModel
+import HealthPolicy
+import LinuxAccess
+import Testing
+
+/// The configuration changes under a daemon that runs, or is wrong when it starts; and a daemon that keeps failing.
+@Suite struct ReloadTests {
+    private let directory: TemporaryDirectory
+    private var path: String { "\(directory.path)/forewarn.toml" }
+
+    private var probation: Probation { Probation(directory: directory.path) }
+
+    init() throws {
+        directory = try TemporaryDirectory()
+    }
+
+    private func write(_ policy: String) throws {
+        try PrivateFile.replace(path, with: Array("[node]\nname = \"a\"\n[policy]\n\(policy)\n".utf8))
+    }
+
+    private func start(_ mode: AgentSettings.Mode) async throws -> (AgentStage, ConfigurationKeeper) {
+        try write("mode = \"\(mode.rawValue)\"")
+        let running = try AcceptedConfiguration(path: path, directory: directory.path).configuration
+        let stage = await AgentStage(mode: mode)
+        await stage.settle()
+        let keeper = ConfigurationKeeper(
+            loop: stage.loop, running: running, path: path, directory: directory.path, probation: probation)
+        return (stage, keeper)
+    }
+
+    /// Where the service is ten seconds after node a has become too hot.
+    private func serviceInTheHeat(_ stage: AgentStage) async -> String? {
+        stage.judge.say(.red, [Judge.heat()])
+        await stage.pass(.seconds(10))
+        return stage.cluster.service
+    }
+
+    @Test func whatWasOnlyRecordedIsDoneAfterAReloadIntoAct() async throws {
+        let (stage, keeper) = try await start(.shadow)
+        #expect(await serviceInTheHeat(stage) == "a")
+        try write("mode = \"act\"")
+        await keeper.reload()
+        #expect(await serviceInTheHeat(stage) == "b")
+        #expect(await stage.journal.first(.mode)?.message.hasPrefix("Mode act") == true)
+        #expect(await keeper.summary.document["policy"]?["mode"] == "act")
+    }
+
+    @Test func theGateGoesByWhatWasReloaded() async throws {
+        let (stage, keeper) = try await start(.act)
+        try write("mode = \"act\"\nscore_margin = 100\nacknowledge = [\"wide-margin\"]")
+        await keeper.reload()
+        #expect(await serviceInTheHeat(stage) == "a")
+        try write("mode = \"act\"")
+        await keeper.reload()
+        #expect(await serviceInTheHeat(stage) == "b")
+    }
+
+    @Test func aMoveThatIsAnnouncedEndsWithModeAct() async throws {
+        let (stage, keeper) = try await start(.act)
+        // A rival with a worse claim: ours stands, and waits for that one to be taken back.
+        stage.cluster.change {
+            $0.intentWhenWeAnnounce = PeerStatement.Intent(nonce: "p", value: -60000, moves: true)
+            $0.scoreWhenWeAnnounce = 90
+            $0.healthWhenWeAnnounce = .yellow
+        }
+        stage.judge.say(.red, [Judge.heat()])
+        _ = await stage.loop.wake()
+        try #require(stage.cluster.ownStatement?.intent != nil && stage.cluster.service == "a")
+        try write("mode = \"shadow\"")
+        await keeper.reload()
+        stage.cluster.change { $0.peer?.intent = nil }
+        await stage.pass(.seconds(10))
+        #expect(stage.cluster.ownStatement?.intent == nil)
+        #expect(stage.cluster.service == "a")
+    }
+
+    @Test func nothingOfAFileThatIsRefusedIsSwitched() async throws {
+        let (stage, keeper) = try await start(.shadow)
+        try write("mode = \"act\"\nscore_margin = 101")
+        await keeper.reload()
+        let status = await stage.loop.status()
+        #expect(status.mode == "shadow")
+        #expect(status.alarms.count == 1 && status.alarms[0].contains("line 5: `score_margin`"), "\(status.alarms)")
+        try write("")
+        await keeper.reload()
+        #expect(await stage.loop.status().alarms.isEmpty)
+    }
+
+    @Test(
+        arguments: [
+            (.act, .advise, .advise), (.advise, .shadow, .shadow), (.shadow, .act, .shadow), (.advise, .act, .advise),
+        ] as [(AgentSettings.Mode, AgentSettings.Mode, AgentSettings.Mode)])
+    func ofAFileThatTakesARestartOnlyAModeThatDoesLessIsSwitched(
+        from: AgentSettings.Mode, to: AgentSettings.Mode, then: AgentSettings.Mode
+    ) async throws {
+        let (stage, keeper) = try await start(from)
+        try write("mode = \"\(to.rawValue)\"\nscore_margin = 30\n[bmc]\npoll_interval = \"5s\"")
+        await keeper.reload()
+        let status = await stage.loop.status()
+        #expect(status.mode == then.rawValue)
+        #expect(status.alarms.contains { $0.contains("changed in [bmc];") && $0.contains("restart") })
+        #expect(await keeper.summary.document["policy"]?["score_margin"] != .integer(30))
+    }
+
+    @Test func aServiceStartsOnWhatItAcceptedLast() throws {
+        try write("key_of_a_newer_version = 1")
+        #expect(throws: ConfigurationError.self) { try AcceptedConfiguration(path: path, directory: directory.path) }
+        try write("score_margin = 20")
+        #expect(try AcceptedConfiguration(path: path, directory: directory.path).refusal == nil)
+        try write("score_margin = 30\nkey_of_a_newer_version = 1")
+        for _ in 0..<2 {
+            let found = try AcceptedConfiguration(path: path, directory: directory.path)
+            #expect(found.configuration.policy.scoreMargin == 20)
+            #expect(found.refusal?.contains("line 5: Unknown key `key_of_a_newer_version`") == true)
+        }
+        #expect(throws: ConfigurationError.self) { try AcceptedConfiguration(path: path, directory: nil) }
+    }
+
+    @Test func aDaemonOnProbationMovesNothingUntilItIsReloaded() async throws {
+        let (stage, keeper) = try await start(.act)
+        let now = MonotonicInstant(nanoseconds: 1)
+        await stage.loop.observeOnly(because: try #require(probation.begin(at: now, reason: "It rains")))
+        #expect(await serviceInTheHeat(stage) == "a")
+        #expect(await stage.loop.status().alarms.contains { $0.hasPrefix("It rains; this agent only observes") })
+        await keeper.reload()
+        #expect(await serviceInTheHeat(stage) == "b")
+        #expect(await !stage.loop.status().alarms.contains { $0.hasPrefix("It rains") })
+        #expect(probation.begin(at: now) == nil)
+    }
+
+    @Test func aDamagedStateIsOneSentence() async throws {
+        let file = "\(directory.path)/state"
+        try await StateFileStore(path: file).save(AgentState())
+        let bytes = try #require(try PrivateFile.read(file, limit: 1 << 24))
+        try PrivateFile.replace(file, with: bytes.map { $0 ^ 0x55 })
+        let stage = await AgentStage(store: try StateFileStore(path: file))
+        await stage.loop.observeOnly(because: try #require(stage.loop.damagedState))
+        await stage.settle()
+        let alarms = await stage.loop.status().alarms
+        #expect(alarms.count == 1 && alarms[0].contains("is damaged"), "\(alarms)")
+    }
+
+    @Test(arguments: [(2, true), (200, true), (400, false)])
+    func theSixthLifeWithinHalfAnHourIsOneTooMany(seconds: Int64, isTooMany: Bool) {
+        func begin(_ life: Int64) -> Bool {
+            probation.begin(at: MonotonicInstant(nanoseconds: life * seconds * 1_000_000_000)) != nil
+        }
+        #expect((1...5).allSatisfy { !begin($0) })
+        #expect(begin(6) == isTooMany)
+        // One more failure, a long time later, is no reason to trust it again.
+        #expect(begin(6000) == isTooMany)
+        probation.end()
+        #expect(!begin(6001))
+    }
+}
