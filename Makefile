@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 # What is built needs the packages that are installed before it.
 .NOTPARALLEL:
-.PHONY: help packages build programs deb test test-metal drill drill-long soak endurance chaos judge backtest throughput simulate latency footprint fuzz model oracle \
+.PHONY: help packages build programs deb test test-metal metal drill drill-long soak endurance chaos judge backtest throughput simulate latency footprint fuzz model oracle \
 	lint format clean
 
 TEST_BUILD := .build-test
@@ -96,7 +96,10 @@ endurance: build ## 1,000 times off and on, then 1,000 times at a BMC that loses
 	lab/fence-endurance --cycles 1000 --loss 20 --lanes 24
 
 test-metal: deb ## the packages on an emulated server: Debian's kernel, systemd as process 1, a BMC on KCS
-	lab/metal deb
+	lab/metal deb smoke
+
+metal: deb ## two emulated servers by docs/install.md, and DRILLS=install|senses|replica|upkeep|faults on them (all by default)
+	lab/metal deb $(DRILLS)
 
 chaos: build ## MINUTES=30 of random faults on the pair by SEED=n: one writer, and back after each
 	@if lab/possible chaos; then $(WITH_LAB) lab/lab chaos --build .build/release --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)); else [ $$? -eq 2 ]; fi
@@ -139,4 +142,4 @@ format: ## format the Swift sources
 
 clean: ## remove the lab and everything that was built
 	lab/lab down
-	rm -rf .build .build-fuzz $(TEST_BUILD) lab/run lab/run-? lab/report.json
+	rm -rf .build .build-fuzz $(TEST_BUILD) lab/run lab/run-? lab/run-metal lab/report.json

@@ -10,16 +10,13 @@ from .shell import LabError, Violation, boottime, say, wait_for, wall_to_boottim
 MOVE_PATIENCE = 20.0
 
 
-class Drill:
-    """One run of one drill. A check that does not hold raises LabError, whose sentence becomes the verdict."""
+class Record:
+    """What the report tells of one run. A check that does not hold raises LabError, whose sentence is the verdict."""
 
-    def __init__(self, name, product, long=False, timed=False):
-        """`timed`: a run with numbers, which has the machine to itself, so that a time can be held to a limit."""
-        self.name, self.product, self.long, self.timed = name, product, long, timed
+    def __init__(self, name):
+        self.name = name
         self.began = self.t0 = boottime()
         self.times, self.notes, self.gap_ms, self.failure = {}, [], None, None
-        self.violated = False
-        self.client = Client(name)
 
     # Time
 
@@ -56,6 +53,17 @@ class Drill:
         while boottime() < deadline:
             self.check(predicate(), f"did not stay so for {seconds:g} s: {what}")
             time.sleep(interval)
+
+
+class Drill(Record):
+    """One run of one drill on the pair in namespaces."""
+
+    def __init__(self, name, product, long=False, timed=False):
+        """`timed`: a run with numbers, which has the machine to itself, so that a time can be held to a limit."""
+        super().__init__(name)
+        self.product, self.long, self.timed = product, long, timed
+        self.violated = False
+        self.client = Client(name)
 
     def no_move(self, since=None):
         """Nothing was started anywhere since the fault: the service cannot have moved or restarted."""

@@ -8,7 +8,8 @@ from .shell import say
 
 
 class Report:
-    def __init__(self, mode):
+    def __init__(self, mode, settings=profile.LAB_PROFILE):
+        self.settings = settings
         self.mode, self.drills, self.fencing, self.numbers, self.problems = mode, [], {}, {}, []
         # From the first namespace to the last one gone.
         self.seconds = None
@@ -18,7 +19,7 @@ class Report:
 
     def document(self):
         return {
-            "profile": profile.LAB_PROFILE,
+            "profile": self.settings,
             "drills": [
                 {
                     "drill": drill.name,
@@ -43,7 +44,7 @@ class Report:
     def show(self):
         say(
             "\nProfile of the lab (not the shipped defaults): "
-            + ", ".join(f"{key} {value}" for key, value in profile.LAB_PROFILE.items())
+            + ", ".join(f"{key} {value}" for key, value in self.settings.items())
         )
         say(f"\n{'drill':<15}| {'what happened, ms since the injected fault':<78}| {'gap ms':>6} | verdict")
         say("-" * 15 + "+" + "-" * 79 + "+" + "-" * 8 + "+--------")

@@ -11,8 +11,13 @@ trap 'rm -rf "$work"' EXIT
 echo "== metal: Debian 12"
 tree=$work/tree
 packages=systemd-sysv,udev,dbus,kmod,iproute2,procps,util-linux,libpam-systemd,busybox-static
-packages=$packages,libipmimonitoring6,libfreeipmi17,libsensors5,libsqlite3-0,libxml2,libstdc++6,ipmitool,i2c-tools
-packages=$packages,corosync,pacemaker,pacemaker-cli-utils,resource-agents
+packages=$packages,libipmimonitoring6,libfreeipmi17,libsensors5,libsqlite3-0,libxml2,libstdc++6,i2c-tools
+packages=$packages,openssh-server,openssh-client,drbd-utils,mdadm,dmsetup,e2fsprogs,python3-minimal,socat,pciutils
+packages=$packages,rasdaemon,sdparm
+# What a person installs. These go into an archive on the server's disk, and only what they depend on stays installed:
+# unpacking that would take an emulated processor many minutes, and prove nothing of ours.
+later="corosync pacemaker pacemaker-cli-utils resource-agents psmisc ipmitool sbd"
+packages=$packages,${later// /,}
 # The archive that this machine uses; its apt knows the way there.
 sources=${SOURCES:-/etc/apt/sources.list.d/debian.sources}
 [ -e "$sources" ] || sources=/etc/apt/sources.list
@@ -20,6 +25,19 @@ mmdebstrap --mode=root --variant=minbase --include="$packages" \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
     --dpkgopt='path-exclude=/usr/share/doc/*' --aptopt='APT::Install-Recommends "false"' \
     bookworm "$tree" "$sources" >"$out/mmdebstrap.log" 2>&1 || { tail -n 20 "$out/mmdebstrap.log" >&2; exit 1; }
+
+echo "== metal: archive"
+archive=$tree/srv/archive
+mkdir -p "$archive"
+printf '#!/bin/sh\nexit 101\n' >"$tree/usr/sbin/policy-rc.d"
+chmod 755 "$tree/usr/sbin/policy-rc.d"
+# shellcheck disable=SC2086
+gone=$(chroot "$tree" apt-get --simulate purge $later | awk '$1 == "Purg" {print $2}')
+# shellcheck disable=SC2086
+(cd "$archive" && apt-get download -q $gone && dpkg-scanpackages . >Packages &&
+    chroot "$tree" dpkg --purge $gone) >>"$out/mmdebstrap.log" 2>&1 || { tail "$out/mmdebstrap.log" >&2; exit 1; }
+rm -f "$tree/usr/sbin/policy-rc.d" "$tree"/etc/apt/sources.list "$tree"/etc/apt/sources.list.d/*
+echo 'deb [trusted=yes] file:/srv/archive ./' >"$tree/etc/apt/sources.list"
 
 echo "== metal: kernel"
 # Unpacked, not installed: its postinst would make an initramfs, which needs more than it gives here.
@@ -35,21 +53,25 @@ depmod -b "$tree" "$version"
 cp "$work/kernel/boot/vmlinuz-$version" "$out/vmlinuz"
 
 echo "== metal: configuration"
-echo metal >"$tree/etc/hostname"
+# Its name and its addresses come with the kernel's command line.
+rm -f "$tree/etc/hostname"
 : >"$tree/etc/machine-id"
 # The initrd has mounted the root; an entry would make systemd wait for its device.
 : >"$tree/etc/fstab"
-printf '127.0.0.1 localhost\n' >"$tree/etc/hosts"
+printf '127.0.0.1 localhost\n10.0.0.1 node-a\n10.0.0.2 node-b\n' >"$tree/etc/hosts"
 mkdir -p "$tree"/etc/systemd/{journald.conf.d,system/multi-user.target.wants,system/sysinit.target.wants}
 printf '[Journal]\nStorage=volatile\n' >"$tree/etc/systemd/journald.conf.d/metal.conf"
 cat >"$tree/etc/systemd/system/metal-shell.service" <<'UNIT'
 [Unit]
-Description=Root shell on the second serial line, for whoever drives this server
+Description=Root shell on a virtio console, for whoever drives this server
 DefaultDependencies=no
 After=systemd-udevd.service
 [Service]
-ExecStartPre=/bin/stty -F /dev/ttyS1 115200 raw -echo
-ExecStart=/bin/bash -c 'exec bash --norc </dev/ttyS1 >/dev/ttyS1 2>&1'
+# With a terminal as its standard error it would be interactive: prompts, echoes and completion.
+ExecStart=/bin/bash -c 'exec </dev/hvc0 >/dev/hvc0; stty raw -echo; exec bash'
+WorkingDirectory=/root
+Environment=HOME=/root
+OOMScoreAdjust=-900
 Restart=always
 RestartSec=1
 UNIT
@@ -61,15 +83,48 @@ After=multi-user.target
 Type=oneshot
 ExecStart=/bin/sh -c 'echo "METAL-READY $(cut -d" " -f1 /proc/uptime)" >/dev/ttyS0'
 UNIT
+cat >"$tree/usr/local/sbin/metal-network" <<'SCRIPT'
+#!/bin/bash
+# The fourth byte of a card's address is its network, the last one the server's number.
+shopt -s nullglob
+until cards=(/sys/class/net/eth*) && [ ${#cards[@]} -ge 3 ]; do sleep 0.2; done
+for card in "${cards[@]}"; do
+    IFS=: read -r _ _ _ network _ number <"$card/address"
+    # The BMCs have the low addresses of their network.
+    [ "$network" != 09 ] || number=1${number#0}
+    echo "address add 10.0.${network#0}.${number#0}/24 dev ${card##*/}"
+    echo "link set ${card##*/} up"
+done | ip -batch -
+SCRIPT
+chmod 755 "$tree/usr/local/sbin/metal-network"
+cat >"$tree/etc/systemd/system/metal-network.service" <<'UNIT'
+[Unit]
+Description=Addresses of the cluster's, the replication's and the BMCs' network
+Wants=network.target
+Before=network.target network-online.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/usr/local/sbin/metal-network
+UNIT
+ln -s ../metal-network.service "$tree/etc/systemd/system/multi-user.target.wants/"
+# Root may go from one server to the other, as docs/install.md asks.
+install -d -m 700 "$tree/root/.ssh"
+chroot "$tree" ssh-keygen -q -t ed25519 -N '' -C metal -f /root/.ssh/id_ed25519
+cp "$tree/root/.ssh/id_ed25519.pub" "$tree/root/.ssh/authorized_keys"
+printf 'StrictHostKeyChecking accept-new\n' >"$tree/root/.ssh/config"
+# One watchdog, so that /dev/watchdog is known to be the i6300esb.
+printf 'blacklist iTCO_wdt\n' >"$tree/etc/modprobe.d/metal.conf"
 ln -s ../metal-ready.service "$tree/etc/systemd/system/multi-user.target.wants/"
 ln -s ../metal-shell.service "$tree/etc/systemd/system/sysinit.target.wants/"
 # What an emulated processor would spend its time on.
 for unit in apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer fstrim.timer e2scrub_all.timer \
-    e2scrub_reap.service getty@tty1.service serial-getty@ttyS0.service \
+    e2scrub_reap.service getty@tty1.service serial-getty@{ttyS0,hvc0}.service \
     systemd-binfmt.service systemd-machine-id-commit.service systemd-journal-flush.service; do
     ln -sf /dev/null "$tree/etc/systemd/system/$unit"
 done
-chroot "$tree" systemctl -q disable corosync pacemaker
+chroot "$tree" systemctl -q disable ssh.service rasdaemon.service ras-mc-ctl.service
+chroot "$tree" systemctl -q enable ssh.socket
 rm -rf "$tree"/var/cache/apt/*
 
 echo "== metal: initrd"
@@ -77,7 +132,7 @@ initrd=$work/initrd
 mkdir -p "$initrd"/{bin,modules,proc,dev,sys,newroot}
 cp "$tree/bin/busybox" "$initrd/bin/"
 ln -s busybox "$initrd/bin/sh"
-for module in virtio_pci virtio_blk crc32c_generic ext4; do
+for module in virtio_pci virtio_blk virtio_console crc32c_generic ext4; do
     modprobe -d "$tree" -S "$version" --show-depends $module | awk '$1 == "insmod" {print $2}'
 done | awk '!seen[$0]++' | while read -r file; do
     cp "$file" "$initrd/modules/"
@@ -101,6 +156,7 @@ chmod 755 "$initrd/init"
 
 echo "== metal: file system"
 truncate -s 2G "$work/root.img"
-mke2fs -q -t ext4 -O ^has_journal,^metadata_csum -L root -d "$tree" "$work/root.img"
+# With a journal: these servers lose their power.
+mke2fs -q -t ext4 -O ^metadata_csum -L root -d "$tree" "$work/root.img"
 qemu-img convert -O qcow2 "$work/root.img" "$work/root.qcow2"
 mv "$work/root.qcow2" "$out/root.qcow2"

@@ -1,0 +1,151 @@
+"""What makes an agent's life hard: its loop keeps its period, and nothing moves without cause."""
+
+import time
+
+from ..profile import HEARTBEAT_SECONDS
+from ..server import NETWORKS
+
+SECONDS = 60
+HOG = "while :; do choom -n 1000 -- python3 -c 'kept = []\nwhile True: kept.append(b\"x\" * 2**20)'; done"
+
+
+def endures(drill, active, seconds=SECONDS):
+    """By systemd's watchdog, which the loop feeds after each turn."""
+    longest, pid, end = 0, active.unit("forewarnd", "MainPID"), time.monotonic() + seconds
+    while time.monotonic() < end:
+        times = active.run("cut -d' ' -f1 /proc/uptime; systemctl show --value -p WatchdogTimestampMonotonic forewarnd")
+        now, fed = map(float, times.split())
+        longest = max(longest, now - fed / 1e6)
+        time.sleep(2)
+    drill.note(f"at most {longest:.0f} s after a turn of the loop, whose period is {HEARTBEAT_SECONDS} s")
+    drill.check(longest < 2 * HEARTBEAT_SECONDS, "the loop has missed a turn")
+    drill.check(active.unit("forewarnd", "MainPID") == pid, "the daemon was started anew")
+    drill.nothing_moved(active)
+
+
+def disk_full(drill):
+    active = drill.serve()[0]
+    drill.inject("the root file system is full")
+    active.attempt("fallocate -l 4G /var/fill; cat /dev/zero >/var/rest")
+    drill.check(active.run("df --output=avail / | tail -n 1") == "0", "there is room left")
+    endures(drill, active)
+    drill.note(drill.finding(active, "file-system.")["id"])
+    active.run("rm /var/fill /var/rest")
+
+
+def memory_pressure(drill):
+    active = drill.serve()[0]
+    drill.inject("a program takes all memory, again and again")
+    active.write("/run/hog", HOG)
+    active.run("systemd-run --unit hog --property OOMPolicy=continue bash /run/hog")
+    endures(drill, active)
+    kills = int(active.run("systemctl stop hog; awk '/oom_kill/ {print $2}' /proc/vmstat"))
+    drill.note(f"the kernel has killed {kills} times")
+    drill.check(kills > 0, "memory was never out")
+
+
+def blocked_disk(drill):
+    """A drive that the workload does not use answers each command after ten minutes."""
+    active = drill.serve()[0]
+    device, delay = active.simulated_drive(), "/sys/bus/pseudo/drivers/scsi_debug/delay"
+    drill.passes(active, "disk")
+    drill.inject("a drive hangs")
+    active.run(f"echo 150000 >{delay}")
+    active.run(f"dd if={device} of=/dev/null iflag=direct count=1 2>/dev/null & disown; reader=$!")
+    drill.wait("a reader in state D", lambda: active.run("ps -o state= -p $reader") == "D")
+    endures(drill, active)
+    drill.note(drill.finding(active, "drive.")["id"])
+    drill.nothing_moved(active)
+    active.run(f"echo 1 >/sys/block/{device[5:]}/device/delete", 300)
+    drill.wait("clear to succeed", lambda: active.run(f"forewarn clear {active.name}"))
+
+
+def bmc_hang(drill):
+    active = drill.serve()[0]
+    drill.inject("the BMC hangs")
+    active.hang_bmc(True)
+    try:
+        endures(drill, active)
+        drill.wait("the node's health to be unknown", lambda: active.status()["health"] == "unknown")
+    finally:
+        active.hang_bmc(False)
+    # Its fence device has failed meanwhile; docs/operations.md, "A new password for a BMC".
+    active.run(f"crm_resource --cleanup --resource fence-{active.name}")
+    drill.nothing_moved(active)
+
+
+def clock_step(drill):
+    active = drill.serve()[0]
+    for step in ("+400 days", "-400 days"):
+        drill.inject(f"the clock steps by {step}")
+        active.run(f"date --set '{step}'")
+        endures(drill, active, SECONDS / 2)
+        status = active.status()
+        drill.check(status["assessment"]["complete"], "a reading has become stale by the clock")
+        drill.check(status["peer"][0]["freshness"] == "fresh", "the peer has become stale by the clock")
+
+
+def daemon_hangs(drill):
+    """With the shipped WatchdogSec=."""
+    active, standby = drill.serve()
+    pid = active.unit("forewarnd", "MainPID")
+    drill.inject("forewarnd is stopped by SIGSTOP")
+    active.run(f"kill -STOP {pid}")
+    drill.wait("the peer to miss it", lambda: standby.status()["peer"][0]["freshness"] == "stale")
+    drill.mark("missed by the peer")
+    drill.wait("another daemon", lambda: active.unit("forewarnd", "MainPID") not in (pid, "0"))
+    drill.mark("started anew")
+    drill.check("Watchdog timeout" in active.run("journalctl -u forewarnd"), "it was not the watchdog")
+    drill.nothing_moved(active)
+
+
+def daemon_dies(drill):
+    active = drill.serve()[0]
+    drill.inject("forewarnd is killed five times")
+    for _ in range(5):
+        pid = active.unit("forewarnd", "MainPID")
+        active.run(f"kill -KILL {pid}")
+        drill.wait("another daemon", lambda: active.unit("forewarnd", "MainPID") != pid and active.status())
+    drill.observes_only(active, "has failed 5 times")
+    drill.acts_again(active)
+    drill.nothing_moved(active)
+
+
+def sbd(drill):
+    """The standby loses every network and its disk of sbd, and its peer cannot reach its BMC."""
+    active, server = drill.serve()
+    disk = server.run(f"echo /dev/disk/by-id/scsi-*SAS1{server.number}")
+    server.run("DEBIAN_FRONTEND=noninteractive apt-get install -y sbd", 300)
+    server.run(f"sbd -d {disk} -1 20 -4 40 create")
+    # Without an action of its own it can only stop to feed the watchdog.
+    server.write("/etc/default/sbd", f"SBD_DEVICE={disk}\nSBD_WATCHDOG_DEV=/dev/watchdog\nSBD_PACEMAKER=yes\n")
+    server.run("systemctl enable sbd")
+    drill.reboot(server)
+    drill.rack.online()
+    drill.rack.protected()
+    holder = server.run("for link in $(find /proc/[0-9]*/fd -lname /dev/watchdog); do cat ${link%/fd/*}/comm; done")
+    drill.check(holder == "sbd", f"the watchdog is held by {holder or 'nobody'}")
+    boots, switched = len(server.boots()), server.switched()
+    drill.inject(f"{server.name} loses everything")
+    server.hang_bmc(True)
+    try:
+        for network in NETWORKS:
+            drill.rack.connect(server, network, False)
+        server.monitor("device_del", id="sas1")
+        # sbd first asks the kernel for a reset. Where that does not come, the watchdog is all that is left.
+        server.run("mount --bind /dev/null /proc/sysrq-trigger")
+        server.event("WATCHDOG", 120)
+        drill.mark("reset by the watchdog")
+        drill.check(server.switched() == switched, "its BMC has switched it")
+    finally:
+        server.hang_bmc(False)
+    server.power(False)
+    for network in NETWORKS:
+        drill.rack.connect(server, network, True)
+    active.run("crm_resource --cleanup")
+    drill.wait("the peer to have fenced it", lambda: "UNCLEAN" not in active.run("crm_mon -1"))
+    drill.switch_on(server)
+    drill.nothing_moved(active)
+
+
+DRILLS = [disk_full, memory_pressure, blocked_disk, bmc_hang, clock_step, daemon_hangs, daemon_dies, sbd]

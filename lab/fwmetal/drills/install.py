@@ -1,0 +1,145 @@
+"""From two empty servers to a protected pair by docs/install.md; and the package on one server, there and away."""
+
+import re
+
+from .. import guide, profile, workload
+from ..rack import SERVICES
+
+PACKAGE_MB, INSTALLED_MB, ASSESSED_SECONDS = 60, 150, 30
+
+
+def unpack(server):
+    """The packages, where a person has copied them."""
+    server.run("mount -o ro /dev/vdb /mnt && cp /mnt/*.deb /root && umount /mnt")
+
+
+def assessed(drill, server):
+    """Counts from the end of apt, and holds the sizes to their limits."""
+    drill.inject(f"the packages are installed on {server.name}")
+    drill.wait("a complete assessment", lambda: server.status().get("assessment", {}).get("complete"))
+    seconds = drill.seconds()
+    sizes = server.run("dpkg-query -W -f '${Installed-Size}\\n' forewarn forewarn-fence")
+    installed = sum(map(int, sizes.split())) / 1024
+    package = sum(map(int, server.run("stat -c %s /root/*.deb").split())) / 2**20
+    drill.note(f"first full assessment {seconds:.0f} s after apt; packages {package:.0f}, installed {installed:.0f} MB")
+    drill.check(seconds < ASSESSED_SECONDS, f"the first assessment took {seconds:.0f} s, not {ASSESSED_SECONDS}")
+    drill.check(package < PACKAGE_MB and installed < INSTALLED_MB, f"the limits are {PACKAGE_MB} and {INSTALLED_MB} MB")
+
+
+def by_the_guide(drill):
+    """Every block of the document, and between them what its prose asks for."""
+    rack = drill.rack
+
+    def installed():
+        assessed(drill, rack.a)
+        rack.both(profile.slow_down)
+
+    def switch_on():
+        drill.check(not rack.b.is_on(), "test-fence --power-off succeeded, and node-b is on")
+        drill.switch_on(rack.b)
+        rack.online()
+
+    def services():
+        rack.both(lambda server: server.run("systemctl restart forewarnd forewarn-probe@host"))
+        workload.add(rack)
+        drill.check(drill.serve()[0] is rack.a, "the service did not start on node-a")
+        rack.protected()
+        drill.note(f"protected, with a service on DRBD, after {(drill.seconds() + drill.t0 / 1e9 - began):.0f} s")
+        drill.inject("the kernel of node-a crashes")
+
+    def failover():
+        drill.fenced(rack.a)
+        drill.served_by(rack.b)
+        drill.nothing_lost()
+
+    def back():
+        rack.a.wait_ready(2)
+        rack.online()
+        workload.in_sync(rack.b)
+
+    def act():
+        rack.both(lambda server: server.run("systemctl reload forewarnd"))
+        rack.protected()
+        drill.check(all(server.status()["mode"] == "act" for server in rack.servers), "the mode is not act")
+
+    began = drill.began / 1e9
+    rack.both(unpack)
+    steps = {"assessed": installed, "online": rack.online, "protected": rack.protected}
+    steps |= {"switch-on": switch_on, "services": services, "failover": failover, "back": back, "act": act}
+    guide.follow(rack, steps)
+
+
+def package(drill):
+    """On one server without a cluster: it installs without a complaint, and reads the BMC in band."""
+    server = drill.rack.a
+    unpack(server)
+    told = server.run("apt-get update && apt-get install -y ./forewarn*.deb ipmitool", 600)
+    complaints = [line for line in told.splitlines() if any(word in line for word in ("Failed", "error:", "warning:"))]
+    drill.check(not complaints, f"the installation says: {'; '.join(complaints[:3])}")
+    assessed(drill, server)
+    drill.check(server.senses().get("bmc") == "fresh", f"the BMC is not read over KCS: {server.senses()}")
+    drill.check(server.status()["health"] == "green", f"a server that is well is not green: {server.findings()}")
+    rules(drill, server)
+    server.write(profile.FILE, profile.senses() + '[nic]\nservice = ["10.0.0.0/24"]\n', append=True)
+    server.run(f"systemctl restart {' '.join(SERVICES)}")
+    drill.wait("a green node", lambda: server.status().get("health") == "green")
+
+
+def rules(drill, server):
+    """udev's, as they were applied and by `udevadm test`: Debian 12 has no `udevadm verify`."""
+    modes = server.run("stat -c '%G %a' /dev/ipmi0 /dev/nvme0").splitlines()
+    drill.check(modes == ["forewarn-bmc 660", "disk 640"], f"BMC and NVMe controller have {modes}")
+    for device, is_tagged in (("ipmi/ipmi0", True), ("block/nvme0n1", True), ("net/eth0", True), ("tty/tty1", False)):
+        lines = server.run(f"udevadm test --action=change /sys/class/{device}").splitlines()
+        tags = [line for line in lines if line.startswith("CURRENT_TAGS=") and ":forewarn:" in line]
+        drill.check(bool(tags) == is_tagged, f"{device} has the tags {tags}")
+        # Nothing is refused, run or imported.
+        said = [line for line in lines if "70-forewarn.rules:" in line and not re.search(r" (GROUP|MODE) \d+$", line)]
+        drill.check(not said, f"udevadm test says of {device}: {said}")
+
+
+def boot(drill):
+    """Everything comes back by itself, and nothing else waits for it."""
+    server = drill.rack.a
+    drill.reboot(server)
+    drill.mark("booted")
+    drill.wait("the BMC to be read", lambda: server.senses().get("bmc") == "fresh")
+    drill.mark("BMC read")
+    chain = server.run("systemd-analyze critical-chain --no-pager multi-user.target")
+    drill.check("basic.target" in chain and "forewarn" not in chain, f"the boot's critical chain is {chain}")
+    waiting = {unit for unit in server.unit(" ".join(SERVICES), "Before").split() if not unit.startswith("forewarn")}
+    drill.check(waiting <= {"shutdown.target"}, f"these wait for Forewarn: {waiting}")
+    failed = server.run("systemctl --failed --plain --no-legend")
+    drill.check("forewarn" not in failed and "modules-load" not in failed, f"failed units: {failed}")
+
+
+def missing(drill):
+    """Without the BMC's group, and without its device: the node is never green, and says what is missing."""
+    server = drill.rack.a
+
+    def said(words):
+        text = server.attempt("forewarn status")[1]
+        return server.senses().get("bmc") != "fresh" and [line.strip() for line in text.splitlines() if words in line]
+
+    for fault, words, mend in (
+        ("groupdel forewarn-bmc", "The bmc probe has not reported", "systemd-sysusers"),
+        ("rmmod ipmi_devintf", "/dev/ipmi0", "modprobe ipmi_devintf"),
+    ):
+        drill.inject(fault)
+        server.attempt(f"systemctl stop forewarn-probe@bmc; {fault}; systemctl restart forewarnd forewarn-probe@bmc")
+        drill.note(drill.wait(f"a sentence with {words}", lambda: said(words), 120)[0])
+        drill.check(server.status()["health"] == "unknown", "its health is known without its BMC")
+        server.run(mend)
+    server.run(f"udevadm settle && systemctl restart {' '.join(SERVICES)}")
+    drill.wait("a green node", lambda: server.status().get("health") == "green")
+
+
+def purge(drill):
+    server = drill.rack.a
+    server.run("DEBIAN_FRONTEND=noninteractive apt-get purge -y forewarn forewarn-fence", 300)
+    _, left = server.attempt(
+        "rm /root/*.deb; getent passwd | grep ^forewarn; getent group | grep ^forewarn;"
+        " find / -xdev -name '*forewarn*' -not -path '/var/lib/dpkg/*' -not -path '/var/log/*'"
+    )
+    drill.check(not left.strip(), f"a purge leaves {left.split()}")
+    drill.note("no user, group or file is left")

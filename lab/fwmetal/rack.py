@@ -1,0 +1,96 @@
+"""Two emulated servers, the switches between them, and what is asked of both."""
+
+import concurrent.futures
+import shutil
+import xml.etree.ElementTree
+
+from fwlab.profile import NODES
+from fwlab.shell import LabError, run, wait_for
+
+from .server import CLUSTER, MANAGEMENT, NETWORKS, Server
+
+SERVICES = ("forewarnd", "forewarn-actuator", "forewarn-probe@bmc", "forewarn-probe@disk", "forewarn-probe@host")
+# One emulated processor takes this long for what a real one does in a few seconds.
+PATIENCE = 300
+
+
+class Rack:
+    """Lives in a network namespace of its own, whose switches it makes."""
+
+    def __init__(self, place):
+        self.place = place
+        self.servers = self.a, self.b = [Server(name, place / name) for name in NODES]
+
+    def wire(self):
+        orders = ["link set lo up"]
+        for network in NETWORKS:
+            orders += [f"link add name switch{network} up type bridge"]
+            for port in (server.port(network) for server in self.servers):
+                orders += [f"tuntap add {port} mode tap", f"link set {port} master switch{network} up"]
+        # The BMCs answer also while their servers are off; the last address is the client's.
+        orders += [f"address add {server.bmc}/24 dev switch{MANAGEMENT}" for server in self.servers]
+        orders += [f"address add 10.0.{CLUSTER}.200/24 dev switch{CLUSTER}"]
+        run(["ip", "-batch", "-"], text_input="\n".join(orders) + "\n")
+
+    def connect(self, server, network, carries):
+        """Whether the switch passes the frames of that port on. The carrier stays."""
+        run(["ip", "link", "set", server.port(network), *(["master", f"switch{network}"] if carries else ["nomaster"])])
+
+    def boot(self, image, packages, servers, earlier=None):
+        """Those servers, new or as `keep` left them, up to the end of their boot."""
+        for server in servers:
+            server.assemble(image, packages, earlier and earlier / server.name)
+            server.power(True)
+        for server in servers:
+            server.wait_ready()
+
+    def keep(self, place):
+        """Shuts the cluster and both servers down in order, and copies their drives."""
+        self.both(lambda server: server.begin("systemctl poweroff"))
+        wait_for("both servers to be off", lambda: not any(map(Server.is_on, self.servers)), PATIENCE, 1)
+        new = place.with_name("new-" + place.name)
+        shutil.rmtree(new, ignore_errors=True)
+        for server in self.servers:
+            server.keep(new / server.name)
+        shutil.rmtree(place, ignore_errors=True)
+        new.rename(place)
+
+    def clear(self):
+        for server in self.servers:
+            if server.place.exists():
+                server.take_apart()
+                shutil.rmtree(server.place)
+
+    def other(self, server):
+        return self.b if server is self.a else self.a
+
+    def named(self, name):
+        return self.a if name == self.a.name else self.b
+
+    def both(self, work):
+        """On both at the same time; the two results."""
+        with concurrent.futures.ThreadPoolExecutor(2) as pool:
+            return list(pool.map(work, self.servers))
+
+    # What is waited for
+
+    def online(self):
+        def count():
+            nodes = xml.etree.ElementTree.fromstring(self.a.run("crm_mon --output-as=xml")).findall("nodes/node")
+            return {node.get("name") for node in nodes if node.get("online") == "true"} >= set(NODES)
+
+        wait_for("both nodes to be online", count, PATIENCE, 3)
+
+    def protected(self):
+        """By its own word each node is green, hears its peer, can be fenced, and has no alarm."""
+
+        def holds(server):
+            status = server.status()
+            peers = [peer["health"] for peer in status.get("peer", [])]
+            proved = {path["target"] for path in status.get("fencing", []) if path["proved"]}
+            state = (status.get("health"), peers, sorted(proved), status.get("alarms"))
+            if state != ("green", ["green"], sorted(NODES), []):
+                raise LabError(f"health, peer, proved fence paths and alarms of {server.name} are {state}")
+            return status["cluster"].get("transition") == "idle"
+
+        wait_for("the pair to be protected", lambda: all(map(holds, self.servers)), PATIENCE, 5)
