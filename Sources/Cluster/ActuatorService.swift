@@ -1,6 +1,7 @@
 internal import FoundationEssentials
 package import HealthModel
 package import Logging
+internal import Synchronization
 
 /// Answers one request at a time; several may run side by side. Never throws: every failure is a reply.
 package struct ActuatorService: Sendable {
@@ -12,6 +13,12 @@ package struct ActuatorService: Sendable {
     private let fencing: PeerFencing
     private let tester: FencingTester
     private let logger: Logger
+    private let failures = Failures()
+
+    /// How each verb has failed last, until it succeeds.
+    private final class Failures: Sendable {
+        let codes = Mutex<[String: String]>([:])
+    }
 
     package init(
         runner: any CommandRunner, clock: ActuatorClock, ledger: FencingLedger, fenceTimeoutSeconds: Int, logger: Logger
@@ -43,20 +50,30 @@ package struct ActuatorService: Sendable {
         return reply.line
     }
 
+    /// A failure that stands is logged once: a cluster that is down is asked every second.
     package func result(of verb: ActuatorVerb) async -> ActuatorResult {
         do {
-            switch verb {
-            case .observe: return .view(try await reader.observe())
-            case .revision: return .revision(try await reader.revision())
-            case .readHealth: return .health(try await health.read())
-            case .preview(let request): return .preview(try await simulator.preview(request))
-            case .testFencing(let node): return .fencingTest(try await tester.test(node))
-            case .state(let statement): return .statements(try await statements.write(statement))
-            default: return .outcome(log(try await act(verb), verb))
-            }
+            let result = try await answer(verb)
+            failures.codes.withLock { $0[verb.name] = nil }
+            return result
         } catch {
-            logger.error("request failed", metadata: ["verb": "\(verb.name)", "code": "\(error.code.rawValue)"])
-            return .failed(code: error.code.rawValue, message: error.message)
+            let code = error.code.rawValue
+            if failures.codes.withLock({ $0.updateValue(code, forKey: verb.name) }) != code {
+                logger.error("request failed", metadata: ["verb": "\(verb.name)", "code": "\(code)"])
+            }
+            return .failed(code: code, message: error.message)
+        }
+    }
+
+    private func answer(_ verb: ActuatorVerb) async throws(ClusterError) -> ActuatorResult {
+        switch verb {
+        case .observe: .view(try await reader.observe())
+        case .revision: .revision(try await reader.revision())
+        case .readHealth: .health(try await health.read())
+        case .preview(let request): .preview(try await simulator.preview(request))
+        case .testFencing(let node): .fencingTest(try await tester.test(node))
+        case .state(let statement): .statements(try await statements.write(statement))
+        default: .outcome(log(try await act(verb), verb))
         }
     }
 

@@ -4,6 +4,7 @@ import Glibc
 import HealthModel
 import LinuxAccess
 import Logging
+import Synchronization
 import Testing
 
 /// Server and client over a real socket, the cluster scripted.
@@ -21,11 +22,13 @@ import Testing
         try? FileManager.default.removeItem(atPath: directory)
     }
 
-    private func service(_ runner: any CommandRunner) -> ActuatorService {
+    private func service(
+        _ runner: any CommandRunner, log: any LogHandler = SwiftLogNoOpLogHandler()
+    ) -> ActuatorService {
         ActuatorService(
             runner: runner, clock: Fixture.clock,
             ledger: FencingLedger(path: path + ".ledger", budget: 2, boot: "boot", clock: Fixture.clock),
-            fenceTimeoutSeconds: 30, logger: Logger(label: "test", factory: { _ in SwiftLogNoOpLogHandler() }))
+            fenceTimeoutSeconds: 30, logger: Logger(label: "test", factory: { _ in log }))
     }
 
     /// Runs a server for the time of the body.
@@ -67,6 +70,35 @@ import Testing
                 try await client.state(StatementWriterTests.statement) == ["node-a": StatementWriterTests.text])
             await client.close()
         }
+    }
+
+    private final class Count: Sendable {
+        let lines = Mutex(0)
+    }
+
+    private struct CountingLog: LogHandler {
+        let count = Count()
+        var metadata = Logger.Metadata()
+        var logLevel = Logger.Level.error
+
+        subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+            get { metadata[key] }
+            set { metadata[key] = newValue }
+        }
+
+        func log(event: LogEvent) { count.lines.withLock { $0 += 1 } }
+    }
+
+    @Test func aFailureThatStandsIsLoggedOnce() async throws {
+        let (down, up) = (CommandResult.failed(102), CommandResult.printed(try Fixture.text("healthy-cib.xml")))
+        let log = CountingLog()
+        let service = service(try Fixture.runner("healthy").answer(Argv.cib, down, down, down, up, down), log: log)
+        var lines: [Int] = []
+        for _ in 0..<5 {
+            _ = await service.result(of: .observe)
+            lines.append(log.count.lines.withLock { $0 })
+        }
+        #expect(lines == [1, 1, 1, 1, 2])
     }
 
     @Test func malformedLinesGetAReplyAndTheConnectionGoesOn() async throws {
