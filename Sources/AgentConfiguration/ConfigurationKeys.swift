@@ -234,8 +234,8 @@ enum AccessKeys {
         "User of `forewarn-probe extensions`: may report measurements of probes whose name begins with x-.")
     static let adminGroup = Key<String>.text(
         "access", "admin_group", "forewarn-admin", .name,
-        "Group whose members may drain, undrain and clear; root always may. The service must be in it: with another group say "
-            + "`SupplementaryGroups=` in a drop-in of forewarnd.service.")
+        "Group whose members may drain, undrain and clear; root always may. The service must be in it: with another group, "
+            + "`adduser forewarn GROUP`.")
 
     static let all = [
         agentUser.description, bmcUser.description, diskUser.description, hostUser.description,

@@ -101,7 +101,7 @@ extension Configuration {
         }
         if error.isNotFound { return "\(error) Write the file; an empty one means all defaults." }
         if error.isPermissionDenied {
-            return "\(error) Make it readable for the user that runs this (the service's user is in its group)."
+            return "\(error) Each service reads it as a user of its own, and it holds no secret: run chmod 644 \(path)"
         }
         switch error.name {
         case "EISDIR": return "\(path) is a directory: name the configuration file in it."

@@ -51,7 +51,7 @@ package actor ConfigurationKeeper: Service {
             return
         }
         running = wanted
-        probation.end()
+        probation.lift()
         await loop.switchOver(to: AgentSettings(wanted))
     }
 }

@@ -1,3 +1,5 @@
+internal import AgentAPI
+internal import HealthModel
 internal import HealthPolicy
 internal import Logging
 
@@ -9,6 +11,8 @@ extension DecisionLoop {
         defer { turn.pass() }
         troubles["configuration"] = nil
         troubles["observe-only"] = nil
+        // The person has heard of the loss, and what is kept from now on is whole.
+        if damagedState?.isWrittenOver == true, troubles["state"] == nil { troubles["state-read"] = nil }
         await adopt(next)
         logger.info("configuration reloaded", metadata: ["mode": "\(next.mode.rawValue)"])
     }
@@ -22,7 +26,7 @@ extension DecisionLoop {
         defer { turn.pass() }
         troubles["configuration"] = trouble
         signal.fire()
-        guard let mode, mode != settings.mode, mode == .shadow || settings.mode == .act else { return false }
+        guard let mode, mode != chosenMode, mode == .shadow || chosenMode == .act else { return false }
         var next = settings
         next.mode = mode
         await adopt(next)
@@ -32,12 +36,48 @@ extension DecisionLoop {
     /// Before the first turn: nothing is done, whatever the mode, until a person reloads the daemon.
     package func observeOnly(because reason: String) {
         settings.mode = .shadow
+        chosenMode = .shadow
         troubles["observe-only"] =
             "\(reason); this agent only observes (mode shadow) until systemctl reload forewarnd"
     }
 
-    private func adopt(_ next: AgentSettings) async {
+    /// - Parameter isReplaced: asked at every step.
+    package func watchProgram(_ isReplaced: @escaping @Sendable () -> Bool) {
+        self.isReplaced = isReplaced
+    }
+
+    /// Two versions may weigh the same readings differently, and nobody has tried what they do to each other. So the mode is
+    /// shadow for as long as there are two, on this node or in the pair; a person's drain works as ever.
+    func compareVersions() async {
+        let before = troubles["versions"]
+        troubles["versions"] = otherVersion
+        guard (before == nil) != (troubles["versions"] == nil) else { return }
+        var next = settings
+        next.mode = chosenMode
+        await adopt(next)
+    }
+
+    private var otherVersion: String? {
+        let until = "this agent only observes (mode shadow) until"
+        if isReplaced() {
+            return "Half an upgrade: forewarnd was replaced on the disk, and the old one still runs; \(until) "
+                + "dpkg --configure --pending, or systemctl restart 'forewarn*'"
+        }
+        // Our own name may still carry what the version before this one said.
+        for entry in statements.all where entry.node != localNode {
+            guard case .statement(let word) = entry.reading, let release = word.release, release != AgentVersion.text
+            else { continue }
+            return
+                "\(entry.node) runs Forewarn \(release) and \(localNode) runs \(AgentVersion.text); \(until) both run the same"
+        }
+        return nil
+    }
+
+    private func adopt(_ chosen: AgentSettings) async {
         let before = settings.mode
+        var next = chosen
+        chosenMode = chosen.mode
+        if troubles["versions"] != nil { next.mode = .shadow }
         settings = next
         engine = DecisionEngine(configuration: next.decision, resuming: engine)
         if next.mode != before {

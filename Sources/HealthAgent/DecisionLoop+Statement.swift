@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import HealthModel
 internal import HealthPolicy
 internal import History
@@ -175,6 +176,7 @@ extension DecisionLoop {
         var statement = engine.statement(input, mode: settings.mode.rawValue, sequence: sequence)
         statement.cannotFence = fencingBook.unable
         statement.nextValue = nextValue
+        statement.release = AgentVersion.text
         return statement.bounded
     }
 }

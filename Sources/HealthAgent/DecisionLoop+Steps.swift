@@ -33,7 +33,7 @@ extension DecisionLoop {
             let input = makeInput()
             let next = engine.step(input)
             // The engine has heard what the peers say; reading and simulating the cluster for it is what costs.
-            if isRecordedAlready {
+            if isTooEarly(for: next) || isRecordedAlready {
                 record(next, input, .stands)
                 return nil
             }
@@ -83,12 +83,34 @@ extension DecisionLoop {
     /// Judges the hardware, and writes down what changed.
     private func look() async {
         judge()
+        await compareVersions()
         await endHold()
         await judgeByTests()
         for note in chronicle.changes(assessment) + chronicle.requests(statements.all, besides: localNode) {
             await recorder.note(note.kind, node: localNode, note.message, note.detail)
         }
         await keep()
+    }
+
+    /// How long after a start a sense that does not report holds a move up.
+    package static let firstPassPatience = Duration.seconds(120)
+
+    /// A latch makes the node red before any probe has reported. A start, as in the middle of an upgrade, is no moment to
+    /// move on that alone.
+    private func isTooEarly(for decision: Decision) -> Bool {
+        if assessment.complete { firstPassDue = nil }
+        troubles["first-pass"] = nil
+        guard let firstPassDue, time.now() < firstPassDue, case .act(let action) = decision.step,
+            settings.mode.allows(action)
+        else { return false }
+        switch action.kind {
+        case .standby, .requestPowerOff: break
+        default: guard action.movesWorkload else { return false }
+        }
+        troubles["first-pass"] =
+            "\(localNode) is sick, and nothing is begun before every sense has reported to this agent, which has just "
+            + "started; that takes \(Self.firstPassPatience.components.seconds) s at most"
+        return true
     }
 
     /// What a decision rests on, beside the time.

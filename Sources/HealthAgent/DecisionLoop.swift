@@ -17,6 +17,8 @@ package actor DecisionLoop {
     }
 
     var settings: AgentSettings
+    /// The mode of `settings` while both nodes run the same version.
+    var chosenMode: AgentSettings.Mode
     let time: AgentTime
     let actuators: Actuators
     let keeper: StateKeeper
@@ -43,6 +45,10 @@ package actor DecisionLoop {
     var needsView = false
     /// When the loop last finished looking at everything.
     var turnedAt: MonotonicInstant
+    /// Until when the first complete assessment of this life is waited for; nil once there was one.
+    var firstPassDue: MonotonicInstant?
+    /// Whether another file has taken the place of this process's program.
+    var isReplaced: @Sendable () -> Bool = { false }
     /// A move was published a moment ago; nothing is looked at before this.
     var quietUntil: MonotonicInstant?
     /// The peer's move that was left alone; its nonce.
@@ -79,7 +85,7 @@ package actor DecisionLoop {
     /// Sentences of the daemon itself, beside those of the decision, by subject.
     var troubles: [String: String] = [:]
     /// `StateKeeper.damage` of this life's start.
-    package let damagedState: String?
+    package let damagedState: StateDamage?
 
     /// Of the loop's steps and of an operator's plan with its action.
     nonisolated let turn = Turn()
@@ -92,6 +98,7 @@ package actor DecisionLoop {
         makeAssessor: (AssessorMemory) -> any AssessorPort
     ) async {
         self.settings = settings
+        chosenMode = settings.mode
         self.time = time
         self.actuators = actuators
         self.logger = logger
@@ -108,7 +115,8 @@ package actor DecisionLoop {
         self.assessor = assessor
         assessment = assessor.assess(at: time.now())
         turnedAt = time.now()
-        // Stays for this process: what was lost stays lost, also once the file can be written again.
+        firstPassDue = turnedAt.advanced(by: Self.firstPassPatience)
+        // Stays until a person reloads: what was lost stays lost, also once the file can be written again.
         if let trouble { troubles["state-read"] = trouble }
         troubles["demoted"] = Self.demotion(ledger)
         recallPowerOffs()

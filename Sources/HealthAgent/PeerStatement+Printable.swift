@@ -9,6 +9,7 @@ extension PeerStatement {
         word.boot = Printable.clean(boot, limit: 64)
         word.mode = Printable.clean(mode, limit: 64)
         word.why = why.map { Printable.clean($0, limit: PeerStatement.longestWhy) }
+        word.release = release.map { Printable.clean($0, limit: 64) }
         word.intent?.nonce = Printable.clean(intent?.nonce ?? "", limit: 64)
         word.moved?.nonce = Printable.clean(moved?.nonce ?? "", limit: 64)
         word.powerOff?.nonce = Printable.clean(powerOff?.nonce ?? "", limit: 64)
@@ -20,6 +21,8 @@ extension PeerStatement {
 
     /// Longest reason of a power-off that is said, in characters.
     private static let longestReason = 118
+    /// What is left for `why` beside it, in characters.
+    private static let longestWhyBesideReason = 88
     /// Room for the names of nodes that this one cannot fence, in bytes: a node name has 255 at most.
     private static let longestNames = 255
 
@@ -30,7 +33,7 @@ extension PeerStatement {
         if let reason = powerOff?.reason {
             word.powerOff?.reason = StatementReason.plain(reason, limit: PeerStatement.longestReason)
             // There is room for two of the three.
-            if nextValue != nil { word.why = nil }
+            word.why = nextValue == nil ? why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) } : nil
         }
         var room = PeerStatement.longestNames
         let names = (cannotFence ?? []).filter { name in

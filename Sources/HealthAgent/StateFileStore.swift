@@ -6,6 +6,8 @@ package import HealthStore
 package actor StateFileStore: AgentStateStore {
     private let path: String
     private var file: DecisionStateFile?
+    /// It could not be opened when it was to be read.
+    private var isUnread = false
 
     /// - Throws: `DecisionStateError` with `.inUse`: two daemons on one state would each spend the whole budget.
     package init(path: String) throws(DecisionStateError) {
@@ -18,11 +20,18 @@ package actor StateFileStore: AgentStateStore {
     }
 
     package func load() async throws -> AgentState? {
-        try await opened().load()
+        isUnread = true
+        let file = try opened()
+        isUnread = false
+        return try await file.load()
     }
 
     package func save(_ state: AgentState) async throws {
         let file = try opened()
+        if isUnread {
+            try await file.requireNothingToLose()
+            isUnread = false
+        }
         do {
             try await file.save(state)
         } catch {

@@ -1,5 +1,20 @@
+internal import FoundationEssentials
 internal import HealthPolicy
 internal import HealthStore
+internal import LinuxAccess
+
+/// There was a state, and this life has begun without it.
+package struct StateDamage: Sendable {
+    /// A sentence without its end.
+    package var reason: String
+    /// A new one takes its place, so that the next start finds nothing wrong.
+    package var isWrittenOver: Bool
+
+    package init(reason: String, isWrittenOver: Bool) {
+        self.reason = reason
+        self.isWrittenOver = isWrittenOver
+    }
+}
 
 /// Writes the state when it has changed, and knows whether that works.
 actor StateKeeper {
@@ -7,8 +22,8 @@ actor StateKeeper {
     private var saved: AgentState?
     /// What this life began without is told already.
     private var isUnread = false
-    /// There was a state, and it is damaged or of a newer version: a sentence without its end.
-    private(set) var damage: String?
+    /// Damaged, of a newer version, or somebody else's. Not a disk that fails: that is a reason to leave it.
+    private(set) var damage: StateDamage?
 
     init(store: any AgentStateStore) {
         self.store = store
@@ -22,8 +37,14 @@ actor StateKeeper {
             return (state ?? AgentState(), nil)
         } catch {
             isUnread = true
-            if let error = error as? DecisionStateError, [.damaged, .newerVersion, .undecodable].contains(error.code) {
-                damage = "\(error) What was moved, latched or held is not known"
+            if let error = error as? DecisionStateError {
+                let isWrittenOver = [.damaged, .undecodable].contains(error.code)
+                let isForbidden =
+                    error.underlying?.isPermissionDenied == true && FileManager.default.fileExists(atPath: error.path)
+                if isWrittenOver || isForbidden || error.code == .newerVersion {
+                    damage = StateDamage(
+                        reason: "\(error) What was moved, latched or held is not known", isWrittenOver: isWrittenOver)
+                }
             }
             return (AgentState(), unread(error))
         }

@@ -45,6 +45,8 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     /// Why it is as it is, for people only: at most `longestWhy` printable ASCII characters; nil where nothing is wrong.
     /// No decision reads it.
     package var why: String?
+    /// The version of the program that says it, as `forewarnd --version` prints it; nil where it is not said.
+    package var release: String?
 
     package static let longestWhy = 120
 

@@ -20,6 +20,8 @@ package struct DecisionStateError: Error, Equatable, Sendable {
         package static let tooLarge = Code(rawValue: "too-large")
         /// Another process holds the file.
         package static let inUse = Code(rawValue: "in-use")
+        /// It holds what the one who wants to save has never read.
+        package static let unread = Code(rawValue: "unread")
         /// The disk or the permissions say no.
         package static let unavailable = Code(rawValue: "unavailable")
     }
@@ -56,6 +58,7 @@ extension DecisionStateError: CustomStringConvertible {
                 "\(file) holds something that this version does not understand, so it is written anew with the next change"
                 + " (\(detail))."
         case .tooLarge: return "\(file) has room for \(StateSlot.capacity) bytes, not for \(detail)."
+        case .unread: return "\(file) can be read again, and is left as it is: run systemctl restart forewarnd."
         case .inUse: return "\(file) is held by another process: is a second agent running?"
         default: return underlying.map { "\(file) is not available. \($0)" } ?? "\(file) is not available."
         }

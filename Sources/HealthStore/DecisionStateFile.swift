@@ -49,6 +49,13 @@ package actor DecisionStateFile {
         }
     }
 
+    /// For who has begun without reading it.
+    ///
+    /// - Throws: `.unread` if a save would write over something that is whole.
+    package func requireNothingToLose() throws(DecisionStateError) {
+        if let newest = slots.newest, newest.generation > 0 { throw DecisionStateError(.unread, path: path) }
+    }
+
     private func refuseNewerVersion() throws(DecisionStateError) {
         guard let version = slots.newerVersion else { return }
         let detail = "format \(version), this one knows \(StateSlot.currentVersion)"

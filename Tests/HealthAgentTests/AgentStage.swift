@@ -73,6 +73,14 @@ final class Judge: Sendable {
 
     private let told = Mutex<DriveTests?>(nil)
 
+    private let hasEverySense = Mutex(true)
+
+    /// False: red by a latch, while a sense has yet to report.
+    var isComplete: Bool {
+        get { hasEverySense.withLock { $0 } }
+        set { hasEverySense.withLock { $0 = newValue } }
+    }
+
     /// What every drive's own tests said.
     var tests: DriveTests? {
         get { told.withLock { $0 } }
@@ -91,7 +99,7 @@ final class Judge: Sendable {
             senses: [
                 SenseStatus(
                     probe: "bmc", freshness: freshness.withLock { $0 }, observedAt: now, readingCount: 13, message: nil)
-            ], complete: health != .unknown)
+            ], complete: health != .unknown && isComplete)
     }
 
     static func heat(_ consequence: Finding.Consequence = .none) -> Finding {

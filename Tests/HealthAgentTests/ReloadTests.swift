@@ -1,8 +1,10 @@
 import AgentAPI
 import AgentConfiguration
+import FoundationEssentials
 import HealthAgent
 import HealthModel
 import HealthPolicy
+import HealthStore
 import LinuxAccess
 import Testing
 
@@ -11,7 +13,7 @@ import Testing
     private let directory: TemporaryDirectory
     private var path: String { "\(directory.path)/forewarn.toml" }
 
-    private var probation: Probation { Probation(directory: directory.path) }
+    private var probation: Probation { Probation(directory: directory.path, lasting: directory.path) }
 
     init() throws {
         directory = try TemporaryDirectory()
@@ -122,7 +124,8 @@ import Testing
     @Test func aDaemonOnProbationMovesNothingUntilItIsReloaded() async throws {
         let (stage, keeper) = try await start(.act)
         let now = MonotonicInstant(nanoseconds: 1)
-        await stage.loop.observeOnly(because: try #require(probation.begin(at: now, reason: "It rains")))
+        let damage = StateDamage(reason: "It rains", isWrittenOver: true)
+        await stage.loop.observeOnly(because: try #require(probation.begin(at: now, damage: damage)))
         #expect(await serviceInTheHeat(stage) == "a")
         #expect(await stage.loop.status().alarms.contains { $0.hasPrefix("It rains; this agent only observes") })
         await keeper.reload()
@@ -131,16 +134,78 @@ import Testing
         #expect(probation.begin(at: now) == nil)
     }
 
+    @Test(arguments: [(.act, "b"), (.shadow, "a")] as [(AgentSettings.Mode, String)])
+    func twoVersionsInAPairOnlyObserve(reloadedInto mode: AgentSettings.Mode, service: String) async throws {
+        let (stage, keeper) = try await start(.act)
+        #expect(stage.cluster.ownStatement?.release == AgentVersion.text)
+        stage.cluster.change { $0.peer?.release = "9.0.0" }
+        await stage.pass(.seconds(30))
+        let alarms = await stage.loop.status().alarms
+        #expect(alarms.count == 1 && alarms[0].hasPrefix("b runs Forewarn 9.0.0 and a runs "), "\(alarms)")
+        #expect(await serviceInTheHeat(stage) == "a")
+        try write("mode = \"\(mode.rawValue)\"")
+        await keeper.reload()
+        #expect(await serviceInTheHeat(stage) == "a")
+        stage.cluster.change { $0.peer?.release = AgentVersion.text }
+        await stage.pass(.seconds(30))
+        #expect(await serviceInTheHeat(stage) == service)
+        #expect(await stage.loop.status().mode == mode.rawValue)
+    }
+
     @Test func aDamagedStateIsOneSentence() async throws {
         let file = "\(directory.path)/state"
         try await StateFileStore(path: file).save(AgentState())
         let bytes = try #require(try PrivateFile.read(file, limit: 1 << 24))
         try PrivateFile.replace(file, with: bytes.map { $0 ^ 0x55 })
         let stage = await AgentStage(store: try StateFileStore(path: file))
-        await stage.loop.observeOnly(because: try #require(stage.loop.damagedState))
+        await stage.loop.observeOnly(because: try #require(stage.loop.damagedState).reason)
         await stage.settle()
         let alarms = await stage.loop.status().alarms
         #expect(alarms.count == 1 && alarms[0].contains("is damaged"), "\(alarms)")
+        // What it advises is enough.
+        try write("mode = \"act\"")
+        await stage.loop.switchOver(to: AgentSettings(try Configuration.load(path: path)))
+        #expect(await stage.loop.status().alarms.isEmpty)
+    }
+
+    @Test(arguments: [true, false]) func aStateThatWasWrittenOverIsNotForgottenByARestart(isWrittenOver: Bool) {
+        let now = MonotonicInstant(nanoseconds: 1)
+        #expect(probation.begin(at: now, damage: StateDamage(reason: "Lost", isWrittenOver: isWrittenOver)) == "Lost")
+        probation.end()
+        #expect(probation.begin(at: now) == (isWrittenOver ? "Lost" : nil))
+    }
+
+    @Test func aStateThatCouldNotBeOpenedIsNotWrittenOver() async throws {
+        let (file, away) = ("\(directory.path)/later/state", "\(directory.path)/away")
+        var held = AgentState()
+        held.mode = "advise"
+        try PrivateFile.makeDirectory(away)
+        try await StateFileStore(path: "\(away)/state").save(held)
+        let store = try StateFileStore(path: file)
+        await #expect(throws: DecisionStateError.self) { try await store.load() }
+        try FileManager.default.moveItem(atPath: away, toPath: "\(directory.path)/later")
+        let error = await #expect(throws: DecisionStateError.self) { try await store.save(AgentState()) }
+        #expect(error?.code == .unread)
+        #expect(try await store.load() == held)
+    }
+
+    @Test func halfAnUpgradeOnlyObserves() async throws {
+        let stage = try await start(.act).0
+        await stage.loop.watchProgram { true }
+        #expect(await serviceInTheHeat(stage) == "a")
+        #expect(await stage.loop.status().alarms.contains { $0.contains("dpkg --configure --pending") })
+    }
+
+    @Test(arguments: [true, false]) func aStartMovesNothingBeforeAFullPass(thatComes: Bool) async {
+        let stage = await AgentStage()
+        stage.judge.isComplete = false
+        stage.judge.say(.red, [Judge.heat()])
+        await stage.pass(DecisionLoop.firstPassPatience - .seconds(20))
+        #expect(stage.cluster.service == "a" && stage.cluster.ownStatement?.intent == nil)
+        #expect(await stage.loop.status().alarms.contains { $0.contains("before every sense has reported") })
+        stage.judge.isComplete = thatComes
+        await stage.pass(.seconds(thatComes ? 10 : 30))
+        #expect(stage.cluster.service == "b")
     }
 
     @Test(arguments: [(2, true), (200, true), (400, false)])

@@ -17,6 +17,7 @@ import Testing
         statement.fences = true
         statement.corrupts = true
         statement.ends = true
+        statement.release = "10.100.100-rc.10"
         statement.cannotFence = ["a", "b", "c"].map { String(repeating: $0, count: 120) } + ["é"]
         statement.why = StatementReason.plain(String(repeating: "\"\\é", count: 200))
         let bounded = statement.bounded
