@@ -76,6 +76,7 @@ for name in forewarn forewarn-actuator forewarn-probe forewarn-disk forewarn-hos
     echo "$name:x:$id:" >>/etc/group
     echo "$name:x:$id:$id::/:/usr/sbin/nologin" >>/etc/passwd
 done
+sed -i 's/^forewarn-admin:.*/&forewarn/; s/^forewarn-bmc:.*/&forewarn-probe/' /etc/group
 getent group haclient >/dev/null || echo "haclient:x:$((id + 1)):" >>/etc/group
 mkdir -p /etc/forewarn/probes.d
 # An overlay is asked by a process of its own, which the sandbox has to allow.
