@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 # What is built needs the packages that are installed before it.
 .NOTPARALLEL:
-.PHONY: help packages build programs deb test test-metal metal drill drill-long soak endurance chaos judge backtest throughput simulate latency footprint fuzz model oracle \
+.PHONY: help packages build programs deb test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest throughput simulate latency footprint fuzz model oracle \
 	lint format clean
 
 TEST_BUILD := .build-test
@@ -94,6 +94,9 @@ soak: build ## 10,000 polls of a BMC with random errors, and 1,000,000 readings 
 endurance: build ## 1,000 times off and on, then 1,000 times at a BMC that loses a fifth of all packets: no wrong answer
 	lab/fence-endurance --cycles 1000
 	lab/fence-endurance --cycles 1000 --loss 20 --lanes 24
+
+test-deb: deb ## autopkgtest in an empty Debian, and a second build that has to give the same bytes
+	lab/deb-check deb
 
 test-metal: deb ## the packages on an emulated server: Debian's kernel, systemd as process 1, a BMC on KCS
 	lab/metal deb smoke

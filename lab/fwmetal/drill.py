@@ -1,5 +1,6 @@
 """What a drill on emulated servers has in its hands."""
 
+import re
 import time
 
 from fwlab.drill import Record
@@ -7,6 +8,11 @@ from fwlab.shell import LabError, Violation, boottime, wait_for
 
 from .rack import PATIENCE
 from .workload import Client
+
+# docs/design.md: a health value below this one evacuates.
+AVOID = -500
+# DRBD waits 15 s for a peer that is gone, and then for Pacemaker.
+LONGEST_STALL_MS = 60_000
 
 
 class Drill(Record):
@@ -55,6 +61,14 @@ class Drill(Record):
 
         self.note(self.wait(f"{server.name} to observe only", holds))
 
+    def stays_in_the_heat(self, active):
+        """It is sick for longer than the loop's period, and well again in the end."""
+        active.sensor(1, 93)
+        self.finding(active, "temperature.upper-critical")
+        self.nothing_moved(active, 20)
+        active.sensor(1, 45)
+        self.wait("the heat to be over", lambda: active.status()["health"] == "green")
+
     def acts_again(self, server):
         server.run("systemctl reload forewarnd")
         self.wait("mode act", lambda: server.status()["mode"] == "act")
@@ -75,11 +89,16 @@ class Drill(Record):
         self.mark(f"service answers from {server.name}", self.client.served(server.name)[2])
 
     def nothing_moved(self, active, seconds=0):
-        """After so long the client is served, and nobody but `active` ever answered; both servers are on."""
+        """After so long nobody but `active` ever answered, and nothing was tried against it; both servers are on."""
         time.sleep(seconds)
         self.client.served()
         if any(node != active.name for _, node, _ in self.client.acknowledged):
             raise Violation(f"the service left {active.name}, and nothing was to move")
+        self.check(self.client.gap_ms() < LONGEST_STALL_MS, f"the client has waited {self.client.gap_ms()} ms")
+        # Pacemaker may have refused what Forewarn should not have asked for.
+        xpath = f"//*[@uname='{active.name}']//nvpair[@name='#health-forewarn' or @name='standby']"
+        values = re.findall(r' value="([^"]*)"', active.run(f'cibadmin --query --xpath "{xpath}"'))
+        self.check(all(v == "off" or v != "on" and int(v) >= AVOID for v in values), f"it is evacuated: {values}")
         for server in self.rack.servers:
             if not server.is_on():
                 raise Violation(f"{server.name} was switched off without cause")

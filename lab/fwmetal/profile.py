@@ -38,4 +38,4 @@ def slow_down(server):
 def give(server):
     """The document has left the file with [policy] as its last section."""
     server.write(FILE, lines(POLICY) + senses(), append=True)
-    server.run(f"forewarnd check-config {FILE}")
+    server.run(f"forewarnd check-config {FILE} && systemctl restart forewarnd forewarn-probe@{{disk,host}}")

@@ -45,13 +45,13 @@ class Rack:
             server.wait_ready()
 
     def keep(self, place):
-        """Shuts the cluster and both servers down in order, and copies their drives."""
-        self.both(lambda server: server.begin("systemctl poweroff"))
-        wait_for("both servers to be off", lambda: not any(map(Server.is_on, self.servers)), PATIENCE, 1)
+        """Copies the drives as a loss of mains would leave them. Both servers stand still meanwhile, and go on."""
         new = place.with_name("new-" + place.name)
         shutil.rmtree(new, ignore_errors=True)
-        for server in self.servers:
-            server.keep(new / server.name)
+        self.both(lambda server: server.run("sync"))
+        self.both(lambda server: server.monitor("stop"))
+        self.both(lambda server: server.keep(new / server.name))
+        self.both(lambda server: server.monitor("cont"))
         shutil.rmtree(place, ignore_errors=True)
         new.rename(place)
 
@@ -81,8 +81,8 @@ class Rack:
 
         wait_for("both nodes to be online", count, PATIENCE, 3)
 
-    def protected(self):
-        """By its own word each node is green, hears its peer, can be fenced, and has no alarm."""
+    def protected(self, mode=None):
+        """By its own word each node is green, hears its peer, can be fenced, and has no alarm; in that mode, or any."""
 
         def holds(server):
             status = server.status()
@@ -91,6 +91,8 @@ class Rack:
             state = (status.get("health"), peers, sorted(proved), status.get("alarms"))
             if state != ("green", ["green"], sorted(NODES), []):
                 raise LabError(f"health, peer, proved fence paths and alarms of {server.name} are {state}")
+            if mode not in (None, status["mode"]):
+                raise LabError(f"{server.name} is in mode {status['mode']}")
             return status["cluster"].get("transition") == "idle"
 
         wait_for("the pair to be protected", lambda: all(map(holds, self.servers)), PATIENCE, 5)

@@ -87,7 +87,7 @@ class Runner:
             return False
         if stage is Stage.SERVER or not self.pair.exists():
             self.set_up(stage)
-            return self.stage is stage or self.bring_about(stage)
+            return self.stage is stage
         say("== the pair boots as docs/install.md has left it")
         self.boot(self.rack.servers, self.pair)
         self.stage = stage
@@ -101,8 +101,8 @@ class Runner:
         self.attempt(install.by_the_guide if stage is Stage.PAIR else install.package)
         if self.stage is Stage.PAIR:
             self.rack.both(profile.give)
+            self.recover()
             self.rack.keep(self.pair)
-            self.stage = None
 
     def boot(self, servers, earlier=None):
         self.rack.clear()
@@ -112,7 +112,7 @@ class Runner:
         if self.stage is Stage.PAIR:
             self.rack.online()
             workload.in_sync(self.rack.a)
-            self.rack.protected()
+            self.rack.protected("act")
 
     def attempt(self, work):
         """Whatever goes wrong is the drill's verdict, and the next one gets other servers."""
@@ -144,15 +144,19 @@ class Runner:
 
 
 def pack(packages, folder, disk):
-    """The disk that brings the packages, and in `next/` the same under a later version."""
+    """The disk that brings the packages, and in `next/` the same as a later version, which the daemon says too."""
     (folder / "next").mkdir(parents=True)
     for package in packages.glob("*.deb"):
         shutil.copy(package, folder)
         tree = folder / "tree"
         run(["dpkg-deb", "--raw-extract", package, tree], 120)
         version = run(["dpkg-deb", "--field", package, "Version"]).stdout.strip()
+        # As long as the old one, so that it fits into the program.
+        later = "9" + version[1:]
         control = tree / "DEBIAN/control"
-        control.write_text(control.read_text().replace(version, f"{version}+next"))
+        control.write_text(control.read_text().replace(version, later))
+        for daemon in tree.glob("usr/sbin/forewarnd"):
+            daemon.write_bytes(daemon.read_bytes().replace(f"{version}\0".encode(), f"{later}\0".encode()))
         run(["dpkg-deb", "-Zzstd", "-z1", "--build", tree, folder / "next"], 120)
         shutil.rmtree(tree)
     run(["mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", folder, disk, "256M"])

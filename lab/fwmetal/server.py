@@ -53,7 +53,7 @@ class Server:
         wait_for(f"the BMC of {self.name}", lambda: f"{self.bmc}:9002" in run(["ss", "-ltnH"]).stdout, 30)
 
     def keep(self, place):
-        """Copies what outlives the power. Only while it is off."""
+        """Copies what outlives the power. Only while it stands still."""
         place.mkdir(parents=True)
         run(["cp", "-a", "--sparse=always", *(self.place / name for name in ("root", "state", *DRIVES)), place], 120)
 

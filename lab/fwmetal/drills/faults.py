@@ -42,6 +42,9 @@ def memory_pressure(drill):
     kills = int(active.run("systemctl stop hog; awk '/oom_kill/ {print $2}' /proc/vmstat"))
     drill.note(f"the kernel has killed {kills} times")
     drill.check(kills > 0, "memory was never out")
+    drill.finding(active, "memory-use.oom-kills")
+    # That stands for ten minutes, and a new daemon counts anew.
+    active.run("systemctl restart forewarnd")
 
 
 def blocked_disk(drill):

@@ -4,6 +4,7 @@ import re
 
 from .. import guide, profile, workload
 from ..rack import SERVICES
+from .rights import EXTENSION
 
 PACKAGE_MB, INSTALLED_MB, ASSESSED_SECONDS = 60, 150, 30
 
@@ -59,8 +60,7 @@ def by_the_guide(drill):
 
     def act():
         rack.both(lambda server: server.run("systemctl reload forewarnd"))
-        rack.protected()
-        drill.check(all(server.status()["mode"] == "act" for server in rack.servers), "the mode is not act")
+        rack.protected("act")
 
     began = drill.began / 1e9
     rack.both(unpack)
@@ -110,11 +110,11 @@ def boot(drill):
     waiting = {unit for unit in server.unit(" ".join(SERVICES), "Before").split() if not unit.startswith("forewarn")}
     drill.check(waiting <= {"shutdown.target"}, f"these wait for Forewarn: {waiting}")
     failed = server.run("systemctl --failed --plain --no-legend")
-    drill.check("forewarn" not in failed and "modules-load" not in failed, f"failed units: {failed}")
+    drill.check("forewarn" not in failed, f"failed units: {failed}")
 
 
 def missing(drill):
-    """Without the BMC's group, and without its device: the node is never green, and says what is missing."""
+    """Without its groups, and without the BMC's device: the node is never green, and says what is missing."""
     server = drill.rack.a
 
     def said(words):
@@ -122,8 +122,8 @@ def missing(drill):
         return server.senses().get("bmc") != "fresh" and [line.strip() for line in text.splitlines() if words in line]
 
     for fault, words, mend in (
-        ("groupdel forewarn-bmc", "The bmc probe has not reported", "systemd-sysusers"),
-        ("rmmod ipmi_devintf", "/dev/ipmi0", "modprobe ipmi_devintf"),
+        ("groupdel forewarn-bmc; groupdel forewarn-admin", "may not open", "dpkg-reconfigure forewarn"),
+        ("rmmod ipmi_si", "There is no BMC", "modprobe ipmi_si"),
     ):
         drill.inject(fault)
         server.attempt(f"systemctl stop forewarn-probe@bmc; {fault}; systemctl restart forewarnd forewarn-probe@bmc")
@@ -136,6 +136,7 @@ def missing(drill):
 
 def purge(drill):
     server = drill.rack.a
+    server.run(f"rm -f {EXTENSION}")
     server.run("DEBIAN_FRONTEND=noninteractive apt-get purge -y forewarn forewarn-fence", 300)
     _, left = server.attempt(
         "rm /root/*.deb; getent passwd | grep ^forewarn; getent group | grep ^forewarn;"

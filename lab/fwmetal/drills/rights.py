@@ -10,7 +10,13 @@ RIGHTS = {
     "forewarn-probe@bmc": ("forewarn-probe", {"forewarn-bmc"}, 0),
     "forewarn-probe@disk": ("forewarn-disk", {"disk"}, 1 << 17 | 1 << 21),
     "forewarn-probe@host": ("forewarn-host", set(), 0),
+    "forewarn-probe@extensions": ("forewarn-extensions", set(), 0),
 }
+# Its service starts only if there is one.
+EXTENSION = "/etc/forewarn/probes.d/nothing"
+NO_READINGS = """#!/bin/sh\necho '{"schema":"forewarn.probe/1","readings":[]}'\n"""
+# Who is let in is told that this is no request.
+KNOCK = "echo | socat -t 10 - UNIX:/run/forewarn-actuator/actuator.sock | grep -q -m 1 bad-request"
 # What is tried in the place of each service, and the only ones that may.
 TRIES = {
     "open the BMC": ("exec 3<>/dev/ipmi0", {"forewarn-probe@bmc"}),
@@ -19,12 +25,15 @@ TRIES = {
     "write to a drive": ("exec 3>/dev/nvme0n1", set()),
     "open the watchdog": ("exec 3</dev/watchdog", set()),
     "read the daemon's state": ("ls /var/lib/forewarn/", {"forewarnd"}),
-    "send to the network": ("echo >/dev/udp/10.0.0.200/9", {"forewarn-probe@bmc"}),
+    "send to the network": ("echo >/dev/udp/10.0.0.200/9", {"forewarn-probe@bmc", "forewarn-probe@extensions"}),
+    "speak to the actuator": (KNOCK, {"forewarnd"}),
 }
 CLUSTER_TRIES = {
     "reach the cluster": ("HOME=/tmp timeout 20 cibadmin --query --scope nodes", {"forewarn-actuator"}),
     "read a fence device's password": ("exec 3</etc/forewarn/bmc-node-a.password", set()),
 }
+# Where the BMC probe could write one, and systemd would not take it away.
+CORE = "/var/lib/forewarn-probe/core"
 PSS_MB, DIRTY_MB = 90, 20
 
 
@@ -53,6 +62,10 @@ def privileges(drill):
         {line.split(":")[2]: line.split(":")[0] for line in server.run(f"getent {table}").splitlines()}
         for table in ("passwd", "group")
     )
+    server.run(f"install -D /dev/null {EXTENSION}")
+    server.write(EXTENSION, NO_READINGS)
+    server.run("systemctl restart forewarn-probe@extensions")
+    drill.wait("the extension's report", lambda: any("nothing" in sense for sense in server.senses()))
     pss = dirty = 0
     for service, (user, others, capabilities) in RIGHTS.items():
         found = facts(server, service)
@@ -80,8 +93,9 @@ def passwords(drill):
     drill.check(len(secrets.found(server)) == 2, "the search does not find a password in a file and in an argument")
     server.run("rm /tmp/planted; kill $planted")
 
-    # cibsecret(8) takes the value as its own argument, which is why the search begins after it.
-    server.run(f"cibsecret set fence-{peer.name} password {PASSWORDS[peer.name]} >/dev/null", 300)
+    # cibsecret(8) copies it to the nodes that answer a ping.
+    server.run("ln -s /bin/busybox /usr/local/bin/ping")
+    server.run(f"cibsecret set fence-{peer.name} password", 300, typed=PASSWORDS[peer.name])
     server.run(f"crm_resource --resource fence-{peer.name} --delete-parameter password_file")
     server.run(f"(while :; do {secrets.PROCESSES}; done) >/run/seen & disown; search=$!")
     server.run(f"forewarn test-fence {peer.name} && stonith_admin --query fence-{peer.name}", 300)
@@ -91,11 +105,14 @@ def passwords(drill):
     keys = {"driver": '"lan"', "address": f'"{server.bmc}"', "username": '"fence"'}
     keys |= {"cipher_suite": BMC_OPTIONS["cipher"], "workaround_flags": f'["{BMC_OPTIONS["workaround_flags"]}"]'}
     keys["password_file"] = '"/run/credentials/forewarn-probe@bmc.service/forewarn.bmc-password"'
+    server.run(f"cp {profile.FILE} /root/before.toml")
     server.write(profile.FILE, "[bmc]\n" + profile.lines(keys), append=True)
     server.run("systemctl restart forewarnd forewarn-probe@bmc")
     drill.wait("the BMC to be read over the network", lambda: server.senses().get("bmc") == "fresh")
     drill.note("one that is root's serves the BMC probe as a credential")
-    server.run("echo /var/tmp/core >/proc/sys/kernel/core_pattern; systemctl kill -s ABRT forewarn-probe@bmc")
+    server.run(f"echo {CORE} >/proc/sys/kernel/core_pattern; systemctl kill -s ABRT forewarn-probe@bmc")
     drill.wait("the probe to be started again", lambda: server.unit("forewarn-probe@bmc", "NRestarts") == "1")
-    seen = server.run("kill $search; cat /run/seen; find /var/tmp -name 'core*'")
+    seen = server.run(f"kill $search; cat /run/seen; find /var/lib -path '{CORE}*'")
     drill.check(not seen, f"a password was to be seen in {seen}")
+    secrets.nowhere_else(server)
+    server.run(f"cp /root/before.toml {profile.FILE}; systemctl restart forewarnd forewarn-probe@bmc")

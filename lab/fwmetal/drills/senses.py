@@ -149,7 +149,9 @@ def nvme(drill):
     warning = {"path": "/machine/peripheral/nvme", "property": "smart_critical_warning", "value": 4}
     warn = lambda: server.monitor("qom-set", **warning)  # noqa: E731
     becomes(drill, "the NVMe drive calls itself unreliable", warn, "nvme.reliability-degraded", "failing", "disk")
+    drill.passes(server, "disk")
     becomes(drill, "it is pulled out", lambda: server.monitor("device_del", id="nvme"), "drive.removed", "failing")
+    drill.check(drill.seconds() < 12, "it was found by the next pass, 15 s after the last, and not by udev's event")
 
 
 def mirror(drill):

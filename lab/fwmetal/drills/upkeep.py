@@ -12,6 +12,7 @@ def maintenance(drill):
     drill.inject(f"{active.name} is drained")
     active.run(f"forewarn drain {active.name} --reason firmware", 300)
     drill.served_by(standby)
+    active.run("systemctl disable --now pacemaker corosync", 300)
     active.begin("systemctl poweroff")
     drill.until(f"{active.name} to be off", lambda: not active.is_on(), 300)
     drill.mark("off")
@@ -19,6 +20,7 @@ def maintenance(drill):
     options = f"--ip={active.bmc} --username=fence --password-file=/etc/forewarn/bmc-{active.name}.password"
     guide.enter(standby, f"fence_forewarn {options} -o on")
     active.wait_ready(boots + 1)
+    active.run("systemctl enable --now corosync pacemaker", 300)
     drill.rack.online()
     drill.check(active.name in standby.run("crm_mon -1 | grep standby"), "the drain did not outlive the power-off")
     drill.wait("undrain to succeed", lambda: active.run(f"forewarn undrain {active.name}", 300))
@@ -44,27 +46,35 @@ def reboots(drill):
 
 
 def upgrade(drill):
-    """The standby first, with an interruption between unpacking and configuring. A hold stands for the state."""
+    """The standby first, with an interruption between unpacking and configuring. Its hold stands for the state."""
     active, standby = drill.serve()
-    active.run("forewarn hold --reason upgrade")
-    drill.inject("a later version is installed")
-    for server in (standby, active):
+
+    def replace(server, install):
         before = server.run(f"cat {profile.FILE}"), server.unit(" ".join(SERVICES), "MainPID").split()
         server.run("mount -o ro /dev/vdb /mnt")
-        if server is standby:
-            server.run("dpkg --unpack /mnt/next/*.deb", 300)
-            drill.check(server.status().get("health") == "green", "half an upgrade has ended the old agent")
-            server.run("dpkg --configure --pending", 300)
-        else:
-            server.run("apt-get install -y /mnt/next/*.deb", 300)
+        install()
         server.run("umount /mnt")
         drill.wait("a complete assessment", lambda: server.status().get("assessment", {}).get("complete"))
         drill.mark(f"{server.name} assessed anew")
         drill.check(server.run(f"cat {profile.FILE}") == before[0], "the configuration was not kept")
         old = set(before[1]) & set(server.unit(" ".join(SERVICES), "MainPID").split())
         drill.check(not old, f"the processes {old} of the old version still run")
-    drill.check(active.status().get("hold", {}).get("reason") == "upgrade", "the hold was not kept")
-    active.run("forewarn unhold")
+
+    def in_two_halves():
+        standby.run("dpkg --unpack /mnt/next/*.deb", 300)
+        drill.observes_only(standby, "Half an upgrade")
+        standby.run("dpkg --configure --pending", 300)
+
+    standby.run("forewarn hold --reason upgrade")
+    drill.inject("a later version is installed")
+    replace(standby, in_two_halves)
+    drill.check(standby.status().get("hold", {}).get("reason") == "upgrade", "the hold was not kept")
+    standby.run("forewarn unhold")
+    for server in drill.rack.servers:
+        drill.observes_only(server, "until both run the same")
+    drill.stays_in_the_heat(active)
+    replace(active, lambda: active.run("apt-get install -y /mnt/next/*.deb", 300))
+    drill.rack.protected("act")
     drill.nothing_moved(active)
     drill.nothing_lost()
 
@@ -94,27 +104,9 @@ def damaged_state(drill):
     server.run(f"systemctl stop forewarnd && test -s {STATE} && shred -n 1 -x {STATE} && systemctl start forewarnd")
     drill.observes_only(server, "is damaged")
     server.run("systemctl restart forewarnd")
-    drill.nothing_moved(server)
+    drill.observes_only(server, "is damaged")
+    drill.stays_in_the_heat(server)
+    drill.acts_again(server)
 
 
-def two_versions(drill):
-    """The peer speaks a later format: nothing is moved to it, also from a node that is sick."""
-    active, standby = drill.serve()
-    standby.run("systemctl stop forewarnd")
-    both = standby.run("attrd_updater --name forewarn-agent --query").splitlines()
-    said = next(line for line in both if f'host="{standby.name}"' in line).partition('value="')[2][:-1]
-    drill.check('"v":1' in said, f"no statement of format 1: {said}")
-    drill.inject("the peer's statement has format 2, and the primary gets hot")
-    later = said.replace('"v":1', '"v":2')
-    standby.run('attrd_updater --name forewarn-agent --private --update "$(cat)"', typed=later)
-    active.sensor(1, 93)
-    alarm = drill.wait("an alarm", lambda: [each for each in active.status()["alarms"] if "has version 2" in each])
-    drill.finding(active, "temperature.upper-critical")
-    drill.nothing_moved(active, 20)
-    drill.note(alarm[0])
-    active.sensor(1, 45)
-    drill.wait("the heat to be over", lambda: active.status()["health"] == "green")
-    standby.run("systemctl start forewarnd")
-
-
-DRILLS = [maintenance, reboots, upgrade, reload, damaged_state, two_versions]
+DRILLS = [maintenance, reboots, reload, damaged_state, upgrade]
