@@ -50,7 +50,8 @@ package struct ActuatorService: Sendable {
         return reply.line
     }
 
-    /// A failure that stands is logged once: a cluster that is down is asked every second.
+    /// What is asked again and again is logged once while it fails: a cluster that is down is asked every second. An action
+    /// is logged each time.
     package func result(of verb: ActuatorVerb) async -> ActuatorResult {
         do {
             let result = try await answer(verb)
@@ -58,7 +59,7 @@ package struct ActuatorService: Sendable {
             return result
         } catch {
             let code = error.code.rawValue
-            if failures.codes.withLock({ $0.updateValue(code, forKey: verb.name) }) != code {
+            if !verb.isPolled || failures.codes.withLock({ $0.updateValue(code, forKey: verb.name) }) != code {
                 logger.error("request failed", metadata: ["verb": "\(verb.name)", "code": "\(code)"])
             }
             return .failed(code: code, message: error.message)
@@ -103,6 +104,13 @@ package struct ActuatorService: Sendable {
 }
 
 extension ActuatorVerb {
+    fileprivate var isPolled: Bool {
+        switch self {
+        case .observe, .revision, .readHealth, .state: true
+        default: false
+        }
+    }
+
     /// The verb's word, without its content.
     var name: String {
         switch self {

@@ -6,15 +6,21 @@ internal import Logging
 extension DecisionLoop {
     /// Goes on under other settings, with all that is known, and ends every trouble about the configuration. No step sees a part
     /// of both settings.
-    package func switchOver(to next: AgentSettings) async {
+    package func switchOver(to wanted: AgentSettings) async {
         await turn.take()
         defer { turn.pass() }
         troubles["configuration"] = nil
         troubles["observe-only"] = nil
         // The person has heard of the loss, and what is kept from now on is whole.
         if damagedState?.isWrittenOver == true, troubles["state"] == nil { troubles["state-read"] = nil }
+        var next = wanted
+        // It still lies there, perhaps with a hold, and only a start reads it.
+        if let damagedState, !damagedState.isWrittenOver {
+            observeOnly(because: damagedState.reason)
+            next.mode = .shadow
+        }
         await adopt(next)
-        logger.info("configuration reloaded", metadata: ["mode": "\(next.mode.rawValue)"])
+        logger.info("configuration reloaded", metadata: ["mode": "\(settings.mode.rawValue)"])
     }
 
     /// The settings stand, and an alarm says why.
@@ -33,12 +39,13 @@ extension DecisionLoop {
         return true
     }
 
-    /// Before the first turn: nothing is done, whatever the mode, until a person reloads the daemon.
+    /// Nothing is done, whatever the mode, until a person reloads the daemon; or restarts it, where its state lies unread.
     package func observeOnly(because reason: String) {
         settings.mode = .shadow
         chosenMode = .shadow
+        let verb = damagedState?.isWrittenOver == false ? "restart" : "reload"
         troubles["observe-only"] =
-            "\(reason); this agent only observes (mode shadow) until systemctl reload forewarnd"
+            "\(reason); this agent only observes (mode shadow) until systemctl \(verb) forewarnd"
     }
 
     /// - Parameter isReplaced: asked at every step.

@@ -99,6 +99,8 @@ import Testing
             lines.append(log.count.lines.withLock { $0 })
         }
         #expect(lines == [1, 1, 1, 1, 2])
+        for _ in 0..<2 { _ = await service.result(of: .recordPermanentHealth(value: -60_000)) }
+        #expect(log.count.lines.withLock { $0 } == 4, "an action is logged each time")
     }
 
     @Test func malformedLinesGetAReplyAndTheConnectionGoesOn() async throws {

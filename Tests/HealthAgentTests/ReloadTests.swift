@@ -4,9 +4,10 @@ import FoundationEssentials
 import HealthAgent
 import HealthModel
 import HealthPolicy
-import HealthStore
 import LinuxAccess
 import Testing
+
+@testable import HealthStore
 
 /// The configuration changes under a daemon that runs, or is wrong when it starts; and a daemon that keeps failing.
 @Suite struct ReloadTests {
@@ -173,6 +174,21 @@ import Testing
         #expect(probation.begin(at: now, damage: StateDamage(reason: "Lost", isWrittenOver: isWrittenOver)) == "Lost")
         probation.end()
         #expect(probation.begin(at: now) == (isWrittenOver ? "Lost" : nil))
+    }
+
+    @Test func noReloadActsWhileAWholeStateLiesUnread() async throws {
+        let file = "\(directory.path)/state"
+        let slot = StateSlot(version: 2, generation: 9, content: [1]).bytes
+        try PrivateFile.replace(file, with: slot + [UInt8](repeating: 0, count: 131_072 - slot.count))
+        let stage = await AgentStage(store: try StateFileStore(path: file))
+        await stage.loop.observeOnly(because: try #require(stage.loop.damagedState).reason)
+        await stage.settle()
+        try write("mode = \"act\"")
+        await stage.loop.switchOver(to: AgentSettings(try Configuration.load(path: path)))
+        #expect(await serviceInTheHeat(stage) == "a")
+        let status = await stage.loop.status()
+        #expect(status.mode == "shadow")
+        #expect(status.alarms.contains { $0.hasSuffix("until systemctl restart forewarnd") }, "\(status.alarms)")
     }
 
     @Test func aStateThatCouldNotBeOpenedIsNotWrittenOver() async throws {
