@@ -4,6 +4,8 @@ import LinuxAccess
 extension Configuration {
     /// In bytes; the largest that makes sense has some thousand.
     static let sizeLimit = 1 << 20
+    /// Of the file's format. It grows when a key changes its name or meaning, and the two formats before are still read then.
+    static let version = 1
 
     /// Reads and checks a file. The file must belong to root or to the user of this process, and nobody else may be able
     /// to write to it: it names the commands that the actuator runs.
@@ -53,13 +55,19 @@ extension Configuration {
                     "There are more than 4096 dots in this file, which no configuration needs: is it the right file?")
             throw ConfigurationError(file: file, problems: [problem])
         }
-        let document: [String: ConfigurationValue]
+        var document: [String: ConfigurationValue]
         switch TOMLDocument.parse(text) {
         case .success(let parsed): document = parsed
         case .failure(let problem): throw ConfigurationError(file: file, problems: [problem])
         }
         // After the parser, which takes no value that is nested deeper than a stack is.
-        var reader = ConfigurationReader(document: document, sources: SourceMap(text))
+        let sources = SourceMap(text)
+        // Alone: of a format that is not known, no other key can be called wrong.
+        if let message = complaint(aboutVersion: document.removeValue(forKey: "version")) {
+            let problem = ConfigurationProblem(position: sources.position(of: ["version"]), message: message)
+            throw ConfigurationError(file: file, problems: [problem])
+        }
+        var reader = ConfigurationReader(document: document, sources: sources)
         let configuration = Configuration(
             node: Node(name: reader.value(NodeKeys.name)), bmc: BMC(&reader), senses: Senses(&reader),
             policy: Policy(&reader),
@@ -92,6 +100,16 @@ extension Configuration {
     /// What an empty file means.
     package static func defaults() throws(ConfigurationError) -> Configuration {
         try parse("", file: "the defaults")
+    }
+
+    private static func complaint(aboutVersion value: ConfigurationValue?) -> String? {
+        switch value {
+        case nil, .integer(1...version): nil
+        case .integer(let newer) where newer > version:
+            "This file is of a newer version (format \(newer), this one knows \(version)): install that version again,"
+                + " or put the earlier file back."
+        default: "`version` is the number of this file's format: write version = \(version)."
+        }
     }
 
     private static func advice(_ error: SystemCallError, _ path: String) -> String {

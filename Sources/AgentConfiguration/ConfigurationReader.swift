@@ -87,6 +87,7 @@ struct ConfigurationReader {
             return "A secret has no place in this file: write it into a file of mode 600 and name that one with"
                 + " `\(key == "k_g" ? "k_g_file" : "password_file")`."
         }
+        if key == "version" { return "`version` belongs above the first section: move it there." }
         let homes = homes(of: key)
         // "interval" in [bmc] is a wrong name for `poll_interval`, and no key of another section in the wrong place.
         let meant = known.filter { $0.hasSuffix("_\(key)") }

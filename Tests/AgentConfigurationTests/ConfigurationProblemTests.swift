@@ -30,6 +30,10 @@ import Testing
         ("policy = 1", "1:1: `policy` must be a section"),
         ("[[policy]]\nmode = \"act\"", "1:3: `policy` must be a section"),
         ("[bmc]\npassword = \"hunter2\"", "2:1: A secret has no place in this file"),
+        // The format.
+        ("version = 0", "1:1: `version` is the number of this file's format"),
+        ("version = \"0.1.0\"", "1:1: `version` is the number of this file's format"),
+        ("[policy]\nversion = 1", "2:1: `version` belongs above the first section"),
         // Types.
         ("[policy]\nmode = 1", "2:1: `mode` must be one of \"shadow\", \"advise\", \"act\", not an integer."),
         ("[policy]\nconfirm_readings = \"2\"", "2:1: `confirm_readings` must be an integer, not a string."),
@@ -205,6 +209,12 @@ import Testing
             heartbeat_interval = "40s"
             """)
         #expect(found.map { $0.prefix { $0 != ":" } } == ["2", "3", "5", "7", "9"])
+    }
+
+    @Test func aNewerFormatIsOneSentenceWhateverItsKeys() {
+        #expect(problems("version = 1\n[policy]\nmode = \"act\"").isEmpty)
+        let found = problems("\nversion = 2\n[policy]\nmode = \"new\"\n[section_to_come]")
+        #expect(found.count == 1 && found[0].hasPrefix("2:1: This file is of a newer version (format 2,"), "\(found)")
     }
 
     @Test func aRefusedValueCausesNoSecondComplaint() {
