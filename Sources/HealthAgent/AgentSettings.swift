@@ -21,6 +21,8 @@ package struct AgentSettings: Equatable, Sendable {
     package var heartbeatInterval: Duration
     package var decision: DecisionConfiguration
     package var patience: OrderPatience
+    /// `bmc.required`.
+    package var needsBMC = true
 
     package init(
         node: String? = nil, mode: Mode, watchInterval: Duration, heartbeatInterval: Duration,
@@ -46,6 +48,7 @@ extension AgentSettings {
             decision: DecisionConfiguration(configuration),
             // A command of Pacemaker's that hangs is the actuator's to tell, and it tells it better.
             patience: OrderPatience(total: min(cluster.callDeadline + .seconds(2), .seconds(20))))
+        needsBMC = configuration.bmc.isRequired
     }
 }
 

@@ -9,15 +9,18 @@ package struct AgentState: Codable, Equatable, Sendable {
     package var mode: String?
     /// nil in what the first version wrote.
     package var ledger: DecisionLedger?
+    /// The version that began this state, or the last that had a full pass on it; nil in what the first version wrote.
+    package var release: String?
 
     package init(
         decision: DecisionState = DecisionState(), assessor: AssessorMemory = AssessorMemory(), mode: String? = nil,
-        ledger: DecisionLedger? = nil
+        ledger: DecisionLedger? = nil, release: String? = nil
     ) {
         self.decision = decision
         self.assessor = assessor
         self.mode = mode
         self.ledger = ledger
+        self.release = release
     }
 }
 

@@ -121,7 +121,8 @@ extension DecisionLoop {
     private func save(_ state: DecisionState) async {
         defer { if troubles["state"] == nil, troubles["state-read"] == nil { troubles["state-move"] = nil } }
         troubles["state"] = await keeper.save(
-            AgentState(decision: state, assessor: assessor.memory, mode: lastMode, ledger: ledger))
+            AgentState(
+                decision: state, assessor: assessor.memory, mode: lastMode, ledger: ledger, release: provedRelease))
     }
 
     // MARK: - Recording

@@ -43,7 +43,13 @@ extension DecisionLoop {
         }
         guard settings.mode != .act else { return nil }
         return "\(sick), and its services stay on it, because mode is \(settings.mode.rawValue): move them with "
-            + "forewarn drain \(localNode), or set policy.mode to \"act\""
+            + "forewarn drain \(localNode), or \(wayToAct)"
+    }
+
+    /// Where something else than the configuration has set the mode, it is no use to change that.
+    private var wayToAct: String {
+        troubles["observe-only"] == nil && troubles["installation"] == nil
+            ? "set policy.mode to \"act\"" : "remove the reason for which this agent only observes"
     }
 
     /// Written down at each start, and told apart when it is another one than before.
@@ -67,8 +73,8 @@ extension DecisionLoop {
             value <= RungValue.evacuate
         else { return }
         troubles["leftover"] =
-            "\(local.name) stays evacuated, also when it is well, because mode is \(settings.mode.rawValue): set policy.mode to "
-            + "\"act\", or end it with crm_attribute -N \(local.name) -n '#health-forewarn' -l reboot -v 0"
+            "\(local.name) stays evacuated, also when it is well, because mode is \(settings.mode.rawValue): \(wayToAct), "
+            + "or, once it is well, end it with crm_attribute -N \(local.name) -n '#health-forewarn' -l reboot -v 0"
     }
 
     /// Mode advise: an evacuation is not made, but new resources are kept away.

@@ -1,6 +1,7 @@
 internal import AgentAPI
 internal import HealthModel
 internal import HealthPolicy
+internal import LinuxAccess
 internal import Logging
 
 extension DecisionLoop {
@@ -54,21 +55,25 @@ extension DecisionLoop {
     }
 
     /// Two versions may weigh the same readings differently, and nobody has tried what they do to each other. So the mode is
-    /// shadow for as long as there are two, on this node or in the pair; a person's drain works as ever.
-    func compareVersions() async {
-        let before = troubles["versions"]
-        troubles["versions"] = otherVersion
-        guard (before == nil) != (troubles["versions"] == nil) else { return }
+    /// shadow for as long as there are two, on this node or in the pair; and while the BMC's device or group is missing. A person's
+    /// drain works as ever.
+    func checkInstallation() async {
+        let before = troubles["installation"]
+        troubles["installation"] = flawOfInstallation
+        guard (before == nil) != (troubles["installation"] == nil) else { return }
         var next = settings
         next.mode = chosenMode
         await adopt(next)
     }
 
-    private var otherVersion: String? {
+    private var flawOfInstallation: String? {
         let until = "this agent only observes (mode shadow) until"
         if isReplaced() {
             return "Half an upgrade: forewarnd was replaced on the disk, and the old one still runs; \(until) "
                 + "dpkg --configure --pending, or systemctl restart 'forewarn*'"
+        }
+        if settings.needsBMC, case .missing(let sentence) = bmcAccess {
+            return "\(sentence.dropLast(sentence.hasSuffix(".") ? 1 : 0)); \(until) the BMC is read"
         }
         // Our own name may still carry what the version before this one said.
         for entry in statements.all where entry.node != localNode {
@@ -84,7 +89,7 @@ extension DecisionLoop {
         let before = settings.mode
         var next = chosen
         chosenMode = chosen.mode
-        if troubles["versions"] != nil { next.mode = .shadow }
+        if troubles["installation"] != nil { next.mode = .shadow }
         settings = next
         engine = DecisionEngine(configuration: next.decision, resuming: engine)
         if next.mode != before {
@@ -96,5 +101,26 @@ extension DecisionLoop {
         recordedFor = nil
         beginChapter(isStart: false)
         signal.fire()
+    }
+}
+
+/// Whether the BMC probe has got at its device since the daemon started.
+///
+/// One that is missing from the start cannot be told from a flaw of the installation. One that goes away under a running daemon,
+/// or is there and does not answer, may be the first sign of a board that fails, and keeps no workload on it.
+enum BMCAccess: Equatable {
+    case untried
+    /// With the probe's sentence.
+    case missing(String)
+    case reached
+
+    mutating func received(_ report: ProbeReport) {
+        guard report.probe == "bmc", self != .reached else { return }
+        // The codes of docs/probe-protocol.md.
+        if report.outcome.status == .failed, ["no-device", "permission"].contains(report.outcome.code) {
+            self = .missing(Printable.clean(report.outcome.message ?? "The BMC cannot be opened", limit: 400))
+        } else {
+            self = .reached
+        }
     }
 }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import HealthModel
 internal import HealthPolicy
 internal import History
@@ -83,7 +84,8 @@ extension DecisionLoop {
     /// Judges the hardware, and writes down what changed.
     private func look() async {
         judge()
-        await compareVersions()
+        if assessment.complete { (firstPassDue, provedRelease) = (nil, AgentVersion.text) }
+        await checkInstallation()
         await endHold()
         await judgeByTests()
         for note in chronicle.changes(assessment) + chronicle.requests(statements.all, besides: localNode) {
@@ -96,11 +98,11 @@ extension DecisionLoop {
     package static let firstPassPatience = Duration.seconds(120)
 
     /// A latch makes the node red before any probe has reported. A start, as in the middle of an upgrade, is no moment to
-    /// move on that alone.
+    /// move on that alone. After an upgrade there is no end to the patience: a sense that is silent may be the upgrade's fault.
     private func isTooEarly(for decision: Decision) -> Bool {
-        if assessment.complete { firstPassDue = nil }
+        let isUpgraded = provedRelease != AgentVersion.text
         troubles["first-pass"] = nil
-        guard let firstPassDue, time.now() < firstPassDue, case .act(let action) = decision.step,
+        guard let firstPassDue, isUpgraded || time.now() < firstPassDue, case .act(let action) = decision.step,
             settings.mode.allows(action)
         else { return false }
         switch action.kind {
@@ -108,8 +110,10 @@ extension DecisionLoop {
         default: guard action.movesWorkload else { return false }
         }
         troubles["first-pass"] =
-            "\(localNode) is sick, and nothing is begun before every sense has reported to this agent, which has just "
-            + "started; that takes \(Self.firstPassPatience.components.seconds) s at most"
+            "\(localNode) is sick, and nothing is begun before every sense has reported to this agent, which "
+            + (isUpgraded
+                ? "was upgraded; forewarn status names the silent one, and forewarn drain \(localNode) does not wait"
+                : "has just started; that takes \(Self.firstPassPatience.components.seconds) s at most")
         return true
     }
 
@@ -187,7 +191,14 @@ extension DecisionLoop {
     private var viewIsDue: Bool {
         guard isBusy else { return false }
         guard let triedAt else { return true }
-        return triedAt.age(at: time.now()) >= settings.watchInterval
+        return triedAt.age(at: time.now()) >= watchInterval
+    }
+
+    /// Pacemaker may be stopped for days, and each try starts three commands: the longer it is away, the more seldom it is
+    /// asked, down to the heartbeat. Not by a node that is waiting to be left.
+    var watchInterval: Duration {
+        guard let awaySince, let triedAt, assessment.health != .red else { return settings.watchInterval }
+        return max(settings.watchInterval, min(awaySince.age(at: triedAt) / 2, settings.heartbeatInterval))
     }
 
     /// - Parameter patience: for a person's order, which is not left waiting for the actuator's own deadlines.
@@ -212,6 +223,7 @@ extension DecisionLoop {
             let settled = view.revision == lastView?.revision && view.transition == .idle
             settledRevision = settled ? view.revision : nil
             unchangedAt = nil
+            awaySince = nil
             cluster = .view(view)
             lastView = view
             assessor.workloadUses(view.paths)
@@ -224,6 +236,7 @@ extension DecisionLoop {
             troubles["cluster"] = nil
             forgetAnswered(view)
         } catch {
+            awaySince = awaySince ?? time.now()
             cluster = .unreachable(error.message)
             record(.unreachable(error.message))
             settledRevision = nil

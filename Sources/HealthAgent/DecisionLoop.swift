@@ -17,7 +17,7 @@ package actor DecisionLoop {
     }
 
     var settings: AgentSettings
-    /// The mode of `settings` while both nodes run the same version.
+    /// The mode of `settings` while the installation is whole.
     var chosenMode: AgentSettings.Mode
     let time: AgentTime
     let actuators: Actuators
@@ -37,6 +37,8 @@ package actor DecisionLoop {
     /// The last view that there was, to show how old it is, and to know our own name while the cluster is away.
     var lastView: ClusterView?
     var triedAt: MonotonicInstant?
+    /// When the cluster first failed to answer; nil while it does.
+    var awaySince: MonotonicInstant?
     /// The state of the CIB that the last two observations both showed, with nothing under way: the second began after
     /// the first had seen it, so all of its parts, whichever command they came from, are at least as new.
     var settledRevision: String?
@@ -47,8 +49,11 @@ package actor DecisionLoop {
     var turnedAt: MonotonicInstant
     /// Until when the first complete assessment of this life is waited for; nil once there was one.
     var firstPassDue: MonotonicInstant?
+    /// `AgentState.release`.
+    var provedRelease: String?
     /// Whether another file has taken the place of this process's program.
     var isReplaced: @Sendable () -> Bool = { false }
+    var bmcAccess = BMCAccess.untried
     /// A move was published a moment ago; nothing is looked at before this.
     var quietUntil: MonotonicInstant?
     /// The peer's move that was left alone; its nonce.
@@ -109,6 +114,7 @@ package actor DecisionLoop {
         damagedState = await keeper.damage
         engine = DecisionEngine(configuration: settings.decision, state: state.decision)
         lastMode = state.mode
+        provedRelease = state == AgentState() ? AgentVersion.text : state.release
         ledger = state.ledger ?? DecisionLedger()
         var assessor = makeAssessor(state.assessor)
         assessor.demote(ledger.belowFloor)
@@ -129,6 +135,7 @@ package actor DecisionLoop {
     package func received(_ report: ProbeReport) {
         let (now, wall) = (time.now(), time.wall())
         let day = NodeDay(wall: wall, boot: time.boot)
+        bmcAccess.received(report)
         assessor.dayIs(day)
         assessor.received(report, at: now)
         history?.note(report, at: now, wall: wall, day: day)
@@ -191,7 +198,7 @@ package actor DecisionLoop {
     package func nextWake() -> MonotonicInstant {
         let now = time.now()
         if let quietUntil, isQuiet { return quietUntil }
-        let ordinary = now.advanced(by: isBusy ? settings.watchInterval : settings.heartbeatInterval)
+        let ordinary = now.advanced(by: isBusy ? watchInterval : settings.heartbeatInterval)
         guard let recheck = decision?.recheckAt, recheck < ordinary else { return ordinary }
         // A moment that has passed already must not make the loop spin.
         return max(recheck, now.advanced(by: .milliseconds(10)))

@@ -212,6 +212,40 @@ import Testing
         #expect(await stage.loop.status().alarms.contains { $0.contains("dpkg --configure --pending") })
     }
 
+    /// - Parameter code: of its failure; nil: it was read.
+    private func bmcReports(_ code: String?, to stage: AgentStage) async {
+        let outcome = code.map { ProbeOutcome(status: .failed, code: $0, message: "No way in.") } ?? .complete
+        await stage.loop.received(
+            ProbeReport(
+                probe: "bmc", source: "/dev/ipmi0", sequence: 1, observedAt: MonotonicInstant(nanoseconds: 1),
+                wallTime: 0, durationMilliseconds: 1, outcome: outcome, readings: []))
+    }
+
+    @Test(arguments: ["no-device", "permission"])
+    func withoutTheDeviceOrGroupOfItsBMCItOnlyObserves(code: String) async throws {
+        let (stage, keeper) = try await start(.act)
+        await bmcReports(code, to: stage)
+        await stage.pass(.seconds(10))
+        let sentence = "No way in; this agent only observes (mode shadow) until the BMC is read"
+        #expect(await stage.loop.status().alarms == [sentence])
+        await keeper.reload()
+        #expect(await serviceInTheHeat(stage) == "a")
+        #expect(await !stage.loop.status().alarms.contains { $0.contains("set policy.mode") })
+        await bmcReports(nil, to: stage)
+        #expect(await serviceInTheHeat(stage) == "b")
+    }
+
+    @Test(arguments: [([nil, "no-device"], true), (["timeout"], true), (["no-device"], false)] as [([String?], Bool)])
+    func aBMCThatFailsOrIsNotNeededKeepsNoWorkload(codes: [String?], isRequired: Bool) async throws {
+        let stage = try await start(.act).0
+        try write("mode = \"act\"")
+        var configuration = try Configuration.load(path: path)
+        configuration.bmc.isRequired = isRequired
+        await stage.loop.switchOver(to: AgentSettings(configuration))
+        for code in codes { await bmcReports(code, to: stage) }
+        #expect(await serviceInTheHeat(stage) == "b")
+    }
+
     @Test(arguments: [true, false]) func aStartMovesNothingBeforeAFullPass(thatComes: Bool) async {
         let stage = await AgentStage()
         stage.judge.isComplete = false
@@ -222,6 +256,23 @@ import Testing
         stage.judge.isComplete = thatComes
         await stage.pass(.seconds(thatComes ? 10 : 30))
         #expect(stage.cluster.service == "b")
+    }
+
+    @Test(arguments: [nil, "0.0.1"]) func afterAnUpgradeNoTimeAndNoRestartStandsForAFullPass(from: String?) async throws
+    {
+        let store = MemoryStore()
+        try await store.save(AgentState(mode: "act", release: from))
+        for isLast in [false, true] {
+            let stage = await AgentStage(store: store)
+            stage.judge.isComplete = false
+            stage.judge.say(.red, [Judge.heat()])
+            await stage.pass(DecisionLoop.firstPassPatience * 3)
+            #expect(stage.cluster.service == "a")
+            #expect(await stage.loop.status().alarms.contains { $0.contains("was upgraded") })
+            stage.judge.isComplete = isLast
+            #expect(await serviceInTheHeat(stage) == (isLast ? "b" : "a"))
+        }
+        #expect(await store.saved?.release == AgentVersion.text)
     }
 
     @Test(arguments: [(2, true), (200, true), (400, false)])

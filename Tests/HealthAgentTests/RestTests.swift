@@ -104,6 +104,21 @@ import Testing
         #expect(await stage.loop.status().cluster.reachable)
     }
 
+    @Test(arguments: [(false, 12), (true, 60)])
+    func aClusterThatStaysAwayIsAskedSeldom(isSick: Bool, inAMinute: Int) async {
+        let stage = await AgentStage(watchInterval: .seconds(1))
+        await stage.settle()
+        stage.cluster.change { $0.away = ActuatorFailure(code: "no-cluster", message: "Gone.") }
+        await stage.pass(.seconds(30))
+        if isSick { stage.judge.say(.red, [Judge.heat()]) }
+        _ = await beat(stage)
+        for _ in 0..<60 {
+            stage.clock.advance(.seconds(1))
+            _ = await stage.loop.wake()
+        }
+        #expect(stage.cluster.takeVerbs().count { $0 == "observe" } == inAMinute)
+    }
+
     /// A sick node that is not moved yet is looked at as before.
     @Test func aNodeThatWaitsForItsGateIsNotAtRest() async {
         let stage = await resting()
