@@ -26,10 +26,10 @@ package final class OwnProgramReader: IsolatedReader {
     private let run: Runner
 
     package init() {
-        // It has to find the libraries, and see the devices, that this process does (ld.so(8), umockdev-run(1)).
-        let environment = ["LD_LIBRARY_PATH", "LD_PRELOAD", "UMOCKDEV_DIR"].reduce(into: ChildProcess.environment) {
-            $0[$1] = Environment.value($1)
-        }
+        // It has to find the libraries, and see the devices, that this process does (ld.so(8), umockdev-run(1)); and to keep
+        // out of the system's log as the unit asks.
+        let inherited = ["LD_LIBRARY_PATH", "LD_PRELOAD", "UMOCKDEV_DIR", "LIBDISPATCH_LOG"]
+        let environment = inherited.reduce(into: ChildProcess.environment) { $0[$1] = Environment.value($1) }
         run = { arguments, deadline, ended in
             await ChildProcess.runWithComplaint(
                 ChildProcess.ownProgram, arguments, deadline: deadline, environment: environment, whenStuckEnds: ended)
