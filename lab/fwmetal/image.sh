@@ -1,5 +1,5 @@
 #!/bin/bash
-# image.sh OUT: what an emulated server boots: OUT/root.qcow2 (Debian 12), OUT/vmlinuz and OUT/initrd.
+# image.sh OUT: what an emulated server boots: OUT/root.qcow2 (Debian 12), OUT/vmlinux and OUT/initrd.
 #
 # Takes a few minutes and 2 GB. Nothing is mounted, and no loop device is used: mke2fs(8) fills the file system itself.
 set -euo pipefail
@@ -10,7 +10,7 @@ trap 'rm -rf "$work"' EXIT
 
 echo "== metal: Debian 12"
 tree=$work/tree
-packages=systemd-sysv,udev,dbus,kmod,iproute2,procps,util-linux,libpam-systemd,busybox-static
+packages=systemd-sysv,udev,dbus,kmod,iproute2,procps,util-linux,busybox-static
 packages=$packages,libipmimonitoring6,libfreeipmi17,libsensors5,libsqlite3-0,libxml2,libstdc++6,i2c-tools
 packages=$packages,openssh-server,openssh-client,drbd-utils,mdadm,dmsetup,e2fsprogs,python3-minimal,socat,pciutils
 packages=$packages,rasdaemon,sdparm
@@ -50,7 +50,11 @@ mkdir -p "$tree/lib/modules"
 cp -a "$work/kernel/lib/modules/$version" "$tree/lib/modules/"
 rm -rf "$modules"/kernel/{sound,drivers/{gpu,media,infiniband,staging,iio,bluetooth,isdn,comedi,net/wireless}}
 depmod -b "$tree" "$version"
-cp "$work/kernel/boot/vmlinuz-$version" "$out/vmlinuz"
+# Unpacked here, or the emulated processor would at every boot; QEMU starts it by its PVH entry.
+python3 -c 'import lzma, sys
+packed = sys.stdin.buffer.read()
+sys.stdout.buffer.write(lzma.LZMADecompressor().decompress(packed[packed.index(b"\xfd7zXZ\0") :]))' \
+    <"$work/kernel/boot/vmlinuz-$version" >"$out/vmlinux"
 
 echo "== metal: configuration"
 # Its name and its addresses come with the kernel's command line.
@@ -87,7 +91,7 @@ cat >"$tree/usr/local/sbin/metal-network" <<'SCRIPT'
 #!/bin/bash
 # The fourth byte of a card's address is its network, the last one the server's number.
 shopt -s nullglob
-until cards=(/sys/class/net/eth*) && [ ${#cards[@]} -ge 3 ]; do sleep 0.2; done
+until cards=(/sys/class/net/eth*) && [ ${#cards[@]} -ge 3 ]; do sleep 0.5; done
 for card in "${cards[@]}"; do
     IFS=: read -r _ _ _ network _ number <"$card/address"
     # The BMCs have the low addresses of their network.
@@ -120,9 +124,23 @@ ln -s ../metal-shell.service "$tree/etc/systemd/system/sysinit.target.wants/"
 # What an emulated processor would spend its time on.
 for unit in apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer fstrim.timer e2scrub_all.timer \
     e2scrub_reap.service getty@tty1.service serial-getty@{ttyS0,hvc0}.service \
-    systemd-binfmt.service systemd-machine-id-commit.service systemd-journal-flush.service; do
+    systemd-binfmt.service systemd-machine-id-commit.service systemd-journal-flush.service \
+    systemd-{logind,user-sessions,update-utmp,update-utmp-runlevel,random-seed,pstore,firstboot,repart}.service \
+    systemd-ask-password-{console,wall}.path systemd-tmpfiles-clean.timer getty.target {logd,ldconfig}.service \
+    modprobe@{drm,efi_pstore,fuse,loop,configfs,dm_mod}.service \
+    {dev-hugepages,dev-mqueue,sys-fs-fuse-connections,sys-kernel-config}.mount; do
     ln -sf /dev/null "$tree/etc/systemd/system/$unit"
 done
+mkdir -p "$tree"/etc/systemd/{system-generators,system/systemd-udev-trigger.service.d}
+for generator in "$tree"/lib/systemd/system-generators/*; do
+    ln -s /dev/null "$tree/etc/systemd/system-generators/${generator##*/}"
+done
+printf 'blacklist %s\n' kvm_amd pcspkr psmouse serio_raw evdev qemu_fw_cfg powernow_k8 acpi_cpufreq pcc_cpufreq \
+    >>"$tree/etc/modprobe.d/metal.conf"
+# Of 400 devices that udev is told of at a boot, most are no hardware.
+printf '[Service]\nExecStart=\nExecStart=udevadm trigger --action=add%s\n' \
+    "$(printf ' --subsystem-nomatch=%s' tty vc vtconsole wakeup bdi workqueue memory event_source input serio)" \
+    >"$tree/etc/systemd/system/systemd-udev-trigger.service.d/metal.conf"
 chroot "$tree" systemctl -q disable ssh.service rasdaemon.service ras-mc-ctl.service
 chroot "$tree" systemctl -q enable ssh.socket
 rm -rf "$tree"/var/cache/apt/*

@@ -77,9 +77,11 @@ class Rack:
     def online(self):
         def count():
             nodes = xml.etree.ElementTree.fromstring(self.a.run("crm_mon --output-as=xml")).findall("nodes/node")
-            return {node.get("name") for node in nodes if node.get("online") == "true"} >= set(NODES)
+            # One that has yet to join the controllers is called online too.
+            joined = [node for node in nodes if (node.get("online"), node.get("pending")) == ("true", "false")]
+            return {node.get("name") for node in joined} >= set(NODES)
 
-        wait_for("both nodes to be online", count, PATIENCE, 3)
+        wait_for("both nodes to be online", count, PATIENCE, 5)
 
     def protected(self, mode=None):
         """By its own word each node is green, hears its peer, can be fenced, and has no alarm; in that mode, or any."""

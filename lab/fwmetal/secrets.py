@@ -1,6 +1,6 @@
 """Looks for the BMCs' passwords everywhere but in the files that are there to hold them."""
 
-from fwlab.shell import Violation
+from fwlab.shell import Violation, wait_for
 
 from .guide import PASSWORDS
 
@@ -10,19 +10,25 @@ PROCESSES = f"{GREP} -l /proc/[0-9]*/{{cmdline,environ}}"
 FILES = "/etc/forewarn /etc/corosync /var/lib/{forewarn*,pacemaker,corosync,systemd} /var/log /var/tmp /tmp"
 FILES += " /run/forewarn*"
 HOLDERS = "--exclude='bmc-node-?.password' --exclude-dir=secrets"
-ANSWERS = (
-    "journalctl -o export",
-    "forewarn explain -o json",
-    "forewarn report -o json",
-    "printf 'GET /v1/config-summary HTTP/1.0\\r\\n\\r\\n' | socat -t 5 - UNIX:/run/forewarn/api.sock",
-)
+# Each with a word that it has if it is an answer at all.
+ANSWERS = {
+    "journal": ("journalctl -o export", "MESSAGE="),
+    "explain": ("forewarn explain -o json", '"health"'),
+    "report": ("forewarn report -o json", '"node"'),
+    "config-summary": (
+        "printf 'GET /v1/config-summary HTTP/1.0\\r\\n\\r\\n' | socat -t 5 - UNIX:/run/forewarn/api.sock",
+        '"policy"',
+    ),
+}
 
 
 def found(server):
     """Processes, files and answers that show one."""
-    search = [PROCESSES, f"{GREP} -r -l {HOLDERS} {FILES}"]
-    search += [f'{answer} 2>&1 | {GREP} -q && echo "answer-{number}"' for number, answer in enumerate(ANSWERS)]
-    return server.attempt("; ".join(search))[1].split()
+    server.run("mkdir -p /tmp/answers")
+    for name, (question, word) in ANSWERS.items():
+        ask = f"{question} >/tmp/answers/{name} 2>&1; grep -c '{word}' /tmp/answers/{name}"
+        wait_for(f"the answer {name}", lambda: server.run(ask), 60, 5)
+    return server.attempt(f"{PROCESSES}; {GREP} -r -l {HOLDERS} {FILES}")[1].split()
 
 
 def nowhere_else(server):

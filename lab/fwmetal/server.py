@@ -74,11 +74,15 @@ class Server:
         # QEMU translates a program anew for each address that it is loaded at: with random ones a start takes twice as
         # long. And what speeds a real processor up (string instructions, five levels of pages) slows this one down.
         append += " norandmaps init_on_alloc=0"
-        argv = ["qemu-system-x86_64", "-M", "q35", "-accel", "tcg,tb-size=384", "-cpu", "qemu64", "-smp", 1]
+        # Bookkeeping that no unit of ours relies on, and that costs a third of each start of a program here.
+        append += " cgroup.memory=nokmem,nosocket lsm=yama hardened_usercopy=off randomize_kstack_offset=off"
+        append += " nowatchdog preempt=none cryptomgr.notests 8250.nr_uarts=1 i8042.noaux i8042.nokbd"
+        append += " rcupdate.rcu_expedited=1 rcutree.jiffies_till_first_fqs=10 rcutree.jiffies_till_next_fqs=10"
+        argv = ["qemu-system-x86_64", "-M", "q35", "-accel", "tcg,tb-size=1536", "-cpu", "qemu64", "-smp", 1]
         argv += ["-m", MEMORY_MB, "-nodefaults", "-display", "none", "-device", "virtio-rng-pci"]
         # The BMC's GUID as SMBIOS prints it: enrolling compares the two.
         argv += ["-uuid", f"a1234567-89ab-cdef-a123-4567{623 + self.number:08x}"]
-        argv += ["-kernel", image / "vmlinuz", "-initrd", image / "initrd", "-append", append]
+        argv += ["-kernel", image / "vmlinux", "-initrd", image / "initrd", "-append", append]
         argv += drive("root", "virtio-blk-pci", kind="qcow2")
         argv += drive("packages", "virtio-blk-pci", f"{packages},readonly=on")
         argv += drive("replica", "virtio-blk-pci")
@@ -131,8 +135,11 @@ class Server:
         return [float(found) for found in re.findall(r"METAL-READY ([0-9.]+)\s", self.console())]
 
     def wait_ready(self, boots=1):
-        """Waits for the end of that boot; its seconds."""
-        return wait_for(f"boot {boots} of {self.name} to end", lambda: self.boots()[boots - 1 :], 400, 0.5)[0]
+        """Waits for the end of that boot."""
+        wait_for(f"boot {boots} of {self.name}", lambda: len(self.boots()) >= boots or not self.is_on(), 400, 0.5)
+        if not self.is_on():
+            said = (self.place / "machine.log").read_text()[-300:].strip() or "nothing"
+            raise LabError(f"{self.name} has lost its power while it booted; QEMU says {said}")
 
     # Inside
 
@@ -172,6 +179,10 @@ class Server:
 
     def write(self, path, text, append=False):
         self.run(f"base64 -d {'>>' if append else '>'}{path}", typed=base64.encodebytes(text.encode()).decode().strip())
+
+    def install(self, package):
+        """A tool of a drill, from the archive on its disk. Nothing of it is started."""
+        self.run(f"SYSTEMD_OFFLINE=1 DEBIAN_FRONTEND=noninteractive apt-get install -y {package}", 300)
 
     def drop_in(self, service, text):
         """As `systemctl edit` does."""

@@ -2,10 +2,11 @@
 
 import time
 
+from .. import profile, workload
 from ..profile import HEARTBEAT_SECONDS
 from ..server import NETWORKS
 
-SECONDS = 60
+SECONDS = 3 * HEARTBEAT_SECONDS
 HOG = "while :; do choom -n 1000 -- python3 -c 'kept = []\nwhile True: kept.append(b\"x\" * 2**20)'; done"
 
 
@@ -51,6 +52,9 @@ def blocked_disk(drill):
     """A drive that the workload does not use answers each command after ten minutes."""
     active = drill.serve()[0]
     device, delay = active.simulated_drive(), "/sys/bus/pseudo/drivers/scsi_debug/delay"
+    active.run(f"cp {profile.FILE} /root/before.toml")
+    active.write(profile.FILE, profile.senses(), append=True)
+    active.run("systemctl restart forewarn-probe@disk")
     drill.passes(active, "disk")
     drill.inject("a drive hangs")
     active.run(f"echo 150000 >{delay}")
@@ -61,6 +65,7 @@ def blocked_disk(drill):
     drill.nothing_moved(active)
     active.run(f"echo 1 >/sys/block/{device[5:]}/device/delete", 300)
     drill.wait("clear to succeed", lambda: active.run(f"forewarn clear {active.name}"))
+    active.run(f"cp /root/before.toml {profile.FILE}; systemctl restart forewarn-probe@disk")
 
 
 def bmc_hang(drill):
@@ -68,8 +73,8 @@ def bmc_hang(drill):
     drill.inject("the BMC hangs")
     active.hang_bmc(True)
     try:
-        endures(drill, active)
         drill.wait("the node's health to be unknown", lambda: active.status()["health"] == "unknown")
+        endures(drill, active)
     finally:
         active.hang_bmc(False)
     # Its fence device has failed meanwhile; docs/operations.md, "A new password for a BMC".
@@ -82,16 +87,18 @@ def clock_step(drill):
     for step in ("+400 days", "-400 days"):
         drill.inject(f"the clock steps by {step}")
         active.run(f"date --set '{step}'")
-        endures(drill, active, SECONDS / 2)
+        endures(drill, active, 2 * HEARTBEAT_SECONDS + 5)
         status = active.status()
         drill.check(status["assessment"]["complete"], "a reading has become stale by the clock")
         drill.check(status["peer"][0]["freshness"] == "fresh", "the peer has become stale by the clock")
 
 
 def daemon_hangs(drill):
-    """With the shipped WatchdogSec=."""
+    """The watchdog is the shipped one, with half of its time for this life (sd_notify(3), WATCHDOG_USEC)."""
     active, standby = drill.serve()
     pid = active.unit("forewarnd", "MainPID")
+    drill.check(active.unit("forewarnd", "WatchdogUSec") == "3min", "the unit has no watchdog of three minutes")
+    active.run(f"NOTIFY_SOCKET=/run/systemd/notify systemd-notify --pid={pid} WATCHDOG_USEC=90000000")
     drill.inject("forewarnd is stopped by SIGSTOP")
     active.run(f"kill -STOP {pid}")
     drill.wait("the peer to miss it", lambda: standby.status()["peer"][0]["freshness"] == "stale")
@@ -118,25 +125,25 @@ def sbd(drill):
     """The standby loses every network and its disk of sbd, and its peer cannot reach its BMC."""
     active, server = drill.serve()
     disk = server.run(f"echo /dev/disk/by-id/scsi-*SAS1{server.number}")
-    server.run("DEBIAN_FRONTEND=noninteractive apt-get install -y sbd", 300)
+    server.install("sbd")
     server.run(f"sbd -d {disk} -1 20 -4 40 create")
-    # Without an action of its own it can only stop to feed the watchdog.
-    server.write("/etc/default/sbd", f"SBD_DEVICE={disk}\nSBD_WATCHDOG_DEV=/dev/watchdog\nSBD_PACEMAKER=yes\n")
-    server.run("systemctl enable sbd")
-    drill.reboot(server)
+    # docs/operations.md, "sbd", says why it is not to ask Pacemaker.
+    server.write("/etc/default/sbd", f"SBD_DEVICE={disk}\nSBD_PACEMAKER=no\nSBD_SYNC_RESOURCE_STARTUP=no\n")
+    server.run("systemctl stop pacemaker corosync && systemctl enable --no-reload sbd", 300)
+    # sbd first asks the kernel for a reset, by SysRq and then by reboot(2). Without both, only the watchdog is left.
+    server.drop_in("sbd", "[Service]\nReadOnlyPaths=/proc/sysrq-trigger\nCapabilityBoundingSet=~CAP_SYS_BOOT")
+    server.run("systemctl start corosync pacemaker", 300)
     drill.rack.online()
-    drill.rack.protected()
-    holder = server.run("for link in $(find /proc/[0-9]*/fd -lname /dev/watchdog); do cat ${link%/fd/*}/comm; done")
+    workload.in_sync(server)
+    holder = server.run("ps -o comm= -p $(fuser /dev/watchdog 2>/dev/null)")
     drill.check(holder == "sbd", f"the watchdog is held by {holder or 'nobody'}")
-    boots, switched = len(server.boots()), server.switched()
+    switched = server.switched()
     drill.inject(f"{server.name} loses everything")
     server.hang_bmc(True)
     try:
         for network in NETWORKS:
             drill.rack.connect(server, network, False)
         server.monitor("device_del", id="sas1")
-        # sbd first asks the kernel for a reset. Where that does not come, the watchdog is all that is left.
-        server.run("mount --bind /dev/null /proc/sysrq-trigger")
         server.event("WATCHDOG", 120)
         drill.mark("reset by the watchdog")
         drill.check(server.switched() == switched, "its BMC has switched it")
@@ -146,8 +153,8 @@ def sbd(drill):
     for network in NETWORKS:
         drill.rack.connect(server, network, True)
     active.run("crm_resource --cleanup")
-    drill.wait("the peer to have fenced it", lambda: "UNCLEAN" not in active.run("crm_mon -1"))
-    drill.switch_on(server)
+    drill.given_up(server)
+    drill.lost = server
     drill.nothing_moved(active)
 
 

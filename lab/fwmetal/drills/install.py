@@ -2,33 +2,62 @@
 
 import re
 
+from fwlab.shell import boottime
+
 from .. import guide, profile, workload
 from ..rack import SERVICES
 from .rights import EXTENSION
 
 PACKAGE_MB, INSTALLED_MB, ASSESSED_SECONDS = 60, 150, 30
+SENSES = {"bmc", "disk", "memory", "nic", "sensors", "system"}
 
 
-def unpack(server):
+def unpack(server, folder="."):
     """The packages, where a person has copied them."""
-    server.run("mount -o ro /dev/vdb /mnt && cp /mnt/*.deb /root && umount /mnt")
+    server.run(f"mount -o ro /dev/vdb /mnt && ln -s /mnt/{folder}/*.deb /root")
+
+
+def every_sense(drill, server):
+    """A new daemon is content with the BMC alone: it misses only senses that it has heard before."""
+    drill.wait("every sense", lambda: SENSES <= {name for name, age in server.senses().items() if age == "fresh"})
 
 
 def assessed(drill, server):
     """Counts from the end of apt, and holds the sizes to their limits."""
     drill.inject(f"the packages are installed on {server.name}")
-    drill.wait("a complete assessment", lambda: server.status().get("assessment", {}).get("complete"))
+    every_sense(drill, server)
+    drill.check(server.status()["assessment"]["complete"], "the assessment is not complete")
     seconds = drill.seconds()
     sizes = server.run("dpkg-query -W -f '${Installed-Size}\\n' forewarn forewarn-fence")
     installed = sum(map(int, sizes.split())) / 1024
-    package = sum(map(int, server.run("stat -c %s /root/*.deb").split())) / 2**20
+    package = sum(map(int, server.run("stat -L -c %s /root/*.deb").split())) / 2**20
     drill.note(f"first full assessment {seconds:.0f} s after apt; packages {package:.0f}, installed {installed:.0f} MB")
     drill.check(seconds < ASSESSED_SECONDS, f"the first assessment took {seconds:.0f} s, not {ASSESSED_SECONDS}")
     drill.check(package < PACKAGE_MB and installed < INSTALLED_MB, f"the limits are {PACKAGE_MB} and {INSTALLED_MB} MB")
 
 
+def follow(drill, steps, haste):
+    """The document, and between its blocks what its prose asks for."""
+    rack = drill.rack
+
+    def services():
+        rack.both(lambda server: server.run("systemctl restart forewarnd forewarn-probe@host"))
+        workload.add(rack)
+        drill.check(drill.serve()[0] is rack.a, "the service did not start on node-a")
+        if not haste:
+            rack.protected()
+            drill.note(f"protected, with a service on DRBD, after {(boottime() - drill.began) / 1e9:.0f} s")
+            drill.inject("the kernel of node-a crashes")
+
+    def act():
+        rack.both(profile.hasten)
+        rack.both(lambda server: server.run("systemctl reload forewarnd"))
+
+    guide.follow(rack, steps | {"online": rack.online, "services": services, "act": act}, haste)
+
+
 def by_the_guide(drill):
-    """Every block of the document, and between them what its prose asks for."""
+    """Every block of the document."""
     rack = drill.rack
 
     def installed():
@@ -37,16 +66,9 @@ def by_the_guide(drill):
 
     def switch_on():
         drill.check(not rack.b.is_on(), "test-fence --power-off succeeded, and node-b is on")
+        drill.given_up(rack.b)
         drill.switch_on(rack.b)
         rack.online()
-
-    def services():
-        rack.both(lambda server: server.run("systemctl restart forewarnd forewarn-probe@host"))
-        workload.add(rack)
-        drill.check(drill.serve()[0] is rack.a, "the service did not start on node-a")
-        rack.protected()
-        drill.note(f"protected, with a service on DRBD, after {(drill.seconds() + drill.t0 / 1e9 - began):.0f} s")
-        drill.inject("the kernel of node-a crashes")
 
     def failover():
         drill.fenced(rack.a)
@@ -58,29 +80,41 @@ def by_the_guide(drill):
         rack.online()
         workload.in_sync(rack.b)
 
-    def act():
-        rack.both(lambda server: server.run("systemctl reload forewarnd"))
-        rack.protected("act")
-
-    began = drill.began / 1e9
     rack.both(unpack)
-    steps = {"assessed": installed, "online": rack.online, "protected": rack.protected}
-    steps |= {"switch-on": switch_on, "services": services, "failover": failover, "back": back, "act": act}
-    guide.follow(rack, steps)
+    steps = {"assessed": installed, "protected": rack.protected, "switch-on": switch_on}
+    follow(drill, steps | {"failover": failover, "back": back}, haste=False)
+
+
+def pair(drill):
+    """The same pair in half the time, for a group that runs alone: the document in haste, on plain packages."""
+    rack = drill.rack
+
+    def start(server):
+        # What the package's script could not do in haste.
+        server.run("udevadm control --reload && udevadm trigger --settle -s ipmi -s nvme")
+        profile.slow_down(server)
+        every_sense(drill, server)
+
+    rack.both(lambda server: unpack(server, "plain"))
+    follow(drill, {"assessed": lambda: None, "protected": lambda: rack.both(start)}, haste=True)
 
 
 def package(drill):
     """On one server without a cluster: it installs without a complaint, and reads the BMC in band."""
     server = drill.rack.a
     unpack(server)
-    told = server.run("apt-get update && apt-get install -y ./forewarn*.deb ipmitool", 600)
+    drill.inject("apt installs the packages")
+    told = server.run("apt-get update && apt-get install -y ./forewarn*.deb", 600)
+    drill.mark("apt has ended")
     complaints = [line for line in told.splitlines() if any(word in line for word in ("Failed", "error:", "warning:"))]
     drill.check(not complaints, f"the installation says: {'; '.join(complaints[:3])}")
     assessed(drill, server)
     drill.check(server.senses().get("bmc") == "fresh", f"the BMC is not read over KCS: {server.senses()}")
     drill.check(server.status()["health"] == "green", f"a server that is well is not green: {server.findings()}")
+    drill.check("thread priority" not in server.run("journalctl -n 200"), "libdispatch writes into the journal")
     rules(drill, server)
     server.write(profile.FILE, profile.senses() + '[nic]\nservice = ["10.0.0.0/24"]\n', append=True)
+    server.write(profile.FILE, '[policy]\nmode = "act"\n', append=True)
     server.run(f"systemctl restart {' '.join(SERVICES)}")
     drill.wait("a green node", lambda: server.status().get("health") == "green")
 
@@ -101,10 +135,12 @@ def rules(drill, server):
 def boot(drill):
     """Everything comes back by itself, and nothing else waits for it."""
     server = drill.rack.a
+    latched = {finding["id"] for finding in server.findings() if finding["latched"]}
     drill.reboot(server)
     drill.mark("booted")
     drill.wait("the BMC to be read", lambda: server.senses().get("bmc") == "fresh")
     drill.mark("BMC read")
+    drill.check(latched <= {finding["id"] for finding in server.findings()}, f"the boot has lifted one of {latched}")
     chain = server.run("systemd-analyze critical-chain --no-pager multi-user.target")
     drill.check("basic.target" in chain and "forewarn" not in chain, f"the boot's critical chain is {chain}")
     waiting = {unit for unit in server.unit(" ".join(SERVICES), "Before").split() if not unit.startswith("forewarn")}
@@ -114,24 +150,26 @@ def boot(drill):
 
 
 def missing(drill):
-    """Without its groups, and without the BMC's device: the node is never green, and says what is missing."""
+    """Without its groups, and without the BMC's device: it is never green, only observes, and says what is missing."""
     server = drill.rack.a
 
+    def state():
+        status = server.status()
+        return status.get("health"), status.get("mode")
+
     def said(words):
-        text = server.attempt("forewarn status")[1]
-        return server.senses().get("bmc") != "fresh" and [line.strip() for line in text.splitlines() if words in line]
+        return [alarm for alarm in server.status().get("alarms", []) if words in alarm and "only observes" in alarm]
 
     for fault, words, mend in (
-        ("groupdel forewarn-bmc; groupdel forewarn-admin", "may not open", "dpkg-reconfigure forewarn"),
-        ("rmmod ipmi_si", "There is no BMC", "modprobe ipmi_si"),
+        ("groupdel forewarn-bmc && groupdel forewarn-admin", "may not open", "dpkg-reconfigure forewarn"),
+        ("rmmod acpi_ipmi ipmi_si", "There is no BMC", "modprobe ipmi_si"),
     ):
         drill.inject(fault)
-        server.attempt(f"systemctl stop forewarn-probe@bmc; {fault}; systemctl restart forewarnd forewarn-probe@bmc")
+        server.run(f"systemctl stop forewarn-probe@bmc && {fault} && systemctl restart forewarnd forewarn-probe@bmc")
         drill.note(drill.wait(f"a sentence with {words}", lambda: said(words), 120)[0])
-        drill.check(server.status()["health"] == "unknown", "its health is known without its BMC")
+        drill.check(state() == ("unknown", "shadow"), "without its BMC it has a health, or would act")
         server.run(mend)
-    server.run(f"udevadm settle && systemctl restart {' '.join(SERVICES)}")
-    drill.wait("a green node", lambda: server.status().get("health") == "green")
+        drill.wait("a green node in mode act", lambda: state() == ("green", "act"), 120)
 
 
 def purge(drill):

@@ -44,14 +44,20 @@ def facts(server, service):
     return {key: value.split() for key, _, value in (line.partition(":") for line in lines)}
 
 
-def allowed(server, service, found, tries):
-    """Which of these succeed in the service's control group and namespaces, with its ids and capabilities."""
+def in_place_of(server, service, script):
+    """What a script prints in the service's control group and namespaces, with its ids and capabilities."""
+    found = facts(server, service)
     capabilities = "+sys_rawio,+sys_admin" if RIGHTS[service][2] else "-all"
-    script = "".join(f'({command}) >/dev/null 2>&1 && echo "{what}"\n' for what, (command, _) in tries.items())
     enter = f"echo $BASHPID >'/sys/fs/cgroup{server.unit(service, 'ControlGroup')}/cgroup.procs'"
     enter += f" && exec nsenter -t {found['Pid'][0]} -m -n setpriv --reuid {found['Uid'][0]} --regid {found['Gid'][0]}"
     enter += f" --groups {','.join(found['Groups'])} --inh-caps={capabilities} --ambient-caps={capabilities} bash"
-    return set(server.run(f"({enter})", typed=script + "true").splitlines())
+    return server.run(f"({enter})", typed=script)
+
+
+def allowed(server, service, tries):
+    """Which of these succeed in its place."""
+    script = "".join(f'({command}) >/dev/null 2>&1 && echo "{what}"\n' for what, (command, _) in tries.items())
+    return set(in_place_of(server, service, script + "true").splitlines())
 
 
 def privileges(drill):
@@ -74,13 +80,15 @@ def privileges(drill):
         sets = {int(found[key][0], 16) for key in ("CapEff", "CapPrm", "CapBnd", "CapAmb")}
         drill.check(sets == {capabilities}, f"{service} has the capabilities {[hex(bits) for bits in sets]}")
         drill.check((found["NoNewPrivs"], found["Seccomp"]) == (["1"], ["2"]), f"{service} has no filter")
-        may, due = allowed(server, service, found, tries), {what for what, row in tries.items() if service in row[1]}
+        may, due = allowed(server, service, tries), {what for what, row in tries.items() if service in row[1]}
         drill.check(may == due, f"{service} may {sorted(may)}, and is to {sorted(due)}")
         pss, dirty = pss + int(found["Pss"][0]) / 1024, dirty + int(found["Private_Dirty"][0]) / 1024
     drill.check("forewarn" not in server.run("getent group haclient"), "a user of ours is in haclient by itself")
     drill.check("forewarn" not in server.run("ss -Hltunp"), "a service listens on the network")
     for user in ("forewarn-probe", "forewarn-extensions", "nobody"):
         drill.check(server.attempt(f"runuser -u {user} -- forewarn status")[0] not in (0, 3), f"{user} may ask the API")
+    server.attempt("runuser -u nobody -- socat -u /dev/null UNIX:/run/forewarn/probe.sock")
+    drill.wait("a stranger to be refused", lambda: server.run("journalctl -u forewarnd -g 'uid=65534.*refused'"), 30)
     drill.note(f"{len(tries)} things tried in the place of {len(RIGHTS)} services; PSS {pss:.1f}, dirty {dirty:.1f} MB")
     drill.check(pss < PSS_MB and dirty < DIRTY_MB, f"the limits are {PSS_MB} and {DIRTY_MB} MB")
 

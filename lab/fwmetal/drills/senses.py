@@ -1,11 +1,13 @@
 """A fault of the hardware becomes the right finding in time, as Debian's kernel and a BMC on KCS tell it."""
 
+import json
 import struct
 
 from fwlab.profile import ROOT
 
 from ..profile import PERIOD
 from ..server import CLUSTER
+from .rights import in_place_of
 
 # What the kernel or udev announces is not waited for; these seconds are the emulated processor's.
 AT_ONCE = 20
@@ -56,11 +58,14 @@ def drive_slot(drill):
 def event_log(drill):
     """An error that no sensor shows: uncorrectable ECC (IPMI 2.0, table 42-3, type 0Ch), by Add SEL Entry."""
     server = drill.rack.a
+    server.install("ipmitool")
     # Whoever opens the device first gets the events that the kernel has kept, which ipmitool takes for its answers.
     drill.wait("ipmitool to get its own answers", lambda: "unexpected" not in server.run("ipmitool mc info"))
     inject = lambda: server.run("ipmitool raw 0x0a 0x44 0 0 2 0 0 0 0 0x20 0 4 0x0c 11 0x6f 1 0xff 0xff")  # noqa: E731
     found = becomes(drill, "an uncorrectable memory error is logged", inject, "memory.uncorrectable", "failed", "bmc")
     drill.check(found["latched"], f"{found['id']} is not latched")
+    # From now on only the daemon's state knows of it.
+    server.run("ipmitool sel clear")
 
 
 def hwmon(drill):
@@ -120,11 +125,26 @@ def use(drill, device, name):
     drill.passes(server, "disk")
 
 
+def temperatures(server):
+    """Of each drive that has passed its own test, by its model, with no more rights than the disk probe has."""
+    report = json.loads(in_place_of(server, "forewarn-probe@disk", "forewarn-probe disk --once 2>/dev/null"))
+    drives = [reading["measurement"] for reading in report["readings"] if "measurement" in reading]
+    return {
+        drive["identity"]["model"]: quantity["value"]
+        for drive in drives
+        for quantity in drive["quantities"]
+        if quantity["name"] == "temperature" and "smart-passed" in drive["states"]
+    }
+
+
 def sas(drill):
     """The kernel's own SAS drive. It keeps no log of its errors, so that they are seen by what they do."""
     server = drill.rack.a
     device = server.simulated_drive()
     use(drill, device, "sas")
+    # The constants of QEMU's SATA drive, of scsi_debug and of QEMU's NVMe drive.
+    found = temperatures(server)
+    drill.check(sorted(found.values()) == [31, 38, 50], f"the health of SATA, SAS and NVMe is read as {found}")
 
     def read():
         # Its journal would keep the new folder in memory.

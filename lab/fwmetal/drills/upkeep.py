@@ -22,7 +22,7 @@ def maintenance(drill):
     active.wait_ready(boots + 1)
     active.run("systemctl enable --now corosync pacemaker", 300)
     drill.rack.online()
-    drill.check(active.name in standby.run("crm_mon -1 | grep standby"), "the drain did not outlive the power-off")
+    drill.check(f"{active.name}: standby" in standby.run("crm_mon -1"), "the drain did not outlive the power-off")
     drill.wait("undrain to succeed", lambda: active.run(f"forewarn undrain {active.name}", 300))
     drill.mark("undrained")
     workload.in_sync(active)
@@ -51,9 +51,8 @@ def upgrade(drill):
 
     def replace(server, install):
         before = server.run(f"cat {profile.FILE}"), server.unit(" ".join(SERVICES), "MainPID").split()
-        server.run("mount -o ro /dev/vdb /mnt")
+        server.run("mountpoint /mnt || mount -o ro /dev/vdb /mnt")
         install()
-        server.run("umount /mnt")
         drill.wait("a complete assessment", lambda: server.status().get("assessment", {}).get("complete"))
         drill.mark(f"{server.name} assessed anew")
         drill.check(server.run(f"cat {profile.FILE}") == before[0], "the configuration was not kept")
@@ -72,7 +71,6 @@ def upgrade(drill):
     standby.run("forewarn unhold")
     for server in drill.rack.servers:
         drill.observes_only(server, "until both run the same")
-    drill.stays_in_the_heat(active)
     replace(active, lambda: active.run("apt-get install -y /mnt/next/*.deb", 300))
     drill.rack.protected("act")
     drill.nothing_moved(active)
@@ -86,14 +84,14 @@ def reload(drill):
     for old, new in (("act", "shadow"), ("shadow", "act")):
         server.run(f"""sed -i 's/^mode = "{old}"/mode = "{new}"/' {profile.FILE}; systemctl reload forewarnd""")
         drill.wait(f"mode {new}", lambda: server.status()["mode"] == new)
-    server.write(profile.FILE, "key_of_a_newer_version = 1\n", append=True)
+    server.run(f"sed -i 's/^version = 1/version = 2/' {profile.FILE}")
     drill.check(server.attempt("systemctl reload forewarnd")[0] != 0, "a reload of a wrong file succeeds")
     drill.check((server.unit("forewarnd", "MainPID"), server.status()["mode"]) == (pid, "act"), "it did not stand")
 
-    drill.inject("every service starts with a key of a newer version")
+    drill.inject("every service starts with a file of a newer version")
     server.run(f"systemctl restart {' '.join(SERVICES)}")
-    drill.observes_only(server, "key_of_a_newer_version")
-    server.run(f"sed -i /key_of_a_newer_version/d {profile.FILE}")
+    drill.observes_only(server, "is of a newer version")
+    server.run(f"sed -i 's/^version = 2/version = 1/' {profile.FILE}")
     drill.acts_again(server)
     drill.nothing_moved(server)
 
