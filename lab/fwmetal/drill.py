@@ -21,8 +21,6 @@ class Drill(Record):
     def __init__(self, name, rack):
         super().__init__(name)
         self.rack, self.client = rack, Client()
-        # The server that the drill leaves switched off.
-        self.lost = None
 
     def wait(self, what, predicate, patience=PATIENCE):
         """Asks seldom: every question costs the emulated processor about a second."""
@@ -91,7 +89,7 @@ class Drill(Record):
         self.mark(f"service answers from {server.name}", self.client.served(server.name)[2])
 
     def nothing_moved(self, active, seconds=0):
-        """After so long nobody but `active` ever answered, and nothing was tried against it; no server went off."""
+        """After so long nobody but `active` ever answered, and nothing was tried against it; both servers are on."""
         time.sleep(seconds)
         self.client.served()
         if any(node != active.name for _, node, _ in self.client.acknowledged):
@@ -102,7 +100,7 @@ class Drill(Record):
         values = re.findall(r' value="([^"]*)"', active.run(f'cibadmin --query --xpath "{xpath}"'))
         self.check(all(v == "off" or v != "on" and int(v) >= AVOID for v in values), f"it is evacuated: {values}")
         for server in self.rack.servers:
-            if server is not self.lost and not server.is_on():
+            if not server.is_on():
                 raise Violation(f"{server.name} was switched off without cause")
 
     def nothing_lost(self):
@@ -112,11 +110,6 @@ class Drill(Record):
     def fenced(self, server):
         self.until(f"{server.name} to be switched off", lambda: not server.is_on(), PATIENCE)
         self.mark(f"{server.name} off")
-
-    def given_up(self, server):
-        """Waits until its peer has fenced it, so that no power-off is still to come."""
-        peer = self.rack.other(server)
-        self.wait(f"{server.name} to be offline", lambda: f"OFFLINE: [ {server.name} ]" in peer.run("crm_mon -1"))
 
     def switch_on(self, server):
         boots = len(server.boots())

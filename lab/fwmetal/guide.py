@@ -2,8 +2,7 @@
 
 Before each block of the document stands a comment for this reader, `<!-- lab: WHERE[, into FILE][; then STEP] -->`.
 WHERE is `both` or a node, and a line that ends with `# on NODE` goes there; `into` makes the block a file, and `onto`
-adds it to one; `a trial` in their place marks what switches a node and leaves the pair as it was. A block without a
-comment is an error, so that no command gets into the document untried.
+adds it to one. A block without a comment is an error, so that no command gets into the document untried.
 """
 
 import dataclasses
@@ -18,7 +17,7 @@ GUIDE = ROOT / "docs/install.md"
 PASSWORDS = {"node-a": "Kq7-metal-alpha", "node-b": "Zr4-metal-bravo"}
 # What ipmi_sim needs, given as the document says under "If it needs another option".
 BMC_OPTIONS = {"cipher": "3", "workaround_flags": "opensesspriv"}
-COMMENT = re.compile(r"<!-- lab: (both|node-[ab])(?:, (into|onto|a trial)(?: (\S+))?)?(?:; then ([a-z-]+))? -->")
+COMMENT = re.compile(r"<!-- lab: (both|node-[ab])(?:, (into|onto) (\S+))?(?:; then ([a-z-]+))? -->")
 
 
 @dataclasses.dataclass
@@ -44,23 +43,15 @@ def blocks(text):
     return found
 
 
-def follow(rack, steps, haste):
-    """`steps`: by their names, what the prose between the blocks asks a person to do or to wait for.
-
-    `haste`: without the trials; and what installs or enables a service does not speak to systemd (its ENVIRONMENT.md),
-    which would reload all units a dozen times, and start a cluster of one node.
-    """
+def follow(rack, steps):
+    """`steps`: by their names, what the prose between the blocks asks a person to do or to wait for."""
     for block in blocks(GUIDE.read_text()):
-        if block.how == "a trial" and haste:
-            continue
         if block.file:
             text = adapted("\n".join(block.lines) + "\n")
             on(rack, block.where, lambda server: server.write(block.file, text, append=block.how == "onto"))
         else:
             for line in block.lines:
                 named = re.search(r"# on (node-[ab])$", line)
-                if haste and line.startswith(("apt install", "systemctl enable")):
-                    line = "SYSTEMD_OFFLINE=1 " + line
                 say(f"  {named[1] if named else block.where}# {line}")
                 on(rack, named[1] if named else block.where, lambda server: enter(server, line))
         if block.then:
@@ -92,4 +83,4 @@ def enter(server, line):
     elif "sysrq-trigger" in command:
         server.begin(command)
     else:
-        server.run(command, 600, typed="y" if "apt install" in command else "")
+        server.run(command, 600, typed="y" if command.startswith("apt install") else "")

@@ -8,17 +8,15 @@ POLICY = {
     "moves_per_day": '"unlimited"',
     "acknowledge": '["no-budget"]',
 }
-# Where a drill waits for them.
 SENSES = {"disk": {"interval": '"30s"', "close_interval": '"15s"'}, "memory": {"interval": '"15s"'}}
-SYSTEM = {"interval": '"20s"'}
 # Seconds between two readings, with the defaults that stand.
 PERIOD = {"bmc": 10, "disk": 30, "memory": 15, "sensors": 30, "link": 15}
 HEARTBEAT_SECONDS = 15
 # An emulated processor stalls for seconds, and Corosync's own 3 s would take that for a death.
 TOKEN_MS = 10000
 # One look at the cluster costs it two seconds: with one every second Pacemaker would get no turn.
-CLUSTER = {"watch_interval": '"15s"', "call_deadline": '"30s"'}
-SECTIONS = {"cluster": CLUSTER, "policy": POLICY, "system": SYSTEM, **SENSES}
+CLUSTER = {"watch_interval": '"10s"', "call_deadline": '"30s"'}
+SECTIONS = {"cluster": CLUSTER, "policy": POLICY, **SENSES}
 SHOWN = {f"{name}.{key}": value for name, keys in SECTIONS.items() for key, value in keys.items()}
 SHOWN["corosync token"] = f"{TOKEN_MS} ms"
 
@@ -33,10 +31,11 @@ def senses():
 
 def slow_down(server):
     """As soon as the packages are installed."""
-    server.write(FILE, "[cluster]\n" + lines(CLUSTER) + "[system]\n" + lines(SYSTEM), append=True)
-    server.run("systemctl restart --no-block forewarnd forewarn-actuator forewarn-probes.target")
+    server.write(FILE, "[cluster]\n" + lines(CLUSTER), append=True)
+    server.run("systemctl restart --no-block forewarnd forewarn-actuator")
 
 
-def hasten(server):
+def give(server):
     """The document has left the file with [policy] as its last section."""
-    server.write(FILE, lines(POLICY), append=True)
+    server.write(FILE, lines(POLICY) + senses(), append=True)
+    server.run(f"forewarnd check-config {FILE} && systemctl restart forewarnd forewarn-probe@{{disk,host}}")

@@ -14,6 +14,12 @@ SERVICES = ("forewarnd", "forewarn-actuator", "forewarn-probe@bmc", "forewarn-pr
 PATIENCE = 300
 
 
+def nodes(asked, **flags):
+    """The names of those to which that server's crm_mon gives these attributes."""
+    found = xml.etree.ElementTree.fromstring(asked.run("crm_mon --output-as=xml")).findall("nodes/node")
+    return {node.get("name") for node in found if flags.items() <= node.attrib.items()}
+
+
 class Rack:
     """Lives in a network namespace of its own, whose switches it makes."""
 
@@ -75,13 +81,16 @@ class Rack:
     # What is waited for
 
     def online(self):
-        def count():
-            nodes = xml.etree.ElementTree.fromstring(self.a.run("crm_mon --output-as=xml")).findall("nodes/node")
-            # One that has yet to join the controllers is called online too.
-            joined = [node for node in nodes if (node.get("online"), node.get("pending")) == ("true", "false")]
-            return {node.get("name") for node in joined} >= set(NODES)
+        # One that has yet to join the controllers is called online too.
+        wait_for("both to be online", lambda: nodes(self.a, online="true", pending="false") >= set(NODES), PATIENCE, 3)
 
-        wait_for("both nodes to be online", count, PATIENCE, 5)
+    def offline(self, server):
+        """Its peer has fenced it, so that no power-off is still to come."""
+
+        def holds():
+            return server.name in nodes(self.other(server), online="false", unclean="false")
+
+        wait_for(f"{server.name} to be offline", holds, PATIENCE, 3)
 
     def protected(self, mode=None):
         """By its own word each node is green, hears its peer, can be fenced, and has no alarm; in that mode, or any."""

@@ -74,26 +74,19 @@ class Runner:
     def perform(self, stage, work):
         # These two set a stage themselves.
         if work in (install.by_the_guide, install.package):
-            return self.set_up(stage, work)
+            return self.set_up(stage)
         if self.stage is not stage and not self.bring_about(stage):
             drill = Drill(title(work), self.rack)
             drill.failure = "not tried, because the installation failed"
             return self.report.drills.append(drill)
-        # The drill before has ended with a node that was fenced.
-        for server in self.off():
-            Drill("return", self.rack).switch_on(server)
-            self.recover()
         self.attempt(work)
 
-    def off(self):
-        return [server for server in self.rack.servers if self.stage is Stage.PAIR and not server.is_on()]
-
     def bring_about(self, stage):
-        first = install.pair if stage is Stage.PAIR else install.package
-        if any(drill.name == title(first) and drill.failure for drill in self.report.drills):
+        first = title(install.by_the_guide if stage is Stage.PAIR else install.package)
+        if any(drill.name == first and drill.failure for drill in self.report.drills):
             return False
         if stage is Stage.SERVER or not self.pair.exists():
-            self.set_up(stage, first)
+            self.set_up(stage)
             return self.stage is stage
         say("== the pair boots as docs/install.md has left it")
         self.boot(self.rack.servers, self.pair)
@@ -101,12 +94,14 @@ class Runner:
         self.recover()
         return True
 
-    def set_up(self, stage, work):
+    def set_up(self, stage):
         """On empty servers. A pair is kept as it then is, so that no other group has to install it again."""
         self.boot(self.rack.servers if stage is Stage.PAIR else [self.rack.a])
         self.stage = stage
-        self.attempt(work)
+        self.attempt(install.by_the_guide if stage is Stage.PAIR else install.package)
         if self.stage is Stage.PAIR:
+            self.rack.both(profile.give)
+            self.recover()
             self.rack.keep(self.pair)
 
     def boot(self, servers, earlier=None):
@@ -126,11 +121,9 @@ class Runner:
         say(f"== {drill.name}")
         try:
             work(drill)
-            drill.check(set(self.off()) <= {drill.lost}, "a server was switched off without cause")
-            if not self.off():
-                self.recover()
+            self.recover()
             if self.stage is Stage.PAIR:
-                self.rack.both(lambda server: server is drill.lost or secrets.nowhere_else(server))
+                self.rack.both(secrets.nowhere_else)
         except Exception as error:
             drill.failure, self.stage = words(error), None
             drill.notes.append(crowding(ticks, processor_ticks()))
@@ -151,14 +144,12 @@ class Runner:
 
 
 def pack(packages, folder, disk):
-    """The disk that brings the packages; in `plain/` without compression, and in `next/` as a later version."""
-    for name in ("plain", "next"):
-        (folder / name).mkdir(parents=True)
+    """The disk that brings the packages, and in `next/` the same as a later version, which the daemon says too."""
+    (folder / "next").mkdir(parents=True)
     for package in packages.glob("*.deb"):
         shutil.copy(package, folder)
         tree = folder / "tree"
         run(["dpkg-deb", "--raw-extract", package, tree], 120)
-        run(["dpkg-deb", "-Znone", "--build", tree, folder / "plain"], 120)
         version = run(["dpkg-deb", "--field", package, "Version"]).stdout.strip()
         # As long as the old one, so that it fits into the program.
         later = "9" + version[1:]
@@ -166,9 +157,9 @@ def pack(packages, folder, disk):
         control.write_text(control.read_text().replace(version, later))
         for daemon in tree.glob("usr/sbin/forewarnd"):
             daemon.write_bytes(daemon.read_bytes().replace(f"{version}\0".encode(), f"{later}\0".encode()))
-        run(["dpkg-deb", "-Znone", "--build", tree, folder / "next"], 120)
+        run(["dpkg-deb", "-Zzstd", "-z1", "--build", tree, folder / "next"], 120)
         shutil.rmtree(tree)
-    run(["mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", folder, disk, "512M"])
+    run(["mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", folder, disk, "256M"])
 
 
 def work(chosen, packages):

@@ -34,7 +34,7 @@ def pairs(kind, owner, **values):
     return f'<{kind} id="{owner}-{kind}">{"".join(lines)}</{kind}>\n'
 
 
-def primitive(name, agent, monitors=('interval="120s"',), **parameters):
+def primitive(name, agent, monitors=('interval="60s"',), **parameters):
     steps = ['name="start" interval="0"', 'name="stop" interval="0"', *(f'name="monitor" {m}' for m in monitors)]
     operations = "".join(f'<op id="{name}-{n}" {step} timeout="120s"/>' for n, step in enumerate(steps))
     options = pairs("instance_attributes", name, **parameters)
@@ -43,7 +43,7 @@ def primitive(name, agent, monitors=('interval="120s"',), **parameters):
 
 def configuration():
     heartbeat = 'class="ocf" provider="heartbeat" type='
-    monitors = ('interval="59s" role="Promoted"', 'interval="61s" role="Unpromoted"')
+    monitors = ('interval="29s" role="Promoted"', 'interval="31s" role="Unpromoted"')
     mount = {"device": "/dev/drbd0", "directory": "/srv/records", "fstype": "ext4"}
     return "".join(
         [
@@ -88,7 +88,7 @@ def in_sync(server):
 
 
 class Client:
-    """Writes numbered records, two a second, and remembers which were acknowledged, when and by whom."""
+    """Writes numbered records, five a second, and remembers which were acknowledged, when and by whom."""
 
     def __init__(self):
         # (number, node, nanoseconds)
@@ -99,10 +99,10 @@ class Client:
         self.thread = threading.Thread(target=self.work, daemon=True)
 
     def work(self):
-        while not self.ended.wait(0.5):
+        while not self.ended.wait(0.2):
             try:
                 with socket.create_connection(ADDRESS, 3) as connection, connection.makefile("r") as lines:
-                    while not self.ended.wait(0.5):
+                    while not self.ended.wait(0.2):
                         self.number += 1
                         connection.sendall(f"{self.number}\n".encode())
                         number, node = lines.readline().split()

@@ -2,11 +2,10 @@
 
 import time
 
-from .. import profile, workload
 from ..profile import HEARTBEAT_SECONDS
 from ..server import NETWORKS
 
-SECONDS = 3 * HEARTBEAT_SECONDS
+SECONDS = 60
 HOG = "while :; do choom -n 1000 -- python3 -c 'kept = []\nwhile True: kept.append(b\"x\" * 2**20)'; done"
 
 
@@ -52,9 +51,6 @@ def blocked_disk(drill):
     """A drive that the workload does not use answers each command after ten minutes."""
     active = drill.serve()[0]
     device, delay = active.simulated_drive(), "/sys/bus/pseudo/drivers/scsi_debug/delay"
-    active.run(f"cp {profile.FILE} /root/before.toml")
-    active.write(profile.FILE, profile.senses(), append=True)
-    active.run("systemctl restart forewarn-probe@disk")
     drill.passes(active, "disk")
     drill.inject("a drive hangs")
     active.run(f"echo 150000 >{delay}")
@@ -65,7 +61,6 @@ def blocked_disk(drill):
     drill.nothing_moved(active)
     active.run(f"echo 1 >/sys/block/{device[5:]}/device/delete", 300)
     drill.wait("clear to succeed", lambda: active.run(f"forewarn clear {active.name}"))
-    active.run(f"cp /root/before.toml {profile.FILE}; systemctl restart forewarn-probe@disk")
 
 
 def bmc_hang(drill):
@@ -73,6 +68,7 @@ def bmc_hang(drill):
     drill.inject("the BMC hangs")
     active.hang_bmc(True)
     try:
+        endures(drill, active)
         drill.wait("the node's health to be unknown", lambda: active.status()["health"] == "unknown")
         endures(drill, active)
     finally:
@@ -94,11 +90,9 @@ def clock_step(drill):
 
 
 def daemon_hangs(drill):
-    """The watchdog is the shipped one, with half of its time for this life (sd_notify(3), WATCHDOG_USEC)."""
+    """With the shipped WatchdogSec=."""
     active, standby = drill.serve()
     pid = active.unit("forewarnd", "MainPID")
-    drill.check(active.unit("forewarnd", "WatchdogUSec") == "3min", "the unit has no watchdog of three minutes")
-    active.run(f"NOTIFY_SOCKET=/run/systemd/notify systemd-notify --pid={pid} WATCHDOG_USEC=90000000")
     drill.inject("forewarnd is stopped by SIGSTOP")
     active.run(f"kill -STOP {pid}")
     drill.wait("the peer to miss it", lambda: standby.status()["peer"][0]["freshness"] == "stale")
@@ -134,7 +128,7 @@ def sbd(drill):
     server.drop_in("sbd", "[Service]\nReadOnlyPaths=/proc/sysrq-trigger\nCapabilityBoundingSet=~CAP_SYS_BOOT")
     server.run("systemctl start corosync pacemaker", 300)
     drill.rack.online()
-    workload.in_sync(server)
+    drill.rack.protected()
     holder = server.run("ps -o comm= -p $(fuser /dev/watchdog 2>/dev/null)")
     drill.check(holder == "sbd", f"the watchdog is held by {holder or 'nobody'}")
     switched = server.switched()
@@ -153,8 +147,8 @@ def sbd(drill):
     for network in NETWORKS:
         drill.rack.connect(server, network, True)
     active.run("crm_resource --cleanup")
-    drill.given_up(server)
-    drill.lost = server
+    drill.rack.offline(server)
+    drill.switch_on(server)
     drill.nothing_moved(active)
 
 

@@ -2,8 +2,6 @@
 
 import re
 
-from fwlab.shell import boottime
-
 from .. import guide, profile, workload
 from ..rack import SERVICES
 from .rights import EXTENSION
@@ -12,52 +10,28 @@ PACKAGE_MB, INSTALLED_MB, ASSESSED_SECONDS = 60, 150, 30
 SENSES = {"bmc", "disk", "memory", "nic", "sensors", "system"}
 
 
-def unpack(server, folder="."):
+def unpack(server):
     """The packages, where a person has copied them."""
-    server.run(f"mount -o ro /dev/vdb /mnt && ln -s /mnt/{folder}/*.deb /root")
-
-
-def every_sense(drill, server):
-    """A new daemon is content with the BMC alone: it misses only senses that it has heard before."""
-    drill.wait("every sense", lambda: SENSES <= {name for name, age in server.senses().items() if age == "fresh"})
+    server.run("mount -o ro /dev/vdb /mnt && cp /mnt/*.deb /root && umount /mnt")
 
 
 def assessed(drill, server):
     """Counts from the end of apt, and holds the sizes to their limits."""
     drill.inject(f"the packages are installed on {server.name}")
-    every_sense(drill, server)
+    # A new daemon is content with the BMC alone: it misses only senses that it has heard before.
+    drill.wait("every sense", lambda: SENSES <= {name for name, age in server.senses().items() if age == "fresh"})
     drill.check(server.status()["assessment"]["complete"], "the assessment is not complete")
     seconds = drill.seconds()
     sizes = server.run("dpkg-query -W -f '${Installed-Size}\\n' forewarn forewarn-fence")
     installed = sum(map(int, sizes.split())) / 1024
-    package = sum(map(int, server.run("stat -L -c %s /root/*.deb").split())) / 2**20
+    package = sum(map(int, server.run("stat -c %s /root/*.deb").split())) / 2**20
     drill.note(f"first full assessment {seconds:.0f} s after apt; packages {package:.0f}, installed {installed:.0f} MB")
     drill.check(seconds < ASSESSED_SECONDS, f"the first assessment took {seconds:.0f} s, not {ASSESSED_SECONDS}")
     drill.check(package < PACKAGE_MB and installed < INSTALLED_MB, f"the limits are {PACKAGE_MB} and {INSTALLED_MB} MB")
 
 
-def follow(drill, steps, haste):
-    """The document, and between its blocks what its prose asks for."""
-    rack = drill.rack
-
-    def services():
-        rack.both(lambda server: server.run("systemctl restart forewarnd forewarn-probe@host"))
-        workload.add(rack)
-        drill.check(drill.serve()[0] is rack.a, "the service did not start on node-a")
-        if not haste:
-            rack.protected()
-            drill.note(f"protected, with a service on DRBD, after {(boottime() - drill.began) / 1e9:.0f} s")
-            drill.inject("the kernel of node-a crashes")
-
-    def act():
-        rack.both(profile.hasten)
-        rack.both(lambda server: server.run("systemctl reload forewarnd"))
-
-    guide.follow(rack, steps | {"online": rack.online, "services": services, "act": act}, haste)
-
-
 def by_the_guide(drill):
-    """Every block of the document."""
+    """Every block of the document, and between them what its prose asks for."""
     rack = drill.rack
 
     def installed():
@@ -66,9 +40,17 @@ def by_the_guide(drill):
 
     def switch_on():
         drill.check(not rack.b.is_on(), "test-fence --power-off succeeded, and node-b is on")
-        drill.given_up(rack.b)
+        rack.offline(rack.b)
         drill.switch_on(rack.b)
         rack.online()
+
+    def services():
+        rack.both(lambda server: server.run("systemctl restart forewarnd forewarn-probe@host"))
+        workload.add(rack)
+        drill.check(drill.serve()[0] is rack.a, "the service did not start on node-a")
+        rack.protected()
+        drill.note(f"protected, with a service on DRBD, after {(drill.seconds() + drill.t0 / 1e9 - began):.0f} s")
+        drill.inject("the kernel of node-a crashes")
 
     def failover():
         drill.fenced(rack.a)
@@ -80,23 +62,15 @@ def by_the_guide(drill):
         rack.online()
         workload.in_sync(rack.b)
 
+    def act():
+        rack.both(lambda server: server.run("systemctl reload forewarnd"))
+        rack.protected("act")
+
+    began = drill.began / 1e9
     rack.both(unpack)
-    steps = {"assessed": installed, "protected": rack.protected, "switch-on": switch_on}
-    follow(drill, steps | {"failover": failover, "back": back}, haste=False)
-
-
-def pair(drill):
-    """The same pair in half the time, for a group that runs alone: the document in haste, on plain packages."""
-    rack = drill.rack
-
-    def start(server):
-        # What the package's script could not do in haste.
-        server.run("udevadm control --reload && udevadm trigger --settle -s ipmi -s nvme")
-        profile.slow_down(server)
-        every_sense(drill, server)
-
-    rack.both(lambda server: unpack(server, "plain"))
-    follow(drill, {"assessed": lambda: None, "protected": lambda: rack.both(start)}, haste=True)
+    steps = {"assessed": installed, "online": rack.online, "protected": rack.protected}
+    steps |= {"switch-on": switch_on, "services": services, "failover": failover, "back": back, "act": act}
+    guide.follow(rack, steps)
 
 
 def package(drill):

@@ -41,7 +41,7 @@ def gate(drill):
 
 def loss(drill, fault, inject):
     active, standby = drill.serve()
-    drill.wait("twenty records", lambda: len(drill.client.acknowledged) >= 20)
+    drill.wait("fifty records", lambda: len(drill.client.acknowledged) >= 50)
     drill.inject(fault)
     inject(active)
     drill.fenced(active)
@@ -50,18 +50,20 @@ def loss(drill, fault, inject):
     first = next(at for _, node, at in drill.client.acknowledged if node == standby.name)
     drill.check((first - drill.t0) / 1e6 > off, f"{standby.name} served before {active.name} was off")
     drill.nothing_lost()
-    return active
+    console = active.console()
+    drill.switch_on(active)
+    return console
 
 
 def freeze(drill):
-    drill.switch_on(loss(drill, "the primary freezes", lambda server: server.monitor("stop")))
+    loss(drill, "the primary freezes", lambda server: server.monitor("stop"))
 
 
 def fatal_check(drill):
     """The kernel ends, so that it is the peer that sees it."""
     fatal = "mce 0 4 0xbe00000000070f0f 0x5 0x1000 0x0"
-    drill.lost = loss(drill, "a fatal machine check on the primary", lambda server: server.human_monitor(fatal))
-    drill.check("Machine Check Exception" in drill.lost.console(), "the kernel has seen no machine check")
+    console = loss(drill, "a fatal machine check on the primary", lambda server: server.human_monitor(fatal))
+    drill.check("Machine Check Exception" in console, "the kernel has seen no machine check")
 
 
 DRILLS = [gate, freeze, fatal_check]

@@ -51,8 +51,9 @@ def upgrade(drill):
 
     def replace(server, install):
         before = server.run(f"cat {profile.FILE}"), server.unit(" ".join(SERVICES), "MainPID").split()
-        server.run("mountpoint /mnt || mount -o ro /dev/vdb /mnt")
+        server.run("mount -o ro /dev/vdb /mnt")
         install()
+        server.run("umount /mnt")
         drill.wait("a complete assessment", lambda: server.status().get("assessment", {}).get("complete"))
         drill.mark(f"{server.name} assessed anew")
         drill.check(server.run(f"cat {profile.FILE}") == before[0], "the configuration was not kept")
@@ -71,6 +72,7 @@ def upgrade(drill):
     standby.run("forewarn unhold")
     for server in drill.rack.servers:
         drill.observes_only(server, "until both run the same")
+    drill.stays_in_the_heat(active)
     replace(active, lambda: active.run("apt-get install -y /mnt/next/*.deb", 300))
     drill.rack.protected("act")
     drill.nothing_moved(active)
