@@ -1,7 +1,8 @@
 internal import LinuxAccess
 
 /// What a service runs on. It keeps a copy of the last file that it accepted, and goes on with that where the file is
-/// refused: after a slip of the hand, or a key of a newer version, a reboot must not leave the node unwatched.
+/// refused: after a slip of the hand, or a key of a newer version, a reboot must not leave the node unwatched. Where no copy
+/// will do, as after a downgrade, it goes on with the defaults.
 package struct AcceptedConfiguration: Sendable {
     /// Name of the copy.
     static let copy = "accepted.toml"
@@ -11,7 +12,7 @@ package struct AcceptedConfiguration: Sendable {
     package let refusal: String?
 
     /// - Parameter directory: the service's own (systemd.exec(5), StateDirectory=); nil: no copy is kept.
-    /// - Throws: what is wrong with the file, where there is no copy that could stand in.
+    /// - Throws: what is wrong with the file, where no copy is kept; or where there is none, and the file cannot even be read.
     package init(
         path: String, directory: String? = Environment.value("STATE_DIRECTORY")
     ) throws(ConfigurationError) {
@@ -19,11 +20,17 @@ package struct AcceptedConfiguration: Sendable {
             configuration = try Self.accept(path: path, directory: directory)
             refusal = nil
         } catch {
-            guard let directory, let accepted = try? Configuration.load(path: "\(directory)/\(Self.copy)") else {
-                throw error
+            guard let directory else { throw error }
+            let refused = "\(path) is refused (\(error.inShort))"
+            if let accepted = try? Configuration.load(path: "\(directory)/\(Self.copy)") {
+                configuration = accepted
+                refusal = "\(refused), so the configuration that was last accepted stands"
+                return
             }
-            configuration = accepted
-            refusal = "\(path) is refused (\(error.inShort)), so the configuration that was last accepted stands"
+            // What this service alone may not read, the daemon may have accepted, and would act on what is told by the defaults.
+            guard (try? Configuration.read(path)) != nil else { throw error }
+            configuration = try Configuration.defaults()
+            refusal = "\(refused) and no earlier one will do, so the defaults stand"
         }
     }
 

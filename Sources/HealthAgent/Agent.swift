@@ -14,7 +14,7 @@ package struct Agent: Sendable {
     private let services: [any Service]
     private let decision: any Service
     private let logger: Logger
-    private var probation = Probation(directory: nil, lasting: nil)
+    private var probation = Probation(directory: nil)
 
     /// - Parameters:
     ///   - decision: its end is the end of all.
@@ -141,21 +141,16 @@ package struct Agent: Sendable {
             actuators: Actuators(hand: connection(), voice: connection(), fencer: connection()),
             store: store, journal: journal, logger: logger, history: history
         ) { Assessor(configuration: assessing, memory: $0) }
-        let probation = Probation(directory: Environment.value("RUNTIME_DIRECTORY"), lasting: directory)
-        let doubts = [found.refusal, probation.begin(at: MonotonicClock.now(), damage: loop.damagedState)]
+        let probation = Probation(directory: Environment.value("RUNTIME_DIRECTORY"))
+        let doubts = [found.refusal, loop.damagedState?.reason, probation.begin(at: MonotonicClock.now())]
             .compactMap { $0 }
         if !doubts.isEmpty { await loop.observeOnly(because: doubts.joined(separator: "; ")) }
-        // proc(5), /proc/pid/exe: so the kernel marks a program whose name was taken away, as dpkg does when it unpacks.
-        await loop.watchProgram { KernelFile.linkTarget(ChildProcess.ownProgram)?.hasSuffix(" (deleted)") == true }
         let reloads = ConfigurationKeeper(
             loop: loop, running: configuration, path: path, directory: Environment.value("STATE_DIRECTORY"),
             probation: probation)
         let group = try UserDatabase.gid(named: configuration.access.adminGroup)
-        if group == nil {
-            logger.warning(
-                "admin group does not exist: the API is for root only",
-                metadata: ["group": "\(configuration.access.adminGroup)"])
-        }
+        let missingGroup = group == nil ? configuration.access.adminGroup : nil
+        await loop.watchInstallation(Installation(program: ChildProcess.ownProgram, missingGroup: missingGroup))
         let drives = DriveHistoryKeeper(loop: loop, store: DriveHistoryFile(path: "\(directory)/drives.history"))
         await drives.restore()
         let keepers: [any Service] =

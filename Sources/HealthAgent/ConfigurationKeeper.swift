@@ -51,7 +51,7 @@ package actor ConfigurationKeeper: Service {
             return
         }
         running = wanted
-        probation.lift()
+        probation.end()
         await loop.switchOver(to: AgentSettings(wanted))
     }
 }

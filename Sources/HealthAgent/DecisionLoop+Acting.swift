@@ -122,7 +122,8 @@ extension DecisionLoop {
         defer { if troubles["state"] == nil, troubles["state-read"] == nil { troubles["state-move"] = nil } }
         troubles["state"] = await keeper.save(
             AgentState(
-                decision: state, assessor: assessor.memory, mode: lastMode, ledger: ledger, release: provedRelease))
+                decision: state, assessor: assessor.memory, mode: lastMode, ledger: ledger, release: provedRelease,
+                loss: loss))
     }
 
     // MARK: - Recording

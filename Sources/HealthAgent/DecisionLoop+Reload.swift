@@ -14,6 +14,7 @@ extension DecisionLoop {
         troubles["observe-only"] = nil
         // The person has heard of the loss, and what is kept from now on is whole.
         if damagedState?.isWrittenOver == true, troubles["state"] == nil { troubles["state-read"] = nil }
+        loss = nil
         var next = wanted
         // It still lies there, perhaps with a hold, and only a start reads it.
         if let damagedState, !damagedState.isWrittenOver {
@@ -21,6 +22,7 @@ extension DecisionLoop {
             next.mode = .shadow
         }
         await adopt(next)
+        await keep()
         logger.info("configuration reloaded", metadata: ["mode": "\(settings.mode.rawValue)"])
     }
 
@@ -49,13 +51,13 @@ extension DecisionLoop {
             "\(reason); this agent only observes (mode shadow) until systemctl \(verb) forewarnd"
     }
 
-    /// - Parameter isReplaced: asked at every step.
-    package func watchProgram(_ isReplaced: @escaping @Sendable () -> Bool) {
-        self.isReplaced = isReplaced
+    /// - Parameter installation: asked at every step.
+    package func watchInstallation(_ installation: Installation) {
+        self.installation = installation
     }
 
     /// Two versions may weigh the same readings differently, and nobody has tried what they do to each other. So the mode is
-    /// shadow for as long as there are two, on this node or in the pair; and while the BMC's device or group is missing. A person's
+    /// shadow for as long as there are two, on this node or in the pair; and while a group or the BMC's device is missing. A person's
     /// drain works as ever.
     func checkInstallation() async {
         let before = troubles["installation"]
@@ -68,21 +70,15 @@ extension DecisionLoop {
 
     private var flawOfInstallation: String? {
         let until = "this agent only observes (mode shadow) until"
-        if isReplaced() {
-            return "Half an upgrade: forewarnd was replaced on the disk, and the old one still runs; \(until) "
-                + "dpkg --configure --pending, or systemctl restart 'forewarn*'"
-        }
+        if let flaw = installation?.flaw { return "\(flaw.what); \(until) \(flaw.until)" }
         if settings.needsBMC, case .missing(let sentence) = bmcAccess {
             return "\(sentence.dropLast(sentence.hasSuffix(".") ? 1 : 0)); \(until) the BMC is read"
         }
         // Our own name may still carry what the version before this one said.
-        for entry in statements.all where entry.node != localNode {
-            guard case .statement(let word) = entry.reading, let release = word.release, release != AgentVersion.text
-            else { continue }
-            return
-                "\(entry.node) runs Forewarn \(release) and \(localNode) runs \(AgentVersion.text); \(until) both run the same"
+        let other = statements.releases.filter { $0.key != localNode && $0.value != AgentVersion.text }.min(by: <)
+        return other.map {
+            "\($0.key) runs Forewarn \($0.value) and \(localNode) runs \(AgentVersion.text); \(until) both run the same"
         }
-        return nil
     }
 
     private func adopt(_ chosen: AgentSettings) async {

@@ -51,8 +51,10 @@ package actor DecisionLoop {
     var firstPassDue: MonotonicInstant?
     /// `AgentState.release`.
     var provedRelease: String?
-    /// Whether another file has taken the place of this process's program.
-    var isReplaced: @Sendable () -> Bool = { false }
+    /// `AgentState.loss`.
+    var loss: String?
+    /// nil: it is taken to be whole.
+    var installation: Installation?
     var bmcAccess = BMCAccess.untried
     /// A move was published a moment ago; nothing is looked at before this.
     var quietUntil: MonotonicInstant?
@@ -112,6 +114,7 @@ package actor DecisionLoop {
         recorder = Recorder(journal: journal, time: time, logger: logger)
         let (state, trouble) = await keeper.load()
         damagedState = await keeper.damage
+        if let damagedState, damagedState.isWrittenOver { loss = damagedState.reason }
         engine = DecisionEngine(configuration: settings.decision, state: state.decision)
         lastMode = state.mode
         provedRelease = state == AgentState() ? AgentVersion.text : state.release

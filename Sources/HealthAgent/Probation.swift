@@ -1,11 +1,10 @@
 package import HealthModel
 internal import LinuxAccess
 
-/// Says whether this life of the daemon is only to observe: one that dies again and again, or has lost what it did, is no one to
-/// move a workload. systemd's own start limit would leave it dead and silent.
+/// Says whether this life of the daemon is only to observe: one that dies again and again is no one to move a workload. systemd's
+/// own start limit would leave it dead and silent.
 ///
-/// It lasts over further failures, until a person reloads or restarts the daemon, or the machine boots. For a state that was
-/// written over it lasts until a reload: an upgrade or a boot is nobody's word that he has looked. A note that cannot be kept
+/// It lasts over further failures, until a person reloads or restarts the daemon, or the machine boots. A note that cannot be kept
 /// costs the count and nothing else.
 package struct Probation: Sendable {
     /// So many lives that began within `window` and did not end on request.
@@ -15,21 +14,16 @@ package struct Probation: Sendable {
 
     private let lives: String?
     private let reason: String?
-    private let loss: String?
 
-    /// - Parameters:
-    ///   - directory: kept across restarts and not across boots; nil: nothing outlives this life.
-    ///   - lasting: kept across boots too.
-    package init(directory: String?, lasting: String?) {
+    /// - Parameter directory: kept across restarts and not across boots; nil: nothing outlives this life.
+    package init(directory: String?) {
         lives = directory.map { "\($0)/lives" }
         reason = directory.map { "\($0)/probation" }
-        loss = lasting.map { "\($0)/probation-for-loss" }
     }
 
     /// Notes that a life begins.
-    /// - Parameter damage: why this one is only to observe, whatever came before it.
     /// - Returns: the reason that stands, a sentence without its end.
-    package func begin(at now: MonotonicInstant, damage: StateDamage? = nil) -> String? {
+    package func begin(at now: MonotonicInstant) -> String? {
         let earlier = read(lives).split(separator: "\n").compactMap { Int64($0) }
             .filter { (0...now.nanoseconds).contains($0) }
             .filter { MonotonicInstant(nanoseconds: $0).age(at: now) < Self.window }.suffix(Self.limit)
@@ -39,19 +33,12 @@ package struct Probation: Sendable {
             + "(journalctl -u forewarnd says why)"
         let failed = earlier.count >= Self.limit ? failures : read(reason)
         write(reason, failed)
-        if let damage, damage.isWrittenOver { write(loss, damage.reason) }
-        return [damage?.reason ?? read(loss), failed].first { !$0.isEmpty }
+        return failed.isEmpty ? nil : failed
     }
 
-    /// The daemon ends on request, which is no failure.
+    /// The daemon ends on request, which is no failure; or a person has looked at it.
     package func end() {
         for path in [lives, reason] { write(path, "") }
-    }
-
-    /// A person has looked at it.
-    package func lift() {
-        end()
-        if !read(loss).isEmpty { write(loss, "") }
     }
 
     private func read(_ path: String?) -> String {

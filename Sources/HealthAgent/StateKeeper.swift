@@ -3,11 +3,11 @@ internal import HealthPolicy
 internal import HealthStore
 internal import LinuxAccess
 
-/// There was a state, and this life has begun without it.
+/// There was a state, and this life or one before it has begun without it.
 package struct StateDamage: Sendable {
     /// A sentence without its end.
     package var reason: String
-    /// A new one takes its place, so that the next start finds nothing wrong.
+    /// A new one takes its place, which remembers the loss until a reload: an upgrade or a boot is nobody's word that he has looked.
     package var isWrittenOver: Bool
 
     package init(reason: String, isWrittenOver: Bool) {
@@ -34,6 +34,7 @@ actor StateKeeper {
         do {
             let state = try await store.load()
             saved = state
+            damage = state?.loss.map { StateDamage(reason: $0, isWrittenOver: true) }
             return (state ?? AgentState(), nil)
         } catch {
             isUnread = true

@@ -1,11 +1,14 @@
 internal import FoundationEssentials
 package import HealthModel
 package import HealthPolicy
+internal import LinuxAccess
 
 /// The newest statement of every node. What was read before what is already here is passed over: two connections read,
 /// and an old reading that arrives late must not hide an intent that was seen since.
 package struct StatementBook: Sendable {
     private var newest: [String: NodeStatement] = [:]
+    /// The version of the program on each node that says one, in whatever format it speaks.
+    private(set) var releases: [String: String] = [:]
 
     package init() {}
 
@@ -24,7 +27,26 @@ package struct StatementBook: Sendable {
 
     private mutating func take(_ node: String, _ text: String?, at instant: MonotonicInstant) {
         if let known = newest[node], known.readAt > instant { return }
-        newest[node] = NodeStatement(node: node, reading: StatementBook.reading(text), readAt: instant)
+        let reading = StatementBook.reading(text)
+        newest[node] = NodeStatement(node: node, reading: reading, readAt: instant)
+        releases[node] =
+            switch reading {
+            case .statement(let word): word.release
+            case .malformed: text.flatMap(StatementBook.release(ofAnotherFormat:))
+            case .absent: nil
+            }
+    }
+
+    /// `v` and `release` mean the same in every format.
+    private static func release(ofAnotherFormat text: String) -> String? {
+        struct Head: Decodable {
+            var v: Int
+            var release: String
+        }
+        guard text.utf8.count <= sizeLimit, let head = try? JSONDecoder().decode(Head.self, from: Data(text.utf8)),
+            head.v != PeerStatement.currentVersion
+        else { return nil }
+        return Printable.clean(head.release, limit: 64)
     }
 
     /// Whether the text is, or claims to be, a statement from this boot.

@@ -14,7 +14,7 @@ import Testing
     private let directory: TemporaryDirectory
     private var path: String { "\(directory.path)/forewarn.toml" }
 
-    private var probation: Probation { Probation(directory: directory.path, lasting: directory.path) }
+    private var probation: Probation { Probation(directory: directory.path) }
 
     init() throws {
         directory = try TemporaryDirectory()
@@ -109,8 +109,6 @@ import Testing
     }
 
     @Test func aServiceStartsOnWhatItAcceptedLast() throws {
-        try write("key_of_a_newer_version = 1")
-        #expect(throws: ConfigurationError.self) { try AcceptedConfiguration(path: path, directory: directory.path) }
         try write("score_margin = 20")
         #expect(try AcceptedConfiguration(path: path, directory: directory.path).refusal == nil)
         try write("score_margin = 30\nkey_of_a_newer_version = 1")
@@ -122,16 +120,29 @@ import Testing
         #expect(throws: ConfigurationError.self) { try AcceptedConfiguration(path: path, directory: nil) }
     }
 
+    /// On a first installation, and after a downgrade, whose copy is that of the later version.
+    @Test(arguments: [true, false]) func withoutACopyThatWillDoAServiceStartsOnTheDefaults(hasCopy: Bool) throws {
+        for file in hasCopy ? [path, "\(directory.path)/accepted.toml"] : [path] {
+            try PrivateFile.replace(file, with: Array("version = 2\n[policy]\nmode = \"act\"\n".utf8))
+        }
+        let found = try AcceptedConfiguration(path: path, directory: directory.path)
+        #expect(try found.configuration == Configuration.defaults())
+        #expect(found.refusal?.contains("newer version") == true && found.refusal?.hasSuffix("defaults stand") == true)
+        #expect(throws: ConfigurationError.self) {
+            try AcceptedConfiguration(path: "\(path).unreadable", directory: directory.path)
+        }
+    }
+
     @Test func aDaemonOnProbationMovesNothingUntilItIsReloaded() async throws {
         let (stage, keeper) = try await start(.act)
         let now = MonotonicInstant(nanoseconds: 1)
-        let damage = StateDamage(reason: "It rains", isWrittenOver: true)
-        await stage.loop.observeOnly(because: try #require(probation.begin(at: now, damage: damage)))
+        for _ in 0..<Probation.limit { _ = probation.begin(at: now) }
+        await stage.loop.observeOnly(because: try #require(probation.begin(at: now)))
         #expect(await serviceInTheHeat(stage) == "a")
-        #expect(await stage.loop.status().alarms.contains { $0.hasPrefix("It rains; this agent only observes") })
+        #expect(await stage.loop.status().alarms.contains { $0.contains("says why); this agent only observes") })
         await keeper.reload()
         #expect(await serviceInTheHeat(stage) == "b")
-        #expect(await !stage.loop.status().alarms.contains { $0.hasPrefix("It rains") })
+        #expect(await !stage.loop.status().alarms.contains { $0.contains("only observes") })
         #expect(probation.begin(at: now) == nil)
     }
 
@@ -158,9 +169,11 @@ import Testing
         try await StateFileStore(path: file).save(AgentState())
         let bytes = try #require(try PrivateFile.read(file, limit: 1 << 24))
         try PrivateFile.replace(file, with: bytes.map { $0 ^ 0x55 })
-        let stage = await AgentStage(store: try StateFileStore(path: file))
+        let store = try StateFileStore(path: file)
+        let stage = await AgentStage(store: store)
         await stage.loop.observeOnly(because: try #require(stage.loop.damagedState).reason)
         await stage.settle()
+        #expect(try await store.load()?.loss?.contains("is damaged") == true)
         let alarms = await stage.loop.status().alarms
         #expect(alarms.count == 1 && alarms[0].contains("is damaged"), "\(alarms)")
         // What it advises is enough.
@@ -169,11 +182,17 @@ import Testing
         #expect(await stage.loop.status().alarms.isEmpty)
     }
 
-    @Test(arguments: [true, false]) func aStateThatWasWrittenOverIsNotForgottenByARestart(isWrittenOver: Bool) {
-        let now = MonotonicInstant(nanoseconds: 1)
-        #expect(probation.begin(at: now, damage: StateDamage(reason: "Lost", isWrittenOver: isWrittenOver)) == "Lost")
-        probation.end()
-        #expect(probation.begin(at: now) == (isWrittenOver ? "Lost" : nil))
+    /// By the state itself, which is all that can be written on a full disk.
+    @Test func aStateThatWasWrittenOverIsForgottenByAReloadAndByNoRestart() async throws {
+        let store = MemoryStore()
+        try await store.save(AgentState(loss: "Lost"))
+        for isReloaded in [false, true] {
+            let stage = await AgentStage(store: store)
+            #expect(await stage.loop.damagedState?.reason == "Lost")
+            await stage.settle()
+            if isReloaded { await stage.loop.switchOver(to: AgentSettings(try Configuration.defaults())) }
+        }
+        #expect(await AgentStage(store: store).loop.damagedState == nil)
     }
 
     @Test func noReloadActsWhileAWholeStateLiesUnread() async throws {
@@ -205,11 +224,34 @@ import Testing
         #expect(try await store.load() == held)
     }
 
-    @Test func halfAnUpgradeOnlyObserves() async throws {
-        let stage = try await start(.act).0
-        await stage.loop.watchProgram { true }
+    @Test(arguments: ["dpkg --configure --pending", "systemctl restart 'forewarn*'", "dpkg-reconfigure forewarn"])
+    func aFlawOfTheInstallationOnlyObserves(advice: String) async throws {
+        let (stage, keeper) = try await start(.act)
+        let (program, mark) = ("\(directory.path)/exe", "\(directory.path)/upgrading")
+        let target = "/usr/sbin/forewarnd" + (advice.hasPrefix("systemctl") ? " (deleted)" : "")
+        try FileManager.default.createSymbolicLink(atPath: program, withDestinationPath: target)
+        if advice.hasSuffix("pending") { try PrivateFile.replace(mark, with: []) }
+        let group = advice.hasSuffix(" forewarn") ? "forewarn-admin" : nil
+        await stage.loop.watchInstallation(Installation(program: program, mark: mark, missingGroup: group))
+        await stage.pass(.seconds(30))
+        let alarms = await stage.loop.status().alarms
+        #expect(alarms.count == 1 && alarms[0].hasSuffix(advice), "\(alarms)")
+        await keeper.reload()
         #expect(await serviceInTheHeat(stage) == "a")
-        #expect(await stage.loop.status().alarms.contains { $0.contains("dpkg --configure --pending") })
+        for file in [program, mark] { try? FileManager.default.removeItem(atPath: file) }
+        #expect(await serviceInTheHeat(stage) == (group == nil ? "b" : "a"))
+    }
+
+    @Test func aPeerThatSpeaksAnotherFormatIsAnotherVersion() async throws {
+        let stage = try await start(.act).0
+        stage.cluster.change {
+            $0.peer?.v = 2
+            $0.peer?.release = "9.0.0"
+        }
+        await stage.pass(.seconds(30))
+        let status = await stage.loop.status()
+        #expect(status.mode == "shadow")
+        #expect(status.alarms.contains { $0.hasPrefix("b runs Forewarn 9.0.0 and a runs ") }, "\(status.alarms)")
     }
 
     /// - Parameter code: of its failure; nil: it was read.

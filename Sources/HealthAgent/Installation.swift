@@ -1,0 +1,40 @@
+internal import LinuxAccess
+
+/// Whether what the package has put on this node is whole and of one version.
+package struct Installation: Sendable {
+    /// The package's preinst makes it before an upgrade, and its postinst takes it away: it outlives a loss of power in between.
+    package static let upgradeMark = "/var/lib/forewarn.upgrading"
+
+    private let program: String
+    private let mark: String
+    private let missingGroup: String?
+
+    /// - Parameters:
+    ///   - program: the kernel's link to the program that runs.
+    ///   - missingGroup: that of the API's socket, if it did not exist at the start.
+    package init(program: String, mark: String = upgradeMark, missingGroup: String? = nil) {
+        self.program = program
+        self.mark = mark
+        self.missingGroup = missingGroup
+    }
+
+    /// What is wrong now, and until when: two halves of a sentence. Costs two system calls.
+    var flaw: (what: String, until: String)? {
+        if FileName.exists(mark) {
+            return ("Half an upgrade: dpkg has not finished with the package forewarn", "dpkg --configure --pending")
+        }
+        // proc(5), /proc/pid/exe: so the kernel marks a program whose name was taken away.
+        if KernelFile.linkTarget(program)?.hasSuffix(" (deleted)") == true {
+            return (
+                "Half an upgrade: forewarnd was replaced on the disk, and the old one still runs",
+                "systemctl restart 'forewarn*'"
+            )
+        }
+        return missingGroup.map {
+            (
+                "The group \($0) (access.admin_group) does not exist",
+                "it is made and forewarnd is restarted, as by dpkg-reconfigure forewarn"
+            )
+        }
+    }
+}
