@@ -6,6 +6,7 @@ import time
 from fwlab.drill import Record
 from fwlab.shell import LabError, Violation, boottime, wait_for
 
+from . import secrets
 from .rack import PATIENCE
 from .workload import Client
 
@@ -61,6 +62,16 @@ class Drill(Record):
 
         self.note(self.wait(f"{server.name} to observe only", holds))
 
+    def says(self, server, why):
+        """As `observes_only`, on a server that has no cluster and so other alarms too."""
+
+        def found():
+            status = server.status()
+            alarms = status["alarms"] if status.get("mode") == "shadow" else []
+            return [alarm for alarm in alarms if why in alarm and "only observes" in alarm]
+
+        self.note(self.wait(f"mode shadow, and a sentence with {why}", found, 120)[0])
+
     def stays_in_the_heat(self, active):
         """It is sick for longer than the loop's period, and well again in the end."""
         active.sensor(1, 93)
@@ -75,6 +86,7 @@ class Drill(Record):
 
     def reboot(self, server):
         boots = len(server.boots())
+        secrets.nowhere_else(server)
         self.inject(f"{server.name} reboots")
         server.begin("systemctl reboot")
         server.wait_ready(boots + 1)

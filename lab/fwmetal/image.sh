@@ -50,6 +50,11 @@ mkdir -p "$tree/lib/modules"
 cp -a "$work/kernel/lib/modules/$version" "$tree/lib/modules/"
 rm -rf "$modules"/kernel/{sound,drivers/{gpu,media,infiniband,staging,iio,bluetooth,isdn,comedi,net/wireless}}
 depmod -b "$tree" "$version"
+# The kernel's SAS drive can only predict the false failure of a test, 5D/FF. In this copy it is 5D/10, that of a real
+# drive (SPC-4, annex D). Without its signature, which fits no longer.
+objcopy --dump-section .rodata.cst2="$work/constants" "$modules/kernel/drivers/scsi/scsi_debug.ko" "$work/drive.ko"
+LC_ALL=C sed -i 's/\x5d\xff/\x5d\x10/' "$work/constants"
+objcopy --update-section .rodata.cst2="$work/constants" "$work/drive.ko" "$tree/srv/scsi_debug.ko"
 # Unpacked here, or the emulated processor would at every boot; QEMU starts it by its PVH entry.
 python3 -c 'import lzma, sys
 packed = sys.stdin.buffer.read()

@@ -8,7 +8,11 @@ POLICY = {
     "moves_per_day": '"unlimited"',
     "acknowledge": '["no-budget"]',
 }
-SENSES = {"disk": {"interval": '"30s"', "close_interval": '"15s"'}, "memory": {"interval": '"15s"'}}
+SENSES = {
+    "disk": {"interval": '"30s"', "close_interval": '"15s"'},
+    "memory": {"interval": '"15s"'},
+    "system": {"interval": '"15s"'},
+}
 # Seconds between two readings, with the defaults that stand.
 PERIOD = {"bmc": 10, "disk": 30, "memory": 15, "sensors": 30, "link": 15}
 HEARTBEAT_SECONDS = 15
@@ -31,11 +35,11 @@ def senses():
 
 def slow_down(server):
     """As soon as the packages are installed."""
-    server.write(FILE, "[cluster]\n" + lines(CLUSTER), append=True)
-    server.run("systemctl restart --no-block forewarnd forewarn-actuator")
+    server.write(FILE, "[cluster]\n" + lines(CLUSTER) + senses(), append=True)
+    server.run("systemctl restart --no-block 'forewarn*'")
 
 
 def give(server):
     """The document has left the file with [policy] as its last section."""
-    server.write(FILE, lines(POLICY) + senses(), append=True)
-    server.run(f"forewarnd check-config {FILE} && systemctl restart forewarnd forewarn-probe@{{disk,host}}")
+    server.write(FILE, lines(POLICY), append=True)
+    server.run("systemctl reload forewarnd")

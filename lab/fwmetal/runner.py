@@ -64,7 +64,8 @@ class Runner:
     def __init__(self, directory, packages):
         self.rack, self.report = Rack(directory), Report("metal", profile.SHOWN)
         self.image, self.disk = image(), directory / "packages.img"
-        self.stage = None
+        # Seconds that went into making the pair, or into booting the one that was kept.
+        self.stage, self.pairing = None, 0
         made_of = [*sorted(packages.glob("*.deb")), guide.GUIDE]
         made_of += [LAB / "fwmetal" / name for name in ("guide.py", "profile.py", "workload.py", "guest/records.py")]
         self.pair = place("pair", made_of)
@@ -89,13 +90,16 @@ class Runner:
             self.set_up(stage)
             return self.stage is stage
         say("== the pair boots as docs/install.md has left it")
+        began = time.monotonic()
         self.boot(self.rack.servers, self.pair)
         self.stage = stage
         self.recover()
+        self.pairing += time.monotonic() - began
         return True
 
     def set_up(self, stage):
         """On empty servers. A pair is kept as it then is, so that no other group has to install it again."""
+        began = time.monotonic()
         self.boot(self.rack.servers if stage is Stage.PAIR else [self.rack.a])
         self.stage = stage
         self.attempt(install.by_the_guide if stage is Stage.PAIR else install.package)
@@ -103,6 +107,7 @@ class Runner:
             self.rack.both(profile.give)
             self.recover()
             self.rack.keep(self.pair)
+            self.pairing += time.monotonic() - began
 
     def boot(self, servers, earlier=None):
         self.rack.clear()
@@ -175,13 +180,14 @@ def work(chosen, packages):
     report, seconds = runner.report, {}
     try:
         for group, stage, drill in chosen:
-            since = time.monotonic()
+            since = time.monotonic() - runner.pairing
             runner.perform(stage, drill)
-            seconds[group] = seconds.get(group, 0) + time.monotonic() - since
+            seconds[group] = seconds.get(group, 0) + time.monotonic() - runner.pairing - since
     except Exception as error:
         report.problems.append(f"the lab: {words(error)}")
         runner.examine(Drill("lab", runner.rack))
-    report.numbers["seconds of each group"] = {group: round(spent) for group, spent in seconds.items()}
+    report.numbers["seconds to get the pair"] = round(runner.pairing)
+    report.numbers["seconds of each group without that"] = {group: round(spent) for group, spent in seconds.items()}
     report.seconds = round(time.monotonic() - began)
     report.show()
     report.write(REPORT)

@@ -5,7 +5,7 @@ from fwlab.shell import Violation, wait_for
 from .guide import PASSWORDS
 
 # `printf` is the shell's own, so that the search itself has them in no argument.
-GREP = f"grep -a -s -F -f <(printf '%s\\n' {' '.join(PASSWORDS.values())})"
+GREP = f"grep -a -s -F -f <(printf '%s\\n' {' '.join(PASSWORDS.values())} 2>/dev/null)"
 PROCESSES = f"{GREP} -l /proc/[0-9]*/{{cmdline,environ}}"
 FILES = "/etc/forewarn /etc/corosync /var/lib/{forewarn*,pacemaker,corosync,systemd} /var/log /var/tmp /tmp"
 FILES += " /run/forewarn*"
@@ -32,5 +32,6 @@ def found(server):
 
 
 def nowhere_else(server):
+    """After each drill, and before a server is ended: its journal ends with it."""
     if places := found(server):
         raise Violation(f"a password of a BMC stands on {server.name} in {', '.join(places)}")

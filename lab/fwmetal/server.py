@@ -200,13 +200,16 @@ class Server:
         found = self.status().get("assessment", {}).get("findings", [])
         return [finding for finding in found if finding["confidence"] == "confirmed"]
 
+    def latched(self):
+        return {finding["id"] for finding in self.findings() if finding["latched"]}
+
     def senses(self):
         """How fresh each one is."""
         return {sense["probe"]: sense["freshness"] for sense in self.status().get("assessment", {}).get("senses", [])}
 
     def simulated_drive(self):
-        """Plugs in the SAS drive that the kernel simulates; its node."""
-        self.run("modprobe scsi_debug dev_size_mb=8 && udevadm settle")
+        """Plugs in the SAS drive that the kernel simulates, as image.sh has changed it; its node."""
+        self.run("insmod /srv/scsi_debug.ko dev_size_mb=8 && udevadm settle")
         return "/dev/" + self.run("ls /sys/bus/pseudo/drivers/scsi_debug/adapter0/host*/target*/*/block")
 
     def unit(self, service, key):

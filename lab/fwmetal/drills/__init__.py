@@ -2,7 +2,7 @@
 
 import enum
 
-from . import faults, install, replica, rights, senses, upkeep
+from . import daemon, faults, install, replica, rights, senses, upkeep
 
 
 class Stage(enum.Enum):
@@ -12,12 +12,17 @@ class Stage(enum.Enum):
     PAIR = "both, protected, in mode act, with a service on DRBD"
 
 
+BAD_INPUT = [install.missing, install.newer_file]
 GROUPS = {
-    "install": (Stage.PAIR, [install.by_the_guide, rights.privileges, rights.passwords]),
-    "senses": (Stage.SERVER, [install.package, install.missing, *senses.DRILLS, install.boot, install.purge]),
+    "install": (Stage.PAIR, [install.by_the_guide, rights.privileges, rights.passwords, *daemon.DRILLS]),
+    "senses": (
+        Stage.SERVER,
+        [install.package, *BAD_INPUT, *senses.DRILLS, install.boot, install.half_an_upgrade, install.purge],
+    ),
     "replica": (Stage.PAIR, replica.DRILLS),
     "upkeep": (Stage.PAIR, upkeep.DRILLS),
     "faults": (Stage.PAIR, faults.DRILLS),
     "smoke": (Stage.SERVER, [install.package, rights.privileges, senses.temperature, install.boot, install.purge]),
 }
-EVERYTHING = ["senses", "install", "replica", "upkeep", "faults"]
+# The last drill of `replica` leaves sbd on a node.
+EVERYTHING = ["senses", "install", "upkeep", "faults", "replica"]

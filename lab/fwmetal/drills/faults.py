@@ -3,7 +3,6 @@
 import time
 
 from ..profile import HEARTBEAT_SECONDS
-from ..server import NETWORKS
 
 SECONDS = 60
 HOG = "while :; do choom -n 1000 -- python3 -c 'kept = []\nwhile True: kept.append(b\"x\" * 2**20)'; done"
@@ -89,67 +88,4 @@ def clock_step(drill):
         drill.check(status["peer"][0]["freshness"] == "fresh", "the peer has become stale by the clock")
 
 
-def daemon_hangs(drill):
-    """With the shipped WatchdogSec=."""
-    active, standby = drill.serve()
-    pid = active.unit("forewarnd", "MainPID")
-    drill.inject("forewarnd is stopped by SIGSTOP")
-    active.run(f"kill -STOP {pid}")
-    drill.wait("the peer to miss it", lambda: standby.status()["peer"][0]["freshness"] == "stale")
-    drill.mark("missed by the peer")
-    drill.wait("another daemon", lambda: active.unit("forewarnd", "MainPID") not in (pid, "0"))
-    drill.mark("started anew")
-    drill.check("Watchdog timeout" in active.run("journalctl -u forewarnd"), "it was not the watchdog")
-    drill.nothing_moved(active)
-
-
-def daemon_dies(drill):
-    active = drill.serve()[0]
-    drill.inject("forewarnd is killed five times")
-    for _ in range(5):
-        pid = active.unit("forewarnd", "MainPID")
-        active.run(f"kill -KILL {pid}")
-        drill.wait("another daemon", lambda: active.unit("forewarnd", "MainPID") != pid and active.status())
-    drill.observes_only(active, "has failed 5 times")
-    drill.acts_again(active)
-    drill.nothing_moved(active)
-
-
-def sbd(drill):
-    """The standby loses every network and its disk of sbd, and its peer cannot reach its BMC."""
-    active, server = drill.serve()
-    disk = server.run(f"echo /dev/disk/by-id/scsi-*SAS1{server.number}")
-    server.install("sbd")
-    server.run(f"sbd -d {disk} -1 20 -4 40 create")
-    # docs/operations.md, "sbd", says why it is not to ask Pacemaker.
-    server.write("/etc/default/sbd", f"SBD_DEVICE={disk}\nSBD_PACEMAKER=no\nSBD_SYNC_RESOURCE_STARTUP=no\n")
-    server.run("systemctl stop pacemaker corosync && systemctl enable --no-reload sbd", 300)
-    # sbd first asks the kernel for a reset, by SysRq and then by reboot(2). Without both, only the watchdog is left.
-    server.drop_in("sbd", "[Service]\nReadOnlyPaths=/proc/sysrq-trigger\nCapabilityBoundingSet=~CAP_SYS_BOOT")
-    server.run("systemctl start corosync pacemaker", 300)
-    drill.rack.online()
-    drill.rack.protected()
-    holder = server.run("ps -o comm= -p $(fuser /dev/watchdog 2>/dev/null)")
-    drill.check(holder == "sbd", f"the watchdog is held by {holder or 'nobody'}")
-    switched = server.switched()
-    drill.inject(f"{server.name} loses everything")
-    server.hang_bmc(True)
-    try:
-        for network in NETWORKS:
-            drill.rack.connect(server, network, False)
-        server.monitor("device_del", id="sas1")
-        server.event("WATCHDOG", 120)
-        drill.mark("reset by the watchdog")
-        drill.check(server.switched() == switched, "its BMC has switched it")
-    finally:
-        server.hang_bmc(False)
-    server.power(False)
-    for network in NETWORKS:
-        drill.rack.connect(server, network, True)
-    active.run("crm_resource --cleanup")
-    drill.rack.offline(server)
-    drill.switch_on(server)
-    drill.nothing_moved(active)
-
-
-DRILLS = [disk_full, memory_pressure, blocked_disk, bmc_hang, clock_step, daemon_hangs, daemon_dies, sbd]
+DRILLS = [disk_full, memory_pressure, blocked_disk, bmc_hang, clock_step]

@@ -2,11 +2,13 @@
 
 import re
 
-from .. import guide, profile, workload
+from fwlab.shell import boottime
+
+from .. import guide, profile, secrets, workload
 from ..rack import SERVICES
 from .rights import EXTENSION
 
-PACKAGE_MB, INSTALLED_MB, ASSESSED_SECONDS = 60, 150, 30
+PACKAGE_MB, INSTALLED_MB, ASSESSED_SECONDS, PROTECTED_SECONDS = 60, 150, 30, 900
 SENSES = {"bmc", "disk", "memory", "nic", "sensors", "system"}
 
 
@@ -15,17 +17,22 @@ def unpack(server):
     server.run("mount -o ro /dev/vdb /mnt && cp /mnt/*.deb /root && umount /mnt")
 
 
-def assessed(drill, server):
-    """Counts from the end of apt, and holds the sizes to their limits."""
-    drill.inject(f"the packages are installed on {server.name}")
-    # A new daemon is content with the BMC alone: it misses only senses that it has heard before.
-    drill.wait("every sense", lambda: SENSES <= {name for name, age in server.senses().items() if age == "fresh"})
+def every_sense(drill, server):
+    """A new daemon is content with the BMC alone: it misses only senses that it has heard before."""
+    drill.until("every sense", lambda: {(name, "fresh") for name in SENSES} <= server.senses().items(), 300, 1)
     drill.check(server.status()["assessment"]["complete"], "the assessment is not complete")
-    seconds = drill.seconds()
+
+
+def assessed(drill, server):
+    """Tells the time since apt began, and holds to its limit the part that is ours: since the first service started."""
+    every_sense(drill, server)
+    drill.mark("first full assessment")
+    started = min(map(int, server.unit(" ".join(SERVICES), "ExecMainStartTimestampMonotonic").split())) / 1e6
+    seconds = float(server.run("cut -d' ' -f1 /proc/uptime")) - started
     sizes = server.run("dpkg-query -W -f '${Installed-Size}\\n' forewarn forewarn-fence")
     installed = sum(map(int, sizes.split())) / 1024
     package = sum(map(int, server.run("stat -c %s /root/*.deb").split())) / 2**20
-    drill.note(f"first full assessment {seconds:.0f} s after apt; packages {package:.0f}, installed {installed:.0f} MB")
+    drill.note(f"{seconds:.0f} s after the first start; packages {package:.0f}, installed {installed:.0f} MB")
     drill.check(seconds < ASSESSED_SECONDS, f"the first assessment took {seconds:.0f} s, not {ASSESSED_SECONDS}")
     drill.check(package < PACKAGE_MB and installed < INSTALLED_MB, f"the limits are {PACKAGE_MB} and {INSTALLED_MB} MB")
 
@@ -35,7 +42,7 @@ def by_the_guide(drill):
     rack = drill.rack
 
     def installed():
-        assessed(drill, rack.a)
+        every_sense(drill, rack.a)
         rack.both(profile.slow_down)
 
     def switch_on():
@@ -45,11 +52,13 @@ def by_the_guide(drill):
         rack.online()
 
     def services():
-        rack.both(lambda server: server.run("systemctl restart forewarnd forewarn-probe@host"))
         workload.add(rack)
         drill.check(drill.serve()[0] is rack.a, "the service did not start on node-a")
         rack.protected()
-        drill.note(f"protected, with a service on DRBD, after {(drill.seconds() + drill.t0 / 1e9 - began):.0f} s")
+        seconds = (boottime() - drill.began) / 1e9
+        drill.note(f"protected, with a service on DRBD, after {seconds:.0f} s")
+        drill.check(seconds < PROTECTED_SECONDS, f"the document's commands alone take more than {PROTECTED_SECONDS} s")
+        secrets.nowhere_else(rack.a)
         drill.inject("the kernel of node-a crashes")
 
     def failover():
@@ -62,14 +71,10 @@ def by_the_guide(drill):
         rack.online()
         workload.in_sync(rack.b)
 
-    def act():
-        rack.both(lambda server: server.run("systemctl reload forewarnd"))
-        rack.protected("act")
-
-    began = drill.began / 1e9
     rack.both(unpack)
     steps = {"assessed": installed, "online": rack.online, "protected": rack.protected}
-    steps |= {"switch-on": switch_on, "services": services, "failover": failover, "back": back, "act": act}
+    steps |= {"switch-on": switch_on, "services": services, "failover": failover, "back": back}
+    steps |= {"secrets": lambda: secrets.nowhere_else(rack.b), "act": lambda: rack.protected("act")}
     guide.follow(rack, steps)
 
 
@@ -77,8 +82,9 @@ def package(drill):
     """On one server without a cluster: it installs without a complaint, and reads the BMC in band."""
     server = drill.rack.a
     unpack(server)
+    server.run("apt-get update")
     drill.inject("apt installs the packages")
-    told = server.run("apt-get update && apt-get install -y ./forewarn*.deb", 600)
+    told = server.run("apt-get install -y ./forewarn*.deb", 600)
     drill.mark("apt has ended")
     complaints = [line for line in told.splitlines() if any(word in line for word in ("Failed", "error:", "warning:"))]
     drill.check(not complaints, f"the installation says: {'; '.join(complaints[:3])}")
@@ -109,12 +115,12 @@ def rules(drill, server):
 def boot(drill):
     """Everything comes back by itself, and nothing else waits for it."""
     server = drill.rack.a
-    latched = {finding["id"] for finding in server.findings() if finding["latched"]}
+    latched = server.latched()
     drill.reboot(server)
     drill.mark("booted")
     drill.wait("the BMC to be read", lambda: server.senses().get("bmc") == "fresh")
     drill.mark("BMC read")
-    drill.check(latched <= {finding["id"] for finding in server.findings()}, f"the boot has lifted one of {latched}")
+    drill.check(latched <= server.latched(), f"the boot has lifted one of {latched}")
     chain = server.run("systemd-analyze critical-chain --no-pager multi-user.target")
     drill.check("basic.target" in chain and "forewarn" not in chain, f"the boot's critical chain is {chain}")
     waiting = {unit for unit in server.unit(" ".join(SERVICES), "Before").split() if not unit.startswith("forewarn")}
@@ -124,26 +130,52 @@ def boot(drill):
 
 
 def missing(drill):
-    """Without its groups, and without the BMC's device: it is never green, only observes, and says what is missing."""
+    """Without one of its groups, or without the BMC's device: it only observes, and says what is missing."""
     server = drill.rack.a
 
     def state():
         status = server.status()
         return status.get("health"), status.get("mode")
 
-    def said(words):
-        return [alarm for alarm in server.status().get("alarms", []) if words in alarm and "only observes" in alarm]
-
-    for fault, words, mend in (
-        ("groupdel forewarn-bmc && groupdel forewarn-admin", "may not open", "dpkg-reconfigure forewarn"),
-        ("rmmod acpi_ipmi ipmi_si", "There is no BMC", "modprobe ipmi_si"),
+    for fault, words, health, mend in (
+        ("groupdel forewarn-bmc", "may not open", "unknown", "dpkg-reconfigure forewarn"),
+        ("groupdel forewarn-admin", "forewarn-admin", "green", "dpkg-reconfigure forewarn"),
+        ("rmmod acpi_ipmi ipmi_si", "There is no BMC", "unknown", "modprobe ipmi_si"),
     ):
         drill.inject(fault)
         server.run(f"systemctl stop forewarn-probe@bmc && {fault} && systemctl restart forewarnd forewarn-probe@bmc")
-        drill.note(drill.wait(f"a sentence with {words}", lambda: said(words), 120)[0])
-        drill.check(state() == ("unknown", "shadow"), "without its BMC it has a health, or would act")
+        drill.says(server, words)
+        drill.wait(f"health {health} in mode shadow", lambda: state() == (health, "shadow"), 30)
         server.run(mend)
         drill.wait("a green node in mode act", lambda: state() == ("green", "act"), 120)
+
+
+def newer_file(drill):
+    """As after a downgrade: the file is of a newer version, and so is every copy that a service has kept."""
+    server = drill.rack.a
+    drill.inject("every service starts without a configuration that it can use")
+    server.run(f"sed -i 's/^version = 1/version = 2/' {profile.FILE} /var/lib/forewarn*/accepted.toml")
+    server.run(f"systemctl restart {' '.join(SERVICES)}")
+    drill.says(server, "is of a newer version")
+    every_sense(drill, server)
+    server.run(f"sed -i 's/^version = 2/version = 1/' {profile.FILE}; systemctl restart 'forewarn*'")
+    drill.wait("mode act", lambda: server.status().get("mode") == "act")
+
+
+def half_an_upgrade(drill):
+    """The power goes between unpacking and configuring, on a node with a latched finding."""
+    server = drill.rack.a
+    latched = server.latched()
+    server.run("mount -o ro /dev/vdb /mnt && dpkg --unpack /mnt/next/*.deb && sync", 300)
+    drill.inject("the power goes in the middle of an upgrade")
+    server.power(False)
+    drill.switch_on(server)
+    drill.says(server, "Half an upgrade")
+    server.run("dpkg --configure --pending", 300)
+    every_sense(drill, server)
+    drill.check(server.status()["mode"] == "act", "it only observes after the end of the upgrade")
+    drill.check(latched <= server.latched(), f"the upgrade has lifted one of {latched}")
+    drill.note(f"still latched: {', '.join(latched) or 'nothing was'}")
 
 
 def purge(drill):

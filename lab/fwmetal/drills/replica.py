@@ -1,7 +1,7 @@
 """DRBD holds the data: no move onto a copy that is not whole, and no acknowledged write lost."""
 
 from .. import workload
-from ..server import REPLICATION
+from ..server import NETWORKS, REPLICATION
 
 
 def refused(drill, active, why, word):
@@ -66,4 +66,41 @@ def fatal_check(drill):
     drill.check("Machine Check Exception" in console, "the kernel has seen no machine check")
 
 
-DRILLS = [gate, freeze, fatal_check]
+def sbd(drill):
+    """The standby loses every network and its disk of sbd, and its peer cannot reach its BMC."""
+    active, server = drill.serve()
+    disk = server.run(f"echo /dev/disk/by-id/scsi-*SAS1{server.number}")
+    server.install("sbd")
+    server.run(f"sbd -d {disk} -1 20 -4 40 create")
+    # docs/operations.md, "sbd", says why it is not to ask Pacemaker.
+    server.write("/etc/default/sbd", f"SBD_DEVICE={disk}\nSBD_PACEMAKER=no\nSBD_SYNC_RESOURCE_STARTUP=no\n")
+    server.run("systemctl stop pacemaker corosync && systemctl enable --no-reload sbd", 300)
+    # sbd first asks the kernel for a reset, by SysRq and then by reboot(2). Without both, only the watchdog is left.
+    server.drop_in("sbd", "[Service]\nReadOnlyPaths=/proc/sysrq-trigger\nCapabilityBoundingSet=~CAP_SYS_BOOT")
+    server.run("systemctl start corosync pacemaker", 300)
+    drill.rack.online()
+    drill.rack.protected()
+    holder = server.run("ps -o comm= -p $(fuser /dev/watchdog 2>/dev/null)")
+    drill.check(holder == "sbd", f"the watchdog is held by {holder or 'nobody'}")
+    switched = server.switched()
+    drill.inject(f"{server.name} loses everything")
+    server.hang_bmc(True)
+    try:
+        for network in NETWORKS:
+            drill.rack.connect(server, network, False)
+        server.monitor("device_del", id="sas1")
+        server.event("WATCHDOG", 120)
+        drill.mark("reset by the watchdog")
+        drill.check(server.switched() == switched, "its BMC has switched it")
+    finally:
+        server.hang_bmc(False)
+    server.power(False)
+    for network in NETWORKS:
+        drill.rack.connect(server, network, True)
+    active.run("crm_resource --cleanup")
+    drill.rack.offline(server)
+    drill.switch_on(server)
+    drill.nothing_moved(active)
+
+
+DRILLS = [gate, freeze, fatal_check, sbd]

@@ -155,12 +155,21 @@ def sas(drill):
 
     becomes(drill, "its sectors cannot be read", read, "file-system.error", "degraded", "disk")
     server.run("echo 0 >/sys/module/scsi_debug/parameters/opts")
-    # SPC-4, Informational Exceptions Control: TEST makes it report 5D/FF, a false prediction. It can make no true one.
-    server.run(f"sdparm --set TEST=1,MRIE=6 {device}")
-    for _ in range(2):
-        drill.passes(server, "disk")
-    rules = [finding["rule"] for finding in server.findings()]
-    drill.check("drive.smart-failed" not in rules, "a test of the prediction is taken for a failing drive")
+    # SPC-4, Informational Exceptions Control: with TEST it predicts its failure, and image.sh has made that a true one.
+    predict = lambda: server.run(f"sdparm --set TEST=1,MRIE=6 {device}")  # noqa: E731
+    becomes(drill, "it predicts its failure", predict, "drive.smart-failed", "failing", "disk")
+
+
+def pulled(drill, name, severity):
+    """Right after a pass, so that it is udev's event that tells of it, and not the next pass."""
+    server = drill.rack.a
+    drill.passes(server, "disk")
+    drill.inject(f"{name} is pulled out")
+    server.monitor("device_del", id=name)
+    found = drill.finding(server, "drive.removed", AT_ONCE, naming=f"{name.upper()}{server.number}")
+    drill.mark("drive.removed")
+    drill.check(drill.seconds() < 12, "it may have been found by the next pass, 15 s after the last")
+    drill.check(found["severity"] == severity, f"{found['id']} is {found['severity']}, not {severity}")
 
 
 def nvme(drill):
@@ -169,9 +178,7 @@ def nvme(drill):
     warning = {"path": "/machine/peripheral/nvme", "property": "smart_critical_warning", "value": 4}
     warn = lambda: server.monitor("qom-set", **warning)  # noqa: E731
     becomes(drill, "the NVMe drive calls itself unreliable", warn, "nvme.reliability-degraded", "failing", "disk")
-    drill.passes(server, "disk")
-    becomes(drill, "it is pulled out", lambda: server.monitor("device_del", id="nvme"), "drive.removed", "failing")
-    drill.check(drill.seconds() < 12, "it was found by the next pass, 15 s after the last, and not by udev's event")
+    pulled(drill, "nvme", "failing")
 
 
 def mirror(drill):
@@ -180,13 +187,10 @@ def mirror(drill):
     members = "/dev/disk/by-id/scsi-*SAS?1"
     server.run(f"mdadm --create /dev/md0 --run --level 1 --raid-devices 2 --assume-clean {members}")
     use(drill, "/dev/md0", "mirror")
-
-    def pull():
-        server.monitor("device_del", id="sas0")
-        server.run("touch /srv/mirror/file; sync /srv/mirror")
-
-    becomes(drill, "a SCSI drive of a mirror is pulled out", pull, "array.degraded", "degraded")
-    found = drill.finding(server, "drive.removed", AT_ONCE, besides=(), naming="SAS0")
+    pulled(drill, "sas0", "degraded")
+    server.run("touch /srv/mirror/file; sync /srv/mirror")
+    found = drill.finding(server, "array.degraded", AT_ONCE)
+    drill.mark("array.degraded")
     drill.check(found["severity"] == "degraded", f"{found['id']} is {found['severity']}, and the mirror still works")
 
 

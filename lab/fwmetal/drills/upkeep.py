@@ -1,9 +1,7 @@
-"""What a person does to a pair that works, and what he gets wrong, while a client writes."""
+"""What a person does to a pair that works, while a client writes."""
 
-from .. import guide, profile, workload
+from .. import guide, profile, secrets, workload
 from ..rack import SERVICES
-
-STATE = "/var/lib/forewarn/decision.state"
 
 
 def maintenance(drill):
@@ -13,6 +11,7 @@ def maintenance(drill):
     active.run(f"forewarn drain {active.name} --reason firmware", 300)
     drill.served_by(standby)
     active.run("systemctl disable --now pacemaker corosync", 300)
+    secrets.nowhere_else(active)
     active.begin("systemctl poweroff")
     drill.until(f"{active.name} to be off", lambda: not active.is_on(), 300)
     drill.mark("off")
@@ -79,34 +78,4 @@ def upgrade(drill):
     drill.nothing_lost()
 
 
-def reload(drill):
-    """The same process in another mode; a file that is wrong changes nothing."""
-    server = drill.serve()[0]
-    pid = server.unit("forewarnd", "MainPID")
-    for old, new in (("act", "shadow"), ("shadow", "act")):
-        server.run(f"""sed -i 's/^mode = "{old}"/mode = "{new}"/' {profile.FILE}; systemctl reload forewarnd""")
-        drill.wait(f"mode {new}", lambda: server.status()["mode"] == new)
-    server.run(f"sed -i 's/^version = 1/version = 2/' {profile.FILE}")
-    drill.check(server.attempt("systemctl reload forewarnd")[0] != 0, "a reload of a wrong file succeeds")
-    drill.check((server.unit("forewarnd", "MainPID"), server.status()["mode"]) == (pid, "act"), "it did not stand")
-
-    drill.inject("every service starts with a file of a newer version")
-    server.run(f"systemctl restart {' '.join(SERVICES)}")
-    drill.observes_only(server, "is of a newer version")
-    server.run(f"sed -i 's/^version = 2/version = 1/' {profile.FILE}")
-    drill.acts_again(server)
-    drill.nothing_moved(server)
-
-
-def damaged_state(drill):
-    server = drill.serve()[0]
-    drill.inject("the daemon starts on a damaged state")
-    server.run(f"systemctl stop forewarnd && test -s {STATE} && shred -n 1 -x {STATE} && systemctl start forewarnd")
-    drill.observes_only(server, "is damaged")
-    server.run("systemctl restart forewarnd")
-    drill.observes_only(server, "is damaged")
-    drill.stays_in_the_heat(server)
-    drill.acts_again(server)
-
-
-DRILLS = [maintenance, reboots, reload, damaged_state, upgrade]
+DRILLS = [maintenance, reboots, upgrade]
