@@ -1,20 +1,24 @@
 internal import LinuxAccess
 
 /// What a service runs on. It keeps a copy of the last file that it accepted, and goes on with that where the file is
-/// refused: after a slip of the hand, or a key of a newer version, a reboot must not leave the node unwatched. Where no copy
-/// will do, as after a downgrade, it goes on with the defaults.
+/// refused: after a slip of the hand, or a key of a newer version, a reboot must not leave the node unwatched.
 package struct AcceptedConfiguration: Sendable {
-    /// Name of the copy.
+    /// Name of the copy. A later format takes another, so that this one is still there after a downgrade.
     static let copy = "accepted.toml"
 
     package let configuration: Configuration
     /// Why the file is not what is run on, in one sentence without its end; nil if it is.
     package let refusal: String?
+    /// Neither the file nor a copy would do.
+    package private(set) var isDefault = false
 
-    /// - Parameter directory: the service's own (systemd.exec(5), StateDirectory=); nil: no copy is kept.
-    /// - Throws: what is wrong with the file, where no copy is kept; or where there is none, and the file cannot even be read.
+    /// - Parameters:
+    ///   - directory: the service's own (systemd.exec(5), StateDirectory=); nil: no copy is kept, and nothing stands in.
+    ///   - orDefaults: for the daemon, which has to be there to say why. Whoever else ran on them would go on so when the file is
+    ///     mended, and tell a daemon that acts of parts that nobody wanted read.
+    /// - Throws: what is wrong with the file, where nothing can stand in.
     package init(
-        path: String, directory: String? = Environment.value("STATE_DIRECTORY")
+        path: String, directory: String? = Environment.value("STATE_DIRECTORY"), orDefaults: Bool = false
     ) throws(ConfigurationError) {
         do {
             configuration = try Self.accept(path: path, directory: directory)
@@ -27,10 +31,10 @@ package struct AcceptedConfiguration: Sendable {
                 refusal = "\(refused), so the configuration that was last accepted stands"
                 return
             }
-            // What this service alone may not read, the daemon may have accepted, and would act on what is told by the defaults.
-            guard (try? Configuration.read(path)) != nil else { throw error }
+            guard orDefaults else { throw error }
             configuration = try Configuration.defaults()
-            refusal = "\(refused) and no earlier one will do, so the defaults stand"
+            refusal = "\(refused) and no earlier one will do, so no hardware is read"
+            isDefault = true
         }
     }
 

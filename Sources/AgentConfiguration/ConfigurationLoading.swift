@@ -79,7 +79,7 @@ extension Configuration {
 
     /// For one look by hand: the named file, else the usual one, else the defaults.
     ///
-    /// A service never runs on defaults that nobody chose, so that this is for a person's single reading only; a file that
+    /// No service reads or acts on defaults that nobody chose, so that this is for a person's single reading only; a file that
     /// was named, or is there and wrong, is an error as ever.
     ///
     /// - Parameter say: takes one sentence if there is no file.

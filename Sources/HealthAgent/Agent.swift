@@ -35,7 +35,7 @@ package struct Agent: Sendable {
     ) async throws(AgentFailure) -> Agent {
         ForeignSocket.keepNewFilesPrivate()
         do {
-            let found = try AcceptedConfiguration(path: configurationPath)
+            let found = try AcceptedConfiguration(path: configurationPath, orDefaults: true)
             let user = found.configuration.access.extensionUser
             return try await make(
                 found, path: configurationPath, probes: withProbes ? try probeWorld(configurationPath, user) : nil,
@@ -144,7 +144,9 @@ package struct Agent: Sendable {
         let probation = Probation(directory: Environment.value("RUNTIME_DIRECTORY"))
         let doubts = [found.refusal, loop.damagedState?.reason, probation.begin(at: MonotonicClock.now())]
             .compactMap { $0 }
-        if !doubts.isEmpty { await loop.observeOnly(because: doubts.joined(separator: "; ")) }
+        if !doubts.isEmpty {
+            await loop.observeOnly(because: doubts.joined(separator: "; "), lacksConfiguration: found.isDefault)
+        }
         let reloads = ConfigurationKeeper(
             loop: loop, running: configuration, path: path, directory: Environment.value("STATE_DIRECTORY"),
             probation: probation)

@@ -43,12 +43,13 @@ extension DecisionLoop {
     }
 
     /// Nothing is done, whatever the mode, until a person reloads the daemon; or restarts it, where its state lies unread.
-    package func observeOnly(because reason: String) {
+    /// - Parameter lacksConfiguration: then every service has yet to be started on one.
+    package func observeOnly(because reason: String, lacksConfiguration: Bool = false) {
         settings.mode = .shadow
         chosenMode = .shadow
         let verb = damagedState?.isWrittenOver == false ? "restart" : "reload"
-        troubles["observe-only"] =
-            "\(reason); this agent only observes (mode shadow) until systemctl \(verb) forewarnd"
+        let order = lacksConfiguration ? "restart 'forewarn*'" : "\(verb) forewarnd"
+        troubles["observe-only"] = "\(reason); this agent only observes (mode shadow) until systemctl \(order)"
     }
 
     /// - Parameter installation: asked at every step.

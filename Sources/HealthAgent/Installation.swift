@@ -21,7 +21,11 @@ package struct Installation: Sendable {
     /// What is wrong now, and until when: two halves of a sentence. Costs two system calls.
     var flaw: (what: String, until: String)? {
         if FileName.exists(mark) {
-            return ("Half an upgrade: dpkg has not finished with the package forewarn", "dpkg --configure --pending")
+            // dpkg(1) configures nothing that it has not unpacked to the end.
+            return (
+                "Half an upgrade: dpkg has not finished with the package forewarn",
+                "the package is installed again or, if it was unpacked, dpkg --configure --pending"
+            )
         }
         // proc(5), /proc/pid/exe: so the kernel marks a program whose name was taken away.
         if KernelFile.linkTarget(program)?.hasSuffix(" (deleted)") == true {

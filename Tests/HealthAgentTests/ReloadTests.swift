@@ -120,17 +120,18 @@ import Testing
         #expect(throws: ConfigurationError.self) { try AcceptedConfiguration(path: path, directory: nil) }
     }
 
-    /// On a first installation, and after a downgrade, whose copy is that of the later version.
-    @Test(arguments: [true, false]) func withoutACopyThatWillDoAServiceStartsOnTheDefaults(hasCopy: Bool) throws {
+    @Test(arguments: [true, false])
+    func withoutACopyThatWillDoTheDaemonAloneStartsOnTheDefaults(hasCopy: Bool) async throws {
         for file in hasCopy ? [path, "\(directory.path)/accepted.toml"] : [path] {
             try PrivateFile.replace(file, with: Array("version = 2\n[policy]\nmode = \"act\"\n".utf8))
         }
-        let found = try AcceptedConfiguration(path: path, directory: directory.path)
+        #expect(throws: ConfigurationError.self) { try AcceptedConfiguration(path: path, directory: directory.path) }
+        let found = try AcceptedConfiguration(path: path, directory: directory.path, orDefaults: true)
         #expect(try found.configuration == Configuration.defaults())
-        #expect(found.refusal?.contains("newer version") == true && found.refusal?.hasSuffix("defaults stand") == true)
-        #expect(throws: ConfigurationError.self) {
-            try AcceptedConfiguration(path: "\(path).unreadable", directory: directory.path)
-        }
+        let stage = await AgentStage()
+        await stage.loop.observeOnly(because: try #require(found.refusal), lacksConfiguration: found.isDefault)
+        let alarms = await stage.loop.status().alarms
+        #expect(alarms.contains { $0.contains("newer version") && $0.hasSuffix("restart 'forewarn*'") }, "\(alarms)")
     }
 
     @Test func aDaemonOnProbationMovesNothingUntilItIsReloaded() async throws {

@@ -151,15 +151,16 @@ def missing(drill):
 
 
 def newer_file(drill):
-    """As after a downgrade: the file is of a newer version, and so is every copy that a service has kept."""
+    """The file is of a newer version, and no service has a copy of an earlier one: the daemon is there to say so."""
     server = drill.rack.a
     drill.inject("every service starts without a configuration that it can use")
-    server.run(f"sed -i 's/^version = 1/version = 2/' {profile.FILE} /var/lib/forewarn*/accepted.toml")
-    server.run(f"systemctl restart {' '.join(SERVICES)}")
+    server.run(f"sed -i 's/^version = 1/version = 2/' {profile.FILE}; rm /var/lib/forewarn*/accepted.toml")
+    server.attempt("systemctl restart 'forewarn*'")
     drill.says(server, "is of a newer version")
-    every_sense(drill, server)
+    drill.check(server.status()["health"] == "unknown", "it has a health, and nothing is read")
     server.run(f"sed -i 's/^version = 2/version = 1/' {profile.FILE}; systemctl restart 'forewarn*'")
-    drill.wait("mode act", lambda: server.status().get("mode") == "act")
+    every_sense(drill, server)
+    drill.check(server.status()["mode"] == "act", "it only observes on the mended file")
 
 
 def half_an_upgrade(drill):
