@@ -8,6 +8,8 @@ SHELL := /bin/bash
 	lint format clean
 
 TEST_BUILD := .build-test
+# Of `make programs`; the packages have another one.
+BUILD := .build
 # Of `make fuzz`, for each target.
 SECONDS ?= 60
 # Of `make chaos`; without SEED=n one is drawn and printed.
@@ -42,7 +44,7 @@ build: packages programs ## release build into .build
 
 programs:
 	@echo "== release build"
-	swift build $(RELEASE_FLAGS)
+	swift build $(RELEASE_FLAGS) --scratch-path $(BUILD)
 
 deb: ## Debian packages into deb/ (as root: installs what that needs)
 	@lab/install-packages packaging
@@ -145,4 +147,4 @@ format: ## format the Swift sources
 
 clean: ## remove the lab and everything that was built
 	lab/lab down
-	rm -rf .build .build-fuzz $(TEST_BUILD) lab/run lab/run-? lab/run-metal lab/report.json
+	rm -rf .build .build-deb .build-fuzz $(TEST_BUILD) lab/run lab/run-? lab/run-metal lab/report.json
