@@ -1,7 +1,8 @@
 import LinuxAccess
 
-/// The two slots in their file. A save overwrites the slot that does not hold the newest content, so that a crash at any
-/// byte leaves the newest content of before.
+/// The two slots in their file. A save first overwrites the slot that does not hold the newest content, so that a crash at
+/// any byte leaves the newest content of before. Then the other one: a slot that is damaged later cannot be told from such a crash,
+/// and must not silently take the last hold or latch with it.
 struct StateSlots {
     private let file: FixedFile
     /// The newest valid slot; nil if both are damaged.
@@ -40,6 +41,12 @@ struct StateSlots {
 
     /// Returns when the disk has it. After an error the content of before is still the newest.
     mutating func save(_ content: [UInt8]) throws(SystemCallError) {
+        try write(content)
+        // It is saved. The next save begins with the slot that failed, and says so.
+        try? write(content)
+    }
+
+    private mutating func write(_ content: [UInt8]) throws(SystemCallError) {
         let slot = StateSlot(generation: (newest?.generation ?? 0) + 1, content: content)
         try file.write(slot.bytes, at: target * StateSlot.size)
         newest = slot

@@ -61,7 +61,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [0, StateSlot.size]) func aSaveLeavesTheNewestSlotAloneAlsoAfterARestart(_ first: Int) async throws
+    @Test(arguments: [0, StateSlot.size]) func aSaveWritesTheNewestSlotLastAlsoAfterARestart(_ first: Int) async throws
     {
         let old = StateSlot(generation: 5, content: Array("old".utf8)).bytes
         let newest = StateSlot(generation: 6, content: Array("newest".utf8)).bytes
@@ -71,8 +71,14 @@ import Testing
         let file = try DecisionStateFile(path: path)
         try await file.save(bytes: Array("seven".utf8))
         let written = try TextFile.read(path)
-        #expect(written[first...].starts(with: newest))
+        #expect(StateSlot(bytes: Array(written[first...]))?.generation == 8)
         #expect(StateSlot(bytes: Array(written[(StateSlot.size - first)...]))?.generation == 7)
+    }
+
+    @Test(arguments: [0, StateSlot.size]) func damageInOneCopyLosesNothing(_ slot: Int) async throws {
+        for content in ["free", "held"] { try await DecisionStateFile(path: path).save(bytes: Array(content.utf8)) }
+        try directory.overwrite([0xFF], at: slot, of: "state")
+        #expect(try await load() == "held")
     }
 
     @Test func sectorsThatArriveInAnyOrderLeaveTheContentOfBefore() async throws {
