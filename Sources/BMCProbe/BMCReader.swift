@@ -220,7 +220,7 @@ actor BMCReader {
             return outcome.samples
         }
         // Once only: a cache that the BMC has outgrown would be put back for ever.
-        if hasPutBack {
+        if hasPutBack, mayHaveOutgrown(kept, &effort) {
             kept.forget()
             hasPutBack = false
         } else {
@@ -230,6 +230,19 @@ actor BMCReader {
         // What is diagnosed is a session that was refused, or a cache that cannot be written: nothing was fetched.
         effort.isFetchBroken = outcome.wasConnected && diagnosed == error && !error.code.precludesFetch
         return .failure(diagnosed)
+    }
+
+    /// In band no session has to be opened first, so the library deletes the cache also of a BMC that hangs. That one has
+    /// not outgrown it, and is to be read as soon as it is back.
+    private func mayHaveOutgrown(_ kept: KeptCache, _ effort: inout BMCEffort) -> Bool {
+        guard !target.isLAN else { return true }
+        effort.other += cost.inquiry
+        do throws(BMCError) {
+            let session = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
+            return try session.missingRecords(cache: kept.spare) > 0
+        } catch {
+            return false
+        }
     }
 
     /// Goes on after a sensor that answers with an error, and leaves it out: one that is busy or broken must not hide the others.

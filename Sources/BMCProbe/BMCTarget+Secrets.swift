@@ -18,6 +18,14 @@ extension LANSession {
         do throws(SecretFileError) {
             return try SecretFile.read(path)
         } catch {
+            // That folder is systemd's, which fills it at the service's start.
+            if error.underlying?.isNotFound == true, path.hasPrefix("/run/credentials/") {
+                let name = path.split(separator: "/").last ?? ""
+                throw BMCError(
+                    .configuration,
+                    "The credential \(name) (\(option)) is missing: put it into /etc/credstore with mode 600, see that "
+                        + "LoadCredential= names it, and run systemctl restart forewarn-probe@bmc.")
+            }
             var error = error
             error.option = option
             throw BMCError(.configuration, error.description)

@@ -4,7 +4,7 @@ internal import Glibc
 /// good gets an error, as from a BMC that is busy for a moment, and to fetch it anew takes hundreds of requests.
 struct KeptCache {
     private let path: String
-    private var spare: String { path + ".kept" }
+    var spare: String { path + ".kept" }
 
     init(_ path: String) {
         self.path = path

@@ -97,9 +97,26 @@ package struct ProbeCommand: Sendable {
             await probe.stop(within: ProbeCommand.farewell)
             return ProbeExit.success
         } catch {
-            StandardError.log(error.message)
-            return ProbeExit.of(error.code)
+            return await ProbeCommand.giveUp(error, socketPath: socketPath)
         }
+    }
+
+    /// Says why the probe cannot begin; also to the daemon, because a person looks at `forewarn status` first.
+    ///
+    /// - Parameter socketPath: nil for a look by hand, which is not the daemon's business.
+    /// - Returns: the exit code.
+    package static func giveUp(_ error: BMCError, socketPath: String?) async -> Int32 {
+        StandardError.log(error.message)
+        // A daemon that is not there hears it at the service's next start.
+        if let socketPath, let daemon = try? await UnixConnection.connect(path: socketPath) {
+            let report = ProbeReport(
+                probe: BMCProbe.name, source: "[bmc]", sequence: 1, observedAt: MonotonicClock.now(),
+                wallTime: WallClock.now(), durationMilliseconds: 0,
+                outcome: ProbeOutcome(status: .failed, code: error.code.rawValue, message: error.message), readings: [])
+            try? await daemon.send(line: report.line())
+            daemon.close()
+        }
+        return ProbeExit.of(error.code)
     }
 
     /// A budget that does while the cache holds may not on the day on which the BMC gets new firmware.

@@ -9,7 +9,11 @@ package enum SecretFile {
     ///
     /// Symbolic links are not followed; the file must be regular, belong to root or to the user of this process, give no
     /// permission to group or others, and hold no NUL and no control character in its first line.
-    package static func read(_ path: String) throws(SecretFileError) -> Secret {
+    ///
+    /// - Parameter credentials: the folder that systemd has made for this service alone (systemd.exec(5), "Credentials").
+    package static func read(
+        _ path: String, credentials: String? = Environment.value("CREDENTIALS_DIRECTORY")
+    ) throws(SecretFileError) -> Secret {
         // Before it is opened: to open a device or a socket may do something.
         var status = stat()
         if lstat(path, &status) == 0 { try check(kind: status.st_mode, path: path) }
@@ -21,7 +25,8 @@ package enum SecretFile {
             // ELOOP: a link has come in its place since.
             throw SecretFileError(error.errno == ELOOP ? .symbolicLink : .unreadable, path: path, underlying: error)
         }
-        try check(descriptor, path: path)
+        let folder = path.lastIndex(of: "/").map { String(path[..<$0]) }
+        try check(descriptor, path: path, isCredential: credentials != nil && folder == credentials)
         let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: sizeLimit + 1, alignment: 1)
         defer {
             Secret.wipe(buffer)
@@ -43,7 +48,7 @@ package enum SecretFile {
         }
     }
 
-    private static func check(_ descriptor: Descriptor, path: String) throws(SecretFileError) {
+    private static func check(_ descriptor: Descriptor, path: String, isCredential: Bool) throws(SecretFileError) {
         let status: stat
         do {
             status = try descriptor.status(of: path)
@@ -54,7 +59,10 @@ package enum SecretFile {
         guard status.st_uid == 0 || status.st_uid == geteuid() else {
             throw SecretFileError(.wrongOwner, path: path)
         }
-        guard status.st_mode & 0o077 == 0 else { throw SecretFileError(.openToOthers, path: path) }
+        // Where it can, systemd leaves a credential root's and lets the service in by an ACL, whose mask stands in the
+        // place of the group's permissions (acl(5)).
+        let forbidden: mode_t = isCredential ? 0o037 : 0o077
+        guard status.st_mode & forbidden == 0 else { throw SecretFileError(.openToOthers, path: path) }
     }
 
     private static func fill(

@@ -60,10 +60,11 @@ package actor MemorySense: Sense {
             if let checks = checks.read() { measurements.append(checks) }
             if let record = await readRecord(isSweep: request == .sweep, &outcome) { measurements.append(record) }
         }
-        let hasMoved = memory.update(measurements, isWhole: isSweep)
+        // Without a complete pass the node's health is unknown, so the next one is not put off.
+        let isRestless = memory.update(measurements, isWhole: isSweep) || outcome != .complete
         return SenseResult(
             outcome: outcome, readings: measurements.map { .measurement($0) }, sweep: isSweep,
-            next: interval.next(isRestless: hasMoved), nextWithin: interval.within)
+            next: interval.next(isRestless: isRestless), nextWithin: interval.within)
     }
 
     /// Most nodes have none, and then no process is started for it at every look.

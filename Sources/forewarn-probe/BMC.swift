@@ -35,18 +35,23 @@ struct BMC: AsyncParsableCommand {
     }
 
     private func read() async throws {
-        let command: ProbeCommand
+        let configuration: Configuration
         do {
-            let configuration =
+            configuration =
                 once
                 ? try Configuration.loadForOneLook(named: config, say: StandardError.log)
                 : try AcceptedConfiguration.load(path: config ?? Configuration.defaultPath, say: StandardError.log)
-            command = try ProbeCommand(configuration)
         } catch {
             StandardError.log("\(error)")
             throw ExitCode(ProbeExit.configuration)
         }
-        let code = once ? await command.once(pretty: pretty, passes: passes) : await command.serve()
+        let code: Int32
+        do throws(BMCError) {
+            let command = try ProbeCommand(configuration)
+            code = once ? await command.once(pretty: pretty, passes: passes) : await command.serve()
+        } catch {
+            code = await ProbeCommand.giveUp(error, socketPath: once ? nil : configuration.paths.probeSocket)
+        }
         guard code == ProbeExit.success else { throw ExitCode(code) }
     }
 }

@@ -5,7 +5,7 @@ internal import ProbeRuntime
 
 extension ProbeCommand {
     /// - Throws: `BMCError` for a secret that cannot be read.
-    init(_ configuration: AgentConfiguration.Configuration) throws {
+    init(_ configuration: AgentConfiguration.Configuration) throws(BMCError) {
         let bmc = configuration.bmc
         let transport: BMCTarget.Transport
         var guid: String?

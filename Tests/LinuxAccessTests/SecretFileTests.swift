@@ -46,6 +46,18 @@ import Testing
         #expect(error?.description.contains("chmod 600 \(path)") == true)
     }
 
+    @Test func onlyACredentialMayShowTheMaskOfItsACL() throws {
+        let path = try directory.write(Array("hunter2\n".utf8), to: "password", mode: 0o440)
+        _ = try SecretFile.read(path, credentials: directory.path)
+        for folder in [nil, "", "/", String(directory.path.dropLast())] {
+            #expect(throws: SecretFileError.self) { try SecretFile.read(path, credentials: folder) }
+        }
+        for mode: mode_t in [0o460, 0o444] {
+            chmod(path, mode)
+            #expect(throws: SecretFileError.self) { try SecretFile.read(path, credentials: directory.path) }
+        }
+    }
+
     @Test func emptyIsRefused() throws {
         #expect(try code([]) == .empty)
         #expect(try code(Array("\nhunter2\n".utf8)) == .empty)

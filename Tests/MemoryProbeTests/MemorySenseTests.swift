@@ -98,6 +98,7 @@ import Testing
         let sense = MemorySense(tree.configuration, isolation: DeviceIsolation(reader: reader, deadline: .seconds(60)))
         let first = await sense.read(.sweep)
         #expect(first.measurements.map(\.component.id) == ["mc0"] && first.outcome.status == .partial)
+        #expect(first.next == tree.configuration.shortest)
         hangs.withLock { $0 = false }
         #expect(await sense.read(.due).measurements.last?[.recordedCorrectedErrors] == 2)
         hangs.withLock { $0 = true }
