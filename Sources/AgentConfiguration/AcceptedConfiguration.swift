@@ -33,7 +33,7 @@ package struct AcceptedConfiguration: Sendable {
             }
             guard orDefaults else { throw error }
             configuration = try Configuration.defaults()
-            refusal = "\(refused) and no earlier one will do, so no hardware is read"
+            refusal = "\(refused) and no earlier one will do, so the daemon runs on its defaults"
             isDefault = true
         }
     }

@@ -1,4 +1,5 @@
 internal import AgentConfiguration
+internal import FoundationEssentials
 internal import HealthModel
 internal import HealthPolicy
 internal import HealthStore
@@ -59,7 +60,12 @@ package struct Agent: Sendable {
 
     /// For `forewarnd check-config`: "ok" and a summary.
     package static func checkConfiguration(path: String) throws(AgentFailure) -> String {
-        "ok: \(ConfigurationSummary.line(try loadConfiguration(path)))"
+        let summary = "ok: \(ConfigurationSummary.line(try loadConfiguration(path)))"
+        // Who checks is mostly root, and may read anything.
+        let mode = try? FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? UInt
+        guard let mode, mode & 0o004 == 0 else { return summary }
+        return summary
+            + "\nwarning: not everybody may read it, and each service does as a user of its own: run chmod 644 \(path)"
     }
 
     /// Runs until SIGTERM or SIGINT, which change nothing in the cluster.
@@ -140,7 +146,7 @@ package struct Agent: Sendable {
                 now: MonotonicClock.now, wall: WallClock.now, boot: try BootID.current(), nonce: AgentTime.randomNonce),
             actuators: Actuators(hand: connection(), voice: connection(), fencer: connection()),
             store: store, journal: journal, logger: logger, history: history
-        ) { Assessor(configuration: assessing, memory: $0) }
+        ) { Assessor(configuration: assessing, memory: $0.awaiting(Installation.senses)) }
         let probation = Probation(directory: Environment.value("RUNTIME_DIRECTORY"))
         let doubts = [found.refusal, loop.damagedState?.reason, probation.begin(at: MonotonicClock.now())]
             .compactMap { $0 }
@@ -151,7 +157,8 @@ package struct Agent: Sendable {
             loop: loop, running: configuration, path: path, directory: Environment.value("STATE_DIRECTORY"),
             probation: probation)
         let group = try UserDatabase.gid(named: configuration.access.adminGroup)
-        let missingGroup = group == nil ? configuration.access.adminGroup : nil
+        let missingGroup = try [configuration.access.adminGroup, Installation.clusterGroup]
+            .first { try UserDatabase.gid(named: $0) == nil }
         await loop.watchInstallation(Installation(program: ChildProcess.ownProgram, missingGroup: missingGroup))
         let drives = DriveHistoryKeeper(loop: loop, store: DriveHistoryFile(path: "\(directory)/drives.history"))
         await drives.restore()

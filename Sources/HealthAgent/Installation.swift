@@ -4,6 +4,13 @@ internal import LinuxAccess
 package struct Installation: Sendable {
     /// The package's preinst makes it before an upgrade, and its postinst takes it away: it outlives a loss of power in between.
     package static let upgradeMark = "/var/lib/forewarn.upgrading"
+    /// Without it systemd does not start the actuator, which so cannot say it.
+    static let clusterGroup = "haclient"
+
+    /// Those whose services are installed beside the daemon, as its unit names them.
+    static var senses: Set<String> {
+        Set((Environment.value("FOREWARN_SENSES") ?? "").split(separator: ",").map(String.init))
+    }
 
     private let program: String
     private let mark: String
@@ -11,7 +18,7 @@ package struct Installation: Sendable {
 
     /// - Parameters:
     ///   - program: the kernel's link to the program that runs.
-    ///   - missingGroup: that of the API's socket, if it did not exist at the start.
+    ///   - missingGroup: one that is needed, and did not exist at the start.
     package init(program: String, mark: String = upgradeMark, missingGroup: String? = nil) {
         self.program = program
         self.mark = mark
@@ -36,7 +43,7 @@ package struct Installation: Sendable {
         }
         return missingGroup.map {
             (
-                "The group \($0) (access.admin_group) does not exist",
+                "The group \($0) does not exist",
                 "it is made and forewarnd is restarted, as by dpkg-reconfigure forewarn"
             )
         }

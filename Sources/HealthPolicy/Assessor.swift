@@ -11,6 +11,8 @@ package struct Assessor: Sendable {
     /// Senses that once told something of this node, kept across a restart: a node of which less is known than before is
     /// not healthy for that. What was taken away for good is forgotten by `clear`.
     package internal(set) var relied: Set<String>
+    /// Those of `relied` that were never heard (`AssessorMemory.awaiting`).
+    var awaited: Set<String> = []
 
     /// Rules that were wrong too often: their findings are no more than degraded.
     package private(set) var demoted: Set<String> = []
@@ -109,6 +111,8 @@ package struct Assessor: Sendable {
                 report, at: instant, goodFor: configuration.timeToLive(of: report), believable: believable,
                 read: (count.read + (tells ? 1 : 0), asked), isMute: ProbeReport.offersNothing(readings))
             senses[report.probe] = sense
+            // It may find that this node has nothing for it.
+            if report.outcome.status != .failed, awaited.remove(report.probe) != nil { relied.remove(report.probe) }
             if sense.readCount > 0, !configuration.optionalProbes.contains(report.probe) {
                 relied.insert(report.probe)
             }

@@ -38,6 +38,7 @@ extension Assessor {
         forgetVanishedSensors()
         for probe in missedSenses(at: now) {
             relied.remove(probe)
+            awaited.remove(probe)
             forget(probe)
             lifted.append("the silent sense \(probe)")
         }

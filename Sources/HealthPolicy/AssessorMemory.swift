@@ -8,6 +8,8 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
     var replicas: [String: Replica]?
     /// How many sensors each probe has read; nil without any, and in what earlier versions wrote.
     var sensorCounts: [String: Int]?
+    /// Those of `relied` that were never heard; nil without any, and in what earlier versions wrote.
+    var awaited: Set<String>?
 
     struct Replica: Codable, Equatable, Sendable {
         var probe: String
@@ -31,6 +33,16 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         relied = try container.decodeIfPresent(Set<String>.self, forKey: .relied) ?? []
         replicas = try container.decodeIfPresent([String: Replica].self, forKey: .replicas)
         sensorCounts = try container.decodeIfPresent([String: Int].self, forKey: .sensorCounts)
+        awaited = try container.decodeIfPresent(Set<String>.self, forKey: .awaited)
+    }
+
+    /// Where nothing is known of the node's senses yet, these are missed until each has looked once: a service that never
+    /// started must not leave the node as healthy as one that has found nothing.
+    package func awaiting(_ senses: Set<String>) -> AssessorMemory {
+        guard relied.isEmpty, !senses.isEmpty else { return self }
+        var result = self
+        (result.relied, result.awaited) = (senses, senses)
+        return result
     }
 }
 
@@ -39,6 +51,7 @@ extension Assessor {
         var memory = AssessorMemory(latches: latches, acknowledged: acknowledged, relied: relied)
         if !knownReplicas.isEmpty { memory.replicas = knownReplicas }
         if !sensorCounts.isEmpty { memory.sensorCounts = sensorCounts }
+        if !awaited.isEmpty { memory.awaited = awaited }
         return memory
     }
 
@@ -46,6 +59,7 @@ extension Assessor {
         self.init(
             configuration: configuration, latches: memory.latches, acknowledged: memory.acknowledged,
             relied: memory.relied)
+        awaited = memory.awaited ?? []
         knownReplicas = memory.replicas ?? [:]
         sensorCounts = (memory.sensorCounts ?? [:]).filter { relied.contains($0.key) }
     }

@@ -134,6 +134,13 @@ import Testing
         #expect(alarms.contains { $0.contains("newer version") && $0.hasSuffix("restart 'forewarn*'") }, "\(alarms)")
     }
 
+    @Test func theCheckWarnsOfAFileThatTheServicesMayNotRead() throws {
+        try PrivateFile.replace(path, with: Array("version = 1\n".utf8))
+        #expect(try Agent.checkConfiguration(path: path).hasSuffix("chmod 644 \(path)"))
+        try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: path)
+        #expect(try !Agent.checkConfiguration(path: path).contains("chmod"))
+    }
+
     @Test func aDaemonOnProbationMovesNothingUntilItIsReloaded() async throws {
         let (stage, keeper) = try await start(.act)
         let now = MonotonicInstant(nanoseconds: 1)
@@ -264,7 +271,7 @@ import Testing
                 wallTime: 0, durationMilliseconds: 1, outcome: outcome, readings: []))
     }
 
-    @Test(arguments: ["no-device", "permission"])
+    @Test(arguments: ["no-device", "permission", "configuration"])
     func withoutTheDeviceOrGroupOfItsBMCItOnlyObserves(code: String) async throws {
         let (stage, keeper) = try await start(.act)
         await bmcReports(code, to: stage)

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import HealthModel
 import HealthPolicy
 import HealthTestKit
@@ -72,6 +73,37 @@ import Testing
             return
         }
         #expect(bench.assessor.relied == ["bmc", "nic"])
+    }
+
+    /// A start beside an installed disk service.
+    private func start(_ memory: AssessorMemory = AssessorMemory()) -> AssessorBench {
+        var bench = AssessorBench(configuration: Self.configuration())
+        bench.assessor = Assessor(configuration: Self.configuration(), memory: memory.awaiting(["disk"]))
+        bench.pass()
+        return bench
+    }
+
+    @Test func aServiceThatNeverStartedIsMissedUntilAPersonLetsItGo() {
+        var bench = start(start().assessor.memory)
+        #expect(bench.pass().health == .unknown)
+        #expect(bench.assessment.senses.last?.message?.hasPrefix("The disk probe has not reported yet.") == true)
+        #expect(bench.assessor.clear(at: bench.clock.now) == .cleared(lifted: ["the silent sense disk"], remaining: []))
+        #expect(start(bench.assessor.memory).assessment.health == .green)
+    }
+
+    @Test(arguments: [ReadCondition.unsupported, .answered])
+    func oneLookEndsTheWaitAlsoAfterARestart(condition: ReadCondition) throws {
+        let kept = try JSONEncoder().encode(start().assessor.memory)
+        var bench = start(try JSONDecoder().decode(AssessorMemory.self, from: kept))
+        var failure = Self.report("disk", at: bench.clock.now, [])
+        failure.outcome = ProbeOutcome(status: .failed, code: "timeout", message: "Too late.")
+        bench.assessor.received(failure, at: bench.clock.now)
+        #expect(bench.pass().health == .unknown)
+        let drive =
+            condition == .answered ? MeasurementBench.drive("a") : MeasurementBench.drive("a", [], condition: condition)
+        bench.assessor.received(Self.report("disk", at: bench.clock.now, [.measurement(drive)]), at: bench.clock.now)
+        #expect(bench.pass().health == .green)
+        #expect(bench.assessor.relied.contains("disk") == (condition == .answered))
     }
 
     @Test func anOptionalSenseAndASenseWithNothingToSayAreNotReliedOn() {
