@@ -53,6 +53,7 @@ deb: ## Debian packages into deb/ (as root: installs what that needs)
 	DEB_OUT=$(CURDIR)/deb dpkg-buildpackage --build=binary --no-sign --no-check-builddeps \
 		--buildinfo-file=deb/forewarn.buildinfo --buildinfo-option=-u$(CURDIR)/deb \
 		--changes-file=deb/forewarn.changes --changes-option=-u$(CURDIR)/deb
+	cp Package.resolved deb/
 	@echo "== lintian"
 	lintian --fail-on error,warning deb/*.deb
 	@ls -l deb/*.deb

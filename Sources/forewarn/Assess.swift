@@ -13,7 +13,8 @@ extension Forewarn {
 
         @Option(name: .shortAndLong, help: "text, or json for one record a component.")
         var output = AssessRun.Format.text
-        @Argument(help: "Files, directories, sysfs trees, or - for standard input.") var paths: [String]
+        @Argument(help: "Files, directories, sysfs trees, or - for standard input.", completion: .file())
+        var paths: [String]
 
         func run() async throws {
             let result = ResultOutput()

@@ -14,7 +14,9 @@ extension Forewarn {
             @Option(help: "The fence device, if several are for the node.") var device: String?
             @Option(help: "An option of fence_forewarn, as name=value, instead of the configured one; may be repeated.")
             var set: [String] = []
-            @Option(help: "The cluster's configuration; default: the one that Pacemaker keeps on this node.")
+            @Option(
+                help: "The cluster's configuration; default: the one that Pacemaker keeps on this node.",
+                completion: .file())
             var cib: String?
 
             func validate() throws {

@@ -14,7 +14,7 @@ struct Forewarn: AsyncParsableCommand {
             Verdict.self, Assess.self, Replay.self, BMC.self, TestFence.self,
         ])
 
-    @Option(help: "The daemon's socket.")
+    @Option(help: "The daemon's socket.", completion: .file())
     var socket = AgentDefaults.apiSocket
 
     struct Options: ParsableArguments {

@@ -11,11 +11,14 @@ extension Forewarn {
                 wrong usage, 65 a file that is no history or could not be read, 78 a wrong configuration.
                 """)
 
-        @Option(help: "The configuration to try; the installed one if not given, or the built-in values.")
+        @Option(
+            help: "The configuration to try; the installed one if not given, or the built-in values.",
+            completion: .file())
         var config: String?
         @Option(name: .shortAndLong, help: "text, or json for one object a line.")
         var output = ReplayRun.Format.text
-        @Argument(help: "Files of a history, or the directory that holds them (/var/lib/forewarn).")
+        @Argument(
+            help: "Files of a history, or the directory that holds them (/var/lib/forewarn).", completion: .file())
         var paths: [String]
 
         func run() async throws {
