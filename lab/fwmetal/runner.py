@@ -2,6 +2,7 @@
 
 import contextlib
 import hashlib
+import logging
 import os
 import pathlib
 import shutil
@@ -21,7 +22,7 @@ from .drills import GROUPS, Stage, install
 from .rack import Rack
 
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "forewarn"
-# What the last drill that failed has left to look at.
+# Every command of the last run with its time, and what a drill that failed has left to look at.
 EVIDENCE = LAB / "run-metal"
 
 
@@ -124,6 +125,7 @@ class Runner:
         drill, began, ticks = Drill(title(work), self.rack), time.monotonic(), processor_ticks()
         self.report.drills.append(drill)
         say(f"== {drill.name}")
+        logging.info("== %s", drill.name)
         try:
             work(drill)
             self.recover()
@@ -139,7 +141,6 @@ class Runner:
         say(f"== {drill.name}: {'fail' if drill.failure else 'pass'} ({time.monotonic() - began:.0f} s)")
 
     def examine(self, drill):
-        EVIDENCE.mkdir(exist_ok=True)
         for server in self.rack.servers:
             text = server.console()
             with contextlib.suppress(LabError):
@@ -176,6 +177,8 @@ def work(chosen, packages):
     run(["mount", "-t", "tmpfs", "-o", "size=8G", "metal", directory.parent])
     directory.mkdir()
     shutil.rmtree(EVIDENCE, ignore_errors=True)
+    EVIDENCE.mkdir()
+    logging.basicConfig(filename=EVIDENCE / "commands.log", format="%(asctime)s %(message)s", level=logging.INFO)
     runner, began = Runner(directory, packages), time.monotonic()
     report, seconds = runner.report, {}
     try:

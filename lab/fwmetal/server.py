@@ -3,6 +3,7 @@
 import base64
 import contextlib
 import json
+import logging
 import re
 import shutil
 import signal
@@ -145,7 +146,8 @@ class Server:
 
     def attempt(self, command, patience=120, typed=""):
         """A command in the root shell, with `typed` as its input; (exit code, everything that it printed)."""
-        mark = f"{time.monotonic_ns():x}"
+        began = time.monotonic_ns()
+        mark = f"{began:x}"
         source = f"<<'{mark}'" if typed else "</dev/null"
         # What is printed before the first mark is the rest of what somebody gave up on.
         # At a terminal programs would page and colour.
@@ -164,6 +166,7 @@ class Server:
                     answer += more
         except OSError as error:
             raise LabError(f"{self.name}: no end of `{command[:200]}` ({error}): {answer[-400:]!r}") from None
+        logging.info("%s %.1f s, exit %d: %r", self.name, (time.monotonic_ns() - began) / 1e9, int(found[2]), command)
         return int(found[2]), found[1].decode(errors="replace").replace("\r", "")
 
     def run(self, command, patience=120, typed=""):

@@ -12,7 +12,7 @@ class Stage(enum.Enum):
     PAIR = "both, protected, in mode act, with a service on DRBD"
 
 
-BAD_INPUT = [install.missing, install.newer_file]
+BAD_INPUT = [install.missing, install.never_started, install.newer_file]
 GROUPS = {
     "install": (Stage.PAIR, [install.by_the_guide, rights.privileges, rights.passwords, *daemon.DRILLS]),
     "senses": (

@@ -72,6 +72,10 @@ def bmc_hang(drill):
         endures(drill, active)
     finally:
         active.hang_bmc(False)
+    # Without its cache of the sensor data records the probe would rest for minutes first.
+    drill.inject("the BMC is back")
+    drill.wait("the BMC to be read again", lambda: active.senses().get("bmc") == "fresh", 50)
+    drill.mark("read again")
     # Its fence device has failed meanwhile; docs/operations.md, "A new password for a BMC".
     active.run(f"crm_resource --cleanup --resource fence-{active.name}")
     drill.nothing_moved(active)

@@ -6,6 +6,7 @@ from fwlab.shell import boottime
 
 from .. import guide, profile, secrets, workload
 from ..rack import SERVICES
+from .daemon import STATE
 from .rights import EXTENSION
 
 PACKAGE_MB, INSTALLED_MB, ASSESSED_SECONDS, PROTECTED_SECONDS = 60, 150, 30, 900
@@ -18,7 +19,6 @@ def unpack(server):
 
 
 def every_sense(drill, server):
-    """A new daemon is content with the BMC alone: it misses only senses that it has heard before."""
     drill.until("every sense", lambda: {(name, "fresh") for name in SENSES} <= server.senses().items(), 300, 1)
     drill.check(server.status()["assessment"]["complete"], "the assessment is not complete")
 
@@ -140,6 +140,7 @@ def missing(drill):
     for fault, words, health, mend in (
         ("groupdel forewarn-bmc", "may not open", "unknown", "dpkg-reconfigure forewarn"),
         ("groupdel forewarn-admin", "forewarn-admin", "green", "dpkg-reconfigure forewarn"),
+        ("groupdel --force haclient", "haclient", "green", "dpkg-reconfigure forewarn"),
         ("rmmod acpi_ipmi ipmi_si", "There is no BMC", "unknown", "modprobe ipmi_si"),
     ):
         drill.inject(fault)
@@ -148,6 +149,19 @@ def missing(drill):
         drill.wait(f"health {health} in mode shadow", lambda: state() == (health, "shadow"), 30)
         server.run(mend)
         drill.wait("a green node in mode act", lambda: state() == ("green", "act"), 120)
+
+
+def never_started(drill):
+    """A new node whose drives nobody has looked at is not green."""
+    server = drill.rack.a
+    drill.inject("the daemon has its first start, and the disk probe none")
+    server.run(f"systemctl stop forewarnd forewarn-probe@disk && rm {STATE} && systemctl start forewarnd")
+    due = dict.fromkeys(SENSES, "fresh") | {"disk": "never"}
+    drill.wait("all other senses", lambda: server.senses() == due, 60)
+    drill.check(server.status()["health"] == "unknown", "it has a health without its drives")
+    drill.check("disk probe has not reported" in server.attempt("forewarn status")[1], "it does not say why")
+    server.run("systemctl start forewarn-probe@disk")
+    drill.wait("a green node", lambda: server.status()["health"] == "green", 60)
 
 
 def newer_file(drill):
@@ -164,10 +178,16 @@ def newer_file(drill):
 
 
 def half_an_upgrade(drill):
-    """The power goes between unpacking and configuring, on a node with a latched finding."""
+    """dpkg is killed while it unpacks; the next time the power goes before it configures. With a latched finding."""
     server = drill.rack.a
     latched = server.latched()
-    server.run("mount -o ro /dev/vdb /mnt && dpkg --unpack /mnt/next/*.deb && sync", 300)
+    drill.inject("dpkg is killed while it unpacks")
+    server.run("mount -o ro /dev/vdb /mnt; dpkg --unpack /mnt/next/*.deb >/dev/null 2>&1 & dpkg=$!")
+    server.run("until [ -e /usr/bin/forewarn.dpkg-new ]; do sleep 0.1; done; kill -KILL $dpkg")
+    state = server.run("dpkg-query -W -f '${db:Status-Status}' forewarn")
+    drill.check("half-installed" in state, f"the kill came too late: the package is {state}")
+    drill.says(server, "Half an upgrade")
+    server.run("dpkg --unpack /mnt/next/*.deb && sync", 300)
     drill.inject("the power goes in the middle of an upgrade")
     server.power(False)
     drill.switch_on(server)

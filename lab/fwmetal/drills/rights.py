@@ -105,17 +105,20 @@ def passwords(drill):
     server.run("ln -s /bin/busybox /usr/local/bin/ping")
     server.run(f"cibsecret set fence-{peer.name} password", 300, typed=PASSWORDS[peer.name])
     server.run(f"crm_resource --resource fence-{peer.name} --delete-parameter password_file")
+    server.run(f"crm_resource --resource fence-{peer.name} --cleanup")
     server.run(f"(while :; do {secrets.PROCESSES}; done) >/run/seen & disown; search=$!")
     server.run(f"forewarn test-fence {peer.name} && stonith_admin --query fence-{peer.name}", 300)
     drill.note("a password that cibsecret keeps serves Pacemaker's fencer and forewarn test-fence")
 
-    server.run("install -D -m 600 /etc/forewarn/bmc-node-a.password /etc/credstore/forewarn.bmc-password")
     keys = {"driver": '"lan"', "address": f'"{server.bmc}"', "username": '"fence"'}
     keys |= {"cipher_suite": BMC_OPTIONS["cipher"], "workaround_flags": f'["{BMC_OPTIONS["workaround_flags"]}"]'}
     keys["password_file"] = '"/run/credentials/forewarn-probe@bmc.service/forewarn.bmc-password"'
     server.run(f"cp {profile.FILE} /root/before.toml")
     server.write(profile.FILE, "[bmc]\n" + profile.lines(keys), append=True)
     server.run("systemctl restart forewarnd forewarn-probe@bmc")
+    drill.says(server, "put it into /etc/credstore")
+    server.run("install -D -m 600 /etc/forewarn/bmc-node-a.password /etc/credstore/forewarn.bmc-password")
+    server.run("systemctl restart forewarn-probe@bmc")
     drill.wait("the BMC to be read over the network", lambda: server.senses().get("bmc") == "fresh")
     drill.note("one that is root's serves the BMC probe as a credential")
     server.run(f"echo {CORE} >/proc/sys/kernel/core_pattern; systemctl kill -s ABRT forewarn-probe@bmc")
