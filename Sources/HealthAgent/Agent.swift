@@ -62,7 +62,8 @@ package struct Agent: Sendable {
     package static func checkConfiguration(path: String) throws(AgentFailure) -> String {
         let summary = "ok: \(ConfigurationSummary.line(try loadConfiguration(path)))"
         // Who checks is mostly root, and may read anything.
-        let mode = try? FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? UInt
+        let file = URL(filePath: path).resolvingSymlinksInPath().path
+        let mode = try? FileManager.default.attributesOfItem(atPath: file)[.posixPermissions] as? UInt
         guard let mode, mode & 0o004 == 0 else { return summary }
         return summary
             + "\nwarning: not everybody may read it, and each service does as a user of its own: run chmod 644 \(path)"

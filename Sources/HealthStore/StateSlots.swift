@@ -32,6 +32,10 @@ struct StateSlots {
         }
         newest = newestIndex.flatMap { slots[$0] }
         target = newestIndex == 0 ? 1 : 0
+        // The state may not change for months, and would hang on one copy so long.
+        if slots[target] == nil, let newest, newest.generation > 0, newest.version == StateSlot.currentVersion {
+            try? write(newest.content)
+        }
     }
 
     /// The whole file as it is, readable or not.

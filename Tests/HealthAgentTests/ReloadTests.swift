@@ -137,6 +137,8 @@ import Testing
     @Test func theCheckWarnsOfAFileThatTheServicesMayNotRead() throws {
         try PrivateFile.replace(path, with: Array("version = 1\n".utf8))
         #expect(try Agent.checkConfiguration(path: path).hasSuffix("chmod 644 \(path)"))
+        try FileManager.default.createSymbolicLink(atPath: path + ".link", withDestinationPath: path)
+        #expect(try Agent.checkConfiguration(path: path + ".link").contains("chmod"))
         try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: path)
         #expect(try !Agent.checkConfiguration(path: path).contains("chmod"))
     }

@@ -77,8 +77,11 @@ import Testing
 
     @Test(arguments: [0, StateSlot.size]) func damageInOneCopyLosesNothing(_ slot: Int) async throws {
         for content in ["free", "held"] { try await DecisionStateFile(path: path).save(bytes: Array(content.utf8)) }
-        try directory.overwrite([0xFF], at: slot, of: "state")
-        #expect(try await load() == "held")
+        // A start mends it, so that the other one may go next.
+        for place in [slot, StateSlot.size - slot] {
+            try directory.overwrite([0xFF], at: place, of: "state")
+            #expect(try await load() == "held")
+        }
     }
 
     @Test func sectorsThatArriveInAnyOrderLeaveTheContentOfBefore() async throws {
