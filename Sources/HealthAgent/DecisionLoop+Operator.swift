@@ -165,15 +165,6 @@ extension DecisionLoop {
         await done(order, .unknown, "Nothing was changed: \(why)", emit)
     }
 
-    /// With the first, and at `OrderPatience.total` for each question, they stay well within the watchdog's time.
-    private static let furtherReadings = 2
-
-    /// Not after a simulation that failed: that is the answer.
-    private var isViewOutlived: Bool {
-        guard case .view(let view) = cluster, case .preview? = previews.last else { return false }
-        return view.observedAt.age(at: time.now()) > view.timeToLive(atLeast: settings.decision.viewTimeToLive)
-    }
-
     /// Makes the plan on a fresh view, says it, and carries it out in the same turn: nothing comes between. What is waited for is
     /// said meanwhile, and not any more when this has returned.
     private func carryOutPlan(
@@ -189,11 +180,6 @@ extension DecisionLoop {
         let isUnanswered = troubles["cluster"] != nil && triedAt.map { $0 > order.since } == true
         if !isUnanswered { await refresh(within: settings.patience.total) }
         await before()
-        // On a busy node the simulation can outlast the view. The loop would read again, and so it is done for a person.
-        for _ in 0..<Self.furtherReadings where isViewOutlived {
-            await refresh(within: settings.patience.total)
-            await before()
-        }
         judge()
         // The engine takes in what the peers say with a step; what it would do by itself is the next wake's affair.
         let input = makeInput()

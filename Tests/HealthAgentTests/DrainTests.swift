@@ -27,16 +27,6 @@ import Testing
         #expect(lines.last?.result == .ok)
     }
 
-    /// Nothing is done on the view that has grown old meanwhile (I2).
-    @Test(arguments: [0, 1, 100]) func afterASlowSimulationTheClusterIsReadAgain(slow: Int) async {
-        let stage = await AgentStage()
-        await stage.settle()
-        stage.cluster.change { $0.slowSimulations = slow }
-        let lines = await drain(stage)
-        #expect(stage.cluster.verbs.count { $0 == "preview standby a" } == min(slow + 1, 3))
-        #expect(stage.cluster.verbs.contains("standby a") == (slow < 3), "\(lines)")
-    }
-
     /// What will move is read before it moves.
     @Test func thePlanIsSaidBeforeAnythingIsDone() async {
         let stage = await AgentStage()

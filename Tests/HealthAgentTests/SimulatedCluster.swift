@@ -29,8 +29,6 @@ final class SimulatedCluster: ActuatorPort {
         var lost: String?
         /// What crm_simulate answers instead of a placement.
         var refusesToSimulate: String?
-        /// So many simulations take five seconds.
-        var slowSimulations = 0
         /// What the peer announces, and how sick it says it is, as soon as we announce something.
         var intentWhenWeAnnounce: PeerStatement.Intent?
         var scoreWhenWeAnnounce: Int?
@@ -110,10 +108,6 @@ final class SimulatedCluster: ActuatorPort {
             throw ActuatorFailure(code: "simulation", message: refusal)
         }
         return try ask(words) { model in
-            if model.slowSimulations > 0 {
-                model.slowSimulations -= 1
-                self.clock.advance(.seconds(5))
-            }
             var after = model
             switch request {
             case .health(let node, let value): after.transient[node] = .integer(value)
