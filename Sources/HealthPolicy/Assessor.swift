@@ -112,7 +112,7 @@ package struct Assessor: Sendable {
                 read: (count.read + (tells ? 1 : 0), asked), isMute: ProbeReport.offersNothing(readings))
             senses[report.probe] = sense
             // It may find that this node has nothing for it.
-            if report.outcome.status != .failed, awaited.remove(report.probe) != nil { relied.remove(report.probe) }
+            if complete, report.isSweep, awaited.remove(report.probe) != nil { relied.remove(report.probe) }
             if sense.readCount > 0, !configuration.optionalProbes.contains(report.probe) {
                 relied.insert(report.probe)
             }

@@ -91,6 +91,19 @@ import Testing
         #expect(start(bench.assessor.memory).assessment.health == .green)
     }
 
+    @Test func aLookThatDidNotReachEveryDriveEndsNoWait() {
+        var bench = start()
+        var report = Self.report("disk", at: bench.clock.now, [])
+        report.outcome = ProbeOutcome(status: .partial, code: "timeout", message: "2 of 3 drives were not reached.")
+        bench.assessor.received(report, at: bench.clock.now)
+        #expect(bench.pass().health == .unknown)
+        // Nor does the answer to an event.
+        report = Self.report("disk", at: bench.clock.now, [])
+        report.sweep = false
+        bench.assessor.received(report, at: bench.clock.now)
+        #expect(bench.pass().health == .unknown)
+    }
+
     @Test(arguments: [ReadCondition.unsupported, .answered])
     func oneLookEndsTheWaitAlsoAfterARestart(condition: ReadCondition) throws {
         let kept = try JSONEncoder().encode(start().assessor.memory)
