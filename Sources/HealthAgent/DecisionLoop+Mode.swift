@@ -78,13 +78,14 @@ extension DecisionLoop {
     }
 
     /// Mode advise: an evacuation is not made, but new resources are kept away.
-    func advise() async {
+    func advise(simulatingUntil last: MonotonicInstant) async {
         for _ in 0..<DecisionLoop.refreshLimit {
             let input = makeInput()
             let advice = engine.advice(input)
             switch advice.step {
             case .wait: return
             case .refresh: await refresh()
+            case .preview where time.now() > last: return
             case .preview(let request): await preview(request)
             case .act(let action):
                 guard settings.mode.allows(action) else { return }

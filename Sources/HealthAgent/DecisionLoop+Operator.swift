@@ -17,17 +17,14 @@ extension DecisionLoop {
             reason: PlainText.word(request.reason ?? "", or: "maintenance"), since: Int64(time.wall()), until: nil,
             id: time.nonce())
         var wasThere = false
-        let begun = await carryOutPlan(order, dryRun: request.dryRun ?? false, kind: .drain, emit) { input in
+        let begun = await carryOutPlan(order, emit) { input, preview in
             if case .view(let view) = input.cluster { wasThere = view.node(named: request.node)?.online == true }
-            let preview = input.previews.last { $0.request == .standby(node: request.node) }
             return engine.planDrain(of: request.node, mark: mark, input, preview: preview)
-        } before: {
-            // What would move off a node that does not exist is no question.
-            guard case .view(let view) = cluster, view.node(named: request.node) != nil else { return }
-            await preview(.standby(node: request.node), within: settings.patience.total)
+        } simulating: { node in
+            node.standby ? nil : .standby(node: node.name)
         }
         guard case .planned(let plan, let outcome) = begun else { return await stuck(order, begun, emit) }
-        guard await report(plan, outcome, order, dryRun: request.dryRun ?? false, emit) else { return }
+        guard await report(plan, outcome, order, emit) else { return }
         let stays = "\(request.node) stays in standby; to take it back: forewarn undrain \(request.node)"
         await watch(order, stays: stays, emit) { view in
             let progress = DecisionEngine.drainProgress(
@@ -58,16 +55,13 @@ extension DecisionLoop {
     /// Takes a person's drain back. A standby that somebody else set is never lifted (I6).
     package func undrain(_ request: OperatorRequest, owner: String, _ emit: @escaping ProgressSink) async {
         let order = Order("undrain", node: request.node, by: owner, since: time.now(), isDry: request.dryRun == true)
-        let begun = await carryOutPlan(order, dryRun: request.dryRun ?? false, kind: .drain, emit) { input in
-            let preview = input.previews.last { $0.request == .unstandby(node: request.node) }
-            return engine.planUndrain(
-                of: request.node, by: PlainText.word(owner, or: "operator"), input, preview: preview)
-        } before: {
-            guard case .view(let view) = cluster, view.node(named: request.node)?.standbyMark != nil else { return }
-            await preview(.unstandby(node: request.node), within: settings.patience.total)
+        let begun = await carryOutPlan(order, emit) { input, preview in
+            engine.planUndrain(of: request.node, by: PlainText.word(owner, or: "operator"), input, preview: preview)
+        } simulating: { node in
+            node.standbyMark == nil ? nil : .unstandby(node: node.name)
         }
         guard case .planned(let plan, let outcome) = begun else { return await stuck(order, begun, emit) }
-        guard await report(plan, outcome, order, dryRun: request.dryRun ?? false, emit) else { return }
+        guard await report(plan, outcome, order, emit) else { return }
         await watch(order, stays: "what was lifted stays lifted", emit) { view in
             guard let node = view.node(named: request.node) else {
                 return .lost("the cluster does not know \(request.node) any more")
@@ -156,7 +150,7 @@ extension DecisionLoop {
 
     enum Begun {
         case planned(DrainPlan, ActionOutcome?)
-        /// The turn was not to be had; one sentence.
+        /// No plan could be made; one sentence.
         case stuck(String)
     }
 
@@ -168,8 +162,8 @@ extension DecisionLoop {
     /// Makes the plan on a fresh view, says it, and carries it out in the same turn: nothing comes between. What is waited for is
     /// said meanwhile, and not any more when this has returned.
     private func carryOutPlan(
-        _ order: Order, dryRun: Bool, kind: JournalEntry.Kind, _ emit: @escaping ProgressSink,
-        _ plan: (DecisionInput) -> DrainPlan, before: () async -> Void
+        _ order: Order, _ emit: @escaping ProgressSink, _ plan: (DecisionInput, PreviewKnowledge?) -> DrainPlan,
+        simulating: (NodeView) -> PreviewRequest?
     ) async -> Begun {
         async let _: Void = talk(order, emit)
         guard await turn.take(within: settings.patience.total) else {
@@ -179,13 +173,21 @@ extension DecisionLoop {
         // What nobody answered since the order was given is not asked a second time.
         let isUnanswered = troubles["cluster"] != nil && triedAt.map { $0 > order.since } == true
         if !isUnanswered { await refresh(within: settings.patience.total) }
-        await before()
+        var simulated: PreviewKnowledge?
+        if case .view(let view) = cluster, let request = view.node(named: order.node).flatMap(simulating) {
+            await preview(request, within: settings.patience.total)
+            simulated = previews.last { $0.request == request }
+            guard simulated != nil else {
+                return .stuck(
+                    troubles["cluster"] ?? "the cluster changed while Pacemaker said what would move; order it again")
+            }
+        }
         judge()
         // The engine takes in what the peers say with a step; what it would do by itself is the next wake's affair.
         let input = makeInput()
         let ownStep = engine.step(input)
         record(ownStep, input, .order)
-        let plan = plan(makeInput())
+        let plan = plan(makeInput(), simulated)
         // Said before anything is done, so that a person reads what will move and not what has moved.
         await emit(
             ProgressLine(
@@ -193,7 +195,7 @@ extension DecisionLoop {
                 gate: plan.gate.map(GateDocument.init),
                 moves: plan.moves.map(MoveDocument.init),
                 stops: plan.stops.map(\.resource)))
-        guard let action = plan.action, plan.allowed, !dryRun else {
+        guard let action = plan.action, plan.allowed, !order.isDry else {
             return .planned(plan, nil)
         }
         guard underWay == nil else {
@@ -207,7 +209,7 @@ extension DecisionLoop {
         guard let verb = ActuatorVerb(action) else { return .planned(plan, nil) }
         let outcome = await asking("for: \(action.reason)") { await perform(verb, through: actuators.hand) }
         // A refusal is written down where it is said.
-        if outcome.status != .refused { await note(kind, action, outcome) }
+        if outcome.status != .refused { await note(.drain, action, outcome) }
         previews = []
         record(.previewsForgotten)
         await refresh()
@@ -218,7 +220,7 @@ extension DecisionLoop {
     /// Says how the action of the plan ended.
     /// - Returns: whether there is something to watch.
     private func report(
-        _ plan: DrainPlan, _ outcome: ActionOutcome?, _ order: Order, dryRun: Bool, _ emit: @escaping ProgressSink
+        _ plan: DrainPlan, _ outcome: ActionOutcome?, _ order: Order, _ emit: @escaping ProgressSink
     ) async -> Bool {
         guard plan.allowed else {
             let cannotTell = plan.gate.closed.allSatisfy { $0.verdict == .unknown }
@@ -227,7 +229,7 @@ extension DecisionLoop {
                 order, unreachable || (cannotTell && !plan.gate.isEmpty) ? .unknown : .refused, plan.verdict, emit)
             return false
         }
-        guard !dryRun else {
+        guard !order.isDry else {
             await done(order, .ok, "Dry run: nothing was done", emit)
             return false
         }

@@ -125,7 +125,11 @@ extension DecisionLoop {
             : "it could not be announced: \(said.message)"
         if objection == nil {
             await preview(.health(node: localNode, value: value))
-            objection = engine.objection(toPublishing: value, makeInput())
+            // That may have taken long.
+            judge()
+            let now = makeInput()
+            objection =
+                engine.objection(toAnnouncement: now, decided: input) ?? engine.objection(toPublishing: value, now)
         }
         return objection.map {
             ActionOutcome(status: .refused, message: "\(value) is not published now: \($0)", finishedAt: time.now())

@@ -9,6 +9,8 @@ extension DecisionLoop {
     static let stepLimit = 12
     /// Reads of the cluster in one wake.
     static let refreshLimit = 3
+    /// For so long the steps of a wake begin simulations: the watchdog and a person's order wait for its end.
+    static let simulatingLimit = Duration.seconds(30)
 
     /// Looks at everything once, and does what is to be done until there is nothing more.
     /// - Returns: an action that takes long, for the caller to carry out with `carryOut` beside the loop.
@@ -29,10 +31,11 @@ extension DecisionLoop {
 
     private func steps() async -> LongAction? {
         var refreshes = 0
+        let lastSimulation = time.now().advanced(by: DecisionLoop.simulatingLimit)
         for _ in 0..<DecisionLoop.stepLimit {
             await look()
             let input = makeInput()
-            let next = engine.step(input)
+            var next = engine.step(input)
             // The engine has heard what the peers say; reading and simulating the cluster for it is what costs.
             if isTooEarly(for: next) || isRecordedAlready {
                 record(next, input, .stands)
@@ -43,26 +46,34 @@ extension DecisionLoop {
                 record(next, input, .settled)
                 await settle(on: next, input, carriedOut: false)
                 return nil
+            case .refresh where refreshes >= DecisionLoop.refreshLimit:
+                // The cluster answers too slowly for what it says to be young; the next wake tries again.
+                record(next, input, .settled)
+                await settle(on: next, input, carriedOut: false)
+                return nil
             case .refresh:
                 refreshes += 1
-                guard refreshes <= DecisionLoop.refreshLimit else {
-                    // The cluster answers too slowly for what it says to be young; the next wake tries again.
-                    record(next, input, .settled)
-                    await settle(on: next, input, carriedOut: false)
-                    return nil
-                }
                 record(next, input, .goesOn)
                 await refresh()
+            case .preview where refreshes > DecisionLoop.refreshLimit || time.now() > lastSimulation:
+                record(next, input, .settled)
+                next.alarms.append(
+                    "\(localNode) is \(assessment.health.rawValue), and its next step waits: crm_simulate is too slow to say "
+                        + "what would move before the cluster changes again; look at the node's load, and at crm_mon")
+                await settle(on: next, input, carriedOut: false)
+                return nil
             case .preview(let request):
                 record(next, input, .goesOn)
+                let before = triedAt
                 await preview(request)
+                if triedAt != before { refreshes += 1 }
             case .act(let action):
                 record(next, input, .settled)
                 let allowed = settings.mode.allows(action) && underWay == nil
                 await settle(on: next, input, carriedOut: allowed)
                 enter(next, action)
                 guard allowed else {
-                    if settings.mode == .advise { await advise() }
+                    if settings.mode == .advise { await advise(simulatingUntil: lastSimulation) }
                     // Recorded, and not to be thought through again at every report: reading the cluster and
                     // simulating it costs more than everything else that an idle node does.
                     recordedFor = settings.mode == .act ? nil : Recorded(grounds: grounds, at: time.now())
@@ -269,6 +280,7 @@ extension DecisionLoop {
         }
     }
 
+    /// Leaves the answer in `previews`; none if it was slow to come and the cluster has changed meanwhile.
     func preview(_ request: PreviewRequest, within patience: Duration? = nil) async {
         let hand = actuators.hand
         let time = time
@@ -285,6 +297,23 @@ extension DecisionLoop {
         previews.removeAll { $0.request == request }
         previews.append(answer)
         record(.previewed(answer))
+        // A person is told of a failure at once.
+        if case .failed = answer, patience != nil { return }
+        await renewOutlastedView(within: patience)
+    }
+
+    /// A simulation that outlasts the view would do so each time, and nothing is done on an old view (I2). So the cluster
+    /// is read again: what was simulated between two readings of the same CIB is as young as the second.
+    private func renewOutlastedView(within patience: Duration?) async {
+        guard case .view(let old) = cluster else { return }
+        // A tenth is left for deciding.
+        let limit = old.timeToLive(atLeast: settings.decision.viewTimeToLive) * 0.9
+        guard old.observedAt.age(at: time.now()) > limit else { return }
+        let simulated = previews
+        await refresh(within: patience)
+        guard case .view(let new) = cluster, new.revision != nil, new.revision == old.revision else { return }
+        previews = simulated.map { $0.seen(at: new.observedAt) }
+        for preview in previews { record(.previewed(preview)) }
     }
 }
 

@@ -56,6 +56,16 @@ package enum PreviewKnowledge: Codable, Equatable, Sendable {
         case .failed(_, let at, _): at
         }
     }
+
+    /// The same answer, aged from that instant.
+    package func seen(at instant: MonotonicInstant) -> PreviewKnowledge {
+        switch self {
+        case .preview(var preview):
+            preview.observedAt = instant
+            return .preview(preview)
+        case .failed(let request, _, let message): return .failed(request, at: instant, message: message)
+        }
+    }
 }
 
 /// One node's statement as it was read. An array of these, not a dictionary: input must have one order (I9).

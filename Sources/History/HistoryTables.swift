@@ -70,17 +70,6 @@ extension ClusterView {
     }
 }
 
-extension PreviewKnowledge {
-    func seen(at instant: MonotonicInstant) -> PreviewKnowledge {
-        switch self {
-        case .preview(var preview):
-            preview.observedAt = instant
-            return .preview(preview)
-        case .failed(let request, _, let message): return .failed(request, at: instant, message: message)
-        }
-    }
-}
-
 extension MonotonicInstant {
     static let zero = MonotonicInstant(nanoseconds: 0)
     /// 73 years: whoever says more is not a clock.

@@ -29,6 +29,8 @@ final class SimulatedCluster: ActuatorPort {
         var lost: String?
         /// What crm_simulate answers instead of a placement.
         var refusesToSimulate: String?
+        /// What happens after a simulation has read the CIB, and before it answers.
+        var duringASimulation: (@Sendable (inout Model) -> Void)?
         /// What the peer announces, and how sick it says it is, as soon as we announce something.
         var intentWhenWeAnnounce: PeerStatement.Intent?
         var scoreWhenWeAnnounce: Int?
@@ -105,9 +107,11 @@ final class SimulatedCluster: ActuatorPort {
             case .unstandby(let node): "preview unstandby \(node)"
             }
         if let refusal = model.withLock(\.refusesToSimulate) {
+            change { $0.duringASimulation?(&$0) }
             throw ActuatorFailure(code: "simulation", message: refusal)
         }
         return try ask(words) { model in
+            defer { model.duringASimulation?(&model) }
             var after = model
             switch request {
             case .health(let node, let value): after.transient[node] = .integer(value)
