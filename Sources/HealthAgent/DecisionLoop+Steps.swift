@@ -284,6 +284,7 @@ extension DecisionLoop {
     func preview(_ request: PreviewRequest, within patience: Duration? = nil) async {
         let hand = actuators.hand
         let time = time
+        let began = time.now()
         let answer = await asking("what would move") { () -> PreviewKnowledge in
             let answer = await answered(within: patience) { () async -> PreviewKnowledge in
                 do throws(ActuatorFailure) {
@@ -299,16 +300,18 @@ extension DecisionLoop {
         record(.previewed(answer))
         // A person is told of a failure at once.
         if case .failed = answer, patience != nil { return }
-        await renewOutlastedView(within: patience)
+        await renewView(outlastedSince: began, within: patience)
     }
 
     /// A simulation that outlasts the view would do so each time, and nothing is done on an old view (I2). So the cluster
     /// is read again: what was simulated between two readings of the same CIB is as young as the second.
-    private func renewOutlastedView(within patience: Duration?) async {
+    private func renewView(outlastedSince began: MonotonicInstant, within patience: Duration?) async {
         guard case .view(let old) = cluster else { return }
-        // A tenth is left for deciding.
-        let limit = old.timeToLive(atLeast: settings.decision.viewTimeToLive) * 0.9
-        guard old.observedAt.age(at: time.now()) > limit else { return }
+        let life = old.timeToLive(atLeast: settings.decision.viewTimeToLive)
+        // What is left for deciding. A simulation that is quicker than this is not why the view is old.
+        let margin = life / 10
+        let now = time.now()
+        guard began.age(at: now) > margin, old.observedAt.age(at: now) > life - margin else { return }
         let simulated = previews
         await refresh(within: patience)
         guard case .view(let new) = cluster, new.revision != nil, new.revision == old.revision else { return }
