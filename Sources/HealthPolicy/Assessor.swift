@@ -111,8 +111,12 @@ package struct Assessor: Sendable {
                 report, at: instant, goodFor: configuration.timeToLive(of: report), believable: believable,
                 read: (count.read + (tells ? 1 : 0), asked), isMute: ProbeReport.offersNothing(readings))
             senses[report.probe] = sense
-            // It may find that this node has nothing for it.
-            if complete, report.isSweep, awaited.remove(report.probe) != nil { relied.remove(report.probe) }
+            // It may find that this node has nothing for it. Devices that cannot be read are not nothing.
+            if complete, report.isSweep, count.read > 0 || !readings.contains(where: \.isUnreadable),
+                awaited.remove(report.probe) != nil
+            {
+                relied.remove(report.probe)
+            }
             if sense.readCount > 0, !configuration.optionalProbes.contains(report.probe) {
                 relied.insert(report.probe)
             }
@@ -146,6 +150,13 @@ package struct Assessor: Sendable {
         guard let idle = known.sorted().first(where: { !fresh.contains($0) && !isMissed($0) }) else { return false }
         forget(idle)
         return true
+    }
+}
+
+extension Reading {
+    fileprivate var isUnreadable: Bool {
+        guard case .measurement(let measurement) = self else { return false }
+        return [.refused, .silent, .garbled].contains(measurement.condition)
     }
 }
 

@@ -104,6 +104,16 @@ import Testing
         #expect(bench.pass().health == .unknown)
     }
 
+    @Test(arguments: [ReadCondition.refused, .silent, .garbled])
+    func aLookAtWhichNoDriveCouldBeReadEndsNoWait(condition: ReadCondition) {
+        var bench = start()
+        let drive = MeasurementBench.drive("a", [], condition: condition)
+        bench.assessor.received(Self.report("disk", at: bench.clock.now, [.measurement(drive)]), at: bench.clock.now)
+        #expect(bench.pass().health == .unknown)
+        _ = bench.assessor.clear(at: bench.clock.now)
+        #expect(bench.pass().health == .green)
+    }
+
     @Test(arguments: [ReadCondition.unsupported, .answered])
     func oneLookEndsTheWaitAlsoAfterARestart(condition: ReadCondition) throws {
         let kept = try JSONEncoder().encode(start().assessor.memory)
