@@ -33,6 +33,8 @@ def assessed(drill, server):
     installed = sum(map(int, sizes.split())) / 1024
     package = sum(map(int, server.run("stat -c %s /root/*.deb").split())) / 2**20
     drill.note(f"{seconds:.0f} s after the first start; packages {package:.0f}, installed {installed:.0f} MB")
+    if drill.times["first full assessment"] >= ASSESSED_SECONDS * 1000:
+        drill.note(f"with apt's own time the limit of {ASSESSED_SECONDS} s is MISSED on this machine")
     drill.check(seconds < ASSESSED_SECONDS, f"the first assessment took {seconds:.0f} s, not {ASSESSED_SECONDS}")
     drill.check(package < PACKAGE_MB and installed < INSTALLED_MB, f"the limits are {PACKAGE_MB} and {INSTALLED_MB} MB")
 
