@@ -78,15 +78,19 @@ extension DecisionLoop {
     }
 
     /// Mode advise: an evacuation is not made, but new resources are kept away.
+    /// - Parameter last: for all simulations but the first; that of the evacuation may have used the time up.
     func advise(simulatingUntil last: MonotonicInstant) async {
+        var hasSimulated = false
         for _ in 0..<DecisionLoop.refreshLimit {
             let input = makeInput()
             let advice = engine.advice(input)
             switch advice.step {
             case .wait: return
             case .refresh: await refresh()
-            case .preview where time.now() > last: return
-            case .preview(let request): await preview(request)
+            case .preview where hasSimulated && time.now() > last: return
+            case .preview(let request):
+                hasSimulated = true
+                await preview(request)
             case .act(let action):
                 guard settings.mode.allows(action) else { return }
                 enterIfAvoided(advice)

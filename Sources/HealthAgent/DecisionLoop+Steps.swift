@@ -59,7 +59,7 @@ extension DecisionLoop {
                 record(next, input, .settled)
                 next.alarms.append(
                     "\(localNode) is \(assessment.health.rawValue), and its next step waits: crm_simulate is too slow to say "
-                        + "what would move before the cluster changes again; look at the node's load, and at crm_mon")
+                        + "what would move while its answer still holds; look at the node's load, and at crm_mon")
                 await settle(on: next, input, carriedOut: false)
                 return nil
             case .preview(let request):

@@ -12,8 +12,8 @@ import Testing
         case hasNoRevision
     }
 
-    private func stage(_ cib: CIB, seconds: Int = 5) async -> AgentStage {
-        let stage = await AgentStage()
+    private func stage(_ cib: CIB, seconds: Int = 5, mode: AgentSettings.Mode = .act) async -> AgentStage {
+        let stage = await AgentStage(mode: mode)
         stage.cluster.change { $0.revision = cib == .hasNoRevision ? nil : "1" }
         await stage.settle()
         stage.cluster.change { model in
@@ -39,6 +39,13 @@ import Testing
         stage.judge.say(.red, [Judge.heat()])
         _ = await stage.loop.wake()
         #expect(stage.cluster.verbs.count { $0.hasPrefix("preview") } == simulations)
+    }
+
+    @Test func adviceIsGivenWhenTheEvacuationHasUsedUpTheWake() async {
+        let stage = await stage(.stands, seconds: 31, mode: .advise)
+        stage.judge.say(.red, [Judge.heat()])
+        _ = await stage.loop.wake()
+        #expect(stage.cluster.verbs.contains("publish -500"), "\(stage.cluster.verbs)")
     }
 
     @Test func aFailureThatCameLateIsNamed() async {
