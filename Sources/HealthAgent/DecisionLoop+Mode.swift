@@ -79,24 +79,26 @@ extension DecisionLoop {
 
     /// Mode advise: an evacuation is not made, but new resources are kept away.
     /// - Parameter last: for all simulations but the first; that of the evacuation may have used the time up.
-    func advise(simulatingUntil last: MonotonicInstant) async {
+    /// - Returns: false if it gave up, because no simulation held for long enough.
+    func advise(simulatingUntil last: MonotonicInstant) async -> Bool {
         var hasSimulated = false
         for _ in 0..<DecisionLoop.refreshLimit {
             let input = makeInput()
             let advice = engine.advice(input)
             switch advice.step {
-            case .wait: return
+            case .wait: return true
             case .refresh: await refresh()
-            case .preview where hasSimulated && time.now() > last: return
+            case .preview where hasSimulated && time.now() > last: return false
             case .preview(let request):
                 hasSimulated = true
                 await preview(request)
             case .act(let action):
-                guard settings.mode.allows(action) else { return }
+                guard settings.mode.allows(action) else { return true }
                 enterIfAvoided(advice)
                 await carryOut(action, input)
-                return
+                return true
             }
         }
+        return !hasSimulated
     }
 }

@@ -57,9 +57,7 @@ extension DecisionLoop {
                 await refresh()
             case .preview where refreshes > DecisionLoop.refreshLimit || time.now() > lastSimulation:
                 record(next, input, .settled)
-                next.alarms.append(
-                    "\(localNode) is \(assessment.health.rawValue), and its next step waits: crm_simulate is too slow to say "
-                        + "what would move while its answer still holds; look at the node's load, and at crm_mon")
+                next.alarms.append(simulationIsTooSlow)
                 await settle(on: next, input, carriedOut: false)
                 return nil
             case .preview(let request):
@@ -73,7 +71,10 @@ extension DecisionLoop {
                 await settle(on: next, input, carriedOut: allowed)
                 enter(next, action)
                 guard allowed else {
-                    if settings.mode == .advise { await advise(simulatingUntil: lastSimulation) }
+                    if settings.mode == .advise, await !advise(simulatingUntil: lastSimulation) {
+                        decision?.alarms.append(simulationIsTooSlow)
+                        return nil
+                    }
                     // Recorded, and not to be thought through again at every report: reading the cluster and
                     // simulating it costs more than everything else that an idle node does.
                     recordedFor = settings.mode == .act ? nil : Recorded(grounds: grounds, at: time.now())
@@ -90,6 +91,11 @@ extension DecisionLoop {
         }
         logger.warning("decision did not come to rest", metadata: ["step": "\(decision?.step.word ?? "none")"])
         return nil
+    }
+
+    private var simulationIsTooSlow: String {
+        "\(localNode) is \(assessment.health.rawValue), and its next step waits: crm_simulate is too slow to say "
+            + "what would move while its answer still holds; look at the node's load, and at crm_mon"
     }
 
     /// Judges the hardware, and writes down what changed.

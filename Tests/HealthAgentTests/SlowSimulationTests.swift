@@ -48,6 +48,23 @@ import Testing
         #expect(stage.cluster.verbs.contains("publish -500"), "\(stage.cluster.verbs)")
     }
 
+    @Test(arguments: [5, 31]) func adviceThatWaitsIsToldAndTriedAgain(seconds: Int) async {
+        let stage = await stage(.changes, seconds: seconds, mode: .advise)
+        stage.cluster.change { model in
+            // The first simulation, that of the evacuation, is quick.
+            let slow = model.duringASimulation
+            model.duringASimulation = { $0.duringASimulation = slow }
+        }
+        stage.judge.say(.red, [Judge.heat()])
+        _ = await stage.loop.wake()
+        #expect(!stage.cluster.verbs.contains("publish -500"))
+        #expect(await stage.loop.status().alarms.contains { $0.contains("too slow") })
+        stage.cluster.change { $0.duringASimulation = { _ in } }
+        await stage.pass(.seconds(15))
+        #expect(stage.cluster.verbs.contains("publish -500"), "\(stage.cluster.verbs)")
+        #expect(await !stage.loop.status().alarms.contains { $0.contains("too slow") })
+    }
+
     @Test func aFailureThatCameLateIsNamed() async {
         let stage = await stage(.stands)
         stage.cluster.change { $0.refusesToSimulate = "crm_simulate did not end." }
