@@ -107,14 +107,15 @@ package struct Assessor: Sendable {
             }
             // A node may have no drive, but no BMC is without a sensor.
             let asked = readings.isEmpty && report.isSweep && report.probe == "bmc" ? 1 : readings.count
+            // Only on a new node: later the replica's state has to stay fresh, to move away from drives that fell silent.
+            let isBlind = count.isBlind && awaited.contains(report.probe)
+            let read = (isBlind ? 0 : count.read) + (tells ? 1 : 0)
             sense.received(
                 report, at: instant, goodFor: configuration.timeToLive(of: report), believable: believable,
-                read: (count.read + (tells ? 1 : 0), asked), isMute: ProbeReport.offersNothing(readings))
+                read: (read, asked), isMute: ProbeReport.offersNothing(readings))
             senses[report.probe] = sense
             // It may find that this node has nothing for it. Devices that cannot be read are not nothing.
-            if complete, report.isSweep, count.read > 0 || !readings.contains(where: \.isUnreadable),
-                awaited.remove(report.probe) != nil
-            {
+            if complete, report.isSweep, !isBlind, awaited.remove(report.probe) != nil {
                 relied.remove(report.probe)
             }
             if sense.readCount > 0, !configuration.optionalProbes.contains(report.probe) {
@@ -150,13 +151,6 @@ package struct Assessor: Sendable {
         guard let idle = known.sorted().first(where: { !fresh.contains($0) && !isMissed($0) }) else { return false }
         forget(idle)
         return true
-    }
-}
-
-extension Reading {
-    fileprivate var isUnreadable: Bool {
-        guard case .measurement(let measurement) = self else { return false }
-        return [.refused, .silent, .garbled].contains(measurement.condition)
     }
 }
 

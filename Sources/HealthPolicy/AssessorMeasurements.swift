@@ -3,18 +3,19 @@ internal import HealthModel
 extension Assessor {
     /// Takes in what one report measured, and what it says depends on what.
     /// - Parameter sweep: the report is complete and went over everything: what is not in it is gone.
-    /// - Returns: how many components answered (or sleep and had answered before), of how many readings that are no
-    ///   evidence by themselves (components, uses, unknown kinds).
+    /// - Returns: how many components answered (or sleep and had answered before); and whether the report is blind: some
+    ///   device could not be read, and nothing answered but what the kernel builds on drives.
     mutating func receivedMeasurements(
         in readings: [Reading], of probe: String, at instant: MonotonicInstant, sweep: Bool
-    ) -> (read: Int, of: Int) {
+    ) -> (read: Int, isBlind: Bool) {
         // Out of the dictionary while it changes, so that nothing is copied.
         var sense = measured.removeValue(forKey: probe) ?? MeasuredSense()
         defer { measured[probe] = sense }
         sense.makeRoom(for: readings)
         var pending = collect(readings, &sense, at: instant)
         var read = 0
-        var bare = 0
+        var layers = 0
+        var hasUnreadable = false
         for slot in pending.indices {
             guard let measurement = pending[slot] else { continue }
             pending[slot] = nil
@@ -23,13 +24,16 @@ extension Assessor {
             let answered = measurement.condition == .answered
             // That a part was taken out, or that a link carries, is the kernel's own answer.
             let told = answered || measurement.says(.removed) || measurement.says(.carrierUp)
+            let isController = measurement.component.kind == .storageController
+            let isLayer = measurement.component.kind == .array || measurement.component.kind == .replica
             // A controller that is only there says nothing of what hangs on it: no drive is read by that.
-            if measurement.component.kind == .storageController, measurement.condition == .answered,
-                measurement.quantities.isEmpty, measurement.states.isEmpty
-            {
-                bare += 1
-            } else if told || (measurement.condition == .asleep && sense.records[slot].readAt != nil) {
+            let isBare = answered && isController && measurement.quantities.isEmpty && measurement.states.isEmpty
+            if !isBare, told || (measurement.condition == .asleep && sense.records[slot].readAt != nil) {
                 read += 1
+                if isLayer { layers += 1 }
+            } else if !isLayer, !isController, [.refused, .silent, .garbled].contains(measurement.condition) {
+                // A controller that hides its drives makes the node yellow by a rule of its own.
+                hasUnreadable = true
             }
             if !verdict.bad.isEmpty || !sense.records[slot].tracks.tracks.isEmpty {
                 sense.update(slot) { apply(verdict, to: &$0, of: probe, at: instant, answered: answered) }
@@ -41,7 +45,7 @@ extension Assessor {
             forgetReplicas(goneFrom: sense, of: probe)
         }
         if !ExtensionLimit.isExtension(probe) { receivedUses(in: readings, &sense, at: instant, sweep: sweep) }
-        return (read, readings.count - bare)
+        return (read, hasUnreadable && read == layers)
     }
 
     /// By slot, so that the order of readings makes no difference. Two readings of one component that differ are nonsense:

@@ -114,6 +114,44 @@ import Testing
         #expect(bench.pass().health == .green)
     }
 
+    /// What the kernel builds on drives says nothing of their health.
+    @Test(arguments: [ComponentKind.array, .replica], [false, true])
+    func whatLiesOnUnreadableDrivesEndsNoWait(kind: ComponentKind, isOneRead: Bool) {
+        var bench = start()
+        let layer = Measurement(component: Component(kind: kind, id: "r0", name: "r0"))
+        let drives = [MeasurementBench.drive("a", [], condition: .refused), MeasurementBench.drive("b")]
+        let readings = ([layer] + drives.prefix(isOneRead ? 2 : 1)).map(Reading.measurement)
+        bench.assessor.received(Self.report("disk", at: bench.clock.now, readings), at: bench.clock.now)
+        #expect(bench.pass().health == (isOneRead ? .green : .unknown))
+        // Who does without the drives still needs the replica's state for a move.
+        _ = bench.assessor.clear(at: bench.clock.now)
+        bench.assessor.received(Self.report("disk", at: bench.clock.now, readings), at: bench.clock.now)
+        #expect(bench.pass().health == .green)
+        #expect(bench.assessment.senses.map(\.freshness) == [.fresh, .fresh])
+    }
+
+    /// A RAID controller as the package finds it (docs/install.md), and a DRBD that cannot be asked (docs/senses/disk.md).
+    @Test(arguments: [(ComponentKind.storageController, NodeHealth.yellow), (.replica, .green)])
+    func whatIsNoDriveAndRefusesHasItsFindingAndEndsTheWait(kind: ComponentKind, health: NodeHealth) {
+        var bench = start()
+        let refusing = Measurement(component: Component(kind: kind, id: "c", name: "c"), condition: .refused)
+        let readings = [refusing, MeasurementBench.drive("a", [], condition: .unsupported)].map(Reading.measurement)
+        for _ in 0..<5 {
+            bench.assessor.received(Self.report("disk", at: bench.clock.now, readings), at: bench.clock.now)
+            bench.pass()
+        }
+        #expect(bench.assessment.health == health)
+        #expect(bench.assessment.findings.count == 1)
+    }
+
+    @Test func aReportThatContradictsItselfEndsNoWait() {
+        var bench = start()
+        let readings = [MeasurementBench.drive("a"), MeasurementBench.drive("a", [], condition: .asleep)]
+        bench.assessor.received(
+            Self.report("disk", at: bench.clock.now, readings.map(Reading.measurement)), at: bench.clock.now)
+        #expect(bench.pass().health == .unknown)
+    }
+
     @Test(arguments: [ReadCondition.unsupported, .answered])
     func oneLookEndsTheWaitAlsoAfterARestart(condition: ReadCondition) throws {
         let kept = try JSONEncoder().encode(start().assessor.memory)
