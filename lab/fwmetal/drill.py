@@ -81,6 +81,8 @@ class Drill(Record):
         self.wait("the heat to be over", lambda: active.status()["health"] == "green")
 
     def acts_again(self, server):
+        # The API answers before the first turn has ended, and systemd merges a reload into a start that is under way.
+        self.wait("the end of the start", lambda: server.unit("forewarnd", "ActiveState") == "active")
         server.run("systemctl reload forewarnd")
         self.wait("mode act", lambda: server.status()["mode"] == "act")
 
