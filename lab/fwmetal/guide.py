@@ -43,9 +43,14 @@ def blocks(text):
     return found
 
 
-def follow(rack, steps):
-    """`steps`: by their names, what the prose between the blocks asks a person to do or to wait for."""
+def follow(rack, steps, without):
+    """`steps`: by their names, what the prose between the blocks asks a person to do or to wait for.
+
+    `without`: the steps that are left out, each with the block before it.
+    """
     for block in blocks(GUIDE.read_text()):
+        if block.then in without:
+            continue
         if block.file:
             text = adapted("\n".join(block.lines) + "\n")
             on(rack, block.where, lambda server: server.write(block.file, text, append=block.how == "onto"))

@@ -76,7 +76,7 @@ class Runner:
     def perform(self, stage, work):
         # These two set a stage themselves.
         if work in (install.by_the_guide, install.package):
-            return self.set_up(stage)
+            return self.set_up(stage, work)
         if self.stage is not stage and not self.bring_about(stage):
             drill = Drill(title(work), self.rack)
             drill.failure = "not tried, because the installation failed"
@@ -84,11 +84,11 @@ class Runner:
         self.attempt(work)
 
     def bring_about(self, stage):
-        first = title(install.by_the_guide if stage is Stage.PAIR else install.package)
-        if any(drill.name == first and drill.failure for drill in self.report.drills):
+        makers = [install.pair, install.by_the_guide] if stage is Stage.PAIR else [install.package]
+        if any(drill.name in map(title, makers) and drill.failure for drill in self.report.drills):
             return False
         if stage is Stage.SERVER or not self.pair.exists():
-            self.set_up(stage)
+            self.set_up(stage, makers[0])
             return self.stage is stage
         say("== the pair boots as docs/install.md has left it")
         began = time.monotonic()
@@ -98,12 +98,12 @@ class Runner:
         self.pairing += time.monotonic() - began
         return True
 
-    def set_up(self, stage):
+    def set_up(self, stage, work):
         """On empty servers. A pair is kept as it then is, so that no other group has to install it again."""
         began = time.monotonic()
         self.boot(self.rack.servers if stage is Stage.PAIR else [self.rack.a])
         self.stage = stage
-        self.attempt(install.by_the_guide if stage is Stage.PAIR else install.package)
+        self.attempt(work)
         if self.stage is Stage.PAIR:
             self.rack.both(profile.give)
             self.recover()

@@ -39,7 +39,12 @@ def assessed(drill, server):
     drill.check(package < PACKAGE_MB and installed < INSTALLED_MB, f"the limits are {PACKAGE_MB} and {INSTALLED_MB} MB")
 
 
-def by_the_guide(drill):
+def pair(drill):
+    """For a group that is run alone: the document without its trial crash, which sets nothing up and takes minutes."""
+    by_the_guide(drill, crash=False)
+
+
+def by_the_guide(drill, crash=True):
     """Every block of the document, and between them what its prose asks for."""
     rack = drill.rack
 
@@ -61,7 +66,8 @@ def by_the_guide(drill):
         drill.note(f"protected, with a service on DRBD, after {seconds:.0f} s")
         drill.check(seconds < PROTECTED_SECONDS, f"the document's commands alone take more than {PROTECTED_SECONDS} s")
         secrets.nowhere_else(rack.a)
-        drill.inject("the kernel of node-a crashes")
+        if crash:
+            drill.inject("the kernel of node-a crashes")
 
     def failover():
         drill.fenced(rack.a)
@@ -77,7 +83,7 @@ def by_the_guide(drill):
     steps = {"assessed": installed, "online": rack.online, "protected": rack.protected}
     steps |= {"switch-on": switch_on, "services": services, "failover": failover, "back": back}
     steps |= {"secrets": lambda: secrets.nowhere_else(rack.b), "act": lambda: rack.protected("act")}
-    guide.follow(rack, steps)
+    guide.follow(rack, steps, without=() if crash else ("failover", "back"))
 
 
 def package(drill):
