@@ -21,7 +21,7 @@ GROUPS = {
     ),
     "replica": (Stage.PAIR, replica.DRILLS),
     "upkeep": (Stage.PAIR, upkeep.DRILLS),
-    "faults": (Stage.PAIR, faults.DRILLS),
+    "faults": (Stage.PAIR, [*faults.DRILLS, replica.fatal_check]),
     "smoke": (Stage.SERVER, [install.package, rights.privileges, senses.temperature, install.boot, install.purge]),
 }
 # The last drill of `replica` leaves sbd on a node.

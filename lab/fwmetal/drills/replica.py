@@ -103,4 +103,4 @@ def sbd(drill):
     drill.nothing_moved(active)
 
 
-DRILLS = [gate, freeze, fatal_check, sbd]
+DRILLS = [gate, freeze, sbd]
