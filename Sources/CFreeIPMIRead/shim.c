@@ -134,8 +134,14 @@ int fwbr_sdr_missing(fwbr_session *session, const char *path, uint16_t *records)
     if (sdr == NULL) return IPMI_ERR_OUT_OF_MEMORY;
     // With a session the library compares the cache's time stamps with the BMC's, as it does before a sweep.
     int is_current = ipmi_sdr_cache_open(sdr, session->ctx, path) == 0;
+    int is_unanswered = ipmi_sdr_ctx_errnum(sdr) == IPMI_SDR_ERR_IPMI_ERROR;
     ipmi_sdr_ctx_destroy(sdr);
     if (is_current) return IPMI_ERR_SUCCESS;
+    // That says nothing of the cache, and a BMC that is just coming back would answer the next request.
+    if (is_unanswered) {
+        int number = ipmi_ctx_errnum(session->ctx);
+        return number != IPMI_ERR_SUCCESS ? number : IPMI_ERR_IPMI_ERROR;
+    }
     fiid_obj_t answer = fiid_obj_create(tmpl_cmd_get_sdr_repository_info_rs);
     if (answer == NULL) return IPMI_ERR_OUT_OF_MEMORY;
     int result = IPMI_ERR_SUCCESS;

@@ -30,6 +30,26 @@ extension RealBMC {
             }
         }
 
+        @Test("a BMC that comes back between two requests has not outgrown its cache")
+        func backFromAHang() async throws {
+            try await TestBMC.with { bmc in
+                #expect(try await bmc.probe().report().outcome == .complete)
+                let relay = try UDPRelay(to: bmc.simulator.address)
+                defer { relay.stop() }
+                var target = bmc.target(address: relay.address, cipherSuite: 1, sessionTimeout: .seconds(20))
+                // A request that is sent again has another sequence number, and would be answered.
+                target.retransmissionTimeout = .seconds(10)
+                let session = try BMCSession(
+                    target, workaroundFlags: WorkaroundFlags.mask(of: target), mapping: BMCErrorMapping(target: target))
+                // "Timeout while processing command", as the kernel answers for a BMC that hangs.
+                relay.behave(.refusingOnce(0xC3))
+                let during = try? session.missingRecords(cache: bmc.cacheFile)
+                let after = try session.missingRecords(cache: bmc.cacheFile)
+                #expect(during == nil)
+                #expect(after == 0)
+            }
+        }
+
         @Test("the cache is in our own directory, closed to others")
         func ownDirectory() async throws {
             try await TestBMC.with { bmc in

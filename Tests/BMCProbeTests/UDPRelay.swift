@@ -12,11 +12,14 @@ final class UDPRelay: Sendable {
         case lossy(perMille: UInt64)
         /// The last bytes of answers after so many further requests are inverted.
         case garbled(after: Int)
+        /// Answers get this completion code, in a session of cipher suite 1, until one to another request comes.
+        case refusingOnce(UInt8)
     }
 
     private struct State {
         var behaviour = Behaviour.forward
         var requests = 0
+        var refusedSequence: UInt8?
         var stopped = false
         var seed: UInt64 = 0x9E37_79B9_7F4A_7C15
         var waiter: CheckedContinuation<Void, Never>?
@@ -132,6 +135,14 @@ final class UDPRelay: Sendable {
         let count = recv(client.descriptor, &block, 2048, 0)
         guard count > 0, passes(isRequest: false) else { return }
         if isGarbled { for index in max(0, count - 20)..<count { block[index] = ~block[index] } }
+        state.withLock { state in
+            // IPMI 2.0 sections 13.6 and 13.8: 16 bytes of headers, then rqSeq at 4, the code at 6, and a checksum at the end.
+            guard case .refusingOnce(let code) = state.behaviour, (state.refusedSequence ?? block[20]) == block[20]
+            else { return }
+            state.refusedSequence = block[20]
+            block[22] = code
+            block[count - 1] &-= code
+        }
         var address = client.address
         _ = withUnsafeMutablePointer(to: &address) { pointer in
             pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
@@ -144,7 +155,7 @@ final class UDPRelay: Sendable {
         state.withLock { state in
             if isRequest { state.requests += 1 }
             switch state.behaviour {
-            case .forward, .garbled: return true
+            case .forward, .garbled, .refusingOnce: return true
             case .silent:
                 if state.isSilent { state.waiter.take()?.resume() }
                 return !state.isSilent
