@@ -33,6 +33,8 @@ package struct Assessor: Sendable {
     var measured: [String: MeasuredSense] = [:]
     /// Replicated devices that were there, by name, kept across a restart: silence does not say that they are gone.
     var knownReplicas: [String: AssessorMemory.Replica] = [:]
+    /// The drives of before the restart, until the first sweep.
+    var formerDrives: [KnownDrive] = []
     let book: MeasurementBook
     /// What drives counted on the days before, kept across a restart in a file of its own.
     package var driveLedger = DriveLedger()

@@ -62,7 +62,8 @@ extension Assessor {
     func isMissed(_ probe: String) -> Bool {
         func isSerious(_ set: TrackSet) -> Bool { set.tracks.contains { $0.rule.severity > .advisory } }
         return relied.contains(probe) || sensors.contains { $0.key.probe == probe && isSerious($0.value.tracks) }
-            || measured[probe]?.records.contains { isSerious($0.tracks) } == true
+            || measured[probe]?.records.contains { isSerious($0.tracks) || $0.former != nil } == true
+            || (probe == KnownDrive.probe && measured[probe]?.noDriveRead != nil)
     }
 
     private func refusal(at now: MonotonicInstant) -> String? {
@@ -83,13 +84,18 @@ extension Assessor {
         for (key, record) in sensors where record.missed >= configuration.confirmReadings { sensors[key] = nil }
         for probe in sensorCounts.keys { sensorCounts[probe] = readSensors(of: probe) }
         unreadSensors = [:]
-        for probe in measured.keys { measured[probe]?.forget { $0.missed >= configuration.confirmReadings } }
+        for probe in measured.keys {
+            // Who has replaced a drive while the node was off need not wait for a second sweep.
+            measured[probe]?.forget { $0.missed >= ($0.former == nil ? configuration.confirmReadings : 1) }
+            measured[probe]?.updateAll { $0.former?.fault = nil }
+        }
     }
 
     /// A sense that is gone for good: what it said last is not to be held against the node, or for it.
     mutating func forget(_ probe: String) {
         senses[probe] = nil
         measured[probe] = nil
+        if probe == KnownDrive.probe { formerDrives = [] }
         sicknesses[probe] = nil
         (sensorCounts[probe], unreadSensors[probe]) = (nil, nil)
         log.waiting[probe] = nil

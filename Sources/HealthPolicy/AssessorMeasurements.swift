@@ -42,6 +42,7 @@ extension Assessor {
         }
         if sweep {
             swept(&sense, at: instant)
+            if probe == KnownDrive.probe { recallDrives(in: &sense, at: instant) }
             forgetReplicas(goneFrom: sense, of: probe)
         }
         if !ExtensionLimit.isExtension(probe) { receivedUses(in: readings, &sense, at: instant, sweep: sweep) }

@@ -10,6 +10,8 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
     var sensorCounts: [String: Int]?
     /// Those of `relied` that were never heard; nil without any, and in what earlier versions wrote.
     var awaited: Set<String>?
+    /// nil without any, and in what earlier versions wrote.
+    var drives: [KnownDrive]?
 
     struct Replica: Codable, Equatable, Sendable {
         var probe: String
@@ -34,6 +36,7 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         replicas = try container.decodeIfPresent([String: Replica].self, forKey: .replicas)
         sensorCounts = try container.decodeIfPresent([String: Int].self, forKey: .sensorCounts)
         awaited = try container.decodeIfPresent(Set<String>.self, forKey: .awaited)
+        drives = try container.decodeIfPresent([KnownDrive].self, forKey: .drives)
     }
 
     /// Where nothing is known of the node's senses yet, these are missed until each has looked once: a service that never
@@ -52,6 +55,8 @@ extension Assessor {
         if !knownReplicas.isEmpty { memory.replicas = knownReplicas }
         if !sensorCounts.isEmpty { memory.sensorCounts = sensorCounts }
         if !awaited.isEmpty { memory.awaited = awaited }
+        let drives = knownDrives
+        if !drives.isEmpty { memory.drives = drives }
         return memory
     }
 
@@ -60,6 +65,7 @@ extension Assessor {
             configuration: configuration, latches: memory.latches, acknowledged: memory.acknowledged,
             relied: memory.relied)
         awaited = memory.awaited ?? []
+        formerDrives = memory.drives ?? []
         knownReplicas = memory.replicas ?? [:]
         sensorCounts = (memory.sensorCounts ?? [:]).filter { relied.contains($0.key) }
     }

@@ -14,7 +14,9 @@ extension Assessor {
     /// Whether `rawFindings` has nothing to say of it.
     private func isQuiet(_ sense: MeasuredSense, at now: MonotonicInstant) -> Bool {
         sense.refused == 0 && sense.overdue(at: now, limit: configuration.longestTimeToLive) == 0
-            && sense.records.allSatisfy { $0.missed == 0 && $0.tracks.tracks.isEmpty && $0.trends.isQuiet }
+            && sense.records.allSatisfy {
+                $0.missed == 0 && $0.tracks.tracks.isEmpty && $0.trends.isQuiet && $0.former?.fault == nil
+            }
     }
 
     private func rawFindings(
@@ -39,6 +41,9 @@ extension Assessor {
                 all[index].key = ComponentKey(record.component)
             }
         }
+        if probe == KnownDrive.probe, let finding = sense.noDriveRead {
+            all.append(JudgedFinding(finding: finding, lastRead: senses[probe]?.newest, limit: limit))
+        }
         if sense.refused > 0, let newest = senses[probe]?.newest {
             let finding = Finding(
                 rule: ReadRules.tooMany, component: Component(kind: .other, id: probe, name: "\(probe) probe"),
@@ -49,18 +54,20 @@ extension Assessor {
         return all
     }
 
-    /// Gone between sweeps, or left out of the reports for too long.
+    /// Gone between sweeps, not read since a fault, or left out of the reports for too long.
     private func absence(
         of record: MeasurementRecord, probe: String, fresh: Bool, at now: MonotonicInstant
     ) -> Finding? {
         if record.missed > 0, let since = record.missedSince {
+            let isSure = record.missed >= configuration.confirmReadings || record.former?.fault != nil
             return Finding(
                 rule: ReadRules.vanishedRule(for: record.component.kind).allowed(to: probe),
                 component: record.component,
-                confidence: record.missed >= configuration.confirmReadings ? .confirmed : .suspected,
+                confidence: isSure ? .confirmed : .suspected,
                 firstSeen: since, lastSeen: record.seenAt,
                 evidence: ["\(record.component.name) is not among what the last \(record.missed) sweeps found"])
         }
+        if let finding = record.unreadFault { return finding }
         let limit = configuration.longestTimeToLive
         guard fresh, record.isOverdue(at: now, limit: limit) else { return nil }
         let seconds = record.seenAt.age(at: now).wholeMilliseconds / 1000

@@ -7,6 +7,7 @@ struct MeasurementRecord: Sendable {
     let rows: [MeasurementRule]
     private let watched: [WatchedCounter]
     private(set) var condition = ReadCondition.answered
+    let firstSeenAt: MonotonicInstant
     /// When it was looked at last, whatever came of it.
     private(set) var seenAt: MonotonicInstant
     /// When it answered last; nil if it never did.
@@ -24,6 +25,8 @@ struct MeasurementRecord: Sendable {
     private(set) var replicaWords: [String] = []
     /// Of a drive: what its own tests said last.
     private(set) var tests: DriveTests?
+    /// Of a drive that has not answered since the restart: what was known before.
+    var former: KnownDrive?
     /// Of a temperature inside a processor: what it read last.
     private(set) var dieCelsius: Double?
     private let isDie: Bool
@@ -37,6 +40,7 @@ struct MeasurementRecord: Sendable {
         rows = shelf.rows
         watched = shelf.watched
         isDie = SecondSource.chip(of: component) != nil
+        firstSeenAt = instant
         seenAt = instant
     }
 
@@ -59,6 +63,7 @@ struct MeasurementRecord: Sendable {
         if condition == .answered {
             component.name = measurement.component.name
             readAt = instant
+            former = nil
             if component.kind == .drive, let number = measurement.identity["serial"], !number.isEmpty,
                 serial?.hasPrefix("\(number) ") == false
             {

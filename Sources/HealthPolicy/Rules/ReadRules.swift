@@ -5,6 +5,7 @@ internal import HealthModel
 enum ReadRules {
     static let family = "read"
     static let garbled = "read.garbled"
+    static let refused = "read.refused"
 
     static let rows: [MeasurementRule] = [
         row(
@@ -34,7 +35,7 @@ enum ReadRules {
                 source: "docs/probe-protocol.md: state partly-garbled", family: family, rank: 1),
             kinds: [.drive, .temperature, .fan, .voltage, .current, .power, .humidity], when: .says(.partlyGarbled)),
         row(
-            "read.refused", .refused, .advisory,
+            refused, .refused, .advisory,
             advice: "Give the probe the right that its message names, or leave this device out in the configuration.",
             source: "docs/probe-protocol.md: condition refused"),
     ]
@@ -50,8 +51,14 @@ enum ReadRules {
         "read.overdue", .advisory, rank: 2, "Look at the log of the probe; it reports, but leaves this out.")
     static let tooMany = derived(
         "read.too-many", .advisory, rank: 1, "Look at what this probe reports; no node has so many components.")
+    static let noDriveRead = derived(
+        "drive.none-read", .degraded, rank: 5,
+        "Do what the finding of each drive says, or, if the drives are watched otherwise, name them in disk.ignore.")
+    static let unreadSinceFault = derived(
+        "drive.unread-since-fault", .degraded, rank: 6,
+        "See with forewarn-probe disk --once --pretty why this drive is not read; clear the finding if it was mended.")
 
-    static let derivedRows = [vanishedPart, vanished, overdue, tooMany]
+    static let derivedRows = [vanishedPart, vanished, overdue, tooMany, noDriveRead, unreadSinceFault]
 
     static func vanishedRule(for kind: ComponentKind) -> Rule { parts.contains(kind) ? vanishedPart : vanished }
 
