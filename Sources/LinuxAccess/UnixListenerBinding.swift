@@ -17,9 +17,9 @@ extension UnixListener {
             let lock = try Descriptor.open(directory, flags: O_RDONLY | O_DIRECTORY)
             let locked = try SystemCall.runNonBlocking("lock", directory) { flock(lock.raw, LOCK_EX | LOCK_NB) }
             guard locked != nil else { throw UnixSocketError(.inUse, path) }
-            return try withExtendedLifetime(lock) {
-                try bindWhileLocked(path: path, mode: mode, group: group, lineLimit: lineLimit)
-            }
+            // Closing is not enough: a child between clone(2) and execve(2) has a copy, and would keep the lock.
+            defer { withExtendedLifetime(lock) { _ = flock(lock.raw, LOCK_UN) } }
+            return try bindWhileLocked(path: path, mode: mode, group: group, lineLimit: lineLimit)
         } catch let error as UnixSocketError {
             throw error
         } catch let error as SystemCallError {

@@ -3,7 +3,7 @@ import Testing
 
 @testable import LinuxAccess
 
-@Suite struct UnixListenerTests {
+@Suite(.timeLimit(.minutes(5))) struct UnixListenerTests {
     let directory: TemporaryDirectory
     let path: String
 
@@ -65,6 +65,29 @@ import Testing
         let server = try #require(try await listener.accept())
         try await client.send(line: "x")
         #expect(try await server.nextLine() == [120])
+    }
+
+    @Test func aChildThatIsBeingStartedKeepsNoLockOnTheDirectory() async {
+        let refusals = await withTaskGroup(of: Int.self) { group in
+            group.addTask {
+                for _ in 0..<200 { _ = await ChildProcess.run("/bin/true", [], deadline: .seconds(60)) }
+                return 0
+            }
+            group.addTask {
+                var refusals = 0
+                while !Task.isCancelled {
+                    for _ in 0..<20 {
+                        do { try UnixListener.bind(path: path, mode: 0o600).close() } catch { refusals += 1 }
+                    }
+                    await Task.yield()
+                }
+                return refusals
+            }
+            _ = await group.next()
+            group.cancelAll()
+            return await group.next()
+        }
+        #expect(refusals == 0)
     }
 
     @Test func aListenerThatIsTooBusyToAnswerIsNotStolenFrom() throws {
