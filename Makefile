@@ -21,6 +21,8 @@ FEW_AT_A_TIME := --experimental-maximum-parallelization-width 8
 # socket gets no turn until its deadline has passed.
 COMPUTING := ^(AgentConfiguration|Architecture|Assessing|DriveData|HealthModel|HealthPolicy|Measuring)Tests
 TEST_FLAGS := -c release -Xswiftc -enable-testing -debug-info-format none --scratch-path $(TEST_BUILD)
+# Each run takes a few minutes; one that hangs is ended, and says where.
+RUN_TESTS := lab/swift-test 1200 --skip-build $(TEST_FLAGS)
 # No path of the machine that builds ends up in a program, so that two builds are the same bytes; and what the linker can do
 # against a program that is made to write where it should not. Equal functions are one: every page of code counts as memory.
 RELEASE_FLAGS := -c release --static-swift-stdlib -Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn \
@@ -62,13 +64,13 @@ test: packages ## everything that must hold: tests, lint, each drill once withou
 	@echo "== build with tests ($(TEST_BUILD))"
 	swift build --build-tests $(TEST_FLAGS)
 	@echo "== unit tests"
-	MALLOC_PERTURB_=165 swift test --skip-build $(TEST_FLAGS) $(FEW_AT_A_TIME) --filter '$(COMPUTING)'
+	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(COMPUTING)'
 	@echo "== unit tests with processes, sockets and BMCs"
 	@skip='$(COMPUTING)|^(Simulation|Scenario)Tests'; if lab/possible "what starts a BMC"; then :; \
 		elif [ $$? -eq 2 ]; then skip="$$skip|^(BMCProbe|Operations|PowerControl)Tests"; else exit 1; fi; \
-	MALLOC_PERTURB_=165 swift test --skip-build $(TEST_FLAGS) $(FEW_AT_A_TIME) --skip "$$skip"
+	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --skip "$$skip"
 	@echo "== the policy on simulated clusters, and the golden scenarios"
-	swift test --skip-build $(TEST_FLAGS) --filter '^(Simulation|Scenario)Tests'
+	$(RUN_TESTS) --filter '^(Simulation|Scenario)Tests'
 	@$(MAKE) --no-print-directory lint
 	@echo "== fence agent under Pacemaker's own fencer"
 	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(TEST_BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
