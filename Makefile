@@ -25,8 +25,10 @@ TEST_FLAGS := -c release -Xswiftc -enable-testing -debug-info-format none --scra
 RUN_TESTS := lab/swift-test 1200 --skip-build $(TEST_FLAGS)
 # No path of the machine that builds ends up in a program, so that two builds are the same bytes; and what the linker can do
 # against a program that is made to write where it should not. Equal functions are one: every page of code counts as memory.
+# The static runtime has every symbol exported, 6 MB of names that nothing looks up.
 RELEASE_FLAGS := -c release --static-swift-stdlib -Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn \
-	-Xcc -ffile-prefix-map=$(CURDIR)=/forewarn -Xlinker -z -Xlinker relro -Xlinker -z -Xlinker now -Xlinker --icf=safe
+	-Xcc -ffile-prefix-map=$(CURDIR)=/forewarn -Xlinker -z -Xlinker relro -Xlinker -z -Xlinker now -Xlinker --icf=safe \
+	-Xlinker --no-export-dynamic
 # Labelled files and time series of real machines, for judge and backtest.
 DATA ?= ../shared/data
 MEASURE := .build/release/forewarn-measure

@@ -25,8 +25,11 @@ def every_sense(drill, server):
 
 def assessed(drill, server):
     """Tells the time since apt began, and holds to its limit the part that is ours: since the first service started."""
-    every_sense(drill, server)
+    # Awaited, since each `forewarn status` takes the one processor from the probes. Green needs every sense.
+    server.run("grep -q -m 1 'This node is green' <(exec journalctl -f -n all -o cat -u forewarnd)", 300)
     drill.mark("first full assessment")
+    drill.check(server.status()["assessment"]["complete"], "the node is green before its assessment is complete")
+    every_sense(drill, server)
     started = min(map(int, server.unit(" ".join(SERVICES), "ExecMainStartTimestampMonotonic").split())) / 1e6
     seconds = float(server.run("cut -d' ' -f1 /proc/uptime")) - started
     sizes = server.run("dpkg-query -W -f '${Installed-Size}\\n' forewarn forewarn-fence")
@@ -210,6 +213,11 @@ def half_an_upgrade(drill):
 def purge(drill):
     server = drill.rack.a
     server.run(f"rm -f {EXTENSION}")
+    units = "forewarnd forewarn-probes.target forewarn-actuator"
+    server.run("systemctl disable --now forewarn-actuator && dpkg-reconfigure forewarn")
+    states = server.run(f"systemctl is-enabled {units}; systemctl is-active {units}").split()
+    due = ["enabled", "enabled", "disabled", "active", "active", "inactive"]
+    drill.check(states == due, f"a person has disabled the actuator, and the package leaves {units} {states}")
     server.run("DEBIAN_FRONTEND=noninteractive apt-get purge -y forewarn forewarn-fence", 300)
     _, left = server.attempt(
         "rm /root/*.deb; getent passwd | grep ^forewarn; getent group | grep ^forewarn;"
