@@ -28,10 +28,11 @@ def assessed(drill, server):
     # Awaited, since each `forewarn status` takes the one processor from the probes. Green needs every sense.
     server.run("grep -q -m 1 'This node is green' <(exec journalctl -f -n all -o cat -u forewarnd)", 300)
     drill.mark("first full assessment")
+    uptime = float(server.run("cut -d' ' -f1 /proc/uptime"))
     drill.check(server.status()["assessment"]["complete"], "the node is green before its assessment is complete")
     every_sense(drill, server)
     started = min(map(int, server.unit(" ".join(SERVICES), "ExecMainStartTimestampMonotonic").split())) / 1e6
-    seconds = float(server.run("cut -d' ' -f1 /proc/uptime")) - started
+    seconds = uptime - started
     sizes = server.run("dpkg-query -W -f '${Installed-Size}\\n' forewarn forewarn-fence")
     installed = sum(map(int, sizes.split())) / 1024
     package = sum(map(int, server.run("stat -c %s /root/*.deb").split())) / 2**20
