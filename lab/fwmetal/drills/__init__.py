@@ -13,11 +13,12 @@ class Stage(enum.Enum):
 
 
 BAD_INPUT = [install.missing, install.never_started, install.newer_file]
+REMOVAL = [install.purge, install.masked]
 GROUPS = {
     "install": (Stage.PAIR, [install.by_the_guide, rights.privileges, rights.passwords, *daemon.DRILLS]),
     "senses": (
         Stage.SERVER,
-        [install.package, *BAD_INPUT, *senses.DRILLS, install.boot, install.half_an_upgrade, install.purge],
+        [install.package, *BAD_INPUT, *senses.DRILLS, install.boot, install.half_an_upgrade, *REMOVAL],
     ),
     "replica": (Stage.PAIR, replica.DRILLS),
     "upkeep": (Stage.PAIR, upkeep.DRILLS),

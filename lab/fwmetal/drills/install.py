@@ -11,6 +11,7 @@ from .rights import EXTENSION
 
 PACKAGE_MB, INSTALLED_MB, ASSESSED_SECONDS, PROTECTED_SECONDS = 60, 150, 30, 900
 SENSES = {"bmc", "disk", "memory", "nic", "sensors", "system"}
+UNITS = "forewarnd forewarn-probes.target forewarn-actuator"
 
 
 def unpack(server):
@@ -214,11 +215,27 @@ def half_an_upgrade(drill):
 def purge(drill):
     server = drill.rack.a
     server.run(f"rm -f {EXTENSION}")
-    units = "forewarnd forewarn-probes.target forewarn-actuator"
     server.run("systemctl disable --now forewarn-actuator && dpkg-reconfigure forewarn")
-    states = server.run(f"systemctl is-enabled {units}; systemctl is-active {units}").split()
+    states = server.run(f"systemctl is-enabled {UNITS}; systemctl is-active {UNITS}").split()
     due = ["enabled", "enabled", "disabled", "active", "active", "inactive"]
-    drill.check(states == due, f"a person has disabled the actuator, and the package leaves {units} {states}")
+    drill.check(states == due, f"a person has disabled the actuator, and the package leaves {UNITS} {states}")
+    leaves_nothing(drill, server)
+
+
+def masked(drill):
+    """The daemon was masked before the installation and is enabled by hand, so debhelper knows none of the links."""
+    server = drill.rack.a
+    server.run("dpkg --purge forewarn forewarn-fence", 300)
+    unpack(server)
+    drill.inject("the packages are installed while the daemon is masked")
+    server.run("systemctl mask forewarnd && apt-get install -y ./forewarn*.deb", 600)
+    drill.check(server.unit("forewarnd", "ActiveState") == "inactive", "a masked daemon was started")
+    server.run(f"systemctl unmask forewarnd && systemctl enable --now {UNITS}")
+    every_sense(drill, server)
+    leaves_nothing(drill, server)
+
+
+def leaves_nothing(drill, server):
     server.run("DEBIAN_FRONTEND=noninteractive apt-get purge -y forewarn forewarn-fence", 300)
     _, left = server.attempt(
         "rm /root/*.deb; getent passwd | grep ^forewarn; getent group | grep ^forewarn;"
