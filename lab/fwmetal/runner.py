@@ -18,7 +18,7 @@ from fwlab.shell import LabError, run, say
 
 from . import guide, profile, secrets, workload
 from .drill import Drill
-from .drills import GROUPS, Stage, install
+from .drills import GROUPS, REMOVAL, Stage, install
 from .rack import Rack
 
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "forewarn"
@@ -82,6 +82,8 @@ class Runner:
             drill.failure = "not tried, because the installation failed"
             return self.report.drills.append(drill)
         self.attempt(work)
+        if work in REMOVAL:
+            self.stage = None
 
     def bring_about(self, stage):
         makers = [install.pair, install.by_the_guide] if stage is Stage.PAIR else [install.package]
