@@ -18,6 +18,9 @@ def nodes(asked, **flags):
     """The names of those to which that server's crm_mon gives these attributes."""
     found = xml.etree.ElementTree.fromstring(asked.run("crm_mon --output-as=xml")).findall("nodes/node")
     return {node.get("name") for node in found if flags.items() <= node.attrib.items()}
+# Of all servers together, as many as the lab asks of its host. One that runs alone has both: as on a real server,
+# its services then start and run side by side.
+PROCESSORS = 2
 
 
 class Rack:
@@ -45,7 +48,7 @@ class Rack:
     def boot(self, image, packages, servers, earlier=None):
         """Those servers, new or as `keep` left them, up to the end of their boot."""
         for server in servers:
-            server.assemble(image, packages, earlier and earlier / server.name)
+            server.assemble(image, packages, PROCESSORS // len(servers), earlier and earlier / server.name)
             server.power(True)
         for server in servers:
             server.wait_ready()

@@ -30,7 +30,7 @@ class Server:
         self.bmc = f"10.0.{MANAGEMENT}.{self.number}"
         self.simulator = Recorded(place / "bmc.pid")
 
-    def assemble(self, image, packages, earlier=None):
+    def assemble(self, image, packages, processors, earlier=None):
         """With empty drives, or with those of `earlier`, where `keep` has put them. The BMC runs; the power is off."""
         self.place.mkdir()
         shutil.copy2(LAB / "fwmetal/chassis.sh", self.place)
@@ -40,7 +40,8 @@ class Server:
         else:
             run(["qemu-img", "create", "-f", "qcow2", "-b", image / "root.qcow2", "-F", "qcow2", self.place / "root"])
             run(["truncate", "-s", "128M", *(self.place / drive for drive in DRIVES)])
-        (self.place / "machine.argv").write_text("".join(f"{word}\n" for word in self.machine(image, packages)))
+        machine = [*self.machine(image, packages), "-smp", processors]
+        (self.place / "machine.argv").write_text("".join(f"{word}\n" for word in machine))
         # The machine's KCS interface is the simulator's `serial kcs` side (ipmi_lan(5)). It comes without users.
         lan = self.place / "lan.conf"
         text = re.sub(r"  user [2-9] .*\n", "", lan.read_text())
@@ -79,7 +80,7 @@ class Server:
         append += " cgroup.memory=nokmem,nosocket lsm=yama hardened_usercopy=off randomize_kstack_offset=off"
         append += " nowatchdog preempt=none cryptomgr.notests 8250.nr_uarts=1 i8042.noaux i8042.nokbd"
         append += " rcupdate.rcu_expedited=1 rcutree.jiffies_till_first_fqs=10 rcutree.jiffies_till_next_fqs=10"
-        argv = ["qemu-system-x86_64", "-M", "q35", "-accel", "tcg,tb-size=1536", "-cpu", "qemu64", "-smp", 1]
+        argv = ["qemu-system-x86_64", "-M", "q35", "-accel", "tcg,tb-size=1536", "-cpu", "qemu64"]
         argv += ["-m", MEMORY_MB, "-nodefaults", "-display", "none", "-device", "virtio-rng-pci"]
         # The BMC's GUID as SMBIOS prints it: enrolling compares the two.
         argv += ["-uuid", f"a1234567-89ab-cdef-a123-4567{623 + self.number:08x}"]

@@ -26,7 +26,7 @@ def every_sense(drill, server):
 
 def assessed(drill, server):
     """Tells the time since apt began, and holds to its limit the part that is ours: since the first service started."""
-    # Awaited, since each `forewarn status` takes the one processor from the probes. Green needs every sense.
+    # Awaited, since each `forewarn status` takes a processor from the probes. Green needs every sense.
     server.run("grep -q -m 1 'This node is green' <(exec journalctl -f -n all -o cat -u forewarnd)", 300)
     drill.mark("first full assessment")
     uptime = float(server.run("cut -d' ' -f1 /proc/uptime"))
