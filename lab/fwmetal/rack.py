@@ -12,15 +12,15 @@ from .server import CLUSTER, MANAGEMENT, NETWORKS, Server
 SERVICES = ("forewarnd", "forewarn-actuator", "forewarn-probe@bmc", "forewarn-probe@disk", "forewarn-probe@host")
 # One emulated processor takes this long for what a real one does in a few seconds.
 PATIENCE = 300
+# Of all servers together, as many as the lab asks of its host. One that runs alone has both: as on a real server,
+# its services then start and run side by side.
+PROCESSORS = 2
 
 
 def nodes(asked, **flags):
     """The names of those to which that server's crm_mon gives these attributes."""
     found = xml.etree.ElementTree.fromstring(asked.run("crm_mon --output-as=xml")).findall("nodes/node")
     return {node.get("name") for node in found if flags.items() <= node.attrib.items()}
-# Of all servers together, as many as the lab asks of its host. One that runs alone has both: as on a real server,
-# its services then start and run side by side.
-PROCESSORS = 2
 
 
 class Rack:
