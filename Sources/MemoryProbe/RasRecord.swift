@@ -10,6 +10,8 @@ struct RasRecord: Codable, Sendable {
     /// Rows that one look takes from one table at most.
     static let rowsALook = 100_000
     static let labelLimit = 256
+    /// Of one look, when a writer comes in between.
+    private static let attempts = 20
 
     let path: String
     private var seen: [FileFacts?] = []
@@ -85,7 +87,26 @@ struct RasRecord: Codable, Sendable {
 
     /// - Returns: whether everything was read.
     private mutating func readOn() throws(RecordError) -> Bool {
-        let database = try RecordDatabase.open(path)
+        let before = self
+        for attempt in 0..<RasRecord.attempts {
+            let database = try RecordDatabase.open(path)
+            do {
+                // Less each time, until it fits between two commits.
+                let isWhole = try readOn(database, rows: max(RasRecord.rowsALook >> attempt, 1000))
+                if database.wasUndisturbed { return isWhole }
+            } catch {
+                // Half a commit looks like damage.
+                if database.wasUndisturbed { throw error }
+            }
+            self = before
+            RecordDatabase.giveWay()
+        }
+        throw RecordError(
+            condition: .silent,
+            message: "\(path) is in the middle of a write; if that lasts, see whether rasdaemon runs and what it logs.")
+    }
+
+    private mutating func readOn(_ database: borrowing RecordDatabase, rows: Int) throws(RecordError) -> Bool {
         var present: Set<String> = []
         let names = RasRecord.known.map { "'\($0.name)'" }.joined(separator: ", ")
         try database.rows(
@@ -112,16 +133,18 @@ struct RasRecord: Codable, Sendable {
         }
         var isWhole = true
         for table in RasRecord.known where present.contains(table.name) {
-            if try readOn(table, in: database) == RasRecord.rowsALook { isWhole = false }
+            if try readOn(table, in: database, rows: rows) == rows { isWhole = false }
         }
         return isWhole
     }
 
-    private mutating func readOn(_ table: Table, in database: borrowing RecordDatabase) throws(RecordError) -> Int {
+    private mutating func readOn(
+        _ table: Table, in database: borrowing RecordDatabase, rows: Int
+    ) throws(RecordError) -> Int {
         var state = tables[table.name] ?? TableState()
         var count = 0
         let query = """
-            SELECT id, \(table.columns) FROM \(table.name) WHERE id > ?1 ORDER BY id LIMIT \(RasRecord.rowsALook)
+            SELECT id, \(table.columns) FROM \(table.name) WHERE id > ?1 ORDER BY id LIMIT \(rows)
             """
         try database.rows(query, after: state.lastID, path: path) { row in
             count += 1

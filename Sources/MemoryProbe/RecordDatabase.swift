@@ -3,12 +3,21 @@ internal import LinuxAccess
 
 /// One look into a database that another program owns and may write to at the same time: read-only, bounded in time,
 /// memory and steps, and prepared for a file that is no database at all. Closed by its owner's end.
+///
+/// It takes no lock that a writer would meet: rasdaemon does not wait for one, and drops the error that it was about to
+/// record (ras-record.c sets no busy handler). So what was read counts only if `wasUndisturbed`.
 struct RecordDatabase: ~Copyable {
     private let handle: OpaquePointer
     private let budget: UnsafeMutableRawPointer
+    /// nil with a write-ahead log, whose readers have a snapshot and are in no writer's way.
+    private let stamp: RecordStamp?
 
-    private init(handle: OpaquePointer) {
+    /// Whether all rows and errors until now are those of one committed state.
+    var wasUndisturbed: Bool { stamp?.holds ?? true }
+
+    private init(handle: OpaquePointer, stamp: RecordStamp?) {
         self.handle = handle
+        self.stamp = stamp
         budget = StepBudget.make()
         sqlite3_extended_result_codes(handle, 1)
         // The writer's transactions last milliseconds.
@@ -30,15 +39,26 @@ struct RecordDatabase: ~Copyable {
 
     static func open(_ path: String) throws(RecordError) -> RecordDatabase {
         var opened: OpaquePointer?
+        let hasLog = RecordStamp.hasWriteAheadLog(path)
+        // Immutable: no lock, and no hand on the journal (https://sqlite.org/uri.html). Every byte is escaped.
+        let escaped = path.utf8.map { "%\(String($0 >> 4, radix: 16))\(String($0 & 0xF, radix: 16))" }.joined()
+        let address = "file:\(escaped)?immutable=\(hasLog ? 0 : 1)"
         // NOMUTEX: one actor uses it. NOFOLLOW is left out: an operator may have moved the record to another disk.
         let code = sqlite3_open_v2(
-            path, &opened, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE, nil)
+            address, &opened, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE,
+            nil)
         guard let opened else { throw RecordError(code: SQLITE_NOMEM, message: "", path: path) }
         guard code == SQLITE_OK else {
             defer { sqlite3_close_v2(opened) }
             throw RecordError(code: code, message: message(opened), path: path)
         }
-        return RecordDatabase(handle: opened)
+        let file = sqlite3_db_filename(opened, "main").map { String(cString: $0) } ?? path
+        return RecordDatabase(handle: opened, stamp: hasLog ? nil : RecordStamp(path: file))
+    }
+
+    /// Leaves the writer the time for a commit.
+    static func giveWay() {
+        sqlite3_sleep(10)
     }
 
     deinit {

@@ -33,6 +33,11 @@ import Testing
             try #require(sqlite3_exec(handle, statements, nil, nil, nil) == SQLITE_OK, "\(statements)")
         }
 
+        /// Puts into the file what is not committed yet.
+        func flush() throws {
+            try #require(sqlite3_db_cacheflush(handle) == SQLITE_OK)
+        }
+
         func event(_ type: String, _ count: Int, _ label: String, at time: String = "2026-01-01 00:00:00") throws {
             try run(
                 """
@@ -101,16 +106,40 @@ import Testing
         #expect(record.read()?[.recordedCorrectedErrors] == 4)
     }
 
-    @Test func aLockedRecordIsSilentAndReadLater() throws {
+    /// As rasdaemon, this writer does not wait for a lock.
+    @Test(arguments: ["DELETE", "WAL"]) func aReaderCostsTheWriterNoEvent(journal: String) throws {
+        let tree = try MemoryTree()
+        let writer = try Writer(tree, "PRAGMA journal_mode=\(journal);" + Self.schema)
+        try writer.event("Corrected", 1, "A")
+        let database = try RecordDatabase.open(writer.path)
+        try database.rows("SELECT id FROM mc_event", after: 0, path: writer.path) { _ in
+            try? writer.event("Uncorrected", 1, "A")
+            return false
+        }
+        #expect(Reader(writer.path).read()?[.recordedUncorrectedErrors] == 1)
+        let wasUndisturbed = database.wasUndisturbed
+        #expect(wasUndisturbed == (journal == "WAL"))
+    }
+
+    @Test(arguments: ["ras.db", "a link?to=%41#it"]) func halfAWriteIsSilentAndNeverCounted(name: String) throws {
         let tree = try MemoryTree()
         let writer = try Writer(tree)
-        let record = Reader(writer.path)
-        try writer.run("BEGIN EXCLUSIVE")
-        let locked = try #require(record.read())
-        #expect(locked.condition == .silent && locked.quantities.isEmpty)
-        #expect(locked.message?.contains("locked") == true)
-        try writer.run("COMMIT")
-        #expect(record.read()?.condition == .answered)
+        let path = "\(tree.tree.root)/\(name)"
+        if path != writer.path {
+            try FileManager.default.createSymbolicLink(atPath: path, withDestinationPath: writer.path)
+        }
+        let record = Reader(path)
+        try writer.run("BEGIN")
+        try writer.event("Uncorrected", 1, "A")
+        #expect(Reader(path).read()?[.recordedUncorrectedErrors] == 0, "the file is untouched yet")
+        try writer.flush()
+        let half = try #require(record.read())
+        #expect(half.condition == .silent && half.quantities.isEmpty)
+        #expect(half.message?.contains("middle of a write") == true)
+        try writer.run("ROLLBACK")
+        try writer.event("Corrected", 2, "A")
+        let whole = try #require(record.read())
+        #expect(whole[.recordedCorrectedErrors] == 2 && whole[.recordedUncorrectedErrors] == 0)
     }
 
     @Test func whatIsNoDatabaseIsASentence() throws {
