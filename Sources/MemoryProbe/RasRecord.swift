@@ -3,7 +3,7 @@ internal import LinuxAccess
 internal import ProbeRuntime
 
 /// rasdaemon's record of hardware errors: what outlives a restart of the machine, and what is seen where no EDAC driver
-/// counts. Read on from the last row that was seen, and not opened at all while the files are unchanged.
+/// counts. Read on from the last row that was seen, and not queried while the files are unchanged.
 ///
 /// Source: rasdaemon's ras-record.c (tables), ras-mc-ctl(8).
 struct RasRecord: Codable, Sendable {
@@ -15,6 +15,7 @@ struct RasRecord: Codable, Sendable {
 
     let path: String
     private var seen: [FileFacts?] = []
+    private var seenHeader: [UInt8]?
     private var tables: [String: TableState] = [:]
     private var totals: [QuantityName: Double] = [:]
     private var labels: [String: LabelState] = [:]
@@ -45,12 +46,12 @@ struct RasRecord: Codable, Sendable {
                 throw RecordError(condition: .garbled, message: "\(path) is no file; rasdaemon did not make it.")
             }
             let log = (try? FileFacts.read("\(path)-wal")) ?? nil
-            if let last, seen == [facts, log] { return last }
+            let header = RecordStamp.header(of: path)
+            if let last, seen == [facts, log], seenHeader == header { return last }
             if let old = seen.first ?? nil, old.device != facts.device || old.inode != facts.inode { forget() }
-            let isWhole = try readOn()
             // A writer that came in between is seen at the next look, because the facts are those of before.
-            seen = isWhole ? [facts, log] : []
-            last = isWhole ? measurement() : nil
+            defer { (seen, seenHeader) = ([facts, log], header) }
+            last = try readOn() ? measurement() : nil
             return last ?? failed(.unsupported, "\(path) is long; it counts when it was read to its end.")
         } catch let error as RecordError {
             last = nil
@@ -87,19 +88,27 @@ struct RasRecord: Codable, Sendable {
 
     /// - Returns: whether everything was read.
     private mutating func readOn() throws(RecordError) -> Bool {
-        let before = self
-        for attempt in 0..<RasRecord.attempts {
+        var rows = RasRecord.rowsALook
+        for _ in 0..<RasRecord.attempts {
             let database = try RecordDatabase.open(path)
+            guard database.wasUndisturbed else {
+                RecordDatabase.giveWay()
+                continue
+            }
+            let before = self
             do {
-                // Less each time, until it fits between two commits.
-                let isWhole = try readOn(database, rows: max(RasRecord.rowsALook >> attempt, 1000))
-                if database.wasUndisturbed { return isWhole }
+                let isWhole = try readOn(database, rows: rows)
+                if database.wasUndisturbed {
+                    if isWhole || rows == RasRecord.rowsALook { return isWhole }
+                    continue
+                }
             } catch {
                 // Half a commit looks like damage.
                 if database.wasUndisturbed { throw error }
             }
             self = before
-            RecordDatabase.giveWay()
+            // Less, until it fits between two commits.
+            rows = max(rows / 4, 1000)
         }
         throw RecordError(
             condition: .silent,

@@ -39,10 +39,10 @@ struct RecordDatabase: ~Copyable {
 
     static func open(_ path: String) throws(RecordError) -> RecordDatabase {
         var opened: OpaquePointer?
-        let hasLog = RecordStamp.hasWriteAheadLog(path)
+        let stamp = RecordStamp.hasWriteAheadLog(path) ? nil : RecordStamp(path: path)
         // Immutable: no lock, and no hand on the journal (https://sqlite.org/uri.html). Every byte is escaped.
         let escaped = path.utf8.map { "%\(String($0 >> 4, radix: 16))\(String($0 & 0xF, radix: 16))" }.joined()
-        let address = "file:\(escaped)?immutable=\(hasLog ? 0 : 1)"
+        let address = "file:\(escaped)?immutable=\(stamp == nil ? 0 : 1)"
         // NOMUTEX: one actor uses it. NOFOLLOW is left out: an operator may have moved the record to another disk.
         let code = sqlite3_open_v2(
             address, &opened, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE,
@@ -52,8 +52,7 @@ struct RecordDatabase: ~Copyable {
             defer { sqlite3_close_v2(opened) }
             throw RecordError(code: code, message: message(opened), path: path)
         }
-        let file = sqlite3_db_filename(opened, "main").map { String(cString: $0) } ?? path
-        return RecordDatabase(handle: opened, stamp: hasLog ? nil : RecordStamp(path: file))
+        return RecordDatabase(handle: opened, stamp: stamp)
     }
 
     /// Leaves the writer the time for a commit.

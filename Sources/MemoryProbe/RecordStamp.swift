@@ -10,8 +10,10 @@ struct RecordStamp {
     private let header: [UInt8]?
     private let wasAtRest: Bool
 
-    /// Before the first page is read. `path` is without symbolic links: the journal lies beside the file itself.
+    /// Before the database is opened: an immutable one keeps the size that it has then.
     init(path: String) {
+        // The journal lies beside the file itself, not beside a link to it.
+        let path = KernelTree().resolved(path) ?? path
         self.path = path
         facts = try? FileFacts.read(path)
         header = Self.header(of: path)
@@ -28,7 +30,8 @@ struct RecordStamp {
         header(of: path)?.dropFirst(19).first == 2
     }
 
-    private static func header(of path: String) -> [UInt8]? {
+    /// It differs after each commit, also within one tick of the file system's clock.
+    static func header(of path: String) -> [UInt8]? {
         try? ForeignFile.read(path, limit: 100).bytes
     }
 

@@ -230,6 +230,26 @@ import Testing
         let first = try #require(record.read())
         #expect(first.condition == .unsupported && first.quantities.isEmpty)
         #expect(record.read()?[.recordedCorrectedErrors] == Double(RasRecord.rowsALook + 10))
+
+        let halfway = Reader(writer.path)
+        _ = halfway.read()
+        try tree.tree.remove("ras.db")
+        try Writer(tree).run("INSERT INTO mc_event (id, err_count, err_type) VALUES (999999, 7, 'Corrected')")
+        #expect(halfway.read()?[.recordedCorrectedErrors] == 7, "what was counted is of another record")
+        // While it is open the new file cannot get its inode.
+        withExtendedLifetime(writer) {}
+    }
+
+    @Test func twoCommitsInOneTickOfTheClockAreBothSeen() throws {
+        let tree = try MemoryTree()
+        let writer = try Writer(tree)
+        let record = Reader(writer.path)
+        for due in [1.0, 2] {
+            try writer.event("Corrected", 1, "A")
+            try FileManager.default.setAttributes(
+                [.modificationDate: Date(timeIntervalSince1970: 1)], ofItemAtPath: writer.path)
+            #expect(record.read()?[.recordedCorrectedErrors] == due)
+        }
     }
 }
 
