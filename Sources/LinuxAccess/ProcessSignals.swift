@@ -11,11 +11,17 @@ package enum ProcessSignals {
     /// SIGTERM and SIGINT from now on, by number, instead of the end of this process. The stream never ends by itself.
     package static func terminations() -> AsyncStream<Int32> {
         AsyncStream { continuation in
+            // A queue of its own gets a thread also while all of the pool's are taken.
+            let queue = DispatchQueue(label: "forewarn.signals")
             let sources = [SIGTERM, SIGINT].map { number in
                 _ = signal(number, SIG_IGN)
-                let source = DispatchSource.makeSignalSource(signal: number)
+                let source = DispatchSource.makeSignalSource(signal: number, queue: queue)
                 source.setEventHandler { continuation.yield(number) }
+                // Another thread registers the source, later; until then the signal is ignored, and lost.
+                let registered = DispatchSemaphore(value: 0)
+                source.setRegistrationHandler { registered.signal() }
                 source.activate()
+                registered.wait()
                 return SignalSource(source)
             }
             continuation.onTermination = { _ in sources.forEach { $0.source.cancel() } }
