@@ -14,10 +14,10 @@ package enum ProcessSignals {
             // A queue of its own gets a thread also while all of the pool's are taken.
             let queue = DispatchQueue(label: "forewarn.signals")
             let sources = [SIGTERM, SIGINT].map { number in
-                _ = signal(number, SIG_IGN)
                 let source = DispatchSource.makeSignalSource(signal: number, queue: queue)
                 source.setEventHandler { continuation.yield(number) }
-                // Another thread registers the source, later; until then the signal is ignored, and lost.
+                // Another thread registers the source, later, and on Linux installs a handler then (libdispatch,
+                // event_epoll.c). Until then the signal ends the process; with the SIG_IGN that Darwin needs it is lost.
                 let registered = DispatchSemaphore(value: 0)
                 source.setRegistrationHandler { registered.signal() }
                 source.activate()

@@ -54,8 +54,10 @@ package struct SenseService: Sendable {
 
     /// Runs until SIGTERM or SIGINT; what hangs does not hold up the end.
     package func serve(farewell: Duration = .seconds(3)) async {
+        // Before the first child is started.
+        let terminations = ProcessSignals.terminations()
         let work = Task { await run() }
-        for await _ in ProcessSignals.terminations() { break }
+        for await _ in terminations { break }
         work.cancel()
         await Farewell.wait(farewell) { await work.value }
     }
