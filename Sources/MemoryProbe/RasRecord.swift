@@ -7,7 +7,7 @@ internal import ProbeRuntime
 ///
 /// Source: rasdaemon's ras-record.c (tables), ras-mc-ctl(8).
 struct RasRecord: Codable, Sendable {
-    /// Rows that one look takes from one table at most.
+    /// Rows that one attempt of a look takes from one table at most.
     static let rowsALook = 100_000
     static let labelLimit = 256
     /// Of one look, when a writer comes in between.
@@ -51,7 +51,7 @@ struct RasRecord: Codable, Sendable {
             if let old = seen.first ?? nil, old.device != facts.device || old.inode != facts.inode { forget() }
             // A writer that came in between is seen at the next look, because the facts are those of before.
             defer { (seen, seenHeader) = ([facts, log], header) }
-            last = try readOn() ? measurement() : nil
+            last = try readBetweenCommits() ? measurement() : nil
             return last ?? failed(.unsupported, "\(path) is long; it counts when it was read to its end.")
         } catch let error as RecordError {
             last = nil
@@ -87,7 +87,7 @@ struct RasRecord: Codable, Sendable {
     ]
 
     /// - Returns: whether everything was read.
-    private mutating func readOn() throws(RecordError) -> Bool {
+    private mutating func readBetweenCommits() throws(RecordError) -> Bool {
         var rows = RasRecord.rowsALook
         for _ in 0..<RasRecord.attempts {
             let database = try RecordDatabase.open(path)
@@ -97,7 +97,7 @@ struct RasRecord: Codable, Sendable {
             }
             let before = self
             do {
-                let isWhole = try readOn(database, rows: rows)
+                let isWhole = try readTables(database, rows: rows)
                 if database.wasUndisturbed {
                     if isWhole || rows == RasRecord.rowsALook { return isWhole }
                     continue
@@ -115,7 +115,7 @@ struct RasRecord: Codable, Sendable {
             message: "\(path) is in the middle of a write; if that lasts, see whether rasdaemon runs and what it logs.")
     }
 
-    private mutating func readOn(_ database: borrowing RecordDatabase, rows: Int) throws(RecordError) -> Bool {
+    private mutating func readTables(_ database: borrowing RecordDatabase, rows: Int) throws(RecordError) -> Bool {
         var present: Set<String> = []
         let names = RasRecord.known.map { "'\($0.name)'" }.joined(separator: ", ")
         try database.rows(
@@ -142,13 +142,13 @@ struct RasRecord: Codable, Sendable {
         }
         var isWhole = true
         for table in RasRecord.known where present.contains(table.name) {
-            if try readOn(table, in: database, rows: rows) == rows { isWhole = false }
+            if try readRows(of: table, in: database, rows: rows) == rows { isWhole = false }
         }
         return isWhole
     }
 
-    private mutating func readOn(
-        _ table: Table, in database: borrowing RecordDatabase, rows: Int
+    private mutating func readRows(
+        of table: Table, in database: borrowing RecordDatabase, rows: Int
     ) throws(RecordError) -> Int {
         var state = tables[table.name] ?? TableState()
         var count = 0
