@@ -13,6 +13,7 @@ HOLDERS = "--exclude='bmc-node-?.password' --exclude-dir=secrets"
 # Each with a word that it has if it is an answer at all.
 ANSWERS = {
     "journal": ("journalctl -o export", "MESSAGE="),
+    "status": ("forewarn status -o json", '"health"'),
     "explain": ("forewarn explain -o json", '"health"'),
     "report": ("forewarn report -o json", '"node"'),
     "config-summary": (
