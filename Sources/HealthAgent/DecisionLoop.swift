@@ -192,7 +192,11 @@ package actor DecisionLoop {
     var alarms: [String] {
         // Who cannot reach the cluster cannot tell the peer anything either: one sentence for one cause.
         var standing = troubles.filter { $0.key != "statement" || troubles["cluster"] == nil }
-        if damagedState != nil, troubles["observe-only"] != nil { standing["state-read"] = nil }
+        if let damagedState, troubles["observe-only"] != nil {
+            standing["state-read"] = nil
+            // What lies unread is not written either.
+            if !damagedState.isWrittenOver { standing["state"] = nil }
+        }
         return (decision?.alarms ?? []) + (sickness.map { [$0] } ?? [])
             + standing.sorted { $0.key < $1.key }.map(\.value)
     }

@@ -42,9 +42,10 @@ actor StateKeeper {
                 let isWrittenOver = [.damaged, .undecodable].contains(error.code)
                 let isForbidden =
                     error.underlying?.isPermissionDenied == true && FileManager.default.fileExists(atPath: error.path)
-                if isWrittenOver || isForbidden || error.code == .newerVersion {
+                if isWrittenOver || isForbidden || [.newerVersion, .foreign].contains(error.code) {
                     damage = StateDamage(
-                        reason: "\(error) What was moved, latched or held is not known", isWrittenOver: isWrittenOver)
+                        reason: "\(error)\(Self.advice(error)) What was moved, latched or held is not known",
+                        isWrittenOver: isWrittenOver)
                 }
             }
             return (AgentState(), unread(error))

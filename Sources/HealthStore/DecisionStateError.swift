@@ -22,6 +22,8 @@ package struct DecisionStateError: Error, Equatable, Sendable {
         package static let inUse = Code(rawValue: "in-use")
         /// It holds what the one who wants to save has never read.
         package static let unread = Code(rawValue: "unread")
+        /// What has its name is too long, a link, or no regular file. It may hold a whole state, and is left alone.
+        package static let foreign = Code(rawValue: "foreign")
         /// The disk or the permissions say no.
         package static let unavailable = Code(rawValue: "unavailable")
     }
@@ -36,6 +38,13 @@ package struct DecisionStateError: Error, Equatable, Sendable {
         self.path = path
         self.detail = detail
         self.underlying = underlying
+    }
+
+    /// For what `FixedFile` throws when the file is opened.
+    init(opening path: String, _ error: SystemCallError) {
+        // The errors of a file that is being made name it by another path.
+        let isForeign = error.subject == path && (error.isNoRegularFile || error.name == "EFBIG")
+        self.init(error.isWouldBlock ? .inUse : isForeign ? .foreign : .unavailable, path: path, underlying: error)
     }
 }
 
@@ -57,6 +66,10 @@ extension DecisionStateError: CustomStringConvertible {
             return
                 "\(file) holds something that this version does not understand, so it is written anew with the next change"
                 + " (\(detail))."
+        case .foreign:
+            return
+                "\(file) is not a regular file of \(2 * StateSlot.size) bytes: put the file back as it was, or move away"
+                + " what stands there to begin anew."
         case .tooLarge: return "\(file) has room for \(StateSlot.capacity) bytes, not for \(detail)."
         case .unread: return "\(file) can be read again, and is left as it is: run systemctl restart forewarnd."
         case .inUse: return "\(file) is held by another process: is a second agent running?"

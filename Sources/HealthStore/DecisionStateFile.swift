@@ -15,13 +15,13 @@ package actor DecisionStateFile {
 
     /// Opens or makes the file and reads it. Blocks for the time of that: call it at start.
     ///
-    /// - Throws: `.inUse` or `.unavailable`. A damaged file is opened: `load` says so, `save` writes it anew.
+    /// - Throws: `.inUse`, `.foreign`, `.unavailable`. A damaged file is opened: `load` says so, `save` writes it anew.
     package init(path: String) throws(DecisionStateError) {
         self.path = path
         do {
             slots = try StateSlots(path: path)
         } catch {
-            throw DecisionStateError(error.isWouldBlock ? .inUse : .unavailable, path: path, underlying: error)
+            throw DecisionStateError(opening: path, error)
         }
     }
 

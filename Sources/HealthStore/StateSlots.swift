@@ -21,10 +21,10 @@ struct StateSlots {
             try file.write(StateSlot(generation: 0, content: []).bytes, at: 0)
             try FileName.rename(fresh, to: path, durable: true)
         }
-        file = try FixedFile(path: path, size: 2 * StateSlot.size)
-        var slots: [StateSlot?] = []
-        for index in 0..<2 {
-            slots.append(StateSlot(bytes: try file.read(StateSlot.size, at: index * StateSlot.size)))
+        let file = try FixedFile(path: path, size: 2 * StateSlot.size)
+        self.file = file
+        let slots = try Self.slots { index throws(SystemCallError) in
+            try file.read(StateSlot.size, at: index * StateSlot.size)
         }
         newerVersion = slots.compactMap(\.self).map(\.version).filter { $0 > StateSlot.currentVersion }.max()
         let newestIndex = slots.indices.filter { slots[$0] != nil }.max {
@@ -36,6 +36,23 @@ struct StateSlots {
         if slots[target] == nil, let newest, newest.generation > 0, newest.version == StateSlot.currentVersion {
             try? write(newest.content)
         }
+    }
+
+    /// Both, and nil for one that is damaged. One with a sector that the disk cannot read is so too, if the other is valid.
+    ///
+    /// - Throws: the disk's error if no valid slot is left: what could not be read may be whole, and is not written over.
+    static func slots(read: (Int) throws(SystemCallError) -> [UInt8]) throws(SystemCallError) -> [StateSlot?] {
+        var slots: [StateSlot?] = [nil, nil]
+        var failure: SystemCallError?
+        for index in slots.indices {
+            do {
+                slots[index] = StateSlot(bytes: try read(index))
+            } catch {
+                failure = error
+            }
+        }
+        if let failure, slots == [nil, nil] { throw failure }
+        return slots
     }
 
     /// The whole file as it is, readable or not.

@@ -205,10 +205,16 @@ import Testing
         #expect(await AgentStage(store: store).loop.damagedState == nil)
     }
 
-    @Test func noReloadActsWhileAWholeStateLiesUnread() async throws {
+    @Test(arguments: ["newer", "too long", "link", "directory"])
+    func noReloadActsWhileAWholeStateLiesUnread(kind: String) async throws {
         let file = "\(directory.path)/state"
-        let slot = StateSlot(version: 2, generation: 9, content: [1]).bytes
-        try PrivateFile.replace(file, with: slot + [UInt8](repeating: 0, count: 131_072 - slot.count))
+        let slot = StateSlot(version: kind == "newer" ? 2 : 1, generation: 9, content: [1]).bytes
+        let bytes = slot + [UInt8](repeating: 0, count: (kind == "too long" ? 131_073 : 131_072) - slot.count)
+        switch kind {
+        case "link": try FileManager.default.createSymbolicLink(atPath: file, withDestinationPath: "elsewhere")
+        case "directory": try PrivateFile.makeDirectory(file)
+        default: try PrivateFile.replace(file, with: bytes)
+        }
         let stage = await AgentStage(store: try StateFileStore(path: file))
         await stage.loop.observeOnly(because: try #require(stage.loop.damagedState).reason)
         await stage.settle()
@@ -217,7 +223,8 @@ import Testing
         #expect(await serviceInTheHeat(stage) == "a")
         let status = await stage.loop.status()
         #expect(status.mode == "shadow")
-        #expect(status.alarms.contains { $0.hasSuffix("until systemctl restart forewarnd") }, "\(status.alarms)")
+        let alarms = status.alarms.filter { $0.contains("decision state") }
+        #expect(alarms.count == 1 && alarms[0].hasSuffix("until systemctl restart forewarnd"), "\(status.alarms)")
     }
 
     @Test func aStateThatCouldNotBeOpenedIsNotWrittenOver() async throws {

@@ -156,18 +156,31 @@ import Testing
     @Test func whatIsNotAStateFileIsLeftAlone() async throws {
         try directory.write([UInt8](repeating: 1, count: 131_073), to: "state")
         let large = #expect(throws: DecisionStateError.self) { try DecisionStateFile(path: path) }
-        #expect(large?.code == .unavailable)
+        #expect(large?.code == .foreign)
         unlink(path)
         try #require(symlink("/etc/passwd", path) == 0)
         let link = #expect(throws: DecisionStateError.self) { try DecisionStateFile(path: path) }
-        #expect(link?.code == .unavailable)
+        #expect(link?.code == .foreign)
         unlink(path)
         try #require(mkfifo(path, 0o600) == 0)
         let pipe = #expect(throws: DecisionStateError.self) { try DecisionStateFile(path: path) }
-        #expect(pipe?.code == .unavailable)
+        #expect(pipe?.code == .foreign)
         let absent = #expect(throws: DecisionStateError.self) { try DecisionStateFile(path: "/nonexistent/state") }
         #expect(absent?.code == .unavailable)
         #expect(absent?.description.contains("/nonexistent/state") == true)
+    }
+
+    @Test(arguments: 0..<2) func aSectorThatCannotBeReadCostsOneSlot(bad: Int) throws {
+        let slot = StateSlot(generation: 4, content: [1])
+        let failure = SystemCallError(operation: "read", subject: path, errno: EIO)
+        func slots(other: [UInt8]) throws -> [StateSlot?] {
+            try StateSlots.slots { index throws(SystemCallError) in
+                if index == bad { throw failure }
+                return other
+            }
+        }
+        #expect(try slots(other: slot.bytes) == (bad == 0 ? [nil, slot] : [slot, nil]))
+        #expect(throws: failure) { try slots(other: []) }
     }
 
     @Test func contentThatDoesNotFitIsRefusedAndLosesNothing() async throws {
