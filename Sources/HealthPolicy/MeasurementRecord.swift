@@ -86,6 +86,9 @@ struct MeasurementRecord: Sendable {
         return verdict
     }
 
+    /// A file system is no part that can go missing: Pacemaker unmounts those of the workload with every move.
+    var wasUnmountedWell: Bool { missed > 0 && component.kind == .fileSystem && tracks.tracks.isEmpty }
+
     func isOverdue(at now: MonotonicInstant, limit: Duration) -> Bool { seenAt.age(at: now) > limit }
 
     /// It was looked at and is as it was.

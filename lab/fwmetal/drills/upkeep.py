@@ -8,8 +8,13 @@ def maintenance(drill):
     """As docs/operations.md has it."""
     active, standby = drill.serve()
     drill.inject(f"{active.name} is drained")
-    active.run(f"forewarn drain {active.name} --reason firmware", 300)
+    active.run(f"forewarn drain {active.name} --reason firmware", 480)
     drill.served_by(standby)
+    # Two of them confirm what is missed.
+    for _ in range(2):
+        drill.passes(active, "system")
+    missed = [finding["id"] for finding in active.findings() if "/file-system/" in finding["id"]]
+    drill.check(not missed, f"what Pacemaker has unmounted counts against {active.name}: {missed}")
     active.run("systemctl disable --now pacemaker corosync", 300)
     secrets.nowhere_else(active)
     active.begin("systemctl poweroff")
