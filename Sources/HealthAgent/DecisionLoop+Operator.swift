@@ -293,8 +293,8 @@ extension DecisionLoop {
                 guard time.now() < deadline else {
                     await done(
                         order, troubles["cluster"] == nil ? .failed : .unknown,
-                        "Not finished within \(settings.decision.vacateDeadline.wholeMilliseconds / 1000) s: \(words); "
-                            + stays, emit)
+                        "Not finished within \(settings.decision.vacateDeadline.wholeMilliseconds / 1000) s "
+                            + "(cluster.vacate_deadline): \(words); \(stays)", emit)
                     return
                 }
             }

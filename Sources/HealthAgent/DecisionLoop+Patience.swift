@@ -39,8 +39,8 @@ extension DecisionLoop {
         guard let asked else { return "forewarnd is busy with another step" }
         return
             "forewarn-actuator was asked \(asked.what) and has not answered for "
-            + "\(asked.since.age(at: time.now()).wholeMilliseconds / 1000) s: it hangs, or Pacemaker behind it does. Look "
-            + "at systemctl status forewarn-actuator pacemaker"
+            + "\(asked.since.age(at: time.now()).wholeMilliseconds / 1000) s: it is slow or hangs, or Pacemaker "
+            + "behind it. Look at systemctl status forewarn-actuator pacemaker"
     }
 
     /// Says what is waited for until the caller's scope ends: started with `async let`, which cancels it there.

@@ -19,7 +19,8 @@ HEARTBEAT_SECONDS = 15
 # An emulated processor stalls for seconds, and Corosync's own 3 s would take that for a death.
 TOKEN_MS = 10000
 # One look at the cluster costs it two seconds: with one every second Pacemaker would get no turn.
-CLUSTER = {"watch_interval": '"10s"', "call_deadline": '"30s"'}
+# And Pacemaker has taken 160 s for one move of the service with its DRBD.
+CLUSTER = {"watch_interval": '"10s"', "call_deadline": '"30s"', "vacate_deadline": '"5m"'}
 SECTIONS = {"cluster": CLUSTER, "policy": POLICY, **SENSES}
 SHOWN = {f"{name}.{key}": value for name, keys in SECTIONS.items() for key, value in keys.items()}
 SHOWN["corosync token"] = f"{TOKEN_MS} ms"
