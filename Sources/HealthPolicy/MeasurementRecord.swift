@@ -86,8 +86,12 @@ struct MeasurementRecord: Sendable {
         return verdict
     }
 
-    /// A file system is no part that can go missing: Pacemaker unmounts those of the workload with every move.
-    var wasUnmountedWell: Bool { missed > 0 && component.kind == .fileSystem && tracks.tracks.isEmpty }
+    /// A file system is no part that can go missing: Pacemaker unmounts those of the workload with every move, and what
+    /// fills them goes along. Only a fault that was confirmed here stays.
+    var wasUnmountedWell: Bool {
+        missed > 0 && component.kind == .fileSystem
+            && !tracks.tracks.contains { ($0.confirmed || $0.lapsed) && $0.rule.family != KernelRules.spaceFamily }
+    }
 
     func isOverdue(at now: MonotonicInstant, limit: Duration) -> Bool { seenAt.age(at: now) > limit }
 

@@ -24,6 +24,16 @@ import Testing
         for _ in 1...5 { #expect(bench.pass().findings.isEmpty) }
     }
 
+    @Test(arguments: [0.0, 3.0]) func whatFillsOneGoesAlong(free: Double) {
+        var bench = withRoot()
+        var full = Self.fileSystem("/srv")
+        full.quantities = [Quantity(.spaceFree, free, .percent)]
+        bench.find(full)
+        #expect(bench.passes(6).health == .yellow)
+        bench.found["/srv"] = nil
+        #expect(bench.pass().findings.isEmpty)
+    }
+
     @Test func whatWasFoundOnOneStands() {
         var bench = withRoot()
         bench.find(Self.fileSystem("/srv/a"), Self.fileSystem("/srv/b", [.remountedReadOnly]))

@@ -2,6 +2,8 @@ internal import HealthModel
 
 /// What the kernel says of itself, of file systems and of drives that it uses.
 enum KernelRules {
+    static let spaceFamily = "file-system.space"
+
     static let rows: [MeasurementRule] = [
         ArrayRules.row(
             "file-system.read-only", .failing, [.fileSystem], .says(.remountedReadOnly), family: "file-system", rank: 3,
@@ -20,11 +22,11 @@ enum KernelRules {
         ArrayRules.row(
             // No part fails, and what fills it moves along with the workload.
             "file-system.full", .degraded, [.fileSystem], .any([.below(.spaceFree, 1), .below(.inodesFree, 1)]),
-            family: "file-system.space", rank: 2, advice: "Make room at once; writes are about to fail.",
+            family: spaceFamily, rank: 2, advice: "Make room at once; writes are about to fail.",
             source: "statfs(2): f_bavail, f_favail"),
         ArrayRules.row(
             "file-system.nearly-full", .degraded, [.fileSystem], .any([.below(.spaceFree, 5), .below(.inodesFree, 5)]),
-            family: "file-system.space", rank: 1, advice: "Make room on this file system.",
+            family: spaceFamily, rank: 1, advice: "Make room on this file system.",
             source: "mke2fs(8): 5 percent are kept for root"),
         ArrayRules.row(
             "kernel.hardware-error", .failing, [.kernel], .says(.kernelHardwareError), family: "kernel.hardware",
