@@ -8,6 +8,8 @@ package actor StateFileStore: AgentStateStore {
     private var file: DecisionStateFile?
     /// It could not be opened when it was to be read.
     private var isUnread = false
+    /// Something else had its name then. A person will put the state back, so nothing is made or saved there any more.
+    private var foreign: DecisionStateError?
 
     /// - Throws: `DecisionStateError` with `.inUse`: two daemons on one state would each spend the whole budget.
     package init(path: String) throws(DecisionStateError) {
@@ -21,9 +23,14 @@ package actor StateFileStore: AgentStateStore {
 
     package func load() async throws -> AgentState? {
         isUnread = true
-        let file = try opened()
-        isUnread = false
-        return try await file.load()
+        do {
+            let file = try opened()
+            isUnread = false
+            return try await file.load()
+        } catch let error as DecisionStateError where error.code == .foreign {
+            foreign = error
+            throw error
+        }
     }
 
     package func save(_ state: AgentState) async throws {
@@ -44,6 +51,7 @@ package actor StateFileStore: AgentStateStore {
 
     private func opened() throws -> DecisionStateFile {
         if let file { return file }
+        if let foreign { throw foreign }
         let fresh = try DecisionStateFile(path: path)
         file = fresh
         return fresh

@@ -7,18 +7,20 @@ package final class FixedFile: Sendable {
     /// In bytes.
     package let size: Int
     private let descriptor: Descriptor
+    /// Its file system was read-only when it was opened.
+    private let isReadOnly: Bool
+    /// O_NONBLOCK: a FIFO in the file's place must not hang the opener.
+    private static let flags = O_NOFOLLOW | O_NONBLOCK
 
     /// Opens the file, or makes it, filled with zeros. One that is too small, because its making was cut short, is
-    /// filled up; what is in it stays.
+    /// filled up; what is in it stays. On a read-only file system a whole one can be read, and each write fails with EROFS.
     ///
     /// - Throws: `SystemCallError`: EFBIG for a file that is larger than `size` (it is somebody else's), EAGAIN if another
     ///   process holds it, ENOSPC if there is no room for a new one (nothing is left behind).
     package init(path: String, size: Int) throws(SystemCallError) {
         self.path = path
         self.size = size
-        // O_NONBLOCK: a FIFO in the file's place must not hang the opener.
-        descriptor = try Descriptor.open(
-            path, flags: O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK, mode: 0o600, operation: "open")
+        (descriptor, isReadOnly) = try Self.open(path, size: size)
         let status = try descriptor.status(of: path)
         guard status.st_mode & S_IFMT == S_IFREG else {
             throw SystemCallError(operation: "use as a regular file", subject: path, errno: EINVAL)
@@ -33,6 +35,17 @@ package final class FixedFile: Sendable {
         } catch {
             if status.st_size == 0 { unlink(path) }
             throw error
+        }
+    }
+
+    private static func open(_ path: String, size: Int) throws(SystemCallError) -> (Descriptor, isReadOnly: Bool) {
+        do {
+            return (try Descriptor.open(path, flags: O_RDWR | O_CREAT | flags, mode: 0o600), false)
+        } catch {
+            guard error.errno == EROFS, let readable = try? Descriptor.open(path, flags: O_RDONLY | flags),
+                try readable.status(of: path).st_size >= size
+            else { throw error }
+            return (readable, true)
         }
     }
 
@@ -59,6 +72,9 @@ package final class FixedFile: Sendable {
     /// Writes in place and returns when the disk has it (fdatasync(2)).
     package func write(_ bytes: [UInt8], at offset: Int) throws(SystemCallError) {
         precondition(offset >= 0 && offset + bytes.count <= size, "a write beyond the fixed size")
+        // The file system may be writable again.
+        let descriptor = isReadOnly ? try Descriptor.open(path, flags: O_WRONLY | Self.flags) : descriptor
+        defer { withExtendedLifetime(descriptor) {} }
         var done = 0
         while done < bytes.count {
             done += try SystemCall.run("write to", path) {
