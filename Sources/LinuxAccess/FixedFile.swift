@@ -8,19 +8,19 @@ package final class FixedFile: Sendable {
     package let size: Int
     private let descriptor: Descriptor
     /// Its file system was read-only when it was opened.
-    private let isReadOnly: Bool
+    package let isReadOnly: Bool
     /// O_NONBLOCK: a FIFO in the file's place must not hang the opener.
     private static let flags = O_NOFOLLOW | O_NONBLOCK
 
     /// Opens the file, or makes it, filled with zeros. One that is too small, because its making was cut short, is
-    /// filled up; what is in it stays. On a read-only file system a whole one can be read, and each write fails with EROFS.
+    /// filled up; what is in it stays. On a read-only file system what is there can be read, and each write fails with EROFS.
     ///
     /// - Throws: `SystemCallError`: EFBIG for a file that is larger than `size` (it is somebody else's), EAGAIN if another
     ///   process holds it, ENOSPC if there is no room for a new one (nothing is left behind).
     package init(path: String, size: Int) throws(SystemCallError) {
         self.path = path
         self.size = size
-        (descriptor, isReadOnly) = try Self.open(path, size: size)
+        (descriptor, isReadOnly) = try Self.open(path)
         let status = try descriptor.status(of: path)
         guard status.st_mode & S_IFMT == S_IFREG else {
             throw SystemCallError(operation: "use as a regular file", subject: path, errno: EINVAL)
@@ -29,7 +29,7 @@ package final class FixedFile: Sendable {
             throw SystemCallError(operation: "use as a file of \(size) bytes", subject: path, errno: EFBIG)
         }
         try Self.lock(descriptor, path)
-        guard status.st_size < size else { return }
+        guard status.st_size < size, !isReadOnly else { return }
         do {
             try takeRoom(from: Int(status.st_size))
         } catch {
@@ -38,15 +38,25 @@ package final class FixedFile: Sendable {
         }
     }
 
-    private static func open(_ path: String, size: Int) throws(SystemCallError) -> (Descriptor, isReadOnly: Bool) {
+    private static func open(_ path: String) throws(SystemCallError) -> (Descriptor, isReadOnly: Bool) {
         do {
             return (try Descriptor.open(path, flags: O_RDWR | O_CREAT | flags, mode: 0o600), false)
         } catch {
-            guard error.errno == EROFS, let readable = try? Descriptor.open(path, flags: O_RDONLY | flags),
-                try readable.status(of: path).st_size >= size
-            else { throw error }
+            guard error.errno == EROFS, let readable = try? Descriptor.open(path, flags: O_RDONLY | flags) else {
+                throw error
+            }
             return (readable, true)
         }
+    }
+
+    /// The file system may be writable again. ESTALE for another file than the one that was read and locked, or a short one.
+    private func openedForWriting() throws(SystemCallError) -> Descriptor {
+        let writable = try Descriptor.open(path, flags: O_WRONLY | Self.flags)
+        let (found, held) = (try writable.status(of: path), try descriptor.status(of: path))
+        guard found.st_dev == held.st_dev, found.st_ino == held.st_ino, found.st_size == size else {
+            throw SystemCallError(operation: "write to", subject: path, errno: ESTALE)
+        }
+        return writable
     }
 
     /// A lock of flock(2) belongs to the open file, and a child between fork and exec shares it for a moment, as does
@@ -72,8 +82,7 @@ package final class FixedFile: Sendable {
     /// Writes in place and returns when the disk has it (fdatasync(2)).
     package func write(_ bytes: [UInt8], at offset: Int) throws(SystemCallError) {
         precondition(offset >= 0 && offset + bytes.count <= size, "a write beyond the fixed size")
-        // The file system may be writable again.
-        let descriptor = isReadOnly ? try Descriptor.open(path, flags: O_WRONLY | Self.flags) : descriptor
+        let descriptor = isReadOnly ? try openedForWriting() : descriptor
         defer { withExtendedLifetime(descriptor) {} }
         var done = 0
         while done < bytes.count {
