@@ -33,10 +33,4 @@ package protocol AgentStateStore: Sendable {
     /// nil if there is none yet.
     func load() async throws -> AgentState?
     func save(_ state: AgentState) async throws
-    /// Whether it was found on a read-only file system, so that an earlier life may have done what it could not save.
-    func wasFoundReadOnly() async -> Bool
-}
-
-extension AgentStateStore {
-    package func wasFoundReadOnly() async -> Bool { false }
 }

@@ -49,8 +49,6 @@ package actor StateFileStore: AgentStateStore {
         }
     }
 
-    package func wasFoundReadOnly() async -> Bool { await file?.isReadOnly == true }
-
     private func opened() throws -> DecisionStateFile {
         if let file { return file }
         if let foreign { throw foreign }

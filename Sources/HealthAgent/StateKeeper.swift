@@ -29,14 +29,13 @@ actor StateKeeper {
         self.store = store
     }
 
-    /// The state, an empty one if there is none, and a sentence if it could not be read or may be behind.
+    /// The state, an empty one if there is none, and a sentence if it could not be read.
     func load() async -> (AgentState, trouble: String?) {
         do {
             let state = try await store.load()
             saved = state
             damage = state?.loss.map { StateDamage(reason: $0, isWrittenOver: true) }
-            isUnread = await store.wasFoundReadOnly()
-            return (state ?? AgentState(), isUnread ? Self.behind : nil)
+            return (state ?? AgentState(), nil)
         } catch {
             isUnread = true
             if let error = error as? DecisionStateError {
@@ -66,10 +65,6 @@ actor StateKeeper {
             return unwritten(error)
         }
     }
-
-    private static let behind =
-        "The decision state was read-only when this agent started and may lack what was done last, so at most one "
-        + "evacuation is made until the next boot: make its file system writable again, and restart forewarnd"
 
     private func unread(_ error: any Error) -> String {
         "The decision state could not be read when this agent started, so at most one evacuation is made until the next "

@@ -13,9 +13,6 @@ package actor DecisionStateFile {
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
-    /// Its file system was so when it was opened.
-    package var isReadOnly: Bool { slots.isReadOnly }
-
     /// Opens or makes the file and reads it. Blocks for the time of that: call it at start.
     ///
     /// - Throws: `.inUse`, `.foreign`, `.unavailable`. A damaged file is opened: `load` says so, `save` writes it anew.

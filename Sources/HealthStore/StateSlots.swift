@@ -11,7 +11,6 @@ struct StateSlots {
     private(set) var newerVersion: UInt32?
     /// Where the next save goes: 0 or 1.
     private var target = 0
-    var isReadOnly: Bool { file.isReadOnly }
 
     /// Opens the file, or makes it with one valid slot that holds nothing. It gets its name only when it is whole, so
     /// that a file in which neither slot is valid is always a damaged one, never a new one.

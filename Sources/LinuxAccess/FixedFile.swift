@@ -7,20 +7,18 @@ package final class FixedFile: Sendable {
     /// In bytes.
     package let size: Int
     private let descriptor: Descriptor
-    /// Its file system was read-only when it was opened.
-    package let isReadOnly: Bool
-    /// O_NONBLOCK: a FIFO in the file's place must not hang the opener.
-    private static let flags = O_NOFOLLOW | O_NONBLOCK
 
     /// Opens the file, or makes it, filled with zeros. One that is too small, because its making was cut short, is
-    /// filled up; what is in it stays. On a read-only file system what is there can be read, and each write fails with EROFS.
+    /// filled up; what is in it stays.
     ///
     /// - Throws: `SystemCallError`: EFBIG for a file that is larger than `size` (it is somebody else's), EAGAIN if another
     ///   process holds it, ENOSPC if there is no room for a new one (nothing is left behind).
     package init(path: String, size: Int) throws(SystemCallError) {
         self.path = path
         self.size = size
-        (descriptor, isReadOnly) = try Self.open(path)
+        // O_NONBLOCK: a FIFO in the file's place must not hang the opener.
+        descriptor = try Descriptor.open(
+            path, flags: O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK, mode: 0o600, operation: "open")
         let status = try descriptor.status(of: path)
         guard status.st_mode & S_IFMT == S_IFREG else {
             throw SystemCallError(operation: "use as a regular file", subject: path, errno: EINVAL)
@@ -29,34 +27,13 @@ package final class FixedFile: Sendable {
             throw SystemCallError(operation: "use as a file of \(size) bytes", subject: path, errno: EFBIG)
         }
         try Self.lock(descriptor, path)
-        guard status.st_size < size, !isReadOnly else { return }
+        guard status.st_size < size else { return }
         do {
             try takeRoom(from: Int(status.st_size))
         } catch {
             if status.st_size == 0 { unlink(path) }
             throw error
         }
-    }
-
-    private static func open(_ path: String) throws(SystemCallError) -> (Descriptor, isReadOnly: Bool) {
-        do {
-            return (try Descriptor.open(path, flags: O_RDWR | O_CREAT | flags, mode: 0o600), false)
-        } catch {
-            guard error.errno == EROFS, let readable = try? Descriptor.open(path, flags: O_RDONLY | flags) else {
-                throw error
-            }
-            return (readable, true)
-        }
-    }
-
-    /// The file system may be writable again. ESTALE for another file than the one that was read and locked, or a short one.
-    private func openedForWriting() throws(SystemCallError) -> Descriptor {
-        let writable = try Descriptor.open(path, flags: O_WRONLY | Self.flags)
-        let (found, held) = (try writable.status(of: path), try descriptor.status(of: path))
-        guard found.st_dev == held.st_dev, found.st_ino == held.st_ino, found.st_size == size else {
-            throw SystemCallError(operation: "write to", subject: path, errno: ESTALE)
-        }
-        return writable
     }
 
     /// A lock of flock(2) belongs to the open file, and a child between fork and exec shares it for a moment, as does
@@ -82,8 +59,6 @@ package final class FixedFile: Sendable {
     /// Writes in place and returns when the disk has it (fdatasync(2)).
     package func write(_ bytes: [UInt8], at offset: Int) throws(SystemCallError) {
         precondition(offset >= 0 && offset + bytes.count <= size, "a write beyond the fixed size")
-        let descriptor = isReadOnly ? try openedForWriting() : descriptor
-        defer { withExtendedLifetime(descriptor) {} }
         var done = 0
         while done < bytes.count {
             done += try SystemCall.run("write to", path) {
