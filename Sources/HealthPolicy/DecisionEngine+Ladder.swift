@@ -139,15 +139,7 @@ extension DecisionEngine {
     }
 
     /// What stands in the CIB is the copy of a latch that survives the loss of our own state: only a person lifts it.
-    /// A value that is no number may be one that was damaged.
-    func isMarked(_ local: NodeView) -> Bool {
-        guard state.mayLiftMark != true else { return false }
-        return switch local.permanentHealth {
-        case .integer(let value): value <= RungValue.permanentDangerous
-        case .malformed: true
-        case .absent: false
-        }
-    }
+    func isMarked(_ local: NodeView) -> Bool { local.carriesMark && state.mayLiftMark != true }
 
     /// The value stands: the permanent one must match, and a standby of our own must not outlive its cause.
     private mutating func settleMild(
@@ -217,6 +209,17 @@ extension DecisionEngine {
         case .requestPowerOff: "request"
         case .withdrawPowerOffRequest: "withdraw-request"
         case .fencePeer(let node, _, _): "fence \(node)"
+        }
+    }
+}
+
+extension NodeView {
+    /// The nodes section has the mark of a dangerous finding. A value that is no number may be one that was damaged.
+    var carriesMark: Bool {
+        switch permanentHealth {
+        case .integer(let value): value <= RungValue.permanentDangerous
+        case .malformed: true
+        case .absent: false
         }
     }
 }

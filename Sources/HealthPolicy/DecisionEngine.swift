@@ -240,6 +240,10 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         let isFailing = LadderChoice.wanted(by: input.assessment)?.rung.isEvacuation
         // A person's clear is no answer to what stood all the same, or came after it.
         if isFailing == true { state.mayRecover = nil }
+        // The permission is for the mark that the person saw. Kept any longer, it would lift a later one after a restart
+        // that has lost the latch.
+        if input.assessment.corruptsData { state.mayLiftMark = nil }
+        if case .view(let view) = input.cluster, view.local?.carriesMark == false { state.mayLiftMark = nil }
         if isFailing == false, input.assessment.complete {
             wellSince = wellSince ?? input.now
         } else {

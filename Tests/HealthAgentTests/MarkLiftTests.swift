@@ -75,4 +75,34 @@ import Testing
         #expect(stage.cluster.takeVerbs().contains("permanent -60000"))
         #expect(await stage.store.saved?.decision.mayLiftMark == nil)
     }
+
+    /// Otherwise it waits on the disk for a later mark, and lifts that one if its latch could not be saved.
+    @Test func aClearOfANodeWithoutAMarkLeavesNoPermissionBehind() async {
+        let stage = await AgentStage()
+        await stage.settle()
+        await clear(stage)
+        await stage.pass(.seconds(15))
+        #expect(await stage.store.saved?.decision.mayLiftMark == nil)
+        _ = stage.cluster.takeVerbs()
+        stage.cluster.change { $0.permanent["a"] = .integer(RungValue.permanentDangerous) }
+        await stage.pass(.seconds(15))
+        #expect(!stage.cluster.takeVerbs().contains("permanent -500"))
+        #expect(await stage.loop.status().alarms.contains { $0.contains("forewarn clear a") })
+    }
+
+    /// The old mark still stands, so none is written for the new finding.
+    @Test func aDangerousFindingBeforeTheMarkIsLiftedTakesThePermissionAway() async {
+        let stage = await marked()
+        stage.cluster.change { $0.outcome = .failed }
+        await clear(stage)
+        await stage.pass(.seconds(5))
+        #expect(await stage.store.saved?.decision.mayLiftMark == true)
+        stage.cluster.change {
+            $0.transient["a"] = .integer(RungValue.evacuate)
+            $0.service = "b"
+        }
+        stage.judge.say(.red, [Judge.heat(.corruptsData)])
+        await stage.pass(.seconds(15))
+        #expect(await stage.store.saved?.decision.mayLiftMark == nil)
+    }
 }
