@@ -102,7 +102,7 @@ extension Assessor {
         sense.updateAll { record in
             if record.seenAt < instant { record.wasMissed(at: instant) }
         }
-        if sense.records.contains(where: \.wasUnmountedWell) { sense.forget(where: \.wasUnmountedWell) }
+        if sense.records.contains(where: \.wasUnmountedWithoutFault) { sense.forget(where: \.wasUnmountedWithoutFault) }
     }
 
     private func receivedUses(

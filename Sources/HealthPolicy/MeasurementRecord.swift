@@ -88,7 +88,7 @@ struct MeasurementRecord: Sendable {
 
     /// A file system is no part that can go missing: Pacemaker unmounts those of the workload with every move, and what
     /// fills them goes along. Only a fault that was confirmed here stays.
-    var wasUnmountedWell: Bool {
+    var wasUnmountedWithoutFault: Bool {
         missed > 0 && component.kind == .fileSystem
             && !tracks.tracks.contains { ($0.confirmed || $0.lapsed) && $0.rule.family != KernelRules.spaceFamily }
     }

@@ -46,6 +46,18 @@ import Testing
         #expect(after.findings.allSatisfy { $0.component.name == "/srv/b" })
     }
 
+    /// No later reading can confirm it or take it back.
+    @Test func aSuspicionGoesAlong() {
+        var bench = withRoot()
+        bench.find(Self.fileSystem("/srv"))
+        bench.pass()
+        bench.find(Self.fileSystem("/srv", [.madeReadOnly]))
+        let suspected = bench.pass()
+        #expect(!suspected.findings.isEmpty && suspected.confirmedRules.isEmpty)
+        bench.found["/srv"] = nil
+        #expect(bench.pass().findings.isEmpty)
+    }
+
     @Test func oneThatIsMountedAgainIsJudgedAgain() {
         var bench = withRoot()
         bench.find(Self.fileSystem("/srv"))
