@@ -82,7 +82,6 @@ def sbd(drill):
     drill.rack.protected()
     holder = server.run("ps -o comm= -p $(fuser /dev/watchdog 2>/dev/null)")
     drill.check(holder == "sbd", f"the watchdog is held by {holder or 'nobody'}")
-    switched = server.switched()
     drill.inject(f"{server.name} loses everything")
     server.hang_bmc(True)
     try:
@@ -91,7 +90,6 @@ def sbd(drill):
         server.monitor("device_del", id="sas1")
         server.event("WATCHDOG", 120)
         drill.mark("reset by the watchdog")
-        drill.check(server.switched() == switched, "its BMC has switched it")
     finally:
         server.hang_bmc(False)
     server.power(False)

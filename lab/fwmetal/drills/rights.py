@@ -12,6 +12,11 @@ RIGHTS = {
     "forewarn-probe@host": ("forewarn-host", set(), 0),
     "forewarn-probe@extensions": ("forewarn-extensions", set(), 0),
 }
+# What each listens on; the probes on nothing.
+SOCKETS = {
+    "forewarnd": {"/run/forewarn/probe.sock", "/run/forewarn/api.sock"},
+    "forewarn-actuator": {"/run/forewarn-actuator/actuator.sock"},
+}
 # Its service starts only if there is one.
 EXTENSION = "/etc/forewarn/probes.d/nothing"
 NO_READINGS = """#!/bin/sh\necho '{"schema":"forewarn.probe/1","readings":[]}'\n"""
@@ -42,6 +47,12 @@ def facts(server, service):
     pid = server.unit(service, "MainPID")
     lines = server.run(f"cat /proc/{pid}/{{status,smaps_rollup}}").splitlines()
     return {key: value.split() for key, _, value in (line.partition(":") for line in lines)}
+
+
+def listens_on(server, pid):
+    """Where it waits for anybody, in its own network namespace. ss(8) has * for a socket without a name."""
+    lines = server.run(f"nsenter -t {pid} -n ss -Hlxtunp").splitlines()
+    return {line.split()[4] for line in lines if f"pid={pid}," in line} - {"*"}
 
 
 def in_place_of(server, service, script):
@@ -80,6 +91,8 @@ def privileges(drill):
         sets = {int(found[key][0], 16) for key in ("CapEff", "CapPrm", "CapBnd", "CapAmb")}
         drill.check(sets == {capabilities}, f"{service} has the capabilities {[hex(bits) for bits in sets]}")
         drill.check((found["NoNewPrivs"], found["Seccomp"]) == (["1"], ["2"]), f"{service} has no filter")
+        sockets = listens_on(server, found["Pid"][0])
+        drill.check(sockets == SOCKETS.get(service, set()), f"{service} listens on {sorted(sockets)}")
         may, due = allowed(server, service, tries), {what for what, row in tries.items() if service in row[1]}
         drill.check(may == due, f"{service} may {sorted(may)}, and is to {sorted(due)}")
         pss, dirty = pss + int(found["Pss"][0]) / 1024, dirty + int(found["Private_Dirty"][0]) / 1024
