@@ -33,8 +33,9 @@ package final class OwnMachineGuard: PowerTransport {
             throw PowerError(.ownMachine, device: device, detail: "GUID \(identity.pin)")
         } catch {
             if error.code == .ownMachine { throw error }
-            // An answer may get lost, or the BMC be busy for a moment: asked again in a new session.
-            let isSilent = [.timeout, .busy, .interrupted].contains(error.code)
+            // An answer may get lost, or the BMC be busy for a moment: asked again in a new session. "Busy" as a completion
+            // code to these questions comes as `bmcError`, because they are sent raw.
+            let isSilent = [.timeout, .busy, .bmcError, .interrupted].contains(error.code)
             guard isSilent, attempts < Self.patience else {
                 isOver = true
                 return session

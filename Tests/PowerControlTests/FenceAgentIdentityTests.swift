@@ -72,19 +72,46 @@ import Testing
             ("off", other, "node-b", true), ("status", own, "node-b", true), ("off", own, host + ".west", false),
         ] {
             try await WireBMC.with { bmc in
-                let script = """
-                    mount -t tmpfs none /sys/class && mkdir -p /sys/class/dmi/id || exit 90
-                    echo "$0" >/sys/class/dmi/id/product_uuid
-                    exec "$@"
-                    """
-                let result = try await AgentProcess.run(
-                    "unshare", ["-rm", "sh", "-c", script, uuid, AgentProcess.agent],
-                    input: "ip=\(bmc.address)\nusername=fence\npassword=fencepass\nplug=\(plug)\naction=\(action)\n")
+                let result = try await run(on: uuid, bmc, action, plug: plug)
                 #expect(result.code == (isDone ? 0 : 1), "\(action) \(plug): \(result.errors)")
                 #expect(bmc.isOn == !(isDone && action == "off"))
                 if !isDone { #expect(result.output.isEmpty && result.errors.contains("this machine")) }
                 #expect(bmc.openSessions == 0)
             }
         }
+    }
+
+    /// Busy, timeout, initialisation in progress (IPMI 2.0, table 5-2).
+    @Test(
+        .enabled(if: Namespaces.areAvailable, "no user namespaces here (unshare(1))"),
+        arguments: [0xC0, 0xC3, 0xD2] as [UInt8])
+    func oneAnswerOfABusyBMCDoesNotOpenTheWay(code: UInt8) async throws {
+        let own = "01020304-0506-0708-090a-0b0c0d0e0f10"
+        var script = WireBMC.Script()
+        script.guidAnswers = [code]
+        try await WireBMC.with(script) { bmc in
+            let result = try await run(on: own, bmc, "off", plug: "node-b")
+            #expect(result.code == 1 && result.errors.contains("this machine"), "\(result.errors)")
+            #expect(bmc.isOn && bmc.openSessions == 0)
+        }
+        script.guidAnswers = .init(repeating: code, count: 100)
+        try await WireBMC.with(script) { bmc in
+            let result = try await run(on: "f" + own.dropFirst(), bmc, "off", plug: "node-b")
+            #expect(result.code == 0 && !bmc.isOn, "who never tells is fenced all the same: \(result.errors)")
+        }
+    }
+
+    /// The agent on a machine whose firmware has this UUID.
+    private func run(
+        on uuid: String, _ bmc: WireBMC, _ action: String, plug: String
+    ) async throws -> AgentProcess.Result {
+        let script = """
+            mount -t tmpfs none /sys/class && mkdir -p /sys/class/dmi/id || exit 90
+            echo "$0" >/sys/class/dmi/id/product_uuid
+            exec "$@"
+            """
+        return try await AgentProcess.run(
+            "unshare", ["-rm", "sh", "-c", script, uuid, AgentProcess.agent],
+            input: "ip=\(bmc.address)\nusername=fence\npassword=fencepass\nplug=\(plug)\naction=\(action)\n")
     }
 }

@@ -132,6 +132,8 @@ extension WireBMC.State {
         case WireBMC.Request(function: 6, command: 0x01):
             return [0, 32, 1, isStarting ? 0x82 : 2, 5, 2, 0x9F, 0xA2, 0x02, 0, 0, 1, 0, 0, 0, 0]
         case WireBMC.Request(function: 6, command: 0x37) where isStarting: return [UInt8](repeating: 0, count: 17)
+        case WireBMC.Request(function: 6, command: 0x37) where !script.guidAnswers.isEmpty:
+            return [script.guidAnswers.removeFirst()]
         case WireBMC.Request(function: 6, command: 0x37): return script.guid.map { [0] + $0 } ?? [0xC1]
         default: return [0xC1]
         }

@@ -13,6 +13,8 @@ final class WireBMC: Sendable {
         var key: [UInt8]?
         /// What Get System GUID gives; nil: the command is not known.
         var guid: [UInt8]? = Array(1...16)
+        /// Completion codes in answer to Get System GUID, one each, before it is answered.
+        var guidAnswers: [UInt8] = []
         /// Sessions in which it has just restarted: it says so, its GUID is zeros, and the power reads off.
         var startingSessions: UInt32 = 0
         /// Completion codes in answer to the first question of a session, one each, before it is answered.
