@@ -58,13 +58,19 @@ import Testing
         #expect(!stage.cluster.takeVerbs().contains("permanent -500"))
     }
 
-    /// A new dangerous finding writes a new mark; that one is not lifted by the old permission, even if its write failed.
-    @Test func aNewMarkTakesThePermissionAway() async {
+    /// The write that lifts the mark fails, so the permission stands.
+    private func clearedAndStillMarked() async -> AgentStage {
         let stage = await marked()
         stage.cluster.change { $0.outcome = .failed }
         await clear(stage)
         await stage.pass(.seconds(5))
         #expect(await stage.store.saved?.decision.mayLiftMark == true)
+        return stage
+    }
+
+    /// A new dangerous finding writes a new mark; that one is not lifted by the old permission, even if its write failed.
+    @Test func aNewMarkTakesThePermissionAway() async {
+        let stage = await clearedAndStillMarked()
         stage.cluster.change {
             $0.permanent["a"] = .integer(RungValue.permanentAtRest)
             $0.transient["a"] = .integer(RungValue.evacuate)
@@ -92,11 +98,7 @@ import Testing
 
     /// The old mark still stands, so none is written for the new finding.
     @Test func aDangerousFindingBeforeTheMarkIsLiftedTakesThePermissionAway() async {
-        let stage = await marked()
-        stage.cluster.change { $0.outcome = .failed }
-        await clear(stage)
-        await stage.pass(.seconds(5))
-        #expect(await stage.store.saved?.decision.mayLiftMark == true)
+        let stage = await clearedAndStillMarked()
         stage.cluster.change {
             $0.transient["a"] = .integer(RungValue.evacuate)
             $0.service = "b"
