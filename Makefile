@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 # What is built needs the packages that are installed before it.
 .NOTPARALLEL:
-.PHONY: help packages build programs deb test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest throughput simulate latency footprint fuzz model oracle \
+.PHONY: help packages build programs deb check test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest throughput simulate latency footprint fuzz model oracle \
 	lint format clean
 
 TEST_BUILD := .build-test
@@ -23,6 +23,8 @@ COMPUTING := ^(AgentConfiguration|Architecture|Assessing|DriveData|HealthModel|H
 TEST_FLAGS := -c release -Xswiftc -enable-testing -debug-info-format none --scratch-path $(TEST_BUILD)
 # Each run takes a few minutes; one that hangs is ended, and says where.
 RUN_TESTS := lab/swift-test 1200 --skip-build $(TEST_FLAGS)
+CHECK_FLAGS := -debug-info-format none --scratch-path .build-check
+RUN_CHECKS := FOREWARN_TARGETS='$(TARGETS)' lab/swift-test 1200 --skip-build $(CHECK_FLAGS) $(FEW_AT_A_TIME)
 # No path of the machine that builds ends up in a program, so that two builds are the same bytes; and what the linker can do
 # against a program that is made to write where it should not. Equal functions are one: every page of code counts as memory.
 # The static runtime has every symbol exported, 6 MB of names that nothing looks up.
@@ -61,6 +63,16 @@ deb: ## Debian packages into deb/ (as root: installs what that needs)
 	@echo "== lintian"
 	lintian --fail-on error,warning deb/*.deb
 	@ls -l deb/*.deb
+
+check: packages ## debug build, unit tests and scenarios, no lab; FILTER=regex picks tests, TARGETS=ATests,BTests what is built
+	FOREWARN_TARGETS='$(TARGETS)' swift build --build-tests $(CHECK_FLAGS)
+ifdef FILTER
+	$(RUN_CHECKS) --filter '$(value FILTER)'
+else
+	$(RUN_CHECKS) --filter '$(COMPUTING)'
+	$(RUN_CHECKS) --skip '$(COMPUTING)|^(Simulation|Scenario)Tests'
+	$(RUN_CHECKS) --filter '^ScenarioTests'
+endif
 
 test: packages ## everything that must hold: tests, lint, each drill once without numbers
 	@echo "== build with tests ($(TEST_BUILD))"
@@ -152,4 +164,4 @@ format: ## format the Swift sources
 
 clean: ## remove the lab and everything that was built
 	lab/lab down
-	rm -rf .build .build-deb .build-fuzz $(TEST_BUILD) lab/run lab/run-? lab/run-metal lab/report.json
+	rm -rf .build .build-check .build-deb .build-fuzz $(TEST_BUILD) lab/run lab/run-? lab/run-metal lab/report.json

@@ -267,6 +267,21 @@ for target in package.targets where target.type == .test {
     target.swiftSettings = strict + [.unsafeFlags(["-Onone"])]
 }
 
+// `make check TARGETS=...` only: the named targets and what they depend on, so that an edit rebuilds nothing else.
+if let names: String = Context.environment["FOREWARN_TARGETS"], !names.isEmpty {
+    var wanted: Set<String> = []
+    var pending: [String] = names.split(separator: ",").map(String.init)
+    while let name: String = pending.popLast() {
+        guard wanted.insert(name).inserted else { continue }
+        for case .byNameItem(let dependency, _) in package.targets.first(where: { $0.name == name })?.dependencies ?? []
+        {
+            pending.append(dependency)
+        }
+    }
+    package.targets.removeAll { !wanted.contains($0.name) }
+    package.products.removeAll { !wanted.contains($0.name) }
+}
+
 // `make fuzz` only (lab/fuzz): the fuzzers and what they need, so that no ordinary build knows of them.
 if Context.environment["FOREWARN_FUZZ"] != nil {
     let decoders = [
