@@ -27,6 +27,12 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var revision: String?
     /// How long it took to read, where that was long (`ClusterView.slow`); nil else.
     package var readIn: Duration?
+    /// The virtual machines among the resources; nil for none.
+    package var guests: [GuestView]?
+    /// Bundles that `node-health-base` lets the scheduler place inside a container, which can crash it; nil for none.
+    package var unguardedBundles: [String]?
+    /// The `fencing-*` options that are set. Since Pacemaker 3.0.2 each overrides its `stonith-*` name. nil for none.
+    package var renamedFencingOptions: [String]?
 
     package init(
         observedAt: MonotonicInstant, localNode: String, dc: String?, quorate: Bool, maintenanceMode: Bool,

@@ -9,6 +9,8 @@ package struct ConstraintView: Codable, Hashable, Sendable {
         case stickiness
         /// A colocation of -INFINITY: not on the node of `other`.
         case apart
+        /// A colocation of INFINITY: only on the node of `other`.
+        case together
     }
 
     package var kind: Kind

@@ -34,6 +34,10 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var consolidates: Bool?
     /// What both share is about to stop this node, so that it is not the one to stay. nil is no; said only with `consolidates`.
     package var ends: Bool?
+    /// The causes in `environment` that are critical on this node: the inlet temperature, or a nearly empty UPS. nil for none.
+    package var critical: [String]?
+    /// The shared causes that this node has good readings for; nil for none.
+    package var unaffected: [String]?
     /// Only an extension or a demoted rule says that its mains are lost. nil is no; said only with `consolidates`.
     package var mainsUnsure: Bool?
     /// Nodes that this one could not switch off if they died now, by its own newest tests; nil for none that is known.

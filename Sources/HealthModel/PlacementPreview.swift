@@ -6,6 +6,8 @@ package struct PlacementPreview: Codable, Equatable, Sendable {
     package var after: [Placement]
     /// Resources that are stopped and started where they are; nil for none.
     package var restarts: [String]?
+    /// Resources that move by live migration; nil for none.
+    package var migrations: [String]?
 
     package init(
         request: PreviewRequest, observedAt: MonotonicInstant, before: [Placement], after: [Placement],

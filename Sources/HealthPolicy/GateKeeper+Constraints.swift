@@ -17,7 +17,7 @@ extension GateKeeper {
                 return "\(constraint.id) has stickiness INFINITY, so that no health moves it; standby would"
             case .apart:
                 return "\(constraint.id) keeps it apart from \(constraint.other ?? "another resource")"
-            case .ban, .prefer: continue
+            case .ban, .prefer, .together: continue
             }
         }
         return nil
