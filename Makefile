@@ -153,10 +153,11 @@ model: ## the pair's protocol checked exhaustively with SPIN, and each protectio
 oracle: packages ## the placement matrix asked of crm_simulate anew, written to docs/placement.md
 	FOREWARN_WRITE_PLACEMENT=1 swift test $(TEST_FLAGS) --filter OracleTests
 
-lint: ## formatting and style, without changing anything
+lint: packages ## formatting and style, without changing anything
 	@echo "== lint"
 	swift format lint --strict --recursive Package.swift Sources Tests
 	lab/lint
+	lab/lint-scripts
 	lab/unit-scores
 
 format: ## format the Swift sources
