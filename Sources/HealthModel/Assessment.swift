@@ -13,6 +13,8 @@ package struct Assessment: Codable, Equatable, Sendable {
     package var replicas: [ReplicaState]
     /// What is known of the links that carry replication.
     package var replicationLinks: [ReplicationLink]
+    /// The shared causes ("heat", "mains") that this node has a current reading for; nil for none.
+    package var monitoredEnvironment: [String]?
 
     package init(
         assessedAt: MonotonicInstant, health: NodeHealth, score: HealthScore?, findings: [Finding],

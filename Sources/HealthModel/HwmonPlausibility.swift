@@ -95,7 +95,7 @@ package struct HwmonPlausibility: Equatable, Sendable {
         case .fan:
             // Without a minimum nobody expects a fan there. One that is expected and stands is a fault.
             return value == 0 && (feature.values["min"] ?? 0) <= 0
-        case .voltage: return isBoardChip && value == 0
+        case .voltage: return isBoardChip && (value == 0 || feature.isAtFullScale(value))
         default: return false
         }
     }
@@ -148,6 +148,17 @@ package struct HwmonPlausibility: Equatable, Sendable {
 }
 
 extension HwmonFeature {
+    /// An open pin reads 255 steps of 8, 10.9, 12 or 16 mV. A rail that somebody monitors has a minimum.
+    fileprivate func isAtFullScale(_ volts: Double) -> Bool {
+        guard values["min"] ?? 0 == 0, let maximum = values["max"], maximum > 0, volts >= maximum else { return false }
+        return [2.04, 2.78, 3.06, 4.08].contains { abs(volts - $0) < 0.005 }
+    }
+
+    /// Nuvoton chips power up with a range of 0 to 1.744 V on their first input, whatever is wired to it.
+    private var hasPowerOnRange: Bool {
+        HwmonPlausibility.isBoardChip(chip) && values["min"] == 0 && abs((values["max"] ?? 0) - 1.744) < 0.005
+    }
+
     fileprivate func isSet(_ flag: String) -> Bool { (values[flag] ?? 0) >= 1 }
 
     /// The chip gives no limit of any kind, not even an unbelievable one.
@@ -173,6 +184,7 @@ extension HwmonFeature {
             if isUpper { return limit > 0 && limit < 127 ? limit : nil }
             return limit > -100 && limit < 60 && limit != 0 ? limit : nil
         case .fan: return limit > 0 && limit < 60_000 ? limit : nil
+        case .voltage where name == "max" && hasPowerOnRange: return nil
         // 0 is what nobody set, and no limit that a rail could break.
         case .voltage, .current, .power, .humidity: return limit == 0 || (isUpper && limit < 0) ? nil : limit
         case .intrusion: return nil

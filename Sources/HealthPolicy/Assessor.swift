@@ -25,6 +25,7 @@ package struct Assessor: Sendable {
     /// When a report of one extension too many was turned away last.
     var turnedAway: MonotonicInstant?
     var sensors: [SensorKey: SensorRecord] = [:]
+    var fittedFans: FittedFans = FittedFans()
     /// By probe: how many sensors it has read, kept across a restart. Fewer are accepted by `clear`.
     var sensorCounts: [String: Int] = [:]
     /// By probe: how many of those it has not read since the start, from its first full pass on.

@@ -14,10 +14,36 @@ extension Assessor {
         let complete = isComplete(fresh)
         let health = health(of: judged, complete: complete, at: now)
         let findings = judged.map { $0.word(at: now) }
-        return Assessment(
+        var assessment = Assessment(
             assessedAt: now, health: health, score: health == .unknown ? nil : ScoreTable.score(of: findings),
             findings: findings, senses: senseStatuses(at: now, fresh: fresh), complete: complete,
             replicas: replicas(fresh: fresh, at: now), replicationLinks: replicationLinks(fresh: fresh, findings))
+        let monitored = SharedCause.allCases.filter { monitors($0, fresh: fresh, at: now) }
+        if !monitored.isEmpty { assessment.monitoredEnvironment = monitored.map(\.rawValue) }
+        return assessment
+    }
+
+    /// Whether a current reading would show this cause if it affected the node.
+    private func monitors(_ cause: SharedCause, fresh: Set<String>, at now: MonotonicInstant) -> Bool {
+        switch cause {
+        case .heat:
+            return sensors.indices.contains { index in
+                guard sensors.values[index].subject == .inletTemperature else { return false }
+                let (key, record) = sensors[index]
+                return fresh.contains(key.probe) && sicknesses[key.probe] == nil && record.readAt != nil
+                    && record.levels >= ThresholdLevel.upperNonCritical.bit && record.missed == 0
+                    && record.suspects == 0
+            }
+        case .mains:
+            // Batteries of the other probes back a RAID cache.
+            return fresh.contains { probe in
+                guard probe == "system" || ExtensionLimit.isExtension(probe) else { return false }
+                return (measured[probe]?.records ?? []).contains { record in
+                    record.component.kind == .battery && record.condition == .answered && record.missed == 0
+                        && !record.isOverdue(at: now, limit: configuration.longestTimeToLive)
+                }
+            }
+        }
     }
 
     func senseStatuses(at now: MonotonicInstant, fresh: Set<String>) -> [SenseStatus] {

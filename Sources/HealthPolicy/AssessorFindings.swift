@@ -35,6 +35,10 @@ extension Assessor {
         all += trendFindings(notable, at: now)
         all += measuredFindings(at: now, fresh: fresh)
         for index in all.indices { all[index].finding.advise(if: demoted) }
+        // A board with many empty headers is no worse than a board with one.
+        let headers = all.indices.filter { all[$0].finding.rule == SensorRules.neverTurned.id }
+            .sorted { (all[$1].finding.penalty, all[$0].finding.id) < (all[$0].finding.penalty, all[$1].finding.id) }
+        for index in headers.dropFirst() { all[index].finding.penalty = 0 }
         return all.sorted { left, right in
             let (left, right) = (left.finding, right.finding)
             if left.confidence != right.confidence { return left.confidence == .confirmed }
@@ -120,9 +124,14 @@ extension Assessor {
                 return tracks?[suspicion.rule.id] == nil && latched[suspicion.id] == nil
             }
             .map { suspicion in
-                JudgedFinding(
+                // An event-only sensor has no reading that could confirm its fault.
+                let isOnlyEvidence =
+                    suspicion.sensor == nil && !suspicion.disbelieved && suspicion.rule.severity == .degraded
+                    && suspicion.entry.eventTypeCode == EventType.sensorSpecific.rawValue
+                return JudgedFinding(
                     finding: Finding(
-                        rule: suspicion.rule, component: suspicion.component, confidence: .suspected,
+                        rule: suspicion.rule, component: suspicion.component,
+                        confidence: isOnlyEvidence ? .confirmed : .suspected,
                         firstSeen: suspicion.firstSeen, lastSeen: suspicion.lastSeen, evidence: [suspicion.evidence]),
                     lastRead: nil)
             }
@@ -160,11 +169,13 @@ extension Assessor {
             let record = sensors.values[index]
             if let sentence = record.suspicion, let since = record.suspectSince, let seen = record.suspectSeen {
                 let confirmed = record.suspects >= configuration.confirmReadings
+                let isCritical = record.criticalSuspects >= configuration.confirmReadings
                 findings.append(
                     Finding(
-                        rule: BMCRules.implausibleSensor, component: record.component,
+                        rule: isCritical ? SensorRules.implausibleCritical : BMCRules.implausibleSensor,
+                        component: record.component,
                         confidence: confirmed ? .confirmed : .suspected, firstSeen: since, lastSeen: seen,
-                        evidence: [sentence]))
+                        evidence: [sentence] + (isCritical ? ["its BMC calls it critical"] : [])))
             }
             if record.missed >= configuration.confirmReadings, let since = record.missedSince,
                 let readAt = record.readAt

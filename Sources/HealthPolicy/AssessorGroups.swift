@@ -29,8 +29,13 @@ extension Assessor {
 
     /// All fans, or at least two that are at least half: one of two is redundancy lost, and its own finding says so.
     private func fansLost() -> JudgedFinding? {
-        let fans = records(where: \.isFan)
-        let lost = fans.compactMap { worst(of: $0, rules: ["fan.lower-critical", "fan.lower-non-recoverable"]) }
+        let stopped: Set<String> = ["fan.lower-critical", "fan.lower-non-recoverable", SensorRules.neverTurned.id]
+        var fans = records(where: \.isFan)
+        // Headers that never turned are presumed empty, unless the operator's count or the temperatures contradict that.
+        if configuration.needed(.fans) != nil || (fans.isEmpty && !isKnownToBeCool) {
+            fans += records { !$0.isFan && worst(of: $0, rules: stopped) != nil }
+        }
+        let lost = fans.compactMap { worst(of: $0, rules: stopped) }
         let tooFew =
             configuration.needed(.fans).map { fans.count - lost.count < $0 }
             ?? (lost.count == fans.count || (lost.count >= 2 && lost.count * 2 >= fans.count))
@@ -38,6 +43,12 @@ extension Assessor {
         return group(
             RedundancyRules.fansLost, kind: .fan, name: "fans of the node", parts: lost,
             sentence: "\(lost.count) of \(fans.count) fans are below their critical threshold")
+    }
+
+    private var isKnownToBeCool: Bool {
+        let hot = Set(TemperatureRules.rows.filter { $0.family == "temperature.high" }.map(\.id))
+        let temperatures = records { $0.component.kind == .temperature && $0.readAt != nil }
+        return !temperatures.isEmpty && temperatures.allSatisfy { worst(of: $0, rules: hot) == nil }
     }
 
     private var supplies: [SensorRecord] {

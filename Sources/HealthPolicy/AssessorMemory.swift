@@ -12,6 +12,8 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
     var awaited: Set<String>?
     /// nil without any, and in what earlier versions wrote.
     var drives: [KnownDrive]?
+    /// nil without any, and in what earlier versions wrote.
+    var fans: FittedFans?
 
     struct Replica: Codable, Equatable, Sendable {
         var probe: String
@@ -37,6 +39,7 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         sensorCounts = try container.decodeIfPresent([String: Int].self, forKey: .sensorCounts)
         awaited = try container.decodeIfPresent(Set<String>.self, forKey: .awaited)
         drives = try container.decodeIfPresent([KnownDrive].self, forKey: .drives)
+        fans = try container.decodeIfPresent(FittedFans.self, forKey: .fans)
     }
 
     /// Where nothing is known of the node's senses yet, these are missed until each has looked once: a service that never
@@ -57,6 +60,7 @@ extension Assessor {
         if !awaited.isEmpty { memory.awaited = awaited }
         let drives = knownDrives
         if !drives.isEmpty { memory.drives = drives }
+        if !fittedFans.isEmpty { memory.fans = fittedFans }
         return memory
     }
 
@@ -65,6 +69,7 @@ extension Assessor {
             configuration: configuration, latches: memory.latches, acknowledged: memory.acknowledged,
             relied: memory.relied)
         awaited = memory.awaited ?? []
+        fittedFans = memory.fans ?? FittedFans()
         formerDrives = memory.drives ?? []
         knownReplicas = memory.replicas ?? [:]
         sensorCounts = (memory.sensorCounts ?? [:]).filter { relied.contains($0.key) }

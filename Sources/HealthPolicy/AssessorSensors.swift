@@ -18,8 +18,15 @@ extension Assessor {
         }
         let groups = Dictionary(grouping: sensorReadings) { SensorKey(probe: probe, component: $0.component) }
         let ordered = groups.sorted { $0.key < $1.key }
-        let news = ordered.filter { (sensors[$0.key]?.suspects ?? 0) < configuration.confirmReadings }.flatMap(\.value)
         let judged = ordered.compactMap { judge($0.value, key: $0.key, numbered: numbered) }
+        let hasAirflow = judged.contains { $0.record.subject == .fan && $0.reading.value ?? 0 > 0 }
+        let news = judged.filter { sensor in
+            // An empty header always reads 0, which is no sign of a faulty BMC.
+            let isEmptyHeader =
+                sensor.reading.isStoppedFan && sensor.record.subject == .fan && !sensor.record.wasPresent
+                && (hasAirflow || sensor.record.readAt != nil)
+            return !isEmptyHeader && sensor.record.suspects < configuration.confirmReadings
+        }.flatMap { groups[$0.key] ?? [] }
         if let sentence = ReportPlausibility.sickness(in: news) ?? jump(in: judged, of: probe, at: instant) {
             let since = sicknesses[probe]?.firstSeen ?? instant
             sicknesses[probe] = Sickness(sentence: sentence, firstSeen: since, lastSeen: instant)
@@ -74,6 +81,7 @@ extension Assessor {
         guard let first = readings.first else { return nil }
         var record = sensors[key] ?? SensorRecord(first)
         record.wasSeen(first)
+        if record.readAt == nil, fittedFans.contains(key) { record.wasPresent = true }
         var verdict = SensorVerdict(first, subject: record.subject, wasPresent: record.wasPresent)
         for reading in readings.dropFirst() {
             verdict.merge(SensorVerdict(reading, wasPresent: record.wasPresent))
@@ -97,13 +105,14 @@ extension Assessor {
             record.wasRead(at: instant)
             record.value = first.value
             if verdict.isPresent { record.wasPresent = true }
+            if record.isFan, sensors[key]?.isFan != true { fittedFans.insert(key) }
             record.trends.read(first, at: instant)
             if !verdict.bad.isEmpty {
                 record.contradictedUpTo = sensor.isAlone ? SecondSource.ceiling(for: first) : nil
             }
             apply(verdict, to: &record, key: key, at: instant, patience: patience)
         case .suspect(let sentence):
-            record.wasSuspect(sentence, at: instant)
+            record.wasSuspect(sentence, isCritical: first.isCalledCritical, at: instant)
             record.tracks.update { $0.wasUnreadable() }
         case .unreadable:
             if complete { record.wasMissed(at: instant) }

@@ -14,7 +14,7 @@ struct Rule: Sendable {
     /// Stays until a person clears it.
     var latches = false
     /// A single SEL assertion confirms it: the BMC latched the event itself, and it may never be asserted again.
-    /// Rows without it take a SEL entry as corroboration only.
+    /// Such an entry always latches. Rows without it take a SEL entry as corroboration of a readable sensor.
     var logSuffices = false
     /// An advisory that makes its component's verdict `warning` in `forewarn assess`: somebody who asks about one part is
     /// told to look at it, though it moves nothing.
@@ -55,6 +55,24 @@ enum SensorType: Int, Sendable, CaseIterable {
     case eventLogging = 0x10
     case criticalInterrupt = 0x13
     case chassis = 0x18
+    case firmware = 0x0F
+    case systemEvent = 0x12
+    case chipset = 0x19
+    case cable = 0x1B
+    case bootError = 0x1E
+    case osStop = 0x20
+    case slot = 0x21
+    case watchdog = 0x23
+    case lan = 0x27
+    case management = 0x28
+    case battery = 0x29
+    case versionChange = 0x2B
+    case fruState = 0x2C
+
+    /// Whether a bad state that no rule explains degrades the node. For the other types it is only an advisory.
+    var isEssential: Bool {
+        rawValue <= SensorType.driveSlot.rawValue || [.eventLogging, .criticalInterrupt, .chassis].contains(self)
+    }
 
     /// libfreeipmi's `ipmi_get_sensor_type_string`.
     var words: String {
@@ -72,6 +90,19 @@ enum SensorType: Int, Sendable, CaseIterable {
         case .eventLogging: "Event Logging Disabled"
         case .criticalInterrupt: "Critical Interrupt"
         case .chassis: "Chassis"
+        case .firmware: "System Firmware Progress"
+        case .systemEvent: "System Event"
+        case .chipset: "Chip Set"
+        case .cable: "Cable/Interconnect"
+        case .bootError: "Boot Error"
+        case .osStop: "OS Critical Stop"
+        case .slot: "Slot/Connector"
+        case .watchdog: "Watchdog 2"
+        case .lan: "LAN"
+        case .management: "Management Subsystem Health"
+        case .battery: "Battery"
+        case .versionChange: "Version Change"
+        case .fruState: "FRU State"
         }
     }
 

@@ -10,6 +10,7 @@ enum RuleBook {
         + MemoryRules.rows + DriveSlotRules.rows + ProcessorRules.rows + ProcessorRules.interruptRows
         + RedundancyRules.rows + RedundancyRules.derivedRows + BMCRules.rows + BMCRules.derivedRows
         + TrendRules.derivedRows + ForecastRules.derivedRows + ReadRules.derivedRows
+        + PlatformRules.rows + SensorRules.derivedRows
 
     private static let byID: [String: Rule] = Dictionary(rows.map { ($0.id, $0) }) { first, _ in first }
 
@@ -72,8 +73,13 @@ enum RuleBook {
         else { return nil }
         if eventType == .threshold {
             guard let subject else { return nil }
+            if entry.component.kind == .temperature, offset < 6, SensorName.isMargin(entry.component.name) {
+                return thresholdRules(for: subject)
+                    .first { ThermalMargin.falling.threshold(for: $0.level)?.outwardOffset == offset }?.rule
+            }
             return thresholdRules(for: subject).first { $0.level.outwardOffset == offset }?.rule
         }
+        if eventType == .sensorSpecific, let rule = PlatformRules.postError(entry) { return rule }
         guard let typeCode = entry.sensorTypeCode, let type = SensorType(rawValue: typeCode) else { return nil }
         return eventRules(for: type, eventType).first { $0.offset == offset }?.rule
             ?? assertedState(type, eventType, offset: offset, name: entry.component.name)

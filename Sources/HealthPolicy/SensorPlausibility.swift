@@ -50,7 +50,8 @@ extension SensorReading {
         // A fan at 0 that the BMC does not judge is a fan that is not there.
         if value == 0, state == .unknown { return .unreadable }
         guard let range = PlausibleRange.row(for: unit ?? .unknown) else { return .plausible }
-        if value < range.lowest || value >= range.limit, !isMargin {
+        if isStoppedFan, isCalledCritical { return .plausible }
+        if value < range.lowest || value >= range.limit, !(isMargin && abs(value) < range.limit) {
             return .suspect("\(name) reads \(Evidence.value(value, unit)), which no hardware has")
         }
         if range.sentinels.contains(value), !isMargin {
@@ -77,7 +78,7 @@ extension SensorReading {
         guard let value else { return false }
         if case .suspect = quality { return true }
         switch component.kind {
-        case .fan: return value == 0
+        case .fan: return isStoppedFan
         case .voltage:
             guard let last = thresholds?.upperNonRecoverable ?? thresholds?.upperCritical, last > 0 else {
                 return false

@@ -25,7 +25,9 @@ struct SensorRecord: Sendable {
     var suspectSince: MonotonicInstant?
     var suspectSeen: MonotonicInstant?
     var suspicion: String?
-    /// Its presence bit was set in an earlier pass, or the fan was seen turning.
+    /// Consecutive implausible readings that the BMC called critical.
+    var criticalSuspects: Int = 0
+    /// Its presence bit was set in an earlier pass, the fan was seen turning, or the thermal margin was well below 0.
     var wasPresent = false
     /// Celsius up to which a `SecondSource` contradicts its newest bad reading; nil if none does.
     var contradictedUpTo: Double?
@@ -63,7 +65,9 @@ struct SensorRecord: Sendable {
         sensorNumber = reading.sensorNumber
         if let value = reading.value {
             isAnalog = true
-            if subject == .fan, value > 0 { wasPresent = true }
+            if !wasPresent, subject == .fan ? value > 0 : value <= -ThermalMargin.overshoot && reading.isMargin {
+                wasPresent = reading.quality == .plausible
+            }
         }
         if let thresholds = reading.thresholds { levels = thresholds.levels }
         if reading.eventType == .sensorSpecific,
@@ -78,8 +82,8 @@ struct SensorRecord: Sendable {
         }
     }
 
-    /// One of the node's fans, and no header without one: it turns, has turned, or is below a limit that somebody set.
-    var isFan: Bool { subject == .fan && isAnalog && readAt != nil && (wasPresent || !tracks.tracks.isEmpty) }
+    /// One of the node's fans, and no header without one: it turns or has turned.
+    var isFan: Bool { subject == .fan && isAnalog && readAt != nil && wasPresent }
 
     mutating func wasRead(at instant: MonotonicInstant) {
         readAt = instant
@@ -90,14 +94,16 @@ struct SensorRecord: Sendable {
 
     mutating func forgetSuspicion() {
         suspects = 0
+        criticalSuspects = 0
         suspectSince = nil
         suspicion = nil
     }
 
-    mutating func wasSuspect(_ sentence: String, at instant: MonotonicInstant) {
+    mutating func wasSuspect(_ sentence: String, isCritical: Bool, at instant: MonotonicInstant) {
         missed = 0
         missedSince = nil
         suspects += 1
+        criticalSuspects = isCritical ? criticalSuspects + 1 : 0
         suspectSince = suspectSince ?? instant
         suspectSeen = instant
         suspicion = sentence

@@ -95,11 +95,8 @@ enum SensorSubject: Sendable {
 }
 
 extension SensorReading {
-    /// Counts down to a limit instead of up ("P1 Therm Margin" reads -40 when cool), so that 0 and -1 are honest values.
-    var isMargin: Bool {
-        let name = name.lowercased()
-        return ["margin", "mrgn", "mgn"].contains { name.contains(substring: $0) }
-    }
+    /// Some BMCs convert a stopped tachometer to a negative speed.
+    var isStoppedFan: Bool { component.kind == .fan && value.map { $0 <= 0 } == true }
 
     var subject: SensorSubject? { SensorSubject(component: component, entity: entity) }
 

@@ -17,15 +17,25 @@ struct SensorVerdict {
 
     /// - Parameter subject: that of the reading, from who knows it already.
     init(_ reading: SensorReading, subject: SensorSubject?, wasPresent: Bool) {
+        let reading = reading.withoutReservedBits
         quality = reading.quality
         guard quality == .plausible else { return }
+        if reading.eventType == .state, [0b01, 0b10].contains(reading.eventBits),
+            SensorName.isGoodWhenAsserted(reading.name)
+        {
+            if reading.eventBits == 0b01 { bad[SensorRules.powerNotGood.id] = "\(reading.name) says: state deasserted" }
+            return
+        }
         var type: SensorType? { SensorType(words: reading.sensorType, kind: reading.component.kind) }
         if reading.eventType == .threshold, let subject {
             judgeThresholds(reading, subject, wasPresent: wasPresent)
+            qualifyThresholds(reading, subject, wasPresent: wasPresent)
         } else if let type, reading.eventType ?? .sensorSpecific != .threshold {
             judgeEvents(reading, type, wasPresent: wasPresent)
         }
-        if bad.isEmpty, holding.isEmpty, reading.state != .nominal { judgeInterpretation(reading, known: type != nil) }
+        if bad.isEmpty, holding.isEmpty, reading.state != .nominal {
+            judgeInterpretation(reading, known: type?.isEssential == true)
+        }
         // Nothing wrong was seen, and nothing that can be called nominal either.
         if bad.isEmpty, reading.state == .unknown, reading.value == nil { quality = .unreadable }
     }
@@ -54,10 +64,13 @@ struct SensorVerdict {
     }
 
     private mutating func judgeThresholds(_ reading: SensorReading, _ subject: SensorSubject, wasPresent: Bool) {
+        let direction = ThermalMargin(reading)
         let limits = BelievableThresholds(
-            reading.thresholds, unit: reading.unit, isMargin: reading.isMargin, hasTurned: wasPresent)
+            reading.thresholds, unit: reading.unit, isMargin: direction != nil && !reading.hasPlaceholderThresholds,
+            hasTurned: wasPresent)
         let bits = reading.eventBits & ~limits.disbelievedBits
-        for (level, rule) in RuleBook.thresholdRules(for: subject) {
+        for (ruleLevel, rule) in RuleBook.thresholdRules(for: subject) {
+            guard let level = direction == nil ? ruleLevel : direction?.threshold(for: ruleLevel) else { continue }
             let claimed = bits & level.bit != 0
             guard let value = reading.value, let limit = limits[level] else {
                 guard claimed else { continue }
@@ -82,6 +95,27 @@ struct SensorVerdict {
             } else if inside < margin {
                 holding.insert(rule.id)
             }
+        }
+    }
+
+    /// What the comparison with thresholds alone gets wrong or leaves unsaid.
+    private mutating func qualifyThresholds(_ reading: SensorReading, _ subject: SensorSubject, wasPresent: Bool) {
+        guard let value = reading.value else { return }
+        var reads: String { "\(reading.name) reads \(Evidence.value(value, reading.unit))" }
+        guard bad.isEmpty else {
+            if subject == .fan, reading.isStoppedFan, !wasPresent {
+                bad = [SensorRules.neverTurned.id: "\(reads) and was never seen turning"]
+            }
+            return
+        }
+        if reading.isJudgedByBits, reading.isCalledCritical {
+            bad[SensorRules.discountedAlarm.id] =
+                "\(reads); its BMC calls that critical, by a threshold that is unset or harmless"
+        } else if subject == .temperature, value == 0 || (wasPresent && value > 0),
+            reading.thresholds ?? SensorThresholds() == SensorThresholds(), reading.isMargin
+        {
+            let rule = wasPresent ? SensorRules.marginUsedUp : SensorRules.marginZero
+            bad[rule.id] = "\(reads): no margin to its thermal limit is left"
         }
     }
 

@@ -100,6 +100,9 @@ private struct JudgementDraft {
             obstacle = obstacle ?? "\(sentence)."
             // Where the BMC itself raises an alarm about it, a dead rail cannot be told from an empty socket.
             if !sensor.readsSentinel || sensor.state == .critical { disbelieved("\(sentence).") }
+            if sensor.isCalledCritical {
+                findings.append((SensorRules.implausibleCritical, "\(sentence); its BMC calls it critical"))
+            }
             return
         }
         known = true

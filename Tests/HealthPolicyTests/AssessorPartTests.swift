@@ -190,8 +190,8 @@ import Testing
         var bench = AssessorBench()
         bench.pass()
         let assessment = bench.passes(4, .memory(bits: 0xFF))
-        #expect(assessment.health == .green)
-        #expect(assessment.rules == ["sensor.implausible"])
+        #expect(assessment.health == .yellow)
+        #expect(assessment.rules == ["sensor.implausible-critical"])
         #expect(bench.assessor.latches.isEmpty)
     }
 

@@ -120,8 +120,8 @@ import Testing
         #expect(once.rules == ["sensor.implausible"])
         #expect(once.findings.first?.confidence == .suspected)
         let often = bench.passes(9)
-        #expect(often.health == .green)
-        #expect(often.score == HealthScore(points: 98))
+        #expect(often.health == (value > 100 ? .yellow : .green), "yellow where the BMC calls it critical")
+        #expect(often.score == HealthScore(points: value > 100 ? 85 : 98))
         #expect(bench.pass(.temperature("CPU Temp", 45)).findings.isEmpty)
     }
 
@@ -145,8 +145,8 @@ import Testing
         var bench = AssessorBench()
         bench.pass()
         let assessment = bench.passes(3, .voltage("P12V", 0))
-        #expect(assessment.health == .green)
-        #expect(assessment.rules == ["sensor.implausible"])
+        #expect(assessment.health == .yellow)
+        #expect(assessment.rules == ["sensor.implausible-critical"])
     }
 
     @Test func fansThatStopTogetherAreBelieved() {

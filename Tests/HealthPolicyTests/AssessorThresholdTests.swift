@@ -239,7 +239,7 @@ import Testing
             state: .critical, eventBits: 0x30)
         let assessment = bench.passes(5, reading)
         #expect(assessment.health == .green)
-        #expect(assessment.findings.isEmpty)
+        #expect(assessment.rules == ["sensor.alarm-discounted"])
     }
 
     @Test func aBitThatItsOwnValueContradictsIsNotRed() {
@@ -271,7 +271,7 @@ import Testing
         var bench = AssessorBench()
         let assessment = bench.passes(2, .voltage(name, 2.2, number: 60))
         #expect(assessment.health == .green)
-        #expect(assessment.rules == ["battery.lower-critical"])
+        #expect(assessment.rules == ["battery.lower-non-recoverable"])
         #expect(assessment.score == HealthScore(points: 98))
     }
 

@@ -22,8 +22,8 @@ import Testing
         #expect(rules.allSatisfy { $0.latches && $0.scope == .node })
     }
 
-    @Test func oneLogEntryIsEnoughForTheKindsThatLatchOnly() {
-        for rule in RuleBook.rows { #expect(rule.latches == rule.logSuffices, "\(rule.id)") }
+    @Test func oneLogEntryIsEnoughForTheKindsThatLatch() {
+        for rule in RuleBook.rows where rule.latches { #expect(rule.logSuffices, "\(rule.id)") }
     }
 
     @Test func aWorseRankOfAFamilyIsNeverMilder() {

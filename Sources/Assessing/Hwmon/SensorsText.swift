@@ -20,7 +20,11 @@ package enum SensorsText: ForeignFormat {
         var chip = "chip"
         var doubts = Doubts(about: Component(.other, id: document.name))
         for line in document.lines {
-            let text = line.trimmingBlanks()
+            var text = line.trimmingBlanks()
+            // Speeds are whole numbers; in any other value a comma between digits is a decimal comma.
+            if text.has(","), !text.has("RPM") {
+                text = text.split(separator: " ").map { String($0).withDecimalPoint }.joined(separator: " ")
+            }
             if text.isEmpty || text.hasPrefix("Adapter:") { continue }
             if line.hasPrefix(" "), text.hasPrefix("(") || text.has(" = "), !features.isEmpty {
                 // Limits that did not fit stand on a line of their own.

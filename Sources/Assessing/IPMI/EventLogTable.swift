@@ -60,7 +60,9 @@ package enum EventLogTable: ForeignFormat {
         }
         if text.has("|") || header?.hasColumns(text) ?? false { return true }
         let columns = CommaSeparated.columns(text)
-        if columns.count >= 5, columns[1].has("/"), columns[2].has(":") { return true }
+        if columns.count >= 5, columns[1].has("/") || isDate(columns[1].lowercased()), columns[2].has(":") {
+            return true
+        }
         guard let first = text.split(whereSeparator: { $0 == " " || $0 == "," }).first, first.count <= 5,
             first.hexadecimal != nil, first.contains(where: { $0.isNumber })
         else { return false }
@@ -76,9 +78,9 @@ package enum EventLogTable: ForeignFormat {
         guard columns.count >= 4, let id = columns[0].hexadecimal, id <= 0xFFFF else { return nil }
         let second = columns[1].lowercased()
         let isDated =
-            second.has("/") || second.has("-") && second.leadingNumber != nil || second.hasPrefix("pre-init")
+            isDate(second) || second.hasPrefix("pre-init")
             || second == "postinit" || second.has("unspecified") || second == "timestamp"
-        guard isDated else { return nil }
+        guard isDated, !FreeIPMISensorTable.isRow(line) else { return nil }
         // Date and time stand in two columns, or in one where there is none.
         let sensorAt = columns.count > 3 && isTime(columns[2]) ? 3 : 2
         guard columns.count > sensorAt + 1 else { return nil }
@@ -96,9 +98,21 @@ package enum EventLogTable: ForeignFormat {
             sensor: columns[sensorAt], type: nil, event: columns[sensorAt + 1], isAssertion: isAssertion)
     }
 
+    /// Day, month and year in any order and with any locale's separators. "01-Inlet Ambient" and "CPU/VR Temp" are none.
+    private static func isDate(_ lowered: String) -> Bool {
+        let months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"]
+        let fields = lowered.split { !$0.isASCII || !($0.isLetter || $0.isNumber) }.prefix(3)
+        guard fields.count == 3, fields[0].allSatisfy(\.isNumber), fields[2].first?.isNumber == true else {
+            return false
+        }
+        return fields[1].allSatisfy(\.isNumber) || months.contains(where: fields[1].hasPrefix)
+    }
+
+    /// Some locales write a time like a date: "11.42.17".
     private static func isTime(_ text: String) -> Bool {
         let lowered = text.lowercased()
-        return lowered.split(separator: ":").count >= 3 || lowered == "postinit" || lowered == "preinit"
+        return lowered.split(separator: ":").count >= 3 || isDate(lowered) || lowered == "postinit"
+            || lowered == "preinit"
             || (!lowered.isEmpty && lowered.allSatisfy { $0.isNumber })
     }
 }

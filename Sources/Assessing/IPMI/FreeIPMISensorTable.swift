@@ -39,13 +39,21 @@ package enum FreeIPMISensorTable: ForeignFormat {
     /// A row without its header (`--no-header-output`): id, name, type, reading, unit, quoted events.
     private static func bare(_ line: String) -> ListedSensor? {
         let columns = line.columns("|")
-        guard columns.count >= 6, Int(columns[0]) != nil, SensorTypeWords.exact(columns[2]) != nil,
+        guard columns.count >= 6, Int(columns[0]) != nil, isType(columns[2]),
             columns.last.map({ $0.hasPrefix("'") || $0 == "N/A" }) ?? false
         else { return nil }
-        let hasState = columns.count >= 7
-        return Header.sensor(
+        // Thresholds add six columns.
+        let hasState = columns.count >= 7 && columns.count != 12
+        var sensor = Header.sensor(
             name: columns[1], type: columns[2], state: hasState ? columns[3] : nil,
             reading: columns[hasState ? 4 : 3], unit: columns[hasState ? 5 : 4], events: columns[columns.count - 1])
+        if columns.count >= 12 { sensor.readThresholds(Array(columns.dropLast().suffix(6))) }
+        return sensor
+    }
+
+    /// Any type in words, a vendor's too. A row of the event log has a time in this column.
+    private static func isType(_ text: String) -> Bool {
+        text.first?.isLetter == true && !text.has(":") && !text.lowercased().hasSuffix("init") && text != "N/A"
     }
 
     private struct Header {
@@ -170,7 +178,7 @@ package enum FreeIPMIDetails: ForeignFormat {
             if sensor.status == .unsaid, !state.isEmpty { sensor.troubles.append("its state is none that is known") }
         }
         let words = (fields["Sensor Reading"] ?? "").blankSeparated
-        if let value = words.first?.wholeNumber {
+        if let value = words.first?.withDecimalPoint.wholeNumber {
             sensor.value = value
             sensor.readUnit(words.dropFirst().joined(separator: " "))
             sensor.unit = sensor.unit ?? .unknown

@@ -1,4 +1,5 @@
 package import HealthModel
+internal import HealthPolicy
 
 /// `ipmitool sensor`, `sdr`, `sdr list`, `sdr elist`, and each with `-c`. The state column alone is not believed: some
 /// BMCs print "ok" beside "Failure detected".
@@ -52,9 +53,13 @@ package enum IPMIToolSensorTable: ForeignFormat {
 
     static func sensor(_ line: String) -> ListedSensor? {
         let isTable = line.has("|")
-        let columns = isTable ? line.columns("|") : CommaSeparated.columns(line)
+        var columns = isTable ? line.columns("|") : CommaSeparated.columns(line)
+        // `-c` does not quote a decimal comma: "3.3VCC,2,700,Volts,cr".
+        if !isTable, columns.count == 5, Int(columns[1]) != nil, UInt(columns[2]) != nil {
+            columns.replaceSubrange(1...2, with: ["\(columns[1]).\(columns[2])"])
+        }
         guard columns.count >= 3, !columns[0].isEmpty else { return nil }
-        if columns.count >= 10 { return full(columns) }
+        if columns.count >= 10 { return full([columns[0]] + columns.dropFirst().map(\.withDecimalPoint)) }
         if columns.count >= 5, columns[1].hasSuffix("h"), columns[1].hexadecimal != nil {
             return extended(columns, isTable: isTable)
         }
@@ -74,6 +79,9 @@ package enum IPMIToolSensorTable: ForeignFormat {
             if columns[1].saysNone { sensor.status = .absent }
             // Two bytes as they come: states 0 to 7, then 8 to 14 below a reserved bit (IPMI 2.0 section 35.14).
             if let states = columns[3].hexadecimal { sensor.stateBits = states >> 8 & 0xFF | (states & 0x7F) << 8 }
+            if let bits = sensor.stateBits, [1, 2].contains(bits & 0xFF), SensorName.isGoodWhenAsserted(sensor.name) {
+                sensor.events = [bits & 1 == 1 ? "State Deasserted" : "State Asserted"]
+            }
             return sensor
         }
         guard columns[1].saysNone || columns[1].wholeNumber != nil else { return nil }

@@ -1,4 +1,5 @@
 internal import HealthModel
+internal import HealthPolicy
 internal import LinuxAccess
 
 /// One sensor of a listing, whatever tool printed it, on its way to a `SensorReading`.
@@ -55,7 +56,9 @@ struct ListedSensor {
             eventType = first.eventType
             bits = same.reduce(0) { $0 | 1 << $1.0.offset }
             words = same.map(\.1)
-        } else if let stateBits, let meaning = meaning(of: stateBits) {
+        } else if let stateBits = stateBits.map(SensorStateBits.withoutPadding), stateBits != 0xFF,
+            let meaning = meaning(of: stateBits)
+        {
             eventType = meaning
             bits = stateBits
         }
@@ -86,6 +89,7 @@ struct ListedSensor {
     /// Types whose words the BMC's rules judge; of the others the words say themselves how bad they are.
     private func saidBeyondTheRules(code: Int?, row: EventWords?) -> StateName? {
         if let code, let row, row.isRuled(for: code) { return nil }
+        if row?.eventType == 0x03, SensorName.isGoodWhenAsserted(name) { return nil }
         let states = events.compactMap { UnruledEvents.state(of: $0, sensor: name) }.filter { $0 != .working }
         let order: [StateName] = [.reportedWarning, .reportedCritical, .reportedNonRecoverable]
         return states.max { (order.firstIndex(of: $0) ?? 0) < (order.firstIndex(of: $1) ?? 0) }
@@ -153,7 +157,8 @@ struct ListedSensor {
 
     private func likelySide(_ kind: ComponentKind) -> ThresholdSide {
         if let value, let thresholds {
-            if let lower = thresholds.lowerCritical ?? thresholds.lowerNonCritical, value <= lower { return .lower }
+            let lower = thresholds.lowerCritical ?? thresholds.lowerNonCritical ?? thresholds.lowerNonRecoverable
+            if let lower, value <= lower { return .lower }
             if let upper = thresholds.upperCritical ?? thresholds.upperNonCritical, value >= upper { return .upper }
         }
         return kind == .temperature || kind == .current ? .upper : .lower
@@ -165,7 +170,7 @@ struct ListedSensor {
         let lowered = name.lowercased()
         if lowered.has("redundan") { return bits.nonzeroBitCount == 1 ? 0x0B : nil }
         switch typeWords?.code {
-        case 0x08 where bits & 0x01 != 0 && bits < 0x80: return 0x6F
+        case 0x08 where bits & 0x01 != 0 && bits & 0x80 == 0: return 0x6F
         case 0x07 where bits & 0x80 != 0 && lowered.has("status"): return 0x6F
         case 0x0D where bits & 0x01 != 0 && bits < 0x200: return 0x6F
         case 0x0C where bits & 0x40 != 0: return 0x6F
@@ -201,7 +206,11 @@ extension SensorUnit {
     /// "degrees C", "Volts", "RPM", "percent", "C".
     init?(words text: String) {
         let text = text.trimmingBlanks().lowercased()
-        if text.hasPrefix("degrees c") || text == "c" || text.hasPrefix("celsius") || text == "cel" {
+        // ipmitool prints the SDR's percentage flag before the base unit; some BMCs set it on every sensor.
+        if text.hasPrefix("%"), let base = SensorUnit(words: String(text.drop { "% ".contains($0) })), base != .unknown
+        {
+            self = base
+        } else if text.hasPrefix("degrees c") || text == "c" || text.hasPrefix("celsius") || text == "cel" {
             self = .celsius
         } else if text.hasPrefix("degrees f") || text == "f" {
             self = .fahrenheit

@@ -14,7 +14,9 @@ extension ListedSensor {
             if stateBits == nil { troubles.append("its state is no number") }
             return
         }
-        for part in text.withDecimalPoint.split(separator: ",").map({ $0.trimmingBlanks() }) where !part.isEmpty {
+        // The tolerance of "2,700 (+/- 0,010) Volts" has a decimal comma too.
+        let pointed = text.split(separator: " ").map { String($0).withDecimalPoint }.joined(separator: " ")
+        for part in pointed.split(separator: ",").map({ $0.trimmingBlanks() }) where !part.isEmpty {
             if value == nil, events.isEmpty, let number = part.leadingNumber, part.isMeasured {
                 value = number
                 let rest = part.split(separator: " ").dropFirst().joined(separator: " ")
@@ -39,7 +41,7 @@ extension ListedSensor {
     /// The number of a column; nil where the column says that there is none.
     mutating func decimal(_ text: String, named name: String) -> Double? {
         guard !text.saysNone else { return nil }
-        if let number = text.wholeNumber { return number }
+        if let number = text.withDecimalPoint.wholeNumber { return number }
         troubles.append("its \(name) is no number")
         return nil
     }
@@ -97,7 +99,7 @@ extension String {
     ]
 
     /// "2,61 Volts" as "2.61 Volts": these tools put no commas between thousands, and a blank behind those between words.
-    fileprivate var withDecimalPoint: String {
+    var withDecimalPoint: String {
         let whole = prefix { $0.isNumber || $0 == "-" || $0 == "+" }
         let rest = dropFirst(whole.count)
         guard !whole.isEmpty, rest.first == ",", rest.dropFirst().first?.isNumber ?? false else { return self }

@@ -83,7 +83,7 @@ struct SensorTypeWords {
         for (code, words) in guesses where words.contains(where: { lowered.has($0) }) {
             return rows.first { $0.code == code }
         }
-        let letters = lowered.filter { $0.isLetter || $0 == " " }.trimmingBlanks()
+        let letters = lowered.split { !$0.isLetter }.joined(separator: " ")
         if ["ps", "psu", "ps status", "psu status", "pwr supply", "ps supply status"].contains(letters) {
             return rows.first { $0.code == 0x08 }
         }

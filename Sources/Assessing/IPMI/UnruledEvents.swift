@@ -1,4 +1,5 @@
 internal import HealthModel
+internal import HealthPolicy
 
 /// Events that say something bad of a part for which the BMC's rule tables have no row: the words alone tell how bad.
 /// Rows are asked in order.
@@ -77,6 +78,9 @@ struct UnruledEvents {
 
     static func state(of event: String, sensor: String) -> StateName? {
         let text = EventWords.normalised(event)
+        if text.hasAny(["state asserted", "state deasserted"]), SensorName.isGoodWhenAsserted(sensor) {
+            return text.has("state asserted") ? .working : .reportedWarning
+        }
         if text.has("state asserted") {
             let name = sensor.lowercased()
             return assertedNames.first { name.hasAny($0.words) }?.state

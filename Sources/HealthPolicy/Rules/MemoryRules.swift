@@ -16,7 +16,7 @@ enum MemoryRules {
             logSuffices: true, family: "memory.uncorrectable", rank: 1),
         event(
             0x02, "parity", .failing, rank: 1,
-            advice: "Replace the memory module.", family: "memory.parity"),
+            advice: "Replace the memory module.", family: "memory.parity", latches: true),
         event(
             0x03, "scrub-failed", .degraded, rank: 1,
             advice: "Replace the memory module; a bit is stuck.", family: "memory.scrub"),
@@ -32,7 +32,7 @@ enum MemoryRules {
             family: "memory.configuration"),
         event(
             0x09, "throttled", .degraded, rank: 1,
-            advice: "Check airflow over the memory.", family: "memory.temperature"),
+            advice: "Check airflow over the memory.", family: "memory.temperature", isTransient: true),
         event(
             0x0A, "critical-overtemperature", .failing, rank: 2,
             advice: "Move the workload away and restore the airflow over the memory.", family: "memory.temperature"),
@@ -40,11 +40,12 @@ enum MemoryRules {
 
     private static func event(
         _ offset: Int, _ name: String, _ severity: Severity, rank: Int, advice: String,
-        family: String = "memory.correctable", warns: Bool = false
+        family: String = "memory.correctable", warns: Bool = false, latches: Bool = false, isTransient: Bool = false
     ) -> Rule {
         Rule(
             id: "memory.\(name)", trigger: .event(types: [.memory], eventType: .sensorSpecific, offset: offset),
             severity: severity, advice: advice, source: "IPMI 2.0 table 42-3 type 0Ch offset \(offset)",
-            warns: warns, family: family, rank: rank)
+            latches: latches, logSuffices: severity > .advisory && !isTransient, warns: warns, family: family,
+            rank: rank)
     }
 }

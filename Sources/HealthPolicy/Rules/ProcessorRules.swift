@@ -3,7 +3,7 @@ internal import HealthModel
 /// Processors (IPMI 2.0 table 42-3, sensor type 07h) and the critical interrupts that stop them (type 13h).
 enum ProcessorRules {
     static let rows: [Rule] = [
-        // One log entry is enough for these two: the processor stops with the event, so that nothing can assert it twice.
+        // One log entry is enough for a failure: the processor stops with the event, so that nothing can assert it twice.
         Rule(
             id: "processor.internal-error", trigger: processor(0x00), severity: .failing,
             advice: "Find out whether processor, board or firmware failed, then clear the finding.",
@@ -20,7 +20,9 @@ enum ProcessorRules {
         event(0x05, "configuration-error", .degraded, advice: "Use processors that the board supports together."),
         event(0x06, "complex-error", .failing, advice: "Replace this processor."),
         event(0x08, "disabled", .degraded, advice: "Find out why the firmware runs without this processor."),
-        event(0x0A, "throttled", .degraded, advice: "Check heat sink, airflow and power limit of this processor."),
+        event(
+            0x0A, "throttled", .degraded, advice: "Check heat sink, airflow and power limit of this processor.",
+            isTransient: true),
         event(0x0B, "machine-check", .failing, advice: "Read the machine check record and replace the failed part."),
         event(0x0C, "corrected-machine-check", .advisory, advice: "Watch this processor."),
     ]
@@ -42,10 +44,13 @@ enum ProcessorRules {
         .event(types: [.processor], eventType: .sensorSpecific, offset: offset)
     }
 
-    private static func event(_ offset: Int, _ name: String, _ severity: Severity, advice: String) -> Rule {
+    private static func event(
+        _ offset: Int, _ name: String, _ severity: Severity, advice: String, isTransient: Bool = false
+    ) -> Rule {
         Rule(
             id: "processor.\(name)", trigger: processor(offset), severity: severity, advice: advice,
             source: "IPMI 2.0 table 42-3 type 07h offset \(offset)",
+            latches: severity >= .failing, logSuffices: severity > .advisory && !isTransient,
             warns: severity == .advisory, family: "processor.\(name)", rank: 1)
     }
 
@@ -57,7 +62,8 @@ enum ProcessorRules {
             id: "critical-interrupt.\(name)",
             trigger: .event(types: [.criticalInterrupt], eventType: .sensorSpecific, offset: offset),
             severity: severity, advice: "Find the card or bridge that raised it in the SEL and the kernel's log.",
-            source: "IPMI 2.0 table 42-3 type 13h offset \(offset)", latches: latching, logSuffices: latching,
+            source: "IPMI 2.0 table 42-3 type 13h offset \(offset)", latches: latching,
+            logSuffices: severity > .advisory,
             warns: severity == .advisory, family: "critical-interrupt.\(name)", rank: 1)
     }
 }

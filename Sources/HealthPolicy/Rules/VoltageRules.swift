@@ -21,6 +21,11 @@ enum VoltageRules {
                 advice:
                     "Replace the clock's battery at the next maintenance; firmware settings are lost without power.",
                 source: "IPMI 2.0 table 42-2 offset 02h", warns: true, family: "battery.low", rank: 2),
+            Rule(
+                id: "battery.lower-non-recoverable",
+                trigger: .threshold(.battery, .lowerNonRecoverable), severity: .advisory,
+                advice: "Replace the clock's battery; firmware settings are lost without power.",
+                source: "IPMI 2.0 table 42-2 offset 04h", warns: true, family: "battery.low", rank: 3),
         ]
 
     /// The same three steps on either side: a warning, out of specification, about to stop.

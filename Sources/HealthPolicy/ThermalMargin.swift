@@ -1,0 +1,45 @@
+internal import HealthModel
+
+/// The direction in which a margin sensor moves as its part heats up. At 0 the margin is used up.
+enum ThermalMargin {
+    /// Negative when cool; the upper thresholds mean heat.
+    case rising
+    /// Positive when cool; the lower thresholds mean heat.
+    case falling
+
+    /// Degrees past 0 that a part can reach before it trips. A value further out is on the cool side.
+    static let overshoot: Double = 15
+
+    /// nil for an absolute temperature and for any other sensor.
+    init?(_ reading: SensorReading) {
+        guard reading.component.kind == .temperature, let value = reading.value else { return nil }
+        if !SensorName.isMargin(reading.name) {
+            guard value <= Self.overshoot, SensorName.mayBeMargin(reading.name),
+                !reading.limits(upper: true).contains(where: { (30..<126).contains($0) })
+            else { return nil }
+        }
+        let watchesLow = reading.eventBits & 0b111 != 0 || reading.limits(upper: false).contains { $0 > 0 }
+        self = watchesLow && value > -Self.overshoot && !reading.hasPlaceholderThresholds ? .falling : .rising
+    }
+
+    /// The threshold that triggers the temperature rule of `level`; nil for the rules about cold.
+    func threshold(for level: ThresholdLevel) -> ThresholdLevel? {
+        guard level.isUpper else { return nil }
+        return self == .rising ? level : ThresholdLevel(rawValue: level.rank - 1)
+    }
+}
+
+extension SensorReading {
+    var isMargin: Bool { ThermalMargin(self) != nil }
+
+    /// The BMC filled both sides with one number.
+    var hasPlaceholderThresholds: Bool {
+        let (lower, upper) = (limits(upper: false), limits(upper: true))
+        return !lower.isEmpty && !upper.isEmpty && Set(lower + upper).count == 1
+    }
+
+    fileprivate func limits(upper: Bool) -> [Double] {
+        guard let thresholds else { return [] }
+        return ThresholdLevel.allCases.filter { $0.isUpper == upper }.compactMap { $0.limit(in: thresholds) }
+    }
+}
