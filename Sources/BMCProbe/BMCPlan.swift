@@ -30,8 +30,8 @@ struct BMCPlan: Sendable {
     /// Fetches of the SDR in a row that broke off, and until when none is begun again.
     private var brokenFetches = 0
     private var restsUntil: MonotonicInstant?
-    private static let firstRest = Duration.seconds(60)
-    private static let longestRest = Duration.seconds(600)
+    /// The first retry comes soon, because one failure is usually a BMC that restarted.
+    private static let rests: [Duration] = [5, 60, 120, 240, 480, 600].map { .seconds($0) }
 
     /// - Parameter isLAN: a session costs requests, so that looks are rarer.
     init(interval: Duration, requestsPerMinute: Int, isLAN: Bool) {
@@ -95,7 +95,7 @@ struct BMCPlan: Sendable {
 
     private mutating func fetched(_ effort: BMCEffort, isRead: Bool, at now: MonotonicInstant) {
         if effort.isFetchBroken {
-            restsUntil = now.advanced(by: min(Self.longestRest, Self.firstRest * (1 << min(brokenFetches, 10))))
+            restsUntil = now.advanced(by: Self.rests[min(brokenFetches, Self.rests.count - 1)])
             brokenFetches += 1
         } else if isRead || effort.records > 0 {
             restsUntil = nil
@@ -116,7 +116,7 @@ struct BMCPlan: Sendable {
         // The log is not left unread for sensors that no minute has room for.
         if pass == .sweep, let wanted { return wanted <= budget.perMinute ? wanted : cost.selLook }
         return plain(pass, asked: 0) + cost.inquiry + other
-            + (pass == .sweep && brokenFetches > 0 ? BMCCost.longestFetch : 0)
+            + (pass == .sweep && brokenFetches > 1 ? BMCCost.longestFetch : 0)
     }
 
     /// What a pass costs that has its SDR and finds nothing new in the log.

@@ -245,7 +245,7 @@ extension BMCProbe: Sense {
         ProbeOutcome(
             status: .partial, code: BMCError.Code.sdrCache.rawValue,
             message: "The sensor data records of the BMC \(Printable.clean(target.source)) could not be read to their"
-                + " end, so only its SEL is read for some minutes: reset the BMC if this stays.")
+                + " end, so only its SEL is read until the next attempt: reset the BMC if this stays.")
     }
 
     /// Charges what was asked. A pass that has not come back is charged as if it had asked again all the time, and for

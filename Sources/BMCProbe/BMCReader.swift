@@ -55,8 +55,6 @@ actor BMCReader {
     private var nextDiagnosis = MonotonicInstant(nanoseconds: 0)
     /// In this pass the BMC of `target.guid` has answered, or any may.
     private var isProved = false
-    /// The last sweep ended without the SDR cache, and it was put back.
-    private var hasPutBack = false
     private static let diagnosisInterval = Duration.seconds(60)
     /// By SDR record id, what the BMC answered when it was asked for the thresholds of a sensor (`SensorSample.contradicts`).
     private var ownThresholds: [UInt16: Thresholds] = [:]
@@ -107,9 +105,8 @@ actor BMCReader {
         if end.isSet { return BMCPass(sensors: .failure(mapping.error(.timeout)), sel: nil, effort: effort) }
         let cache = SDRCacheFile(path: target.cachePath)
         let records = cache?.recordCount()
-        if records != nil { effort.isFetchBroken = false }
         // Another cache than before: it was filled in this pass.
-        if samples != nil, let records, cacheBefore != (try? FileFacts.read(target.cachePath)) {
+        if case .success = samples, let records, cacheBefore != (try? FileFacts.read(target.cachePath)) {
             effort.records = records
             ownThresholds = [:]
         }
@@ -214,35 +211,18 @@ actor BMCReader {
         let kept = KeptCache(target.cachePath)
         let outcome = withoutSilencers(sweep.outcome(), sweep, &effort)
         effort.sensors += outcome.asked
-        guard case .failure(let error) = outcome.samples, !end.isSet else {
-            kept.forget()
-            hasPutBack = false
-            return outcome.samples
+        guard case .failure(let error) = outcome.samples else { return outcome.samples }
+        if kept.restore(), !end.isSet, !error.code.precludesFetch {
+            effort.isFetchBroken = !kept.wasValid || isCacheOutdated(&effort)
         }
-        // Once only: a cache that the BMC has outgrown would be put back for ever.
-        if hasPutBack, mayHaveOutgrown(kept, &effort) {
-            kept.forget()
-            hasPutBack = false
-        } else {
-            hasPutBack = kept.putBack()
-        }
-        let diagnosed = diagnoseCache(diagnose(error))
-        // What is diagnosed is a session that was refused, or a cache that cannot be written: nothing was fetched.
-        effort.isFetchBroken = outcome.wasConnected && diagnosed == error && !error.code.precludesFetch
-        return .failure(diagnosed)
+        return .failure(end.isSet ? error : diagnoseCache(diagnose(error)))
     }
 
-    /// In band no session has to be opened first, so the library deletes the cache also of a BMC that hangs. That one has
-    /// not outgrown it, and is to be read as soon as it is back.
-    private func mayHaveOutgrown(_ kept: KeptCache, _ effort: inout BMCEffort) -> Bool {
-        guard !target.isLAN else { return true }
+    /// False if the BMC does not answer: it is then read again as soon as it is back.
+    private func isCacheOutdated(_ effort: inout BMCEffort) -> Bool {
         effort.other += cost.inquiry
-        do throws(BMCError) {
-            let session = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
-            return try session.missingRecords(cache: kept.spare) > 0
-        } catch {
-            return false
-        }
+        let session: BMCSession? = try? BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
+        return ((try? session?.missingRecords(cache: target.cachePath)) ?? 0) > 0
     }
 
     /// Goes on after a sensor that answers with an error, and leaves it out: one that is busy or broken must not hide the others.
@@ -277,7 +257,7 @@ actor BMCReader {
             if silent != last, let sensor = table.sensor(record: UInt16(truncatingIfNeeded: silent)) {
                 samples.append(SensorSample(unreadable: sensor))
             }
-            guard !rest.isEmpty else { return SensorSweep.Outcome(samples: .success(samples), wasConnected: true) }
+            guard !rest.isEmpty else { return SensorSweep.Outcome(samples: .success(samples)) }
             sweep.records = rest
             effort.other += cost.sensors(1)
             outcome = sweep.outcome()

@@ -1,22 +1,35 @@
 internal import Glibc
+internal import LinuxAccess
 
-/// A second name for the SDR cache while sensors are read: libipmimonitoring deletes the cache when the question whether it is still
-/// good gets an error, as from a BMC that is busy for a moment, and to fetch it anew takes hundreds of requests.
+/// Protects the SDR cache during one call of libipmimonitoring.
+///
+/// The library deletes the cache on any error while it checks or downloads it, even on one lost answer. The copy is held in
+/// memory, because a probe that an operator starts shares the directory with the service.
 struct KeptCache {
     private let path: String
-    var spare: String { path + ".kept" }
+    /// nil without a valid cache.
+    private let content: [UInt8]?
 
+    var wasValid: Bool { content != nil }
+
+    /// Without a cache, an empty file takes its place. The library removes that file just before it starts a download, which
+    /// distinguishes a failed download from a failed login: both can be "internal IPMI error".
     init(_ path: String) {
         self.path = path
-        unlink(spare)
-        _ = link(path, spare)
+        content = SDRCacheFile(path: path) == nil ? nil : try? TextFile.read(path)
+        if content == nil { _ = try? AppendFile(path: path) }
     }
 
-    func forget() { unlink(spare) }
-
-    /// - Returns: whether it had gone.
-    func putBack() -> Bool {
-        defer { unlink(spare) }
-        return access(path, F_OK) != 0 && rename(spare, path) == 0
+    /// Undoes the effects of a failed call.
+    ///
+    /// - Returns: whether the library had deleted the file.
+    func restore() -> Bool {
+        if let file: FileFacts = try? FileFacts.read(path) {
+            if file.size == 0 { unlink(path) }
+            return false
+        }
+        // If this fails, the next call downloads the records or reports the unusable directory.
+        if let content { try? PrivateFile.replace(path, with: content) }
+        return true
     }
 }

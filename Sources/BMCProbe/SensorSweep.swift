@@ -20,8 +20,6 @@ struct SensorSweep {
         var samples: Result<[SensorSample], BMCError>
         /// Sensors that were asked for, also by a sweep that was cut.
         var asked = 0
-        /// The BMC has answered, so that the library may have begun to fetch the SDR.
-        var wasConnected = false
         /// What was read before it failed.
         var early: [SensorSample] = []
     }
@@ -57,18 +55,15 @@ struct SensorSweep {
         let (count, number, progress) = read(context)
         guard count >= 0 else {
             let isLate = progress.wasCut || start.age(at: MonotonicClock.now()) >= target.sessionTimeout
-            let code = ipmi_monitoring_error_codes(rawValue: UInt32(bitPattern: number))
             return Outcome(
                 samples: .failure(mapping.monitoring(number, isLate: isLate)), asked: progress.sensors,
-                // Wrong parameters: it refuses the first question (`BMCErrorMapping`).
-                wasConnected: code != IPMI_MONITORING_ERR_CONNECTION_TIMEOUT && code != IPMI_MONITORING_ERR_PARAMETERS,
                 early: progress.samples)
         }
         let samples: [SensorSample] = (0..<count).map { index in
             if index > 0 { ipmi_monitoring_sensor_iterator_next(context) }
             return SensorSample(current: context)
         }
-        return Outcome(samples: .success(samples), asked: progress.sensors, wasConnected: true)
+        return Outcome(samples: .success(samples), asked: progress.sensors)
     }
 
     private func read(_ context: ipmi_monitoring_ctx_t) -> (count: Int32, number: Int32, progress: Progress) {

@@ -140,7 +140,7 @@ struct BMCPlanTests {
     func brokenFetch() {
         var plan = BMCPlan(interval: .seconds(10), requestsPerMinute: 60_000, isLAN: false)
         var now = start
-        for rest in [60.0, 120, 240, 480, 600, 600] {
+        for rest in [5.0, 60, 120, 240, 480, 600, 600] {
             #expect(plan.due(at: now) == .sweep)
             plan.ended(
                 .sweep, began: now, at: now, sensors: [], entries: 0, change: nil, beyond: 0,
