@@ -19,7 +19,8 @@ struct ConfiguredDevice {
     /// Of the options whose value cibsecret(8) has taken out of the CIB, the names as they are written there.
     private(set) var secretNames: [String: String] = [:]
     /// Its own target-role is Stopped, so that the fencer does not use it.
-    private var isDisabled = false
+    private var isDisabled: Bool { targetRole == "stopped" }
+    private var targetRole: String?
 
     init(id: String, type: String) {
         self.id = id
@@ -64,13 +65,12 @@ struct ConfiguredDevice {
     }
 
     static func devices(in document: [UInt8]) throws(XMLTags.Malformed) -> [ConfiguredDevice] {
-        var tags = XMLTags(document)
         var path: [String] = []
         var devices: [ConfiguredDevice] = []
         var current: ConfiguredDevice?
         var set: [String: [UInt8]] = [:]
         var isConditional = false
-        while let tag = try tags.next() {
+        for tag in try ResolvedCIB.tags(of: document) {
             if tag.opens {
                 path.append(tag.name)
                 if tag.name == "primitive", tag.text("class") == "stonith", let type = tag.text("type") {
@@ -82,12 +82,12 @@ struct ConfiguredDevice {
                 // Whether the set holds is not ours to say.
                 case ["primitive", "instance_attributes", "rule"]: isConditional = true
                 case ["primitive", "meta_attributes", "nvpair"] where tag.text("name") == "target-role":
-                    current?.isDisabled = tag.text("value")?.lowercased() == "stopped"
+                    if current?.targetRole == nil { current?.targetRole = tag.text("value")?.lowercased() }
                 default: break
                 }
             }
             guard tag.closes else { continue }
-            guard path.popLast() == tag.name else { throw XMLTags.Malformed() }
+            path.removeLast()
             if tag.name == "instance_attributes", path.last == "primitive" {
                 if !isConditional { current?.add(set) }
                 set = [:]
@@ -97,7 +97,6 @@ struct ConfiguredDevice {
                 current = nil
             }
         }
-        guard path.isEmpty else { throw XMLTags.Malformed() }
         return devices
     }
 

@@ -39,16 +39,14 @@ struct PairPlan {
     private static let kinds: Set<String> = ["primitive", "group", "clone", "master", "bundle"]
 
     init(_ document: [UInt8]) throws(XMLTags.Malformed) {
-        var tags = XMLTags(document)
         var path: [String] = []
-        while let tag = try tags.next() {
+        for tag in try ResolvedCIB.tags(of: document) {
             if tag.opens {
                 path.append(tag.name)
                 take(tag, at: path)
             }
-            if tag.closes, path.popLast() != tag.name { throw XMLTags.Malformed() }
+            if tag.closes { path.removeLast() }
         }
-        guard path.isEmpty else { throw XMLTags.Malformed() }
     }
 
     private mutating func take(_ tag: XMLTags.Tag, at path: [String]) {
@@ -86,8 +84,10 @@ struct PairPlan {
 
     /// sbd runs and Pacemaker counts on it to end a node that cannot be reached.
     var countsOnWatchdog: Bool {
-        guard options["have-watchdog"] == "true", let text = options["stonith-watchdog-timeout"] else { return false }
-        return text.hasPrefix("-") || duration("stonith-watchdog-timeout") ?? .zero > .zero
+        guard options["have-watchdog"] == "true", let text = FencingOption.watchdogTimeout.value(in: options) else {
+            return false
+        }
+        return text.hasPrefix("-") || ClusterTime.duration(text) ?? .zero > .zero
     }
 }
 

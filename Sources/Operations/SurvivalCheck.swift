@@ -26,11 +26,12 @@ struct SurvivalCheck {
 
     func rows(for node: String) -> [Row] {
         var rows: [Row] = []
-        if ["false", "no", "off", "n", "0"].contains(plan.options["stonith-enabled"]?.lowercased()) {
+        let enabled = FencingOption.enabled.name(in: plan.options)
+        if ["false", "no", "off", "n", "0"].contains(plan.options[enabled]?.lowercased()) {
             rows.append(
                 Row(
-                    isGood: false, text: "Nothing is fenced at all: stonith-enabled is false.",
-                    commands: ["crm_attribute --name stonith-enabled --update true"]))
+                    isGood: false, text: "Nothing is fenced at all: \(enabled) is false.",
+                    commands: ["crm_attribute --name \(enabled) --update true"]))
         }
         for device in devices where device.targets.contains(node) && !device.canBeTested {
             rows.append(
@@ -181,7 +182,9 @@ struct SurvivalCheck {
                 "sbd cannot end this node: SBD_WATCHDOG_DEV in \(SBDSettings.standardPath) is none of its watchdogs; set it "
                     + "to \(watchdogs.map { "/dev/\($0)" }.joined(separator: " or ")).")
         }
-        let fencing = plan.duration("stonith-timeout") ?? .seconds(60)
+        let timeout = FencingOption.timeout.name(in: plan.options)
+        let watchdogTimeout = FencingOption.watchdogTimeout.name(in: plan.options)
+        let fencing = plan.duration(timeout) ?? .seconds(60)
         var needed: Duration
         if sbd.devices.isEmpty {
             needed = sbd.watchdogTimeout * 2
@@ -197,15 +200,15 @@ struct SurvivalCheck {
                         + "SBD_WATCHDOG_TIMEOUT=\(totem.quorumDeviceSync.wholeMilliseconds / 1000 + 5) in "
                         + "\(SBDSettings.standardPath), and restart the cluster.")
             }
-            let waits = plan.options["stonith-watchdog-timeout"] ?? "0"
+            let waits = plan.options[watchdogTimeout] ?? "0"
             if !waits.hasPrefix("-") {
                 let wait = ClusterTime.duration(waits) ?? .zero
                 if wait < needed {
                     bad(
-                        "The cluster does not wait long enough for the watchdog of a lost node: stonith-watchdog-timeout is "
+                        "The cluster does not wait long enough for the watchdog of a lost node: \(watchdogTimeout) is "
                             + "\(wait == .zero ? "not set" : Self.seconds(wait)), and the watchdog takes "
                             + "\(Self.seconds(sbd.watchdogTimeout)).",
-                        "crm_attribute --name stonith-watchdog-timeout --update \(Self.seconds(needed))")
+                        "crm_attribute --name \(watchdogTimeout) --update \(Self.seconds(needed))")
                 }
                 needed = max(needed, wait)
             }
@@ -213,9 +216,9 @@ struct SurvivalCheck {
             needed = .zero
             if plan.countsOnWatchdog {
                 bad(
-                    "With sbd on a disk stonith-watchdog-timeout has to be 0: a lost node that still reaches its disk goes on, "
+                    "With sbd on a disk \(watchdogTimeout) has to be 0: a lost node that still reaches its disk goes on, "
                         + "and the cluster would take it for dead.",
-                    "crm_attribute --name stonith-watchdog-timeout --update 0")
+                    "crm_attribute --name \(watchdogTimeout) --update 0")
             }
             for device in sbd.devices {
                 guard let disk = disks[device] ?? nil else {
@@ -235,8 +238,8 @@ struct SurvivalCheck {
         let wanted = Duration.seconds((needed * 6 / 5 + totem.untilNoticed).wholeMilliseconds / 1000 + 1)
         if fencing < wanted {
             bad(
-                "Pacemaker gives up a fencing by sbd before it can have ended: stonith-timeout is \(Self.seconds(fencing)).",
-                "crm_attribute --name stonith-timeout --update \(Self.seconds(wanted))")
+                "Pacemaker gives up a fencing by sbd before it can have ended: \(timeout) is \(Self.seconds(fencing)).",
+                "crm_attribute --name \(timeout) --update \(Self.seconds(wanted))")
         }
         if rows.isEmpty { rows.append(Row(isGood: true, text: "The times of sbd, corosync and Pacemaker fit.")) }
         return rows

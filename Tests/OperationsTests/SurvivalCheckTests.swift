@@ -45,6 +45,23 @@ import Testing
 
     private func commands(_ rows: [SurvivalCheck.Row]) -> [String] { rows.flatMap(\.commands) }
 
+    @Test func theAdviceUsesTheOptionNameInEffect() throws {
+        let renamed = try check(configuration(options: ["stonith-enabled": "true", "fencing-enabled": "false"]))
+        #expect(commands(renamed.rows(for: "node-a")).contains("crm_attribute --name fencing-enabled --update true"))
+    }
+
+    @Test func templatesAndReferencesAreFollowed() throws {
+        let document = configuration(
+            address: "bmc", defaults: "<nvpair id='p' name='promotable' value='true'/>",
+            more:
+                "<template id='t' class='stonith' type='fence_forewarn'><instance_attributes id-ref='o-node-a'/></template>"
+                + "<primitive id='spare' template='t'><instance_attributes id='i'><nvpair id='n' name='ip' value='own'/>"
+                + "</instance_attributes></primitive><clone id='db'><meta_attributes id-ref='d'/></clone>")
+        let device = try #require(ConfiguredDevice.devices(in: document).first)
+        #expect(device.id == "spare" && device.targets == ["node-a"] && device.options["ip"] == Array("own".utf8))
+        #expect(try PairPlan(document).services.map(\.id) == ["db", "svc"])
+    }
+
     /// What it recommends is what it then finds to be good.
     @Test func aPairWithoutDelaysIsToldWhatToRun() throws {
         let bare = try check(configuration())

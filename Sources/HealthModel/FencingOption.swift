@@ -1,0 +1,23 @@
+/// The cluster options that Pacemaker 3.0.2 renamed from `stonith-*` to `fencing-*`.
+package enum FencingOption: String, CaseIterable, Sendable {
+    case action, enabled, timeout
+    case watchdogTimeout = "watchdog-timeout"
+
+    private var newName: String { "fencing-\(rawValue)" }
+
+    /// The new names that are set and in effect. An older Pacemaker stores them but ignores them.
+    package static func renamed(in options: [String: String]) -> [String] {
+        let version = (options["dc-version"] ?? "").split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
+        if version.count == 3, version.lexicographicallyPrecedes([3, 0, 2]) { return [] }
+        return allCases.map(\.newName).filter { options[$0] != nil }
+    }
+
+    /// The name in effect, given `ClusterView.renamedFencingOptions`.
+    package func name(renamed: [String]?) -> String {
+        renamed?.contains(newName) == true ? newName : "stonith-\(rawValue)"
+    }
+
+    package func name(in options: [String: String]) -> String { name(renamed: Self.renamed(in: options)) }
+
+    package func value(in options: [String: String]) -> String? { options[name(in: options)] }
+}
