@@ -47,6 +47,7 @@ package struct ActuatorProgram: Sendable {
     private let reader: ClusterReader
     private let simulator: PlacementSimulator
     private let ledger: FencingLedger
+    private let guests: GuestWatch
 
     /// Its memory holds the CIB, and so the passwords of fence devices: from here on this process leaves no core dump and
     /// cannot be traced by its own user. Work goes on where the kernel refuses.
@@ -83,9 +84,12 @@ package struct ActuatorProgram: Sendable {
             callDeadline: settings.callDeadline)
         reader = ClusterReader(runner: runner, now: clock.now)
         simulator = PlacementSimulator(runner: runner, now: clock.now)
+        let tools = SubprocessRunner(directory: "/usr/bin", home: settings.stateDirectory)
+        let survey = HostSurvey(libvirt: Libvirt(runner: tools), files: HostFiles(runner: tools))
+        guests = GuestWatch(pacemaker: runner, survey: survey, clock: clock)
         service = ActuatorService(
             runner: runner, clock: clock, ledger: ledger, fenceTimeoutSeconds: settings.fenceTimeoutSeconds,
-            logger: logger)
+            logger: logger, guests: guests)
     }
 
     /// Serves until SIGTERM or SIGINT.
@@ -110,6 +114,7 @@ package struct ActuatorProgram: Sendable {
         ProcessMemory.leaveStartCode()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await server.run(on: listener) }
+            group.addTask { await guests.run() }
             group.addTask {
                 for await signal in signals {
                     logger.info("stopping", metadata: ["signal": "\(signal)"])

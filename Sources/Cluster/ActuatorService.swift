@@ -12,6 +12,7 @@ package struct ActuatorService: Sendable {
     private let standby: StandbyKeeper
     private let fencing: PeerFencing
     private let tester: FencingTester
+    private let migrations: MigrationRetry
     private let logger: Logger
     private let failures = Failures()
 
@@ -21,9 +22,12 @@ package struct ActuatorService: Sendable {
     }
 
     package init(
-        runner: any CommandRunner, clock: ActuatorClock, ledger: FencingLedger, fenceTimeoutSeconds: Int, logger: Logger
+        runner: any CommandRunner, clock: ActuatorClock, ledger: FencingLedger, fenceTimeoutSeconds: Int,
+        logger: Logger,
+        guests: GuestWatch? = nil
     ) {
-        reader = ClusterReader(runner: runner, now: clock.now)
+        reader = ClusterReader(runner: runner, now: clock.now, guests: guests)
+        migrations = MigrationRetry(runner: runner, reader: reader, clock: clock)
         let recent = RecentHealthGround()
         simulator = PlacementSimulator(runner: runner, now: clock.now, recent: recent)
         statements = StatementWriter(runner: runner, reader: reader, clock: clock)
@@ -86,6 +90,7 @@ package struct ActuatorService: Sendable {
         case .liftStandby(let node, let markID): return try await standby.lift(node, markID: markID)
         case .fencePeer(let node, let nonce, let reason):
             return try await fencing.powerOff(node, nonce: nonce, reason: reason)
+        case .retryMigration(let resource): return try await migrations.retry(resource)
         case .observe, .revision, .readHealth, .preview, .testFencing, .state:
             throw ClusterError(.badRequest, "\(verb.name) is not an action.")
         }
@@ -125,6 +130,7 @@ extension ActuatorVerb {
         case .standby: "standby"
         case .liftStandby: "lift-standby"
         case .fencePeer: "fence-peer"
+        case .retryMigration: "retry-migration"
         }
     }
 }

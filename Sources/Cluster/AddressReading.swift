@@ -16,22 +16,19 @@ enum AddressReading {
             let barred = bans.filter { $0.resources.contains(id) }.compactMap(\.node)
             return barred.contains(node) || cib.nodeNames.allSatisfy { $0 == node || barred.contains($0) }
         }
-        let found = section.children.flatMap { addresses(of: $0, in: section, without: bound) }
+        let found = section.children.flatMap { addresses(of: $0, without: bound) }
         return found.isEmpty ? nil : found
     }
 
-    private static func addresses(of resource: XMLTree, in section: XMLTree, without bound: Set<String>)
-        -> [ServiceAddress]
-    {
-        let sources = [resource] + section.children("template").filter { $0["id"] == resource["template"] }
-        let options = sources.flatMap { $0.children("meta_attributes") }.flatMap { $0.children("nvpair") }
+    private static func addresses(of resource: XMLTree, without bound: Set<String>) -> [ServiceAddress] {
+        let options = resource.children("meta_attributes").flatMap { $0.children("nvpair") }
         let role = options.first { $0["name"] == "target-role" }
         guard role?["value"]?.lowercased() != "stopped", !bound.contains(resource["id"] ?? "") else { return [] }
         if ["group", "clone", "master"].contains(resource.name) {
-            return resource.children.flatMap { addresses(of: $0, in: section, without: bound) }
+            return resource.children.flatMap { addresses(of: $0, without: bound) }
         }
-        func value(_ name: String) -> String? { sources.compactMap { CIBReading.parameters(of: $0)[name] }.first }
-        guard resource.name == "primitive", let agent = ReplicationReading.agent(resource, templates: section),
+        func value(_ name: String) -> String? { CIBReading.parameters(of: resource)[name] }
+        guard resource.name == "primitive", let agent = ReplicationReading.agent(resource),
             let text = parameter[agent].flatMap(value), let address = InternetAddress.parse(text)
         else { return [] }
         // "eth0:1" is a label on eth0.

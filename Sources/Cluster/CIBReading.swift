@@ -7,15 +7,19 @@ struct CIBReading {
     /// The outermost element alone.
     static let headCommand = PacemakerCommand(.cibadmin, ["--query", "--no-children", "--xpath", "/cib"])
 
+    /// With templates and `id-ref` resolved.
     let tree: XMLTree
+    /// As Pacemaker stores it, for edits.
+    let stored: XMLTree
     let options: [String: String]
 
     init(_ tree: XMLTree) throws(ClusterError) {
         guard tree.name == "cib", tree.child("configuration") != nil else {
             throw ClusterError(.unreadableAnswer, "cibadmin printed something that is not a CIB.")
         }
-        self.tree = tree
-        let sets = tree.element(at: ["configuration", "crm_config"])?.children("cluster_property_set") ?? []
+        stored = tree
+        self.tree = tree.resolvingReferences()
+        let sets = self.tree.element(at: ["configuration", "crm_config"])?.children("cluster_property_set") ?? []
         // The bootstrap set is the one that Pacemaker lets win over all others.
         let ordered = sets.sorted { left, _ in left["id"] != "cib-bootstrap-options" }
         options = ordered.reduce(into: [:]) { result, set in
@@ -43,7 +47,8 @@ struct CIBReading {
 
     /// Permanent attributes of a node (nodes section), by the node's name.
     func permanentAttributes(of node: String) -> [String: String] {
-        CIBReading.merged(nodeEntry(node)?.children("instance_attributes") ?? [])
+        let entry = tree.element(at: ["configuration", "nodes"])?.children.first { $0["uname"] == node }
+        return CIBReading.merged(entry?.children("instance_attributes") ?? [])
     }
 
     /// Every node that the configuration knows.
@@ -52,7 +57,7 @@ struct CIBReading {
     }
 
     func nodeEntry(_ node: String) -> XMLTree? {
-        tree.element(at: ["configuration", "nodes"])?.children("node").first { $0["uname"] == node }
+        stored.element(at: ["configuration", "nodes"])?.children("node").first { $0["uname"] == node }
     }
 
     /// Operation records of one resource on one node.

@@ -16,11 +16,20 @@ struct CloneReach {
         let defaults = cib.tree.element(at: ["configuration", "rsc_defaults"])?.children("meta_attributes") ?? []
         // Remote nodes too: the scheduler counts them when it makes as many instances as there are nodes.
         let nodes = cib.tree.element(at: ["configuration", "nodes"])?.children("node").count ?? 0
+        // A bundle's own guest node has an entry once it has a permanent attribute, but hosts no container.
+        let ids = bundles.compactMap { $0["id"] }
+        let hosts =
+            nodes
+            - cib.nodeNames.count { name in
+                ids.contains { name.hasPrefix("\($0)-") && Int(name.dropFirst($0.count + 1)) != nil }
+                    && cib.nodeEntry(name)?["type"] == "remote"
+            }
         everywhere = Set(
             clones.filter { CloneReach.holds($0, defaults: defaults, nodes: nodes) }.compactMap { $0["id"] }
-                + bundles.filter { CloneReach.holds(bundle: $0, nodes: nodes) }.compactMap { $0["id"] })
+                + bundles.filter { CloneReach.holds(bundle: $0, nodes: hosts) }.compactMap { $0["id"] })
         promoted = Set(
-            clones.filter { CloneReach.promotes($0, defaults: defaults, nodes: nodes) }.compactMap { $0["id"] })
+            clones.filter { CloneReach.promotes($0, defaults: defaults, nodes: nodes) }.compactMap { $0["id"] }
+                + bundles.filter { CloneReach.promotes(bundle: $0, nodes: hosts) }.compactMap { $0["id"] })
     }
 
     func runsEverywhere(_ clone: String) -> Bool { everywhere.contains(clone) }
@@ -67,6 +76,10 @@ struct CloneReach {
     }
 
     // MARK: - Bundles
+
+    private static func promotes(bundle: XMLTree, nodes: Int) -> Bool {
+        bundle.children.compactMap { Int($0["promoted-max"] ?? $0["masters"] ?? "") }.contains { $0 >= nodes }
+    }
 
     /// Without a number of replicas there are as many as may be promoted, and else one.
     private static func holds(bundle: XMLTree, nodes: Int) -> Bool {

@@ -8,6 +8,7 @@ package actor ClusterReader {
     private let now: @Sendable () -> MonotonicInstant
     private let wall: @Sendable () -> Date
     private let hasQuorumDevice: @Sendable () -> Bool
+    private let guests: GuestWatch?
     private var localNode: (name: String, askedAt: MonotonicInstant)?
     /// For so long the name stands: the one of before may be that of the other node now.
     private static let nameTimeToLive = Duration.seconds(60)
@@ -15,10 +16,13 @@ package actor ClusterReader {
     /// - Parameters:
     ///   - wall: the time of day, by which a constraint's lifetime ends.
     ///   - hasQuorumDevice: nil to ask Corosync's configuration at each observation.
+    ///   - guests: nil to leave the guests' readiness empty.
     package init(
         runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant,
-        wall: @escaping @Sendable () -> Date = { Date() }, hasQuorumDevice: (@Sendable () -> Bool)? = nil
+        wall: @escaping @Sendable () -> Date = { Date() }, hasQuorumDevice: (@Sendable () -> Bool)? = nil,
+        guests: GuestWatch? = nil
     ) {
+        self.guests = guests
         self.hasQuorumDevice = hasQuorumDevice ?? { TotemTimes.read().mayHaveQuorumDevice }
         self.runner = runner
         self.now = now
@@ -51,12 +55,14 @@ package actor ClusterReader {
         let statements = try StatementReading.parse(answers.2)
         let local = try await localName()
         let constraints = ConstraintReading.constraints(in: cib, at: wall())
-        return ClusterView(
+        var view = ClusterView(
             observedAt: observedAt, localNode: local, dc: monitor.dc, quorate: monitor.quorate,
             maintenanceMode: monitor.maintenanceMode, transition: await transition(of: monitor.dc, since: observedAt),
-            stonithEnabled: monitor.stonithEnabled, stonithAction: cib.options["stonith-action"],
+            stonithEnabled: monitor.stonithEnabled, stonithAction: FencingOption.action.value(in: cib.options),
             symmetric: monitor.symmetric, healthStrategy: cib.health.strategy, healthBase: cib.health.base,
-            nodes: monitor.nodes.map { NodeView($0, in: cib, statement: statements[$0.name]) },
+            nodes: monitor.nodes.map {
+                NodeView($0, in: cib, statement: statements[$0.name], bundleHosts: monitor.bundleHosts)
+            },
             resources: CloneReach(cib).marked(monitor.resources),
             fencePaths: FencePathReading(cib: cib, monitor: monitor).paths(),
             replicated: ReplicationReading.resources(in: cib),
@@ -64,6 +70,14 @@ package actor ClusterReader {
             constraints: constraints,
             revision: CIBReading.revision(of: cib.tree),
             hasQuorumDevice: hasQuorumDevice())
+        let renamed = FencingOption.renamed(in: cib.options)
+        view.renamedFencingOptions = renamed.isEmpty ? nil : renamed
+        view.unguardedBundles = BundleReading.unguarded(in: cib)
+        let layout = GuestLayout(cib: cib, view: view)
+        view.guests = await guests?.observe(layout) ?? layout?.guests.map(\.view)
+        let suffix = GuestWatch.revisionSuffix(of: view.guests)
+        view.revision?.append(suffix)
+        return view
     }
 
     /// Which state of the CIB stands now: one command, a quarter of the processor time of an observation.
@@ -72,7 +86,7 @@ package actor ClusterReader {
         guard head.name == "cib", let revision = CIBReading.revision(of: head) else {
             throw ClusterError(.unreadableAnswer, "cibadmin did not say which state of the CIB stands.")
         }
-        return revision
+        return revision + GuestWatch.revisionSuffix(of: await guests?.guests)
     }
 
     /// The name of this node as Pacemaker knows it.
@@ -110,7 +124,7 @@ package actor ClusterReader {
 }
 
 extension NodeView {
-    init(_ node: MonitorReading.Node, in cib: CIBReading, statement: String?) {
+    init(_ node: MonitorReading.Node, in cib: CIBReading, statement: String?, bundleHosts: [String: String]) {
         let transient = cib.transientAttributes(of: node.name)
         let permanent = cib.permanentAttributes(of: node.name)
         let mark = permanent[StandbyMark.attributeName].flatMap(StandbyMark.init(attributeValue:))
@@ -126,5 +140,10 @@ extension NodeView {
             // ocf:heartbeat:pgsql keeps its data status in the nodes section (crm_attribute -l forever), the rest in the other.
             attributes: permanent.merging(transient) { _, newer in newer }
                 .filter { ReplicationReading.isAnswer($0.key) })
+        // An agent inside a bundle writes to its guest node, unless container-attribute-target is "host".
+        for guest in bundleHosts.filter({ $0.value == node.name }).keys.sorted() {
+            let written = cib.permanentAttributes(of: guest).merging(cib.transientAttributes(of: guest)) { $1 }
+            attributes.merge(written.filter { ReplicationReading.isAnswer($0.key) }) { $1 }
+        }
     }
 }

@@ -10,6 +10,9 @@ package struct PacemakerCommand: Hashable, Sendable {
         case crmadmin
         case crmNode = "crm_node"
         case stonithAdmin = "stonith_admin"
+        case crmResource = "crm_resource"
+        /// For the guest checks, from /usr/bin.
+        case virsh, stat, grep
     }
 
     package var tool: Tool

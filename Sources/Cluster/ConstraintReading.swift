@@ -8,27 +8,29 @@ enum ConstraintReading {
         let section = cib.tree.element(at: ["configuration", "constraints"])
         let resources = cib.tree.element(at: ["configuration", "resources"])
         var found: [ConstraintView] = []
+        let index = ResourceIndex(cib)
         for location in section?.children("rsc_location") ?? [] {
-            guard let id = location["id"], let (node, score) = place(of: location, at: now) else { continue }
-            let points = HealthOptions.score(score)
-            guard abs(points) >= HealthOptions.infinity else { continue }
-            found += (location["rsc"].map { [$0] } ?? references(in: location)).map {
-                ConstraintView(
-                    kind: points < 0 ? .ban : .prefer, id: id, resources: members(of: $0, in: resources), node: node)
+            guard let id = location["id"] else { continue }
+            for (node, points) in places(of: location, in: cib, at: now) where abs(points) >= HealthOptions.infinity {
+                found += index.subjects(of: location).map {
+                    ConstraintView(
+                        kind: points < 0 ? .ban : .prefer, id: id, resources: index.members(of: $0), node: node)
+                }
             }
         }
         for colocation in section?.children("rsc_colocation") ?? [] {
-            guard let id = colocation["id"], let score = colocation["score"],
-                HealthOptions.score(score) <= -HealthOptions.infinity
-            else { continue }
-            found += sides(of: colocation).map {
-                ConstraintView(kind: .apart, id: id, resources: members(of: $0.own, in: resources), other: $0.other)
+            let points = HealthOptions.score(colocation["score"] ?? "")
+            guard let id = colocation["id"], abs(points) >= HealthOptions.infinity else { continue }
+            found += (points < 0 ? sides(of: colocation) : dependents(of: colocation)).map {
+                ConstraintView(
+                    kind: points < 0 ? .apart : .together, id: id, resources: index.members(of: $0.own), other: $0.other
+                )
             }
         }
         for kind in ["primitive", "group", "clone", "master", "bundle"] {
             for resource in resources?.descendants(kind) ?? [] where sticks(resource.children("meta_attributes")) {
                 guard let id = resource["id"] else { continue }
-                found.append(ConstraintView(kind: .stickiness, id: id, resources: members(of: id, in: resources)))
+                found.append(ConstraintView(kind: .stickiness, id: id, resources: index.members(of: id)))
             }
         }
         let defaults = cib.tree.element(at: ["configuration", "rsc_defaults"])
@@ -38,24 +40,37 @@ enum ConstraintReading {
         return found
     }
 
-    /// Of rules only the one that `crm_resource --lifetime` writes is read: a node's name and an end, which it outlasts in the
-    /// CIB. Whether any other holds is crm_simulate's affair.
-    private static func place(of location: XMLTree, at now: Date) -> (node: String, score: String)? {
-        if let node = location["node"], let score = location["score"] { return (node, score) }
-        guard location.children("rule").count == 1, let rule = location.child("rule"),
-            let score = rule["score"], rule["boolean-op"] != "or", rule.children.count == 2,
-            let name = rule.child("expression"), name["attribute"] == "#uname", name["operation"] == "eq",
-            let node = name["value"], let lifetime = rule.child("date_expression"), lifetime["operation"] == "lt",
-            let end = lifetime["end"].flatMap(date), now < end
-        else { return nil }
-        return (node, score)
+    /// A rule counts on the nodes where it certainly holds now.
+    private static func places(of location: XMLTree, in cib: CIBReading, at now: Date) -> [(node: String, points: Int)]
+    {
+        if let node = location["node"] { return [(node, HealthOptions.score(location["score"] ?? ""))] }
+        let entries = cib.tree.element(at: ["configuration", "nodes"])?.children ?? []
+        return entries.flatMap { entry -> [(node: String, points: Int)] in
+            guard let node = entry["uname"], entry["type"] != "remote" else { return [] }
+            var attributes = cib.permanentAttributes(of: node).merging(cib.transientAttributes(of: node)) { $1 }
+            attributes["#uname"] = node
+            attributes["#id"] = entry["id"]
+            attributes["#kind"] = "cluster"
+            let context = RuleContext(node: attributes, now: now)
+            return location.children("rule").filter { context.holds($0) == true }
+                .map { (node, HealthOptions.score($0["score"] ?? "")) }
+        }
     }
 
-    /// As Pacemaker writes it: "2026-12-26 12:54:07Z", "2026-12-26 13:54:07 +01:00".
-    private static func date(_ text: String) -> Date? {
-        let words = text.split(separator: " ")
-        guard let day = words.first, words.count > 1 else { return try? Date(text, strategy: .iso8601) }
-        return try? Date("\(day)T\(words.dropFirst().joined())", strategy: .iso8601)
+    /// Each resource with one that it follows. In a sequential set a member follows the previous one; a set follows the
+    /// next set.
+    private static func dependents(of colocation: XMLTree) -> [(own: String, other: String)] {
+        if let own = colocation["rsc"], let other = colocation["with-rsc"] { return [(own, other)] }
+        let sets = colocation.children("resource_set")
+        var pairs: [(own: String, other: String)] = []
+        for set in sets where PacemakerBoolean.holds(set["sequential"] ?? "true") {
+            let members = references(in: set)
+            pairs += zip(members.dropFirst(), members).map { ($0, $1) }
+        }
+        for (set, next) in zip(sets, sets.dropFirst()) {
+            pairs += references(in: set).flatMap { own in references(in: next).map { (own, $0) } }
+        }
+        return pairs
     }
 
     /// Each resource of a colocation, with one that it is held against. The members of a set are held against each other
@@ -83,12 +98,5 @@ enum ConstraintReading {
             $0["name"] == "resource-stickiness"
                 && HealthOptions.score($0["value"] ?? "") >= HealthOptions.infinity
         }
-    }
-
-    /// The resource itself, and the primitives in it.
-    private static func members(of id: String, in resources: XMLTree?) -> [String] {
-        let holders = ["group", "clone", "master", "bundle"].flatMap { resources?.descendants($0) ?? [] }
-        let inside = holders.filter { $0["id"] == id }.flatMap { $0.descendants("primitive") }.compactMap { $0["id"] }
-        return [id] + inside
     }
 }

@@ -11,7 +11,8 @@ struct FencePathReading {
     func paths() -> [FencePath] {
         let found = enabledPaths().byTheTopology(FencingWays(cib: cib), of: monitor.nodes.map(\.name))
         guard !monitor.stonithEnabled else { return found }
-        return found.map { path(to: $0.target, by: $0.device, on: nil, refusal: "stonith-enabled is false") }
+        let option = FencingOption.enabled.name(in: cib.options)
+        return found.map { path(to: $0.target, by: $0.device, on: nil, refusal: "\(option) is false") }
     }
 
     private func enabledPaths() -> [FencePath] {

@@ -18,11 +18,13 @@ enum FencingCheck {
         if let risk = view.quorumRisk(without: target) { return "See `corosync-quorumtool -s`: \(risk)." }
         guard !view.maintenanceMode else { return "The cluster is in maintenance mode." }
         guard !node.maintenance else { return "\(target) is in maintenance mode." }
-        guard view.stonithEnabled else { return "stonith-enabled is false." }
+        let enabled = FencingOption.enabled.name(renamed: view.renamedFencingOptions)
+        let action = FencingOption.action.name(renamed: view.renamedFencingOptions)
+        guard view.stonithEnabled else { return "\(enabled) is false." }
         guard view.stonithAction == "off" else {
             return
-                "stonith-action is \(view.stonithAction ?? "not set (reboot)"), so the node would be switched on again: "
-                + "run `crm_attribute -n stonith-action -v off`."
+                "\(action) is \(view.stonithAction ?? "not set (reboot)"), so the node would be switched on again: "
+                + "run `crm_attribute -n \(action) -v off`."
         }
         guard node.standby else { return "\(target) is not in standby." }
         guard let mark = node.standbyMark else { return "The standby of \(target) has no mark of Forewarn." }

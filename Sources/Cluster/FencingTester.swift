@@ -131,9 +131,10 @@ struct FencingWays {
         guard PacemakerBoolean.holds(options["have-watchdog"]) else {
             return "sbd does not run (have-watchdog is false): systemctl status sbd."
         }
-        let timeout = options["stonith-watchdog-timeout"]?.prefix { $0.isNumber || $0 == "-" } ?? "0"
+        let option = FencingOption.watchdogTimeout.name(in: options)
+        let timeout = options[option]?.prefix { $0.isNumber || $0 == "-" } ?? "0"
         guard let number = Int(timeout), number != 0 else {
-            return "stonith-watchdog-timeout is not set, so the cluster does not wait for the watchdog."
+            return "\(option) is not set, so the cluster does not wait for the watchdog."
         }
         return nil
     }

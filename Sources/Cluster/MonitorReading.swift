@@ -23,6 +23,8 @@ struct MonitorReading: Equatable {
     var resources: [ResourceView]
     /// crm_mon and crm_simulate leave the section out where there is no resource at all: whether that is so, the CIB tells.
     var listsResources: Bool
+    /// The host of each bundle's guest node. `resources` name the host.
+    var bundleHosts: [String: String] = [:]
 
     /// Only the sections that are read: no history, no fencing.
     static let command = PacemakerCommand(
@@ -40,7 +42,8 @@ struct MonitorReading: Equatable {
         let maintenance = try MonitorReading.flag("maintenance-mode", of: options)
         let stopAll = try MonitorReading.flag("stop-all-resources", of: options)
         maintenanceMode = maintenance || stopAll
-        stonithEnabled = try MonitorReading.flag("stonith-enabled", of: options)
+        let enabled = options["fencing-enabled"] == nil ? "stonith-enabled" : "fencing-enabled"
+        stonithEnabled = try MonitorReading.flag(enabled, of: options)
         symmetric = try MonitorReading.flag("symmetric-cluster", of: options)
         self.nodes = []
         for node in nodes.children("node") where node["type"] == nil || node["type"] == "member" {
@@ -49,7 +52,11 @@ struct MonitorReading: Equatable {
         resources = []
         let section = tree.child("resources")
         listsResources = section != nil
-        if let section { try collect(section, clone: nil, group: nil) }
+        guard let section else { return }
+        try collect(section, clone: nil, group: nil)
+        let hosts = BundleReading.hosts(in: section)
+        for index in resources.indices { resources[index].nodes = resources[index].nodes.map { hosts[$0] ?? $0 } }
+        bundleHosts = hosts
     }
 
     /// - Throws: `unreadableAnswer` if the resources are missing that the CIB has.

@@ -29,7 +29,7 @@ enum PathReading {
         }
         // Primitives inherit the parameters of all the others.
         for resource in ["primitive", "template", "group", "clone", "master"].flatMap(section.descendants) {
-            let agent = ReplicationReading.agent(resource, templates: section) ?? ""
+            let agent = ReplicationReading.agent(resource) ?? ""
             guard let id = resource["id"], !agent.hasPrefix("stonith:") else { continue }
             if resource.name == "primitive", !telling.contains(agent) { untold.insert(id) }
             // Sets with a rule too: any of them may hold.

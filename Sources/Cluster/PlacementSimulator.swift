@@ -38,11 +38,16 @@ package struct PlacementSimulator: Sendable {
             throw ClusterError(
                 .simulationRefused, "crm_simulate printed no state before and after, so what would move is unknown.")
         }
-        let restarts = (result.child("actions")?.children("rsc_action") ?? [])
-            .filter { $0["action"] == "restart" }.compactMap { $0["resource"] }
-        return PlacementPreview(
+        func resources(_ action: String) -> [String]? {
+            let ids = (result.child("actions")?.children("rsc_action") ?? [])
+                .filter { $0["action"] == action }.compactMap { $0["resource"] }
+            return ids.isEmpty ? nil : ids
+        }
+        var preview = PlacementPreview(
             request: request, observedAt: observedAt, before: try PlacementSimulator.placements(in: before, of: live),
-            after: try PlacementSimulator.placements(in: after, of: live), restarts: restarts.isEmpty ? nil : restarts)
+            after: try PlacementSimulator.placements(in: after, of: live), restarts: resources("restart"))
+        preview.migrations = resources("migrate")
+        return preview
     }
 
     /// More than half of crm_simulate's time goes into holding the CIB against its schema, which the cluster has done at every
@@ -74,6 +79,8 @@ package struct PlacementSimulator: Sendable {
         }
         var found: [Placement] = []
         collect(resources, clone: nil, reach: CloneReach(live), into: &found)
+        let hosts = BundleReading.hosts(in: resources)
+        for index in found.indices { found[index].node = found[index].node.map { hosts[$0] ?? $0 } }
         return found.sorted { ($0.resource, $0.role, $0.node ?? "") < ($1.resource, $1.role, $1.node ?? "") }
     }
 

@@ -3,7 +3,7 @@ internal import HealthModel
 /// Makes the change that a preview tries, in a copy of the CIB in memory.
 enum PreviewEdit {
     static func apply(_ request: PreviewRequest, to cib: CIBReading) throws(ClusterError) -> XMLTree {
-        var tree = cib.tree
+        var tree = cib.stored
         switch request {
         case .health(let node, let value):
             try editStatus(&tree, node: node) {

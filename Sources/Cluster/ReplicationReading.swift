@@ -16,13 +16,13 @@ enum ReplicationReading {
         var found: [ReplicatedResource] = []
         // What is promoted is judged as the clone, once for each member with a copy of its own.
         var inside: Set<String> = []
-        for clone in section.descendants("clone") + section.descendants("master") where promotable(clone) {
+        for clone in ["clone", "master", "bundle"].flatMap(section.children) where promotable(clone) {
             guard let id = clone["id"] else { continue }
             let members = clone.descendants("primitive")
             inside.formUnion(members.compactMap { $0["id"] })
             if members.isEmpty { found.append(ReplicatedResource(id: id, why: "promotable clone")) }
-            for (place, primitive) in members.enumerated() where place == 0 || hasCopy(primitive, in: cib, section) {
-                let type = agent(primitive, templates: section)
+            for (place, primitive) in members.enumerated() where place == 0 || hasCopy(primitive, in: cib) {
+                let type = agent(primitive)
                 let parameters = CIBReading.parameters(of: primitive)
                 found.append(
                     ReplicatedResource(
@@ -33,23 +33,20 @@ enum ReplicationReading {
                 )
             }
         }
-        for bundle in section.descendants("bundle") where bundle.children.contains(where: promotedBundle) {
-            if let id = bundle["id"] { found.append(ReplicatedResource(id: id, why: "promotable clone")) }
-        }
         for primitive in section.descendants("primitive") {
-            guard let id = primitive["id"], !inside.contains(id), let why = reason(primitive, templates: section),
+            guard let id = primitive["id"], !inside.contains(id), let why = reason(primitive),
                 why != database || !liesOnFileSystem(id, in: cib, section)
             else { continue }
             found.append(
-                ReplicatedResource(id: id, why: why, agent: agent(primitive, templates: section), primitive: id))
+                ReplicatedResource(id: id, why: why, agent: agent(primitive), primitive: id))
         }
         return found
     }
 
     /// A member of a promotable group that is known to replicate, or shows that it is promoted. Any other never gives a promotion
     /// score, and would close the gate for good.
-    private static func hasCopy(_ primitive: XMLTree, in cib: CIBReading, _ section: XMLTree) -> Bool {
-        let type = agent(primitive, templates: section)?.split(separator: ":").last?.lowercased() ?? ""
+    private static func hasCopy(_ primitive: XMLTree, in cib: CIBReading) -> Bool {
+        let type = agent(primitive)?.split(separator: ":").last?.lowercased() ?? ""
         if type == "drbd" || databases.contains(type) { return true }
         let isPromoted = primitive.descendants("op").contains {
             $0["name"] == "promote" || ["Promoted", "Master"].contains($0["role"])
@@ -69,7 +66,7 @@ enum ReplicationReading {
         let groups = section.children("group")
         // Within its own group only what is started before it.
         let before = groups.map { $0.children("primitive") }.first { $0.contains { $0["id"] == id } } ?? []
-        if before.prefix(while: { $0["id"] != id }).contains(where: { carriesData($0, section) }) { return true }
+        if before.prefix(while: { $0["id"] != id }).contains(where: { carriesData($0) }) { return true }
         let colocations = (cib.tree.element(at: ["configuration", "constraints"])?.children("rsc_colocation") ?? [])
             .filter { ["INFINITY", "+INFINITY"].contains($0["score"]) }
         var bound = Set(
@@ -91,11 +88,11 @@ enum ReplicationReading {
                 || element.children("primitive").contains { bound.contains($0["id"] ?? "") }
         }
         return carriers.flatMap { [$0] + $0.descendants("primitive") }
-            .contains { $0["id"] != id && !before.contains($0) && carriesData($0, section) }
+            .contains { $0["id"] != id && !before.contains($0) && carriesData($0) }
     }
 
-    private static func carriesData(_ primitive: XMLTree, _ section: XMLTree) -> Bool {
-        let type = agent(primitive, templates: section)?.lowercased() ?? ""
+    private static func carriesData(_ primitive: XMLTree) -> Bool {
+        let type = agent(primitive)?.lowercased() ?? ""
         return type.hasSuffix(":filesystem") || type.hasSuffix(":drbd")
     }
 
@@ -105,17 +102,14 @@ enum ReplicationReading {
         name.hasPrefix("master-") || name == "readable" || name.hasSuffix("-status") && !name.hasPrefix("#")
     }
 
-    static func agent(_ primitive: XMLTree, templates section: XMLTree) -> String? {
-        let template = primitive["template"].flatMap { id in
-            section.descendants("template").first { $0["id"] == id }
-        }
-        let source = primitive["type"] == nil ? template : primitive
-        guard let type = source?["type"] else { return nil }
-        return [source?["class"], source?["provider"], type].compactMap { $0 }.joined(separator: ":")
+    static func agent(_ primitive: XMLTree) -> String? {
+        guard let type = primitive["type"] else { return nil }
+        return [primitive["class"], primitive["provider"], type].compactMap { $0 }.joined(separator: ":")
     }
 
     private static func promotable(_ clone: XMLTree) -> Bool {
         guard clone.name != "master" else { return true }
+        guard clone.name != "bundle" else { return clone.children.contains(where: promotedBundle) }
         return clone.children("meta_attributes").flatMap { $0.children("nvpair") }.contains {
             $0["name"] == "promotable" && PacemakerBoolean.holds($0["value"])
         }
@@ -125,17 +119,12 @@ enum ReplicationReading {
         ["promoted-max", "masters"].contains { name in (container[name].flatMap { Int($0) } ?? 0) > 0 }
     }
 
-    private static func reason(_ primitive: XMLTree, templates section: XMLTree) -> String? {
-        let template = primitive["template"].flatMap { id in
-            section.descendants("template").first { $0["id"] == id }
-        }
-        guard let type = (primitive["type"] ?? template?["type"])?.lowercased() else { return nil }
+    private static func reason(_ primitive: XMLTree) -> String? {
+        guard let type = primitive["type"]?.lowercased() else { return nil }
         if databases.contains(type) { return database }
         if type == "drbd" { return "replicated device" }
         guard type == "filesystem" else { return nil }
-        let parameters = CIBReading.parameters(of: primitive).merging(
-            template.map { CIBReading.parameters(of: $0) } ?? [:]
-        ) { own, _ in own }
+        let parameters = CIBReading.parameters(of: primitive)
         return parameters["device"].map { $0.hasPrefix("/dev/drbd") } == true
             ? "file system on a replicated device" : nil
     }

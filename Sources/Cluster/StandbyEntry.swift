@@ -42,9 +42,13 @@ struct StandbyEntry {
 
     /// Standby and mark of the node as long as the standby is in our word and the mark exactly this one.
     func markedPath(_ mark: String) -> String {
+        nodePath(marked: mark) + "//nvpair[@name='standby' or @name='\(StandbyMark.attributeName)']"
+    }
+
+    /// The node, under the same condition.
+    func nodePath(marked mark: String) -> String {
         "//nodes/node[@uname='\(node)'][.//nvpair[@name='standby' and @value='\(Self.word)']]"
             + "[.//nvpair[@name='\(StandbyMark.attributeName)' and @value='\(mark)']]"
-            + "//nvpair[@name='standby' or @name='\(StandbyMark.attributeName)']"
     }
 
     /// The mark alone: a standby that somebody sets meanwhile stays.

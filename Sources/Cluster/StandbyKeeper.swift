@@ -25,6 +25,8 @@ package struct StandbyKeeper: Sendable {
         switch entry.state {
         case .ours(let current) where current == mark:
             return clock.outcome(.already, "\(node) is already in standby with this mark.")
+        case .ours(let current) where current.owner == StandbyMark.agentOwner && mark.owner == StandbyMark.agentOwner:
+            return await replace(current, with: mark, in: entry)
         case .ours(let current):
             return clock.outcome(
                 .refused,
@@ -59,6 +61,30 @@ package struct StandbyKeeper: Sendable {
             return clock.outcome(.unconfirmed, "The standby of \(node) was written but could not be read back.")
         }
         return await settled(node, mark)
+    }
+
+    /// Gives the agent's standby a new cause, without a moment in which the node is out of standby.
+    private func replace(_ old: StandbyMark, with mark: StandbyMark, in entry: StandbyEntry) async -> ActionOutcome {
+        let node = entry.node
+        let command = PacemakerCommand(
+            .cibadmin,
+            [
+                "--modify", "--xpath", entry.nodePath(marked: old.attributeValue), "--xml-text",
+                entry.change(to: mark).serialised,
+            ])
+        let result = await runner.run(command)
+        if result.ending == .exited(code: StandbyKeeper.nothingMatched) {
+            return clock.outcome(.refused, "The standby of \(node) changed at the same time; nothing was written.")
+        }
+        if case .failed(let why) = WriteResult(result, of: command) {
+            return clock.outcome(.failed, "The new mark of \(node) was not written: \(why)")
+        }
+        let seen = await ReadBack.confirms(clock) { () async throws(ClusterError) in
+            try await self.entry(of: node).state == .ours(mark)
+        }
+        return seen
+            ? clock.outcome(.confirmed, "\(node) stays in standby, now for reason \(mark.reason).")
+            : clock.outcome(.unconfirmed, "The new mark of \(node) was written but could not be read back.")
     }
 
     /// A node that left, or somebody else's standby, may have come in between: then ours is the one that goes.

@@ -14,12 +14,14 @@ enum StatementReading {
         try parse(await runner.run(command))
     }
 
-    static func parse(_ result: CommandResult) throws(ClusterError) -> [String: String] {
+    static func parse(_ result: CommandResult, named name: String = PeerStatement.attributeName) throws(ClusterError)
+        -> [String: String]
+    {
         if case .exited(code: doesNotExist) = result.ending { return [:] }
         if let error = ClusterError(result, of: command) { throw error }
         let tree = try XMLTree.answer(result.output, of: command)
         return tree.children("attribute").reduce(into: [:]) { statements, attribute in
-            guard attribute["name"] == PeerStatement.attributeName, let node = attribute["host"],
+            guard attribute["name"] == name, let node = attribute["host"],
                 let value = attribute["value"], !value.isEmpty
             else { return }
             statements[node] = value

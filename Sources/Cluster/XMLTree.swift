@@ -1,7 +1,8 @@
 internal import CXML
+internal import HealthModel
 
 /// An element of an XML document, copied out of libxml2: a plain value, no handle behind it.
-package struct XMLTree: Hashable, Sendable {
+package struct XMLTree: CIBElement, Hashable, Sendable {
     package var name: String
     package var attributes: [Attribute]
     package var children: [XMLTree]

@@ -32,6 +32,8 @@ package enum ActuatorVerb: Codable, Equatable, Sendable {
     case liftStandby(node: String, markID: String)
     /// Power-off of the peer for the cause `nonce`.
     case fencePeer(node: String, nonce: String, reason: String)
+    /// Clears the failed `migrate_to` that blocks a guest on the local node, so that Pacemaker migrates it again.
+    case retryMigration(resource: String)
 }
 
 /// The reply to one request.

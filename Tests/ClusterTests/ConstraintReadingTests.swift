@@ -9,7 +9,8 @@ import Testing
         -> [ConstraintView]
     {
         let text = """
-            <cib><configuration><crm_config/><nodes/><resources>\(resources)</resources>
+            <cib><configuration><crm_config/><nodes><node uname="a"/><node uname="b"/></nodes>
+            <resources>\(resources)</resources>
             <constraints>\(constraints)</constraints>
             <rsc_defaults>\(defaults)</rsc_defaults></configuration><status/></cib>
             """

@@ -101,7 +101,7 @@ import Testing
     @Test func anotherMarkOfOursIsNotReplacedOrLifted() async throws {
         let runner = ScriptedRunner().answer(Argv.cib, try cib("standby"))
         var other = Self.mark
-        other.id = "xyz"
+        (other.id, other.owner) = ("xyz", "user.ann")
         #expect(try await keeper(runner).enter("node-b", mark: other).status == .refused)
         #expect(try await keeper(runner).lift("node-b", markID: "xyz").status == .refused)
         #expect(runner.writes.isEmpty)

@@ -33,7 +33,8 @@ final class OracleRunner: CommandRunner {
             let result = await real.run(command)
             answers.withLock { $0.append((command.input ?? [], result.output)) }
             return result
-        case .crmAttribute, .stonithAdmin: return CommandResult(.notStarted("the oracle changes nothing"))
+        case .crmAttribute, .stonithAdmin, .crmResource, .virsh, .stat, .grep:
+            return CommandResult(.notStarted("the oracle changes nothing"))
         }
     }
 }

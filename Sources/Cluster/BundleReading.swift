@@ -1,0 +1,38 @@
+/// Bundles, whose primitives run on guest nodes that Pacemaker creates for them.
+enum BundleReading {
+    /// Guest node name to the host of its container, from the resource section of crm_mon or crm_simulate.
+    static func hosts(in resources: XMLTree) -> [String: String] {
+        var hosts: [String: String] = [:]
+        for bundle in resources.children("bundle") {
+            guard let id = bundle["id"], let type = bundle["type"] else { continue }
+            for replica in bundle.children("replica") {
+                guard let number = replica["id"] else { continue }
+                let container = replica.children.first { $0["id"] == "\(id)-\(type)-\(number)" }
+                hosts["\(id)-\(number)"] = container?.child("node")?["name"]
+            }
+        }
+        return hosts
+    }
+
+    /// `node-health-base` allows every resource on every node, including a container on its own guest node.
+    /// - Returns: the bundles that no rule protects from that; nil for none.
+    static func unguarded(in cib: CIBReading) -> [String]? {
+        let bundles = (cib.tree.element(at: ["configuration", "resources"])?.children("bundle") ?? [])
+            .filter { $0.child("primitive") != nil }.compactMap { $0["id"] }
+        guard !bundles.isEmpty, cib.health.base ?? 0 != 0 else { return nil }
+        let index = ResourceIndex(cib)
+        let guarded = (cib.tree.element(at: ["configuration", "constraints"])?.children("rsc_location") ?? [])
+            .filter { hasNoRole($0) && $0.children("rule").contains(where: bansContainers) }
+            .flatMap(index.subjects).flatMap(index.members)
+        let open = bundles.filter { !guarded.contains($0) }
+        return open.isEmpty ? nil : open
+    }
+
+    private static func hasNoRole(_ element: XMLTree) -> Bool { element["role"] ?? "Started" == "Started" }
+
+    private static func bansContainers(_ rule: XMLTree) -> Bool {
+        hasNoRole(rule) && HealthOptions.score(rule["score"] ?? "") <= -HealthOptions.infinity
+            && rule.descendants("expression").contains { $0["attribute"] == "#kind" }
+            && RuleContext(node: ["#kind": "container"]).holds(rule) == true
+    }
+}

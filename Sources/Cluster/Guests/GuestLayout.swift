@@ -1,0 +1,77 @@
+internal import HealthModel
+
+/// The guests of one observation, and what Pacemaker would move with them.
+struct GuestLayout: Sendable {
+    private static let blockAgents: Set<String> = [
+        "LVM", "LVM-activate", "drbd", "iscsi", "Raid1", "mdraid", "crypt", "rbd", "ZFS",
+    ]
+    /// Agents that provide neither storage nor a network.
+    private static let inertAgents: Set<String> = ["VirtualDomain", "IPaddr", "IPaddr2", "IPv6addr", "MailTo", "ping"]
+
+    let guests: [Guest]
+    let view: ClusterView
+    /// Filesystem resource id to mount point.
+    private var mounts: [String: [Substring]] = [:]
+    /// The members of each group, colocation and ordering.
+    private var ties: [Set<String>] = []
+
+    /// nil without guests.
+    init?(cib: CIBReading, view: ClusterView) {
+        guests = GuestReading(cib: cib, resources: view.resources).guests()
+        guard !guests.isEmpty else { return nil }
+        self.view = view
+        for primitive in cib.primitives where primitive["type"] == "Filesystem" {
+            mounts[primitive["id"] ?? ""] = CIBReading.parameters(of: primitive)["directory"]?.split(separator: "/")
+        }
+        let index = ResourceIndex(cib)
+        ties = Set(view.resources.compactMap(\.group)).map { Set(index.members(of: $0)) }
+        for constraint in cib.tree.element(at: ["configuration", "constraints"])?.children ?? []
+        where ["rsc_colocation", "rsc_order"].contains(constraint.name) && constraint["score"]?.first != "-" {
+            let named = ["rsc", "with-rsc", "first", "then"].compactMap { constraint[$0] }
+            let listed = constraint.descendants("resource_ref").compactMap { $0["id"] }
+            ties.append(Set((named + listed).flatMap(index.members)))
+        }
+    }
+
+    /// False if the guest is unmanaged, or a location constraint keeps it, or a resource it follows, off the target.
+    func mayMove(_ guest: Guest, to target: String) -> Bool {
+        let state = view.resources.first { $0.id == guest.id }
+        guard state?.managed != false || guest.view.failedMigration != nil else { return false }
+        let leaders = view.constraints.filter { $0.kind == .together && $0.resources.contains(guest.id) }
+        let bound = Set([guest.id] + leaders.compactMap(\.other))
+        return !view.constraints.contains {
+            $0.kind == .ban && $0.node == target && !bound.isDisjoint(with: $0.resources)
+        }
+    }
+
+    /// Whether a resource that Pacemaker has yet to start or promote on the target may provide the need.
+    func brings(_ need: GuestNeed, for guest: Guest, to target: String) -> Bool {
+        let there = Set(view.resources.filter { $0.nodes.contains(target) }.map { [$0.id, $0.role] })
+        let tied = resources(tiedTo: guest.id)
+        return view.resources.contains { resource in
+            let type = String(resource.agent.split(separator: ":").last ?? "")
+            guard resource.nodes.contains(guest.source ?? ""), !there.contains([resource.id, resource.role]),
+                !Self.inertAgents.contains(type)
+            else { return false }
+            let isStorage = type == "Filesystem" || Self.blockAgents.contains(type)
+            switch need.kind {
+            case .file:
+                return tied.contains(resource.id) || type == "ZFS"
+                    || mounts[resource.id].map { need.name.split(separator: "/").starts(with: $0) } == true
+            case .device, .pool: return tied.contains(resource.id) || isStorage
+            case .link, .network: return tied.contains(resource.id) && !isStorage
+            case .hypervisor, .machine, .cpu: return false
+            }
+        }
+    }
+
+    private func resources(tiedTo id: String) -> Set<String> {
+        var tied: Set<String> = [id]
+        var known = 0
+        while known != tied.count {
+            known = tied.count
+            for tie in ties where !tied.isDisjoint(with: tie) { tied.formUnion(tie) }
+        }
+        return tied
+    }
+}

@@ -1,0 +1,87 @@
+internal import HealthModel
+
+/// Keeps the guests' readiness current in the background, so that an observation never waits for libvirt.
+package actor GuestWatch {
+    private static let interval: Duration = .seconds(2)
+
+    private let clock: ActuatorClock
+    private var survey: HostSurvey
+    private var exchange: ReportExchange
+    private var layout: GuestLayout?
+    private let wakeUps: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) =
+        AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+
+    init(pacemaker: any CommandRunner, survey: HostSurvey, clock: ActuatorClock) {
+        self.clock = clock
+        self.survey = survey
+        exchange = ReportExchange(runner: pacemaker)
+    }
+
+    /// Runs until cancelled. Without guests it is suspended.
+    func run() async {
+        for await _ in wakeUps.stream {
+            while layout?.guests.contains(where: \.isQEMU) == true, !Task.isCancelled {
+                await round()
+                await clock.pause(Self.interval)
+            }
+        }
+    }
+
+    /// Takes the guests of a new observation and returns them with their readiness.
+    func observe(_ layout: GuestLayout?) -> [GuestView]? {
+        self.layout = layout
+        if layout != nil { wakeUps.continuation.yield() }
+        return guests
+    }
+
+    /// Added to the CIB's revision, so that an idle daemon notices a change of readiness.
+    static func revisionSuffix(of guests: [GuestView]?) -> String {
+        let verdicts = (guests ?? []).flatMap { guest in
+            guest.readiness.filter { $0.value != .ready }.map { "\(guest.resource) \($0.key) \($0.value)" }
+        }
+        return verdicts.isEmpty ? "" : " guests " + ShortDigest.of(verdicts.sorted().joined())
+    }
+
+    var guests: [GuestView]? {
+        guard let layout else { return nil }
+        let reports = exchange.reports(at: clock.now())
+        var readiness: [String: [String: GuestView.Readiness]] = [:]
+        for case (let source?, let guests) in Dictionary(grouping: layout.guests.filter(\.isQEMU), by: \.source) {
+            for target in layout.view.nodes.map(\.name) where target != source {
+                guard let reports, reports[layout.view.localNode] != nil else {
+                    for guest in guests {
+                        readiness[guest.id, default: [:]][target] = .unknown("the first libvirt check is still running")
+                    }
+                    continue
+                }
+                guard let inventory = reports[source]?.inventory, let offer = reports[target] else { continue }
+                let check = TargetCheck(
+                    layout: layout, source: source, target: target, inventory: inventory, offer: offer)
+                for (id, verdict) in check.verdicts(for: guests) { readiness[id, default: [:]][target] = verdict }
+            }
+        }
+        return layout.guests.map { guest in
+            var view = guest.view
+            view.readiness = readiness[guest.id] ?? [:]
+            return view
+        }
+    }
+
+    /// A failure to reach attrd needs no handling here: observations report it, and the reports expire.
+    func round() async {
+        guard let layout else { return }
+        let local = layout.view.localNode
+        var (exchange, survey) = (exchange, survey)
+        let isFirst = exchange.reports(at: clock.now()) == nil
+        guard (try? await exchange.read(at: clock.now())) != nil, let reports = exchange.reports(at: clock.now())
+        else { return }
+        self.exchange = exchange
+        // After a restart of the actuator, attrd still has the last known domains.
+        if isFirst, let earlier = reports[local] { survey.inventory = earlier.inventory }
+        let report = await survey.report(
+            configs: layout.guests.filter { $0.source == local }.reduce(into: [:]) { $0[$1.id] = $1.config },
+            asked: Set(reports.filter { $0.key != local }.flatMap(\.value.inventory.needs.values)), at: clock.now())
+        try? await exchange.publish(report, as: local, at: clock.now())
+        (self.exchange, self.survey) = (exchange, survey)
+    }
+}

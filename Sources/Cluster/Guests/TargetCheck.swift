@@ -1,0 +1,115 @@
+internal import HealthModel
+internal import LinuxAccess
+
+/// Whether one node can take the guests of another. Both nodes compute it from the same two reports.
+struct TargetCheck {
+    let layout: GuestLayout
+    let source: String
+    let target: String
+    /// The source's last known domains, however old: an unhealthy source is the one that has to be left.
+    let inventory: GuestInventory
+    let offer: GuestReport
+
+    /// By resource id.
+    func verdicts(for guests: [Guest]) -> [String: GuestView.Readiness] {
+        if let verdict = hostVerdict { return guests.reduce(into: [:]) { $0[$1.id] = verdict } }
+        let names: [String: String] = guests.reduce(into: [:]) { $0[$1.id] = domainName(of: $1) }
+        let unclaimed = Set(inventory.domains.keys).subtracting(names.values)
+        let arriving = Set(guests.filter { layout.mayMove($0, to: target) }.compactMap { names[$0.id] })
+        return guests.reduce(into: [:]) { verdicts, guest in
+            if let name = names[guest.id] {
+                verdicts[guest.id] = verdict(for: guest, as: name, among: arriving)
+                return
+            }
+            // It does not matter which of the remaining domains it is if they all fit, or if there is only one.
+            let candidates = unclaimed.map { verdict(for: guest, as: $0, among: arriving.union(unclaimed)) }
+            let isSettled = candidates.allSatisfy { $0 == .ready } || candidates.count == 1
+            verdicts[guest.id] =
+                isSettled
+                ? candidates.first ?? unreported(guest)
+                : .unknown(
+                    "the domain of \(guest.id) cannot be identified, and not every domain on \(source) fits on "
+                        + "\(target); name its config file after the domain, or let forewarn-actuator read the file")
+        }
+    }
+
+    private var hostVerdict: GuestView.Readiness? {
+        guard offer.isCurrent else {
+            return .unknown("\(target) has no current libvirt report; check `systemctl status forewarn-actuator` there")
+        }
+        guard let failure = offer.status.failure else { return nil }
+        let cause = Printable.clean(failure.text)
+        return failure.isDown
+            ? .notReady("libvirt on \(target) does not answer (\(cause)); restart libvirtd or virtqemud there")
+            : .unknown(
+                "libvirt on \(target) cannot be checked (\(cause)); try `virsh --readonly --connect qemu:///system "
+                    + "list` there as the user forewarn-actuator")
+    }
+
+    /// libvirt's own definition files are readable by root only, but are named after their domains.
+    private func domainName(of guest: Guest) -> String? {
+        let file = guest.config?.split(separator: "/").last.map { String($0.dropLast($0.hasSuffix(".xml") ? 4 : 0)) }
+        return inventory.names[guest.id] ?? [file ?? guest.id, guest.id].first { inventory.domains[$0] != nil }
+    }
+
+    private func unreported(_ guest: Guest) -> GuestView.Readiness {
+        .unknown("libvirt on \(source) has not reported the domain of \(guest.id) yet")
+    }
+
+    private func verdict(for guest: Guest, as name: String, among arriving: Set<String>) -> GuestView.Readiness {
+        guard let domain = inventory.domains[name] else { return unreported(guest) }
+        if guest.migrates, let obstacle = domain.obstacle {
+            return .notReady(
+                "\(guest.id) cannot live-migrate because it has \(Printable.clean(obstacle)); remove that, ban the "
+                    + "guest from \(target), or let it restart instead: `crm_resource --resource \(guest.id) --meta "
+                    + "--set-parameter allow-migrate --parameter-value false`")
+        }
+        for key in domain.needs {
+            guard let need = inventory.needs[key], let missing = offer.inventory.missing[key], !missing.isEmpty,
+                applies(need, to: guest), !layout.brings(need, for: guest, to: target)
+            else { continue }
+            return .notReady("\(target) \(Self.lack(of: need.kind, Printable.clean(missing)))")
+        }
+        if let shortage = memoryShortage(for: arriving.union([name]), hugePages: domain.hugePages) {
+            return .notReady(shortage)
+        }
+        return domain.needs.allSatisfy { offer.inventory.missing[$0] != nil }
+            ? .ready : .unknown("\(target) has not checked the needs of \(guest.id) yet")
+    }
+
+    private func applies(_ need: GuestNeed, to guest: Guest) -> Bool {
+        switch need.kind {
+        // A restart resolves host-model and machine aliases again on the target.
+        case .cpu, .machine: guest.migrates
+        case .network, .pool: !guest.startsResources
+        case .file, .device: !(guest.migrates && guest.copiesStorage)
+        case .hypervisor, .link: true
+        }
+    }
+
+    /// The text leaves out the free amount, which would change the view at every reading.
+    private func memoryShortage(for names: Set<String>, hugePages: Bool?) -> String? {
+        // A domain that is already migrating in is using the target's memory.
+        let domains = names.filter { offer.inventory.domains[$0] == nil }.compactMap { inventory.domains[$0] }
+            .filter { $0.hugePages == hugePages }
+        let needed = domains.reduce(0) { $0 &+ $1.memoryMiB }
+        guard let free = hugePages == true ? offer.status.freeHugeMiB : offer.status.freeMiB, free < needed else {
+            return nil
+        }
+        return "\(target) has less free \(hugePages == true ? "huge-page " : "")memory than the \(needed) MiB that the "
+            + "guests of \(source) need together; free memory there, or stop a guest or ban it from \(target)"
+    }
+
+    private static func lack(of kind: GuestNeed.Kind, _ name: String) -> String {
+        switch kind {
+        case .hypervisor: "cannot run \(name) domains; run `virt-host-validate qemu` there"
+        case .machine: "lacks the machine type \(name); install the same QEMU version on both nodes"
+        case .cpu: "lacks the CPU features \(name); give the guest a CPU model that both nodes support"
+        case .link: "has no bridge or interface \(name); create it there"
+        case .network: "has no active libvirt network \(name); start it there with `virsh net-start`"
+        case .pool: "has no active storage pool \(name); start it there with `virsh pool-start`"
+        case .file: "has no file \(name); mount its storage there, or detach it from the guest"
+        case .device: "has no block device \(name); activate it there"
+        }
+    }
+}

@@ -1,0 +1,94 @@
+#!/usr/bin/python3
+"""Compares planning the move of 50 guests with a bare crm_simulate of the same move. Needs no running cluster."""
+
+import argparse
+import json
+import os
+import re
+import shlex
+import statistics
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+RESOURCES: int = 50
+SIMULATE: str = "/usr/sbin/crm_simulate"
+GUEST: str = """<primitive id="vm{n}" class="ocf" provider="heartbeat" type="VirtualDomain">
+<instance_attributes id="i{n}"><nvpair id="c{n}" name="config" value="/etc/vm{n}.xml"/></instance_attributes>
+<meta_attributes id="m{n}"><nvpair id="a{n}" name="allow-migrate" value="true"/></meta_attributes>
+<operations><op id="o{n}" name="monitor" interval="10s"/>
+<op id="t{n}" name="migrate_to" interval="0" timeout="600s" on-fail="block"/></operations></primitive>"""
+CIB: str = """<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"
+have-quorum="1" dc-uuid="1"><configuration><crm_config><cluster_property_set id="options">
+<nvpair id="fencing" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources>{resources}</resources>
+<constraints><rsc_location id="home" rsc-pattern="vm" node="a" score="100"/></constraints>
+</configuration><status/></cib>"""
+
+
+def prepare(directory: Path, actuator: Path, count: int) -> tuple[list[str], list[str]]:
+    """Returns Forewarn's command and the bare one, for a cluster with `count` guests on node a."""
+    directory.mkdir()
+    cib, standby, config = directory / "cib.xml", directory / "standby.xml", directory / "forewarn.toml"
+    empty = CIB.format(resources="".join(GUEST.format(n=n) for n in range(count)))
+    subprocess.run([SIMULATE, "-QSp", "-u", "a", "-u", "b", "-O", cib], input=empty, text=True, check=True)
+    standby.write_bytes(cib.read_bytes())
+    change = ["/usr/sbin/crm_attribute", "-N", "a", "-n", "standby", "-v", "on"]
+    subprocess.run(change, env={**os.environ, "CIB_file": str(standby)}, check=True)
+    # The actuator passes no environment to its commands.
+    wrapper = directory / "cibadmin"
+    wrapper.write_text(f'#!/bin/sh\nCIB_file={shlex.quote(str(cib))} exec /usr/sbin/cibadmin "$@"\n')
+    wrapper.chmod(0o755)
+    (directory / "crm_simulate").symlink_to(SIMULATE)
+    config.write_text(f"[cluster]\npacemaker_bin = {json.dumps(str(directory))}\n")
+    config.chmod(0o644)
+    plan = [str(actuator), "--config", str(config), "--state-directory", str(directory / "state")]
+    plan += ["--once", "preview-standby", "--node", "a"]
+    migrations = json.loads(subprocess.check_output(plan)).get("migrations", [])
+    if len(migrations) != count:
+        raise SystemExit(f"The plan has {len(migrations)} migrations instead of {count}.")
+    return plan, [SIMULATE, "--simulate", "--output-as=xml", "--xml-file", str(standby)]
+
+
+def milliseconds(command: list[str]) -> float:
+    start = time.perf_counter()
+    subprocess.run(command, stdout=subprocess.DEVNULL, check=True)
+    return (time.perf_counter() - start) * 1000
+
+
+def peak_megabytes(command: list[str]) -> float:
+    """The peak resident size of the process alone; getrusage would include its children."""
+    peak = 0
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+        while process.poll() is None:
+            if found := re.search(r"VmHWM:\s+(\d+)", Path(f"/proc/{process.pid}/status").read_text()):
+                peak = int(found[1])
+            time.sleep(0.0005)
+    return peak * 1024 / 1e6
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", type=Path, help="the directory with forewarn-actuator")
+    parser.add_argument("--runs", type=int, default=15)
+    arguments = parser.parse_args()
+    actuator = arguments.build.resolve() / "forewarn-actuator"
+    if not actuator.is_file():
+        parser.error(f"{actuator} does not exist; build it first")
+    if arguments.runs < 1:
+        parser.error("--runs must be at least 1")
+    with tempfile.TemporaryDirectory() as directory:
+        small, _ = prepare(Path(directory, "small"), actuator, 1)
+        plan, bare = prepare(Path(directory, "large"), actuator, RESOURCES)
+        pairs = [(milliseconds(plan), milliseconds(bare)) for _ in range(arguments.runs)]
+        one, many, scheduler = (statistics.median(peak_megabytes(c) for _ in range(3)) for c in (small, plan, bare))
+    ours, theirs = (statistics.median(times) for times in zip(*pairs, strict=True))
+    print(f"{RESOURCES} resources, median of {arguments.runs} runs: plan {ours:.0f} ms, crm_simulate {theirs:.0f} ms")
+    print(f"time ratio: {ours / theirs:.2f} (target: at most 2)")
+    print(f"peak memory: actuator {many:.1f} MB ({one:.1f} MB with one resource), crm_simulate {scheduler:.1f} MB")
+    print(f"extra memory in the actuator: {many - one:.1f} MB (target: under 5)")
+
+
+if __name__ == "__main__":
+    main()
