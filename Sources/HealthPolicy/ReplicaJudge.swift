@@ -9,7 +9,7 @@ struct ReplicaJudge: Sendable {
     var isForPromotable = false
     let judge: @Sendable (ReplicaQuestion) -> ReplicaVerdict
 
-    static let all = [drbd, postgresql, mysql, mariadb, redis, promotable]
+    static let all = [drbd, postgresql, paf, mysql, mariadb, redis, promotable]
 
     static func judge(for resource: ReplicatedResource) -> ReplicaJudge? {
         let type = resource.agent?.split(separator: ":").last.map { $0.lowercased() } ?? ""
@@ -42,6 +42,7 @@ struct ReplicaJudge: Sendable {
             "\(primitive)-data-status": "STREAMING|SYNC", "\(primitive)-status": "HS:sync", readable: "1",
         ]
         attributes["master-\(primitive)"] = "INFINITY"
+        attributes["\(primitive)-lag-status"] = "current"
         return attributes
     }
 
@@ -89,8 +90,31 @@ struct ReplicaJudge: Sendable {
         }
         guard let score = question.promotionScore else { return question.noScore }
         return score > 0
-            ? ReplicaVerdict(.yes, words)
+            ? checkingLag(question, offered: words)
             : ReplicaVerdict(.no, "\(words), but its promotion score is \(score)")
+    }
+
+    /// PostgreSQL by PAF, whose promotion score ignores replay, and any lag unless `maxlag` is set.
+    private static let paf: ReplicaJudge = ReplicaJudge(agents: ["pgsqlms"], isForPromotable: true) { question in
+        let offered = promotable.judge(question)
+        return offered.verdict == .yes ? checkingLag(question, offered: offered.evidence) : offered
+    }
+
+    /// A standby that its resource agent offers may be stalled or far behind in replay, and the database would be down until it
+    /// has caught up. Only ocf:forewarn:pgsql-lag reports that; without it the resource agent's answer stands.
+    private static func checkingLag(_ question: ReplicaQuestion, offered: String) -> ReplicaVerdict {
+        guard let lag = question.attribute("-lag-status") else {
+            return ReplicaVerdict(.yes, "\(offered) (its lag is not measured: add ocf:forewarn:pgsql-lag)")
+        }
+        let standby = "the standby on \(question.target)"
+        return switch lag {
+        case "current": ReplicaVerdict(.yes, "\(offered), and it keeps up")
+        case "lagging", "disconnected":
+            ReplicaVerdict(.no, "\(standby) is \(lag); check pg_stat_replication on the primary")
+        default:
+            ReplicaVerdict(
+                .unknown, "the lag of \(standby) is unknown; check that ocf:forewarn:pgsql-lag can query the primary")
+        }
     }
 
     /// ocf:heartbeat:mysql looks at its replication only in monitors with an OCF_CHECK_LEVEL above 0, and gives a score of 1 or 2

@@ -1,0 +1,64 @@
+<!-- A PostgreSQL primary with a synchronous standby, in Debian's layout. See docs/postgresql.md. -->
+<configuration>
+  <resources>
+    <clone id="pg-clone">
+      <meta_attributes id="pg-clone-meta">
+        <nvpair id="pg-clone-promotable" name="promotable" value="true"/>
+        <nvpair id="pg-clone-notify" name="notify" value="true"/>
+      </meta_attributes>
+      <primitive id="pg" class="ocf" provider="heartbeat" type="pgsql">
+        <instance_attributes id="pg-parameters">
+          <nvpair id="pg-pgctl" name="pgctl" value="/usr/lib/postgresql/15/bin/pg_ctl"/>
+          <nvpair id="pg-psql" name="psql" value="/usr/lib/postgresql/15/bin/psql"/>
+          <nvpair id="pg-pgdata" name="pgdata" value="/var/lib/postgresql/15/main"/>
+          <nvpair id="pg-config" name="config" value="/etc/postgresql/15/main/postgresql.conf"/>
+          <nvpair id="pg-logfile" name="logfile" value="/var/log/postgresql/postgresql-15-main.log"/>
+          <nvpair id="pg-socketdir" name="socketdir" value="/var/run/postgresql"/>
+          <nvpair id="pg-tmpdir" name="tmpdir" value="/var/lib/postgresql/tmp"/>
+          <nvpair id="pg-rep-mode" name="rep_mode" value="sync"/>
+          <nvpair id="pg-node-list" name="node_list" value="node-a node-b"/>
+          <nvpair id="pg-master-ip" name="master_ip" value="192.0.2.50"/>
+        </instance_attributes>
+        <operations>
+          <op id="pg-start" name="start" interval="0" timeout="120s"/>
+          <op id="pg-stop" name="stop" interval="0" timeout="120s"/>
+          <op id="pg-promote" name="promote" interval="0" timeout="120s"/>
+          <op id="pg-demote" name="demote" interval="0" timeout="120s"/>
+          <op id="pg-notify" name="notify" interval="0" timeout="90s"/>
+          <op id="pg-monitor-primary" name="monitor" role="Promoted" interval="3s" timeout="60s"/>
+          <op id="pg-monitor-standby" name="monitor" role="Unpromoted" interval="4s" timeout="60s"/>
+        </operations>
+      </primitive>
+    </clone>
+    <primitive id="pg-address" class="ocf" provider="heartbeat" type="IPaddr2">
+      <instance_attributes id="pg-address-parameters">
+        <nvpair id="pg-address-ip" name="ip" value="192.0.2.50"/>
+        <nvpair id="pg-address-netmask" name="cidr_netmask" value="24"/>
+      </instance_attributes>
+      <operations>
+        <op id="pg-address-monitor" name="monitor" interval="10s" timeout="20s"/>
+      </operations>
+    </primitive>
+    <!-- The pgsql agent calls a connected standby synchronous however far behind it is. This measures the lag. -->
+    <primitive id="pg-lag" class="ocf" provider="forewarn" type="pgsql-lag">
+      <instance_attributes id="pg-lag-parameters">
+        <nvpair id="pg-lag-resource" name="resource" value="pg"/>
+        <nvpair id="pg-lag-max-lag" name="max_lag" value="5"/>
+      </instance_attributes>
+      <operations>
+        <op id="pg-lag-monitor" name="monitor" interval="5s" timeout="60s"/>
+      </operations>
+    </primitive>
+  </resources>
+  <constraints>
+    <rsc_colocation id="pg-address-with-primary" rsc="pg-address" with-rsc="pg-clone" with-rsc-role="Promoted"
+                    score="INFINITY"/>
+    <rsc_order id="pg-promote-then-address" first="pg-clone" first-action="promote" then="pg-address"
+               then-action="start" symmetrical="false"/>
+    <!-- The standby receives the primary's last records through this address. -->
+    <rsc_order id="pg-demote-then-address" first="pg-clone" first-action="demote" then="pg-address"
+               then-action="stop" symmetrical="false" kind="Optional"/>
+    <rsc_colocation id="pg-lag-with-primary" rsc="pg-lag" with-rsc="pg-clone" with-rsc-role="Promoted"
+                    score="INFINITY" influence="false"/>
+  </constraints>
+</configuration>
