@@ -11,7 +11,7 @@ trap 'rm -rf "$work"' EXIT
 echo "== metal: Debian 12"
 tree=$work/tree
 packages=systemd-sysv,udev,dbus,kmod,iproute2,procps,util-linux,busybox-static
-packages=$packages,libipmimonitoring6,libfreeipmi17,libsensors5,libsqlite3-0,libxml2,libstdc++6,i2c-tools
+packages=$packages,libipmimonitoring6,libfreeipmi17,libsensors5,libsqlite3-0,libxml2,libarchive13,libstdc++6,i2c-tools
 packages=$packages,openssh-server,openssh-client,drbd-utils,mdadm,dmsetup,e2fsprogs,python3-minimal,socat,pciutils
 packages=$packages,rasdaemon,sdparm
 # What a person installs. These go into an archive on the server's disk, and only what they depend on stays installed:
