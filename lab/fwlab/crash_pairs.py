@@ -39,7 +39,7 @@ def measure(misses, product=True):
     difference = statistics.median(bare[AGENTS[0]]) - statistics.median(bare[AGENTS[1]])
     ratio = 1 + difference / statistics.median(whole[AGENTS[1]])
     if ratio > LIMIT:
-        misses.append(f"a crash takes {ratio:.2f} of the time with the trivial fence agent; the limit is {LIMIT}")
+        misses.append(f"a crash takes {ratio:.2f} of the time with the trivial fence agent; the target is {LIMIT}")
     medians = [statistics.median(whole[name]) for name in AGENTS]
     result = {"crash ratio": round(ratio, 3), "crash ratio of the whole times": round(medians[0] / medians[1], 3)}
     for name in AGENTS:

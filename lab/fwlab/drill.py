@@ -58,10 +58,9 @@ class Record:
 class Drill(Record):
     """One run of one drill on the pair in namespaces."""
 
-    def __init__(self, name, product, long=False, timed=False):
-        """`timed`: a run with numbers, which has the machine to itself, so that a time can be held to a limit."""
+    def __init__(self, name, product, long=False):
         super().__init__(name)
-        self.product, self.long, self.timed = product, long, timed
+        self.product, self.long = product, long
         self.violated = False
         self.client = Client(name)
 

@@ -97,7 +97,8 @@ def parser():
         (["--steps"], {"type": int, "default": 0, "help": "stop after so many steps"}),
     )
     half = (["--half"], {"type": int, "choices": [1, 2], "help": "only every other drill, for two labs side by side"})
-    verb("all", "bring up a fresh lab, run every drill, report, tear down", half, *options)
+    short = (["--short"], {"action": "store_true", "help": "only one VM drill and one PostgreSQL drill"})
+    verb("all", "bring up a fresh lab, run every drill, report, tear down", half, short, *options)
     return top
 
 

@@ -1,4 +1,4 @@
-"""The switch: a namespace with three bridges (ring 0 and service, ring 1, management) and the BMCs' addresses.
+"""The switch: a namespace with four bridges (ring 0 and service, ring 1, management, guests) and the BMCs' addresses.
 
 `ip netns exec` would make a private mount namespace, in which namespaces made by a BMC's chassis script stay invisible
 to everybody else; so everything enters by `nsenter --net`.
@@ -9,7 +9,7 @@ import os
 from . import profile
 from .shell import run
 
-BRIDGES = ("br0", "br1", "brm")
+BRIDGES = ("br0", "br1", "brm", "brg")
 
 
 def exists(name):

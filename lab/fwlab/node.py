@@ -125,6 +125,11 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         "log/corosync",
         "log/pacemaker",
         "log/forewarn",
+        "cache",
+        "libvirt",
+        "etc-libvirt",
+        "postgresql",
+        "etc-postgresql",
     ):
         (disk / name).mkdir(parents=True, exist_ok=True)
     for name in (
@@ -135,10 +140,19 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         "var/lib/forewarn",
         "var/lib/forewarn-probe",
         "var/lib/forewarn-actuator",
+        "etc/libvirt",
+        "etc/postgresql",
+        "var/lib/libvirt",
+        "var/lib/postgresql",
+        "usr/lib/ocf/resource.d/forewarn",
+        "usr/lib/ocf/resource.d/heartbeat",
     ):
         (layer / name).mkdir(parents=True, exist_ok=True)
     cluster_files(disk, cib)
     product.users(layer / "etc")
+    hosts = "".join(f"10.61.0.{index} {name}\n" for name, index in profile.INDEX.items())
+    (layer / "etc/hosts").write_text(f"127.0.0.1 localhost\n{hosts}")
+    postgresql_agents(layer / "usr/lib/ocf/resource.d")
     product.configure(node, disk, schedules=schedules)
     for name in binaries:
         install(build / name, layer / ("usr/bin" if name == "forewarn" else "usr/sbin") / name)
@@ -150,6 +164,13 @@ def prepare(node, build, binaries, cib, schedules="lab"):
     script = layer / "usr/lib/ocf/resource.d/lab/app"
     script.write_text(agent)
     script.chmod(0o755)
+
+
+def postgresql_agents(agents: pathlib.Path) -> None:
+    """Forewarn's lag agent, and the node's copy of the pgsql agent with the correction of docs/postgresql.md."""
+    install(profile.EXAMPLES / "pgsql-lag", agents / "forewarn/pgsql-lag")
+    install(pathlib.Path("/usr/lib/ocf/resource.d/heartbeat/pgsql"), agents / "heartbeat/pgsql")
+    run(["sed", "-i", "/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/", agents / "heartbeat/pgsql"])
 
 
 def cluster_files(disk, cib):

@@ -25,7 +25,7 @@ def measure(long):
         result |= crash_pairs.measure(misses)
     result["misses"] = misses
     for miss in misses:
-        say(f"  NOT REACHED: {miss}")
+        say(f"  target missed: {miss}")
     return result
 
 
@@ -61,14 +61,14 @@ def moves(count, misses):
     # Many pairs are judged by what they say, ten by what they show.
     if (found if count > MOVES[False] else low) > RATIO:
         misses.append(
-            f"decision to service is {found:.2f} ({low:.2f} to {high:.2f}) of the bare move; the limit is {RATIO}"
+            f"decision to service is {found:.2f} ({low:.2f} to {high:.2f}) of the bare move; the target is {RATIO}"
         )
     elif found > RATIO:
         say(f"  the ratio is {found:.2f}, above {RATIO}, and few pairs cannot tell that from chance: make drill-long")
     if statistics.median(attribute) > READING_MS:
         misses.append(
             f"reading to attribute takes {statistics.median(attribute):.0f} ms at the median; "
-            f"the limit is {READING_MS:.0f} ms"
+            f"the target is {READING_MS:.0f} ms"
         )
     return result
 
@@ -149,6 +149,6 @@ def memory(misses):
             raise LabError(f"{name} does not run on both nodes")
         result[f"{name} PSS MB"] = round(max(sizes), 1)
         if name != "forewarnd" and max(sizes) > MEMORY_MB:
-            misses.append(f"{name} has {max(sizes):.1f} MB PSS; the limit is {MEMORY_MB:g} MB")
+            misses.append(f"{name} has {max(sizes):.1f} MB PSS; the target is {MEMORY_MB:g} MB")
     say("  " + ", ".join(f"{label} {value}" for label, value in result.items()))
     return result

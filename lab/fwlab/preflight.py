@@ -22,6 +22,14 @@ PROGRAMS = {
     "ipmitool": "ipmitool",
     "gcc": "gcc",
     "fence_ipmilan": "fence-agents",
+    "qemu-system-x86_64": "qemu-system-x86",
+    "qemu-nbd": "qemu-utils",
+    "libvirtd": "libvirt-daemon",
+    "virsh": "libvirt-clients",
+    "busybox": "busybox-static",
+    "cpio": "cpio",
+    "depmod": "kmod",
+    "pg_createcluster": "postgresql",
 }
 FILES = {
     "/usr/lib/ocf/resource.d/heartbeat/IPaddr2": "resource-agents",

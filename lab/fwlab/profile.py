@@ -5,6 +5,7 @@ import pathlib
 
 LAB = pathlib.Path(__file__).resolve().parent.parent
 ROOT = LAB.parent
+EXAMPLES = ROOT / "integrations/pacemaker"
 # A second lab on the same machine needs another prefix and another run directory.
 PREFIX = os.environ.get("FOREWARN_LAB_PREFIX", "fwlab")
 RUN = pathlib.Path(os.environ.get("FOREWARN_LAB_RUN", LAB / "run")).absolute()
@@ -35,6 +36,8 @@ IDS = {
     "forewarn-disk": 64105,
     "forewarn-host": 64106,
     "forewarn-extensions": 64107,
+    # libvirtd does not start without it.
+    "libvirt-qemu": 64108,
 }
 
 # What the lab sets other than the shipped defaults, so that a drill takes seconds. Printed with every report.

@@ -11,8 +11,14 @@ class Report:
     def __init__(self, mode, settings=profile.LAB_PROFILE):
         self.settings = settings
         self.mode, self.drills, self.fencing, self.numbers, self.problems = mode, [], {}, {}, []
+        self.workloads, self.missed_targets = {}, []
         # From the first namespace to the last one gone.
         self.seconds = None
+
+    def add(self, section: str, found: dict) -> None:
+        """Takes in a measurement. Its missed targets do not fail the run."""
+        self.missed_targets += [f"{section}: {miss}" for miss in found.pop("misses")]
+        getattr(self, section).update(found)
 
     def held(self):
         return not self.problems and all(drill.failure is None for drill in self.drills)
@@ -33,6 +39,8 @@ class Report:
             ],
             "fencing": self.fencing,
             "numbers": self.numbers,
+            "workloads": self.workloads,
+            "missed_targets": self.missed_targets,
             "problems": self.problems,
             "seconds": self.seconds,
         }
@@ -63,10 +71,12 @@ class Report:
             for label, row in self.fencing.items():
                 if isinstance(row, dict) and "median" in row:
                     say(f"  {label:<34} {row['median']:8.1f} {row['p95']:8.1f}   n={row['n']}")
-        for label, row in self.numbers.items():
+        for label, row in (self.numbers | self.workloads).items():
             say(f"  {label}: {row}")
+        for miss in self.missed_targets:
+            say(f"  target missed: {miss}")
         for problem in self.problems:
-            say(f"  NOT REACHED: {problem}")
+            say(f"  FAILED: {problem}")
         failed = sum(drill.failure is not None for drill in self.drills)
         say(f"\nWithout the build it took {self.seconds} s.")
         say(f"{len(self.drills) - failed} passed, {failed} failed")

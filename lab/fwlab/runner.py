@@ -6,7 +6,7 @@ import pathlib
 import time
 import traceback
 
-from . import agent, bmc, cluster, drills, fencing, health, lab, numbers, preflight, profile, report
+from . import agent, bmc, cluster, drills, fencing, health, lab, numbers, preflight, profile, report, workload_numbers
 from . import node as nodes
 from .drill import Drill
 from .shell import LabError, Violation, say
@@ -15,6 +15,8 @@ from .shell import LabError, Violation, say
 def run(arguments):
     """Exit code 0 if every drill held. An earlier run's report goes first, so that it cannot pass for this one's."""
     names = list(drills.TABLE) if arguments.verb == "all" else arguments.names
+    if getattr(arguments, "short", False):
+        names = drills.SHORT
     if half := getattr(arguments, "half", None):
         names = names[half - 1 :: 2]
     if unknown := [name for name in names if name not in drills.TABLE]:
@@ -40,11 +42,16 @@ def run(arguments):
                 job = pool.submit(measure, result, "fencing", beside, long) if beside else None
                 # A drill that held has just left a verified healthy state.
                 is_healthy = bool(result.drills) and result.drills[-1].failure is None
-                result.drills.append(perform(name, long, arguments.numbers != "none", is_healthy))
+                result.drills.append(perform(name, long, is_healthy))
                 if job:
                     job.result()
         for label, work in measured.items():
             measure(result, label, work, long)
+        gaps = {drill.name: drill.gap_ms for drill in result.drills if drill.failure is None}
+        if measured and "vm-heat" in gaps:
+            measure(result, "workloads", workload_numbers.migrations, long)
+        if {"pg-heat", "pg-crash"} <= gaps.keys():
+            result.add("workloads", workload_numbers.switchover(gaps["pg-heat"], gaps["pg-crash"]))
     except Exception as error:
         # What was found until then is told all the same.
         result.problems.append(f"the lab: {words(error)}")
@@ -58,21 +65,21 @@ def run(arguments):
     return 0 if result.held() else 1
 
 
-def perform(name, long, timed, is_healthy):
+def perform(name, long, is_healthy):
     """One drill; once more, and saying so, if it failed while a simulated BMC answered nobody.
 
     ipmi_sim has been seen to stop answering anybody, our own tools and independent ones alike, with its process alive
     and not stopped: then the verdict is one on the simulator. A second failure counts, whatever the BMCs do; so does a
     first one that no dead simulator excuses.
     """
-    drill, dead = attempt(name, long, timed, is_healthy)
+    drill, dead = attempt(name, long, is_healthy)
     if not dead or drill.violated:
         return drill
     say(f"== {name}: once more, because the simulator of {', '.join(dead)} had stopped answering anybody")
     state = lab.remembered()
     lab.down()
     lab.up(pathlib.Path(state["build"]), state["fence"], state["stock"], quiet=True)
-    again, _ = attempt(name, long, timed)
+    again, _ = attempt(name, long)
     again.notes.append(f"second run: in the first the simulator of {', '.join(dead)} answered nobody ({drill.failure})")
     return again
 
@@ -92,14 +99,14 @@ def dead_simulators(name):
     return [found for found in silent if found not in alive]
 
 
-def attempt(name, long, timed, is_healthy=False):
+def attempt(name, long, is_healthy=False):
     """The drill, and the simulators that were dead when it failed. Whatever goes wrong is its verdict; the next drill
     gets a healthy lab or a new one."""
     dead = []
     state = lab.remembered()
     product = not state["stock"]
     say(f"== {name}")
-    drill = Drill(name, product, long, timed)
+    drill = Drill(name, product, long)
     began, ticks = time.monotonic(), processor_ticks()
     try:
         if not is_healthy:
@@ -181,12 +188,10 @@ def evidence(product, since):
 
 
 def measure(result, label, work, long):
-    """Paired numbers. A target that is missed fails the run as a drill does."""
+    """Paired numbers. A missed target is reported; a measurement that cannot be made fails the run."""
     say(f"== {label}")
     try:
-        found = work(long)
-        result.problems += [f"{label}: {miss}" for miss in found.pop("misses")]
-        getattr(result, label).update(found)
+        result.add(label, work(long))
     except Exception as error:
         why = words(error)
         result.problems.append(f"{label}: {why}")

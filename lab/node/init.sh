@@ -33,6 +33,11 @@ disk etc-forewarn /etc/forewarn
 disk forewarn /var/lib/forewarn
 disk forewarn-probe /var/lib/forewarn-probe
 disk forewarn-actuator /var/lib/forewarn-actuator
+for workload in libvirt postgresql; do
+    disk $workload /var/lib/$workload
+    disk etc-$workload /etc/$workload
+done
+disk cache /var/cache
 # The node sees its own links there, not the machine's.
 mount -t sysfs sysfs /sys || { echo "no sysfs of its own"; exit 1; }
 # The machine's cool processors are not the node's: they would contradict the heat that a drill puts into its BMC.

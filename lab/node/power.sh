@@ -31,7 +31,7 @@ state() { echo "$1" >"$run/power.new" && mv "$run/power.new" "$run/power.state";
 unplug() {
     ip netns del "$ns" 2>/dev/null
     # A veth whose peer's namespace dies goes by itself, but late; the kernel would answer ARP for the node until then.
-    for k in 0 1 2; do ip -n "$switch" link del "v$short$k" 2>/dev/null; done
+    for k in 0 1 2 3; do ip -n "$switch" link del "v$short$k" 2>/dev/null; done
 }
 
 kill_init() {
@@ -79,7 +79,7 @@ off() {
 # The kernel dies at a stroke and the links go silent; the BMC still says "on".
 crash() {
     kill_init
-    for k in 0 1 2; do ip -n "$switch" link set "v$short$k" down 2>/dev/null; done
+    for k in 0 1 2 3; do ip -n "$switch" link set "v$short$k" down 2>/dev/null; done
     rm -f "$run/init.pid"
 }
 

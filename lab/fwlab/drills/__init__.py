@@ -3,16 +3,19 @@
 from . import (
     both_sick,
     crash,
+    database,
     enrol,
     heat,
     idle,
     lying_bmc,
     maintenance,
     partition,
+    pinned,
     poison,
     secrets,
     silent_agent,
     stuck_device,
+    virtual_machine,
     wrong_password,
 )
 
@@ -35,4 +38,16 @@ TABLE = {
     "enrol": enrol.enrol,
     "wrong-password": wrong_password.wrong_password,
     "idle": idle.idle,
+    "pinned": pinned.pinned,
+    "vm-heat": virtual_machine.heat,
+    "vm-drain": virtual_machine.drained,
+    "vm-crash": virtual_machine.crash,
+    "vm-target-down": virtual_machine.target_down,
+    "vm-bad-input": virtual_machine.bad_input,
+    "pg-heat": database.heat,
+    "pg-crash": database.crash,
+    "pg-lag": database.lag,
 }
+
+# What `make test` runs: of the VM drills and of the PostgreSQL drills only one each.
+SHORT = [name for name in TABLE if not name.startswith(("vm-", "pg-")) or name in ("vm-heat", "pg-heat")]

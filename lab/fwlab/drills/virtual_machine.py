@@ -1,0 +1,133 @@
+"""A virtual machine is migrated live before a failure, restarted after one, and left running if it cannot move."""
+
+import re
+
+from .. import agent, bmc, cluster, health, profile
+from .. import node as nodes
+from ..drill import Drill
+from ..workloads import hypervisor, resources, vm
+from ..workloads.resources import PATIENCE
+from .steps import alarms, crash_and_fence, drain, overheat, wait_alarm, wait_plan
+
+MIGRATION_FAILED = f"live migration of {vm.NAME} failed"
+
+
+def migrated(drill: Drill, machine: vm.Machine, *hosts: str) -> None:
+    """The guest arrives on the last of the hosts, and was never interrupted."""
+    drill.mark(f"guest on {hosts[-1]}", machine.wait_on(hosts[-1]))
+    machine.check_uninterrupted(*hosts)
+    drill.gap_ms = max(drill.gap_ms or 0, machine.client.gap_ms(drill.t0))
+    drill.note(f"one connection, one boot, {len(machine.client.acknowledged)} writes on both replicas")
+
+
+def heat(drill: Drill) -> None:
+    source = drill.active()
+    with vm.running(source) as machine:
+        overheat(drill, source)
+        migrated(drill, machine, source, profile.other(source))
+        drill.check(agent.decided(source, drill.t0), f"the guest left {source} without a decision in its journal")
+        drill.check(bmc.power(source) == "on", f"{source} was powered off for heat")
+
+
+def drained(drill: Drill) -> None:
+    source = drill.active()
+    target = profile.other(source)
+    with vm.running(source) as machine:
+        wait_plan(drill, source, 0, vm.NAME, "live migration")
+        drain(drill, source)
+        drill.check(resources.instances(vm.NAME) == {target: "Started"}, "the drain ended before the guest had moved")
+        migrated(drill, machine, source, target)
+
+
+def crash(drill: Drill) -> None:
+    """The guest's node crashes, first at rest and then in the middle of a migration."""
+    with vm.running(drill.active()) as machine:
+        restarted(drill, machine, "at rest")
+    health.bring_about(True, PATIENCE)
+    with vm.running(drill.active()) as machine:
+        machine.throttle(True)
+        overheat(drill, machine.host)
+        machine.wait_migrating()
+        restarted(drill, machine, "in mid-migration")
+
+
+def restarted(drill: Drill, machine: vm.Machine, when: str) -> None:
+    source, target = machine.host, profile.other(machine.host)
+    off = crash_and_fence(drill, source, target)
+    started = machine.wait_on(target)
+    drill.mark(f"{when}: guest restarted", started)
+    drill.check(off < started, f"the guest ran on {target} before {source} was off")
+    machine.check_hosts(source, target)
+    drill.note(f"{when}: all {machine.check_replica(target)} acknowledged writes are on {target}")
+    drill.gap_ms = max(drill.gap_ms or 0, machine.client.gap_ms(drill.t0))
+
+
+def target_down(drill: Drill) -> None:
+    """The target's libvirtd dies before the decision, and on the way back while memory is being copied."""
+    first = drill.active()
+    second = profile.other(first)
+    with vm.running(first) as machine:
+        drill.inject(f"libvirtd on {second}: SIGKILL")
+        hypervisor.kill(second, "libvirtd")
+        wait_plan(drill, first, 1, "target-ready", "libvirt")
+        overheat(drill, first)
+        wait_alarm(drill, first, "libvirt")
+        machine.check_uninterrupted(first)
+        drill.check(not cluster.view().failures, "a migration was tried although the target was not ready")
+        drill.inject(f"libvirtd on {second} is started again")
+        hypervisor.start(second, "libvirtd")
+        migrated(drill, machine, first, second)
+
+        health.bring_about(True, PATIENCE)
+        machine.throttle(True)
+        overheat(drill, second)
+        machine.wait_migrating()
+        drill.inject(f"libvirtd on {first}: SIGKILL during the migration")
+        hypervisor.kill(first, "libvirtd")
+        machine.throttle(False)
+        wait_alarm(drill, second, MIGRATION_FAILED)
+        machine.check_uninterrupted(first, second)
+        # At the end of a migration libvirt restores the limit that it began with.
+        machine.throttle(False)
+        drill.inject(f"libvirtd on {first} is started again")
+        hypervisor.start(first, "libvirtd")
+        migrated(drill, machine, first, second, first)
+
+
+def bad_input(drill: Drill) -> None:
+    """One busy guest on a hot node meets one obstacle after another. Each is named, and the guest never stops."""
+    source = drill.active()
+    target = profile.other(source)
+    unsafe = {'timeout="1200s" on-fail="block"': 'timeout="20s"'}
+    with vm.running(source, resource=unsafe, domain={"-- idle": "-- busy"}) as machine:
+        drill.inject("migrate_to has Pacemaker's default on-fail")
+        fix = printed_fix(drill, wait_alarm(drill, source, vm.NAME, "on-fail"))
+        wait_plan(drill, source, 1, "migration-safe", vm.NAME)
+        drill.inject(fix)
+        nodes.enter(source, ["sh", "-c", fix])
+        drill.until("the alarm to end", lambda: not alarms(source, "on-fail"), PATIENCE, 0.5)
+        wait_plan(drill, source, 0, vm.NAME, "live migration")
+
+        drill.inject(f"{target} lacks the guest's bridge")
+        with hypervisor.without_bridge(target):
+            wait_plan(drill, source, 1, "target-ready", hypervisor.BRIDGE)
+        drill.inject(f"{target} has 64 MiB of memory left")
+        with hypervisor.short_of_memory(target):
+            wait_plan(drill, source, 1, "target-ready", "memory")
+            overheat(drill, source)
+            wait_alarm(drill, source, vm.NAME, "memory")
+            drill.check(not cluster.view().failures, "a migration was tried although the target had no room")
+            machine.throttle(True)
+
+        drill.inject("the target has room, but the guest changes its memory faster than it is copied")
+        wait_alarm(drill, source, MIGRATION_FAILED)
+        machine.check_uninterrupted(source)
+        drill.inject("the bandwidth limit is lifted")
+        machine.throttle(False)
+        migrated(drill, machine, source, target)
+
+
+def printed_fix(drill: Drill, alarm: str) -> str:
+    commands: list[str] = re.findall(r"cibadmin .*'", alarm)
+    drill.check(commands, f"the alarm contains no command: {alarm}")
+    return commands[0]

@@ -1,0 +1,1 @@
+"""Real workloads that a drill adds to the running cluster and removes again, and their clients."""

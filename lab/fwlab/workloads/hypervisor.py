@@ -1,0 +1,93 @@
+"""libvirt, the guests' network and the mirrored disk on the lab's nodes."""
+
+import contextlib
+import pathlib
+import shutil
+import signal
+from collections.abc import Iterator
+
+from .. import network, profile
+from .. import node as nodes
+from ..shell import LabError, run, wait_for
+from .resources import PATIENCE
+
+BRIDGE = "guests"
+
+
+def images(node: str) -> pathlib.Path:
+    return pathlib.Path(nodes.directory(node), "disk/libvirt/images")
+
+
+def virsh(node: str, *words: str) -> str:
+    argv = ["env", "LC_ALL=C", "virsh", "--quiet", "--connect", "qemu:///system", *words]
+    return str(nodes.enter(node, argv, timeout=PATIENCE).stdout).strip()
+
+
+def start(node: str, part: str) -> None:
+    nodes.enter(node, [profile.LAB / "node/hypervisor.sh", part, profile.INDEX[node]], timeout=PATIENCE)
+
+
+def kill(node: str, process: str) -> None:
+    with contextlib.suppress(LabError, ProcessLookupError):
+        nodes.signal_process(node, process, signal.SIGKILL)
+    wait_for(f"{process} on {node} to end", lambda: not nodes.processes(node, process), PATIENCE)
+
+
+def plug_in(node: str) -> None:
+    """Connects a bridge in the node to the switch. The cable stays until the node is powered off."""
+    cable = f"v{node[-1]}3"
+    if network.in_switch(["ip", "link", "show", cable], check=False).returncode == 0:
+        return
+    network.in_switch(["ip", "link", "add", cable, "type", "veth", "peer", "eth3", "netns", profile.netns(node)])
+    network.in_switch(["ip", "link", "set", cable, "master", "brg", "up"])
+    add_bridge(node)
+
+
+def add_bridge(node: str) -> None:
+    nodes.enter(node, ["ip", "link", "add", BRIDGE, "up", "type", "bridge", "forward_delay", "0"])
+    nodes.enter(node, ["ip", "link", "set", "eth3", "master", BRIDGE, "up"])
+
+
+@contextlib.contextmanager
+def running(domain: str) -> Iterator[None]:
+    """Both nodes can run the domain with this XML definition, on an empty disk."""
+    guest = profile.RUN / "guest"
+    if not (guest / "initrd").exists():
+        run([profile.LAB / "guest/build.sh", guest], timeout=900)
+    try:
+        for node in profile.NODES:
+            shutil.copytree(guest, images(node), dirs_exist_ok=True)
+            (nodes.directory(node) / "disk/etc-libvirt/vm1.xml").write_text(domain)
+            plug_in(node)
+            start(node, "libvirtd")
+            start(node, "replica")
+        for node in profile.NODES:
+            start(node, "mirror")
+            # The first answer waits until libvirt has probed QEMU.
+            virsh(node, "capabilities")
+        yield
+    finally:
+        for node in profile.NODES:
+            for process in ("libvirtd", "qemu-system-x86_64", "qemu-nbd"):
+                kill(node, process)
+
+
+@contextlib.contextmanager
+def without_bridge(node: str) -> Iterator[None]:
+    nodes.enter(node, ["ip", "link", "delete", BRIDGE])
+    try:
+        yield
+    finally:
+        add_bridge(node)
+
+
+@contextlib.contextmanager
+def short_of_memory(node: str) -> Iterator[None]:
+    """The nodes share this machine's memory, so one is made short of it by a /proc/meminfo of its own."""
+    script = r"""sed -E 's/^(MemAvailable|MemFree):.*/\1: 65536 kB/; s/^(Buffers|Cached):.*/\1: 0 kB/' /proc/meminfo \
+        >/run/lab/meminfo && mount --bind /run/lab/meminfo /proc/meminfo"""
+    nodes.enter(node, ["sh", "-c", script])
+    try:
+        yield
+    finally:
+        nodes.enter(node, ["umount", "--lazy", "/proc/meminfo"])

@@ -1,0 +1,135 @@
+"""A PostgreSQL primary and its synchronous standby, configured by the shipped example, with a client."""
+
+import contextlib
+import pathlib
+import select
+import shutil
+import subprocess
+import threading
+from collections.abc import Callable, Iterator
+
+from .. import cluster, profile
+from .. import node as nodes
+from ..shell import LabError, run, wait_for
+from . import resources
+from .resources import PATIENCE
+from .writer import Writer, in_background
+
+NAME = "pg"
+ADDRESS = "10.61.0.101"
+ACCESS = "local all postgres peer\nhost all postgres 10.61.0.0/24 trust\n"
+REPLICATION_ACCESS = "host replication postgres 10.61.0.0/24 trust\n"
+SETTINGS = ("listen_addresses=*", "ssl=off", "wal_keep_size=256MB", "wal_retrieve_retry_interval=1s")
+
+
+def version() -> str:
+    """The newest major version that is installed."""
+    found = [server.parts[-3] for server in pathlib.Path("/usr/lib/postgresql").glob("*/bin/postgres")]
+    if not found:
+        raise LabError("PostgreSQL is not installed; run: lab/install-packages")
+    return max(found, key=float)
+
+
+def psql() -> list[str]:
+    return [f"/usr/lib/postgresql/{version()}/bin/psql", "-XAtqw", "-v", "ON_ERROR_STOP=1"]
+
+
+def as_postgres(node: str, *words: str) -> str:
+    """Without the caller's environment, whose PGHOST could name another server."""
+    argv = ["runuser", "-u", "postgres", "--", "env", "-i", "PATH=/usr/bin:/bin", *words]
+    return str(nodes.enter(node, argv, timeout=PATIENCE).stdout).strip()
+
+
+def sql(node: str, statement: str) -> str:
+    return as_postgres(node, *psql(), "-c", statement)
+
+
+class RowClient(Writer):
+    """Commits one row at a time through the cluster's address. The answer is the name of the node."""
+
+    @contextlib.contextmanager
+    def connect(self, done: threading.Event) -> Iterator[Callable[[int], str]]:
+        server = f"host={ADDRESS} user=postgres connect_timeout=2 tcp_user_timeout=2000"
+        argv, pipe = [*psql(), f"{server} keepalives_idle=1 keepalives_interval=1"], subprocess.PIPE
+        with subprocess.Popen(argv, bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL, env={}) as session:
+
+            def write(number: int) -> str:
+                assert session.stdin and session.stdout
+                # The second statement runs only if the first has committed.
+                session.stdin.write(b"INSERT INTO numbers VALUES (%d); SHOW cluster_name;\n" % number)
+                while not done.is_set():
+                    if select.select([session.stdout], [], [], 0.2)[0]:
+                        return session.stdout.readline().decode().strip()
+                return ""
+
+            try:
+                yield write
+            finally:
+                session.kill()
+
+    def wait_on(self, node: str, since: int) -> int:
+        """Waits until a node commits the rows. Returns the time of its first commit after `since`."""
+        wait_for(f"commits on {node}", lambda: self.acknowledged[-1].answer == node, PATIENCE)
+        self.wait_served()
+        return next(entry.at for entry in self.acknowledged if entry.answer == node and entry.at > since)
+
+    def check_rows(self, node: str) -> int:
+        return self.check_stored(node, lambda: set(map(int, sql(node, "SELECT number FROM numbers").split())))
+
+
+def allow_replication(node: str, allowed: bool) -> None:
+    """Takes effect when the server starts or reloads."""
+    rules = nodes.directory(node) / f"disk/etc-postgresql/{version()}/main/pg_hba.conf"
+    rules.write_text(ACCESS + (REPLICATION_ACCESS if allowed else ""))
+
+
+def wait_synchronous(standby: str) -> None:
+    def is_synchronous() -> bool:
+        states = [cluster.attribute(standby, f"{NAME}-{name}") for name in ("status", "lag-status")]
+        return states == ["HS:sync", "current"]
+
+    wait_for(f"{standby} to be a synchronous standby that keeps up", is_synchronous, PATIENCE, 0.5)
+    resources.wait_idle()
+
+
+def rejoin(node: str) -> None:
+    """Makes a former primary the standby, by the commands of docs/postgresql.md."""
+    data = f"/var/lib/postgresql/{version()}/main"
+    nodes.enter(node, ["mv", data, f"{data}.old"])
+    as_postgres(node, "pg_basebackup", "--host", ADDRESS, "--pgdata", data, "--checkpoint", "fast")
+    nodes.enter(node, ["rm", "-f", "/var/lib/postgresql/tmp/PGSQL.lock"])
+    nodes.enter(node, ["crm_resource", "--cleanup", "--resource", NAME, "--node", node], timeout=PATIENCE)
+    wait_synchronous(node)
+
+
+def create(primary: str) -> None:
+    """A new database cluster on one node, and a cold copy of it on the other."""
+    places = ("disk/postgresql", "disk/etc-postgresql")
+    for node in profile.NODES:
+        for place in places:
+            run(["find", nodes.directory(node) / place, "-mindepth", "1", "-delete"])
+            shutil.chown(nodes.directory(node) / place, "postgres", "postgres")
+        nodes.enter(node, ["install", "-d", "-o", "postgres", "/run/postgresql", "/var/log/postgresql"])
+    options = ["--locale=C", "--port=5432", "--start-conf=manual", *(f"--pgoption={entry}" for entry in SETTINGS)]
+    as_postgres(primary, "pg_createcluster", *options, version(), "main", "--", "--no-sync")
+    allow_replication(primary, True)
+    for place in places:
+        run(["cp", "-aT", nodes.directory(primary) / place, nodes.directory(profile.other(primary)) / place])
+    for node in profile.NODES:
+        as_postgres(node, "pg_conftool", version(), "main", "set", "cluster_name", node)
+        status = "LATEST" if node == primary else "DISCONNECT"
+        resources.command("crm_attribute", "--node", node, "--name", f"{NAME}-data-status", "--update", status)
+
+
+@contextlib.contextmanager
+def running(primary: str) -> Iterator[RowClient]:
+    """The client commits on `primary`, and the other node is its synchronous standby."""
+    create(primary)
+    settings = {"192.0.2.50": ADDRESS, "/15/": f"/{version()}/", '"max_lag" value="5"': '"max_lag" value="2"'}
+    with resources.configured(resources.example("postgresql.xml", settings)):
+        wait_synchronous(profile.other(primary))
+        sql(primary, "CREATE TABLE numbers (number bigint PRIMARY KEY)")
+        client = RowClient()
+        with in_background(client.run):
+            client.wait_served()
+            yield client

@@ -1,0 +1,70 @@
+"""Adding a piece of Pacemaker configuration to the lab's cluster, and removing it without a trace."""
+
+import contextlib
+from collections.abc import Iterator
+from xml.etree import ElementTree
+
+from .. import cluster, profile
+from .. import node as nodes
+from ..shell import LabError, say, wait_for
+
+# Bounds every wait of a workload drill. It is far above what an idle machine needs.
+PATIENCE = 120
+
+
+def example(name: str, replacements: dict[str, str]) -> str:
+    """A shipped example, edited as an operator would edit it."""
+    text: str = (profile.EXAMPLES / name).read_text()
+    for old, new in replacements.items():
+        if old not in text:
+            raise LabError(f"the example {name} no longer contains {old}")
+        text = text.replace(old, new)
+    return text
+
+
+def command(*words: str) -> str:
+    """Runs a Pacemaker tool on any living node."""
+    return str(nodes.enter(cluster.living(), words, timeout=PATIENCE).stdout)
+
+
+def wait_idle() -> None:
+    wait_for("the cluster at rest", cluster.idle, PATIENCE, 0.3)
+
+
+def instances(resource: str) -> dict[str, str]:
+    """The role of a primitive on each node where it is active."""
+    status = ElementTree.fromstring(command("crm_mon", "-1", "--output-as=xml"))
+    return {
+        node.attrib["name"]: instance.attrib["role"]
+        for instance in status.iterfind(f".//resource[@id='{resource}']")
+        for node in instance.iterfind("node")
+    }
+
+
+@contextlib.contextmanager
+def configured(configuration: str) -> Iterator[None]:
+    """The resources and constraints of a <configuration> element are in the cluster while the block runs."""
+    command("cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-text", configuration)
+    try:
+        yield
+    except Exception:
+        # The runner's evidence comes after the removal, and trouble in the removal must not replace the verdict.
+        say(cluster.text())
+        with contextlib.suppress(LabError):
+            remove(ElementTree.fromstring(configuration))
+        raise
+    remove(ElementTree.fromstring(configuration))
+
+
+def remove(configuration: ElementTree.Element) -> None:
+    resources = configuration.findall("resources/*")
+    primitives = [primitive.attrib["id"] for primitive in configuration.iter("primitive")]
+    for resource in resources:
+        command("crm_resource", "-r", resource.attrib["id"], "--meta", "-p", "target-role", "-v", "Stopped")
+    # A blocked resource does not stop until its failure is cleared.
+    cluster.cleanup()
+    wait_for(f"{', '.join(primitives)} to stop", lambda: not any(map(instances, primitives)), PATIENCE, 0.3)
+    wait_idle()
+    for element in configuration.findall("constraints/*") + resources:
+        command("cibadmin", "--delete", "--xml-text", f'<{element.tag} id="{element.attrib["id"]}"/>')
+    wait_idle()
