@@ -128,6 +128,6 @@ def bad_input(drill: Drill) -> None:
 
 
 def printed_fix(drill: Drill, alarm: str) -> str:
-    commands: list[str] = re.findall(r"cibadmin .*'", alarm)
+    commands: list[str] = re.findall(r"`(cibadmin [^`]+)`", alarm)
     drill.check(commands, f"the alarm contains no command: {alarm}")
     return commands[0]
