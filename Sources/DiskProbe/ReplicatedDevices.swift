@@ -37,12 +37,10 @@ struct ReplicatedDevices {
                 for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") { events.read(line) }
                 if events.isComplete { return events.resources.map(\.measurement) }
             }
-            // The kernel's DRBD family wants CAP_NET_ADMIN for every request (genl_magic_func.h, GENL_ADMIN_PERM).
             return [
                 ReplicatedDevices.unread(
                     .refused,
-                    "drbdsetup status failed: \(sentence) The disk probe needs CAP_NET_ADMIN for it; see "
-                        + "docs/senses/disk.md.")
+                    "drbdsetup status failed: \(sentence) Check that drbd-utils matches the DRBD kernel module.")
             ]
         case .silent, .stillStuck:
             return [ReplicatedDevices.unread(.silent, "drbdsetup status does not answer.")]

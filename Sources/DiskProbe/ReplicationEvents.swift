@@ -35,8 +35,7 @@ package struct ReplicationEvents: Sendable {
             stream: { output in _ = await ChildProcess.serve(path, ["events2"], output: output) })
     }
 
-    /// Until the task is cancelled. A stream that ends is begun again, ever later while it says nothing: without
-    /// CAP_NET_ADMIN it ends at once each time.
+    /// Until the task is cancelled. A stream that ends is begun again, ever later while it says nothing.
     func follow(_ changed: @escaping @Sendable () -> Void) async {
         var wait = Duration.seconds(10)
         while !Task.isCancelled {

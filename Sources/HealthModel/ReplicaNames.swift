@@ -11,6 +11,8 @@ extension StateName {
     package static let replicaPeerCurrent = StateName("replica-peer-current")
     /// A peer is not connected.
     package static let replicaDisconnected = StateName("replica-disconnected")
+    /// An intentionally diskless peer (tiebreaker or client) is not connected. No copy is affected.
+    package static let replicaClientDisconnected: StateName = StateName("replica-client-disconnected")
     /// A volume of a peer is not up to date, or blocks are out of sync.
     package static let replicaOutOfSync = StateName("replica-out-of-sync")
     /// This node brings a peer up to date.

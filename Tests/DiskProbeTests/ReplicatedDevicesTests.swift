@@ -58,7 +58,7 @@ import Testing
 
     @Test(
         arguments: [
-            (.failed("Operation not permitted."), .refused, "CAP_NET_ADMIN"),
+            (.failed("Operation not permitted."), .refused, "drbd-utils matches"),
             (.silent(isStuck: false), .silent, "does not answer"), (.stillStuck, .silent, "does not answer"),
             (.answered(Array("{}".utf8)), .garbled, "no such document"),
         ] as [(IsolatedAnswer, ReadCondition, String)])

@@ -68,6 +68,7 @@ package struct DRBDEvents: Sendable {
                 guard let number = fields["volume"].flatMap({ Int($0) }) else { return }
                 var volume = connection.volumes[number] ?? DRBDResource.Volume()
                 if let disk = fields["peer-disk"] { volume.disk = disk }
+                if let client = fields["peer-client"] { volume.isConfiguredDiskless = client == "yes" }
                 if let replication = fields["replication"] { volume.replication = replication }
                 if let behind = fields["out-of-sync"].flatMap({ Double($0) }) { volume.outOfSync = behind * 1024 }
                 connection.volumes[number] = volume

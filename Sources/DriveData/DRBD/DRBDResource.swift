@@ -19,6 +19,9 @@ package struct DRBDResource: Equatable, Sendable {
         package var volumes: [Int: Volume] = [:]
 
         package init(peer: String) { self.peer = peer }
+
+        /// A tiebreaker or client: the peer is configured without a disk for every volume.
+        var isClient: Bool { !volumes.isEmpty && volumes.values.allSatisfy(\.isClient) }
     }
 
     package struct Volume: Equatable, Sendable {
@@ -26,8 +29,12 @@ package struct DRBDResource: Equatable, Sendable {
         package var replication: String?
         /// Bytes; nil where the stream does not count them.
         package var outOfSync: Double?
+        /// DRBD 9's `peer-client`. It comes from the local configuration, so it is known while disconnected too.
+        package var isConfiguredDiskless: Bool = false
 
         package init() {}
+
+        var isClient: Bool { isConfiguredDiskless && (disk == "Diskless" || disk == "DUnknown") }
     }
 
     package init(name: String) { self.name = name }
@@ -44,8 +51,10 @@ package struct DRBDResource: Equatable, Sendable {
         if isSuspended { states.insert(.replicaSuspended) }
         if devices.values.contains("Diskless") { states.insert(.replicaDiskless) }
         for connection in connections.values {
-            if connection.state != "Connected" { states.insert(.replicaDisconnected) }
-            for volume in connection.volumes.values {
+            if connection.state != "Connected" {
+                states.insert(connection.isClient ? .replicaClientDisconnected : .replicaDisconnected)
+            }
+            for volume in connection.volumes.values where !volume.isClient {
                 if volume.disk != "UpToDate" || volume.outOfSync ?? 0 > 0 { states.insert(.replicaOutOfSync) }
                 switch volume.replication {
                 case "SyncSource", "PausedSyncS": states.formUnion([.resyncSource, .replicaOutOfSync])
@@ -56,7 +65,8 @@ package struct DRBDResource: Equatable, Sendable {
         }
         if isInSync { states.insert(.replicaInSync) }
         if isWholeOnPeers { states.insert(.replicaPeerCurrent) }
-        let behind = connections.values.flatMap { $0.volumes.values }.compactMap(\.outOfSync).max()
+        let behind = connections.values.flatMap { $0.volumes.values }.filter { !$0.isClient }.compactMap(\.outOfSync)
+            .max()
         return Measurement(
             component: Component(kind: .replica, id: name, name: name),
             identity: role.map { ["role": $0] } ?? [:],
@@ -66,31 +76,34 @@ package struct DRBDResource: Equatable, Sendable {
 
     /// Whole here, whole there, and connected; anything that was not said is a no.
     package var isInSync: Bool {
-        !devices.isEmpty && devices.values.allSatisfy { $0 == "UpToDate" } && !connections.isEmpty && !isSuspended
-            && connections.values.allSatisfy { connection in
-                connection.state == "Connected"
-                    && devices.keys.allSatisfy { volume in
-                        guard let peer = connection.volumes[volume] else { return false }
-                        return peer.disk == "UpToDate" && peer.replication == "Established" && peer.outOfSync ?? 0 == 0
-                    }
-            }
+        everyPeerCopy { disk, peer in
+            disk == "UpToDate" && peer.replication == "Established" && peer.outOfSync ?? 0 == 0
+        }
     }
 
     /// Whole on every peer, and connected, whatever the copy here is like: it may have lost its disk, or be brought up to date.
     package var isWholeOnPeers: Bool {
-        !devices.isEmpty && !connections.isEmpty && !isSuspended
-            && connections.values.allSatisfy { connection in
-                connection.state == "Connected"
-                    && devices.allSatisfy { number, disk in
-                        guard let peer = connection.volumes[number], peer.disk == "UpToDate" else { return false }
-                        return switch peer.replication {
-                        case "SyncTarget", "PausedSyncT": true
-                        // Blocks that differ where the copy here is no good are missing here.
-                        case "Established", "VerifyS", "VerifyT": disk != "UpToDate" || peer.outOfSync ?? 0 == 0
-                        default: false
-                        }
-                    }
+        everyPeerCopy { disk, peer in
+            switch peer.replication {
+            case "SyncTarget", "PausedSyncT": true
+            // Blocks that differ where the copy here is no good are missing here.
+            case "Established", "VerifyS", "VerifyT": disk != "UpToDate" || peer.outOfSync ?? 0 == 0
+            default: false
             }
+        }
+    }
+
+    /// Whether each volume has a copy on a peer, and all copies are connected, up to date and meet the condition.
+    private func everyPeerCopy(_ condition: (_ localDisk: String, Volume) -> Bool) -> Bool {
+        guard !devices.isEmpty, !isSuspended else { return false }
+        return devices.allSatisfy { number, disk in
+            let holders: [Connection] = connections.values.filter { $0.volumes[number]?.isClient != true }
+            return !holders.isEmpty
+                && holders.allSatisfy { connection in
+                    guard connection.state == "Connected", let peer = connection.volumes[number] else { return false }
+                    return peer.disk == "UpToDate" && condition(disk, peer)
+                }
+        }
     }
 
     private var notes: [String] {

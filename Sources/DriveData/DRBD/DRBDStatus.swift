@@ -30,6 +30,7 @@ package enum DRBDStatus {
                 guard let number = device["volume"]?.integer else { return nil }
                 var volume = DRBDResource.Volume()
                 volume.disk = device["peer-disk-state"]?.string
+                volume.isConfiguredDiskless = device["peer-client"]?.bool == true
                 volume.replication = device["replication-state"]?.string
                 // KiB, as all sizes of DRBD's status.
                 volume.outOfSync = device["out-of-sync"]?.number.map { $0 * 1024 }

@@ -34,5 +34,10 @@ enum ReplicaRules {
         ArrayRules.row(
             "replica.suspended", .degraded, [.replica], .says(.replicaSuspended), family: "replica.io", rank: 1,
             advice: "Find out why its writes are suspended (fencing, quorum) and resume them.", source: source),
+        ArrayRules.row(
+            "replica.client-disconnected", .advisory, [.replica], .says(.replicaClientDisconnected),
+            family: "replica.client", rank: 1,
+            advice: "Reconnect the diskless peer; without a tiebreaker, DRBD may lose quorum when a node fails.",
+            source: source),
     ]
 }
