@@ -37,6 +37,11 @@ struct ATAReader {
         if support.hasErrorLog {
             pages.errorLog = try exchange.data(.smartErrorLog, named: "its error log", failed: &failed)
         }
+        if support.hasGeneralPurposeLogs, pages.needsErrorStatistics,
+            let directory = try exchange.data(.ataLogDirectory), ATAStatistics.hasErrorPage(directory: directory)
+        {
+            pages.errorStatistics = try exchange.data(.ataErrorStatistics)
+        }
         pages.failed = failed
         return .ata(pages)
     }
@@ -96,6 +101,7 @@ struct SMARTSupport: Equatable {
     var isEnabled: Bool
     var hasErrorLog: Bool
     var hasSelfTestLog: Bool
+    var hasGeneralPurposeLogs: Bool
 
     init(_ identify: [UInt8]) {
         func word(_ index: Int) -> UInt16 {
@@ -111,5 +117,6 @@ struct SMARTSupport: Equatable {
         let logs = isValid(84) ? word(84) : isValid(87) ? word(87) : 0
         hasErrorLog = logs & 1 != 0
         hasSelfTestLog = logs & 2 != 0
+        hasGeneralPurposeLogs = logs & 0x20 != 0
     }
 }

@@ -145,7 +145,8 @@ struct ControllerDrives {
     /// Everything that smartctl shows of one drive, without waking it (smartctl(8), --nocheck).
     static func arguments(node: String, type: String) -> [String] {
         [
-            "--json", "--info", "--health", "--attributes", "--log=error", "--log=selftest", "--nocheck=standby,0",
+            "--json", "--info", "--health", "--attributes", "--log=error", "--log=selftest", "--log=devstat,4",
+            "--nocheck=standby,0",
             "--device=\(type)", node,
         ]
     }

@@ -27,6 +27,13 @@ extension ATAPages {
         return report
     }
 
+    /// Whether the device statistics are this drive's only count of uncorrectable errors, and safe to request.
+    /// Some SSDs hang when their log directory is read (`nologdir` in smartctl(8)), so only hard disks qualify.
+    package var needsErrorStatistics: Bool {
+        guard let smartData, ATAPages.identity(PageBytes(identify)).rotationRate ?? 0 > 0 else { return false }
+        return !ATAPages.attributes(PageBytes(smartData), thresholds: nil).contains { $0.id == 187 }
+    }
+
     private func readSMART(into report: inout ATAReport) {
         report.passed = passed
         guard let smartData else {
@@ -47,6 +54,7 @@ extension ATAPages {
             ?? thresholds.flatMap { ATAPages.fault($0, "SMART READ THRESHOLDS", checked: true, mayBeEmpty: true) }
         guard report.garbage == nil else { return }
         report.attributes = ATAPages.attributes(data, thresholds: thresholds)
+        report.uncorrectableStatistic = errorStatistics.flatMap { ATAStatistics.reportedUncorrectable(PageBytes($0)) }
         // A log with a wrong checksum is a known fault of firmware; the attributes still stand, and may be bad news.
         if let selfTests {
             report.doubt = ATAPages.fault(selfTests, "SMART self-test log", checked: true, mayBeEmpty: true)

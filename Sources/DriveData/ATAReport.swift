@@ -12,6 +12,8 @@ package struct ATAReport: DriveReport, Equatable, Sendable {
     package var loggedErrors: Int?
     /// ACS-4 device statistics page 07h, "Percentage Used Endurance Indicator".
     package var percentageUsed: Double?
+    /// Device statistics page 04h, "Number of Reported Uncorrectable Errors".
+    package var uncorrectableStatistic: Double?
     /// What the report lacks, one sentence; then it may warn, and is never healthy.
     package var gap: String?
     /// What is there and cannot be read or believed, one sentence; the rest may warn, and is never healthy.
@@ -34,8 +36,10 @@ package struct ATAReport: DriveReport, Equatable, Sendable {
         }
         var made = Measurement(component: component, identity: identity.entries)
         var quantities = SMARTQuantities(
-            family: identity.family, inDatabase: identity.databaseFamily != nil, percentageUsed: percentageUsed)
+            family: identity.family, inDatabase: identity.databaseFamily != nil, percentageUsed: plausiblePercentageUsed
+        )
         for attribute in attributes { quantities.add(attribute) }
+        if let uncorrectableStatistic { quantities.add(uncorrectableStatistic: uncorrectableStatistic) }
         if let selfTests {
             quantities.put(.failedSelfTests, Double(SelfTestEntry.failedAndNotOutdated(selfTests)), .count)
             let hours = quantities.list.first { $0.name == .powerOnHours }?.value
@@ -55,6 +59,17 @@ package struct ATAReport: DriveReport, Equatable, Sendable {
             made.message = missing
         }
         return (made, doubt)
+    }
+
+    /// 255 is both the indicator's ceiling and what firmware returns that does not implement it. The vendor's own wear
+    /// attribute decides, except on Micron drives, where it wraps around beyond 100 percent.
+    private var plausiblePercentageUsed: Double? {
+        guard percentageUsed == 255, identity.family != .micronSSD else { return percentageUsed }
+        var vendor: SMARTQuantities = SMARTQuantities(
+            family: identity.family, inDatabase: identity.databaseFamily != nil, percentageUsed: nil)
+        for attribute in attributes { vendor.add(attribute) }
+        let hasLifeLeft: Bool = vendor.list.contains { $0.name == .enduranceUsed && $0.value < 90 }
+        return hasLifeLeft || identity.family == .sandForceSSD ? nil : percentageUsed
     }
 
     /// Only a drive that says who it is, gives its verdict or its thresholds, and its attributes can be called healthy.

@@ -10,6 +10,8 @@ package struct ATAPages: Equatable, Sendable {
     package var selfTestLog: [UInt8]?
     /// Log 01h, 512 bytes.
     package var errorLog: [UInt8]?
+    /// Page 4 of log 04h, 512 bytes.
+    package var errorStatistics: [UInt8]?
     /// SMART RETURN STATUS: true passed, false a threshold is exceeded, nil if the drive or bridge did not say.
     package var passed: Bool?
     /// What the drive says that it has, and failed to give, in words.

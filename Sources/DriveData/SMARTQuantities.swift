@@ -39,6 +39,7 @@ struct SMARTQuantities {
         guard let row = SMARTAttributeTable.row(attribute, family, inDatabase: inDatabase) else { return }
         switch row.meaning {
         case .ignored: break
+        case .count(.reportedUncorrectable) where isErrorRate(attribute): break
         case .count(let name):
             // Two attributes may tell the same (170 and 232, 175 and 181): the worse one counts.
             guard let count = attribute.rawValue.count(row.packing), !attribute.rawValue.isAllOnes else {
@@ -62,6 +63,21 @@ struct SMARTQuantities {
             let limit = attribute.threshold.map { QuantityLimits(lowerCritical: Double($0)) }
             put(.helium, Double(value), .none, limits: limit)
         }
+    }
+
+    /// Substitutes for attribute 187; call it after the attributes. Healthy SandForce drives count hundreds here.
+    mutating func add(uncorrectableStatistic count: Double) {
+        guard byName[.reportedUncorrectable] == nil, family != .sandForceSSD, (0..<4_294_967_295).contains(count)
+        else { return }
+        put(.reportedUncorrectable, count, .count, kind: .counter)
+    }
+
+    /// SandForce controllers, also sold as Intel 330 and 520, may keep a rate in 187: a scale that ends at 120 instead of
+    /// 100, a pre-fail threshold of 50, and the sectors read as the raw value. The threshold still applies.
+    private func isErrorRate(_ attribute: SMARTAttribute) -> Bool {
+        guard !family.isDisk else { return false }
+        if let value = attribute.normalizedValue, (101...120).contains(value) { return true }
+        return [.intelSSD, .sandForceSSD].contains(family) && attribute.isPrefail && attribute.threshold == 50
     }
 
     /// In order of name, so that the same drive always gives the same measurement.

@@ -83,6 +83,7 @@ extension ATAReport {
         selfTests = nil
         loggedErrors = nil
         percentageUsed = nil
+        uncorrectableStatistic = nil
         doubt = damage.sentence
     }
 }

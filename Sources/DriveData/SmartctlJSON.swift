@@ -10,11 +10,14 @@ package struct SmartctlJSON: Sendable {
 
     /// Whether a JSON value is smartctl's: its own member, or the tables that only it makes.
     package static func recognises(_ tree: JSONTree) -> Bool {
-        if tree["smartctl"] != nil { return true }
-        return ["ata_smart_attributes", "nvme_smart_health_information_log", "scsi_error_counter_log"].contains {
-            tree[$0] != nil
-        }
+        distinctiveMembers.contains { tree[$0] != nil }
     }
+
+    /// Any of these identifies a report, also after its header was filtered out.
+    package static let distinctiveMembers: [String] = [
+        "smartctl", "smart_status", "ata_smart_attributes", "nvme_smart_health_information_log",
+        "scsi_error_counter_log", "scsi_grown_defect_list",
+    ]
 
     /// The drive's component by its serial number or world wide name, else by its device or the fallback.
     package func component(fallback: String) -> Component {
@@ -111,6 +114,7 @@ extension SmartctlJSON {
             report.selfTests = (table["table"]?.array ?? []).compactMap { SmartctlJSON.selfTest($0) }
         }
         report.percentageUsed = endurance
+        report.uncorrectableStatistic = deviceStatistic("Number of Reported Uncorrectable Errors")
         report.doubt = verdictDoubt ?? tableDoubt
         let verdictIsOwn = !messages.contains { $0.contains("based on an Attribute check") }
         report.take(SmartctlDamage(messages.map { $0[...] }), verdictIsOwn: verdictIsOwn)
@@ -141,10 +145,13 @@ extension SmartctlJSON {
 
     /// The standardised indicator: smartctl 7.5's own member, or the device statistics.
     private var endurance: Double? {
-        if let percent = tree["endurance_used", "current_percent"]?.number { return percent }
+        tree["endurance_used", "current_percent"]?.number ?? deviceStatistic("Percentage Used Endurance")
+    }
+
+    private func deviceStatistic(_ name: String) -> Double? {
         for page in tree["ata_device_statistics", "pages"]?.array ?? [] {
             for row in page["table"]?.array ?? []
-            where row["name"]?.string?.hasPrefix("Percentage Used Endurance") == true
+            where row["name"]?.string?.hasPrefix(name) == true
                 && row["flags", "valid"]?.bool != false
             {
                 return row["value"]?.number

@@ -74,6 +74,20 @@ extension SCSICommand {
     package static let smartReturnStatus = ataWithoutData(
         "SMART RETURN STATUS", command: 0xB0, feature: 0xDA, middle: 0x4F, high: 0xC2)
 
+    /// The general purpose log directory: READ LOG EXT, 2Fh, of address 00h.
+    package static let ataLogDirectory: SCSICommand = readLog(address: 0x00, page: 0)
+
+    /// General Errors Statistics: page 4 of the Device Statistics log.
+    package static let ataErrorStatistics: SCSICommand = readLog(address: 0x04, page: 4)
+
+    /// Like `ataReading`, with the EXTEND bit of a 48-bit command.
+    private static func readLog(address: UInt8, page: UInt8) -> SCSICommand {
+        SCSICommand(
+            "READ LOG EXT \(hexadecimal(address))h",
+            [0x85, 0x09, 0x0E, 0, 0, 0, 1, 0, address, 0, page, 0, 0, 0, 0x2F, 0],
+            transfer: 512)
+    }
+
     private static func smartReading(_ name: String, feature: UInt8, log: UInt8 = 0) -> SCSICommand {
         ataReading(name, command: 0xB0, feature: feature, low: log, middle: 0x4F, high: 0xC2)
     }

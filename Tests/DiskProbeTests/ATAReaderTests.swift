@@ -39,6 +39,38 @@ import Testing
                         selfTestLog: Answers.block(3), errorLog: Answers.block(4), passed: true)))
     }
 
+    @Test(
+        arguments: [(7200, 5, 0xC0, 64), (7200, 5, 0x80, nil), (7200, 187, nil, nil), (1, 5, nil, nil)]
+            as [(Int, UInt8, UInt8?, Double?)])
+    func statisticsAreReadFromHardDisksWithoutAttribute187(
+        rotation: Int, attribute: UInt8, flags: UInt8?, count: Double?
+    ) {
+        func page(_ bytes: [Int: UInt8]) -> [UInt8] {
+            let body = (0..<511).map { bytes[$0] ?? 0 }
+            return body + [body.reduce(0, &-)]
+        }
+        func readLog(_ address: UInt8, _ page: UInt8) -> [UInt8] {
+            [0x85, 0x09, 0x0E, 0, 0, 0, 1, 0, address, 0, page, 0, 0, 0, 0x2F, 0]
+        }
+        var identify = Answers.identify(logs: false)
+        identify[168] = 0x20
+        identify[434] = UInt8(rotation & 0xFF)
+        identify[435] = UInt8(rotation >> 8)
+        var steps = Self.untilLogs
+        steps[1] = .data(Wire.identify, 512, identify)
+        steps[2] = .data(Wire.smartData, 512, page([2: attribute, 5: 100]))
+        if let flags {
+            steps.append(.data(readLog(0, 0), 512, page([0: 1, 8: 8])))
+            steps.append(.data(readLog(4, 4), 512, page([0: 1, 2: 4, 8: 64, 15: flags])))
+        }
+        guard case .ata(let pages) = read(Self.head + steps) else {
+            Issue.record("the drive was not read")
+            return
+        }
+        #expect(
+            pages.report.measurement(of: Component(kind: .drive, id: "a", name: "a"))[.reportedUncorrectable] == count)
+    }
+
     @Test func aLogThatIsPromisedAndAbortedIsNamed() throws {
         let answer = read(
             Self.head + Self.untilLogs + [

@@ -89,7 +89,7 @@ import Testing
         #expect(smartctl.calls.first?.arguments == ["--scan", "--json"])
         #expect(
             smartctl.calls.dropFirst().map(\.arguments).contains([
-                "--json", "--info", "--health", "--attributes", "--log=error", "--log=selftest",
+                "--json", "--info", "--health", "--attributes", "--log=error", "--log=selftest", "--log=devstat,4",
                 "--nocheck=standby,0", "--device=megaraid,8", "/dev/bus/0",
             ]))
         let read = try #require(first.measurement("slot-bus/0-megaraid,8"))

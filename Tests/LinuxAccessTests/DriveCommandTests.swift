@@ -6,7 +6,8 @@ import Testing
 @Suite struct DriveCommandTests {
     private static let fixed: [SCSICommand] = [
         .testUnitReady, .requestSense, .inquiry, .grownDefectHeader, .ataCheckPowerMode, .ataIdentify, .smartReadData,
-        .smartReadThresholds, .smartErrorLog, .smartSelfTestLog, .smartReturnStatus,
+        .smartReadThresholds, .smartErrorLog, .smartSelfTestLog, .smartReturnStatus, .ataLogDirectory,
+        .ataErrorStatistics,
     ]
 
     private static var all: [SCSICommand] {
@@ -28,7 +29,7 @@ import Testing
             )
             #expect(kind == 3 || kind == 4, "\(command.name): non-data or PIO data-in")
             #expect(kind == 4 ? flags == 0x0E : flags == 0x20, "\(command.name)")
-            #expect([0xE5, 0xEC, 0xB0].contains(operation), "\(command.name)")
+            #expect([0xE5, 0xEC, 0xB0, 0x2F].contains(operation), "\(command.name)")
             if operation == 0xB0 { #expect([0xD0, 0xD1, 0xD5, 0xDA].contains(feature), "\(command.name)") }
             #expect(command.transferLength == (kind == 4 ? 512 : 0), "\(command.name)")
         }

@@ -7,11 +7,7 @@ package enum SmartctlJSONDocument: ForeignFormat {
 
     package static func recognises(_ document: ForeignDocument) -> Bool {
         DriveJSONText.mentions(
-            document,
-            [
-                "\"smartctl\"", "\"json_format_version\"", "\"ata_smart_attributes\"",
-                "\"nvme_smart_health_information_log\"",
-            ])
+            document, (SmartctlJSON.distinctiveMembers + ["json_format_version"]).map { "\"\($0)\"" })
     }
 
     package static func readings(_ document: ForeignDocument) throws(ForeignFormatError) -> [Reading] {

@@ -8,6 +8,7 @@ extension SmartctlLines {
         report.selfTests = selfTests
         report.loggedErrors = loggedErrors
         report.percentageUsed = deviceStatistic("Percentage Used Endurance Indicator")
+        report.uncorrectableStatistic = deviceStatistic("Number of Reported Uncorrectable Errors")
         if let last = rows.lastIndex(where: { $0 != nil }), isCut(after: last) {
             report.doubt = "The report ends within its attribute table; it was cut: save all of what smartctl prints."
         } else if !report.attributes.isEmpty || endsWithinLine {
@@ -93,7 +94,7 @@ extension SmartctlLines {
 
     /// "0x07  0x008  1              94  ---  Percentage Used Endurance Indicator"; 6.x marks the value with "~".
     private func deviceStatistic(_ name: String) -> Double? {
-        guard let line = lines.first(where: { $0.hasPrefix("0x") && $0.trimmingEnd().hasSuffix(name) }) else {
+        guard let line = lines.first(where: { $0.trimmingEnd().hasSuffix(name) && $0.contains("0x") }) else {
             return nil
         }
         let tokens = line.split { $0 == " " || $0 == "\t" }

@@ -19,8 +19,13 @@ extension SmartctlLines {
         guard lines.contains(where: { $0.hasPrefix("General SMART Values") }) else { return missingEnd }
         // A drive whose capabilities say that it has no selective self-test prints none of its log.
         let hasNone = lines.contains { $0.contains("No Selective Self-test supported") }
-        let isTold = hasNone && (hasHeading("self-test") || hasHeading("phy event counters"))
-        guard isTold || hasHeading("selective self") else { return "ends before its error and self-test logs do" }
+        let isTold = hasNone && hasHeading("self-test")
+        // Some reports omit that log without a word; any later section shows that the output went past it.
+        let later: [String] = [
+            "selective self", "sct status", "sct commands not", "device statistics", "pending defects log",
+            "phy event counters", "only provides legacy smart",
+        ]
+        guard isTold || later.contains(where: hasHeading) else { return "ends before its error and self-test logs do" }
         // Of the logs after that one, those are printed that the directory lists; the Phy event counters are the last.
         guard !hasHeading("phy event counters") else { return nil }
         func isListed(_ name: String) -> Bool { lines.contains { $0.hasPrefix("0x") && $0.contains(name) } }

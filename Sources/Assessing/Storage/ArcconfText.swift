@@ -3,6 +3,8 @@ package import HealthModel
 /// arcconf: `getconfig N` whole or only AD, LD, PD.
 package enum ArcconfText: ForeignFormat {
     package static let name = "an arcconf report"
+    /// The component for the controller's count of failed and degraded volumes; absent while both are zero.
+    package static let volumeSummaryID: String = "logical devices"
 
     package static func recognises(_ document: ForeignDocument) -> Bool {
         guard document.isText, document.tree.isEmpty else { return false }
@@ -35,7 +37,9 @@ package enum ArcconfText: ForeignFormat {
 
         mutating func read(_ line: String) {
             let lowered = line.lowercased()
-            if line.hasPrefix("Device #") {
+            if lowered.hasPrefix("command completed successfully"), place != .device {
+                toldOfWarnings = true
+            } else if line.hasPrefix("Device #") {
                 (place, id) = (.device, String(line.dropFirst("Device ".count)))
                 toldOfWarnings = true
             } else if lowered.hasPrefix("logical device number") || lowered.hasPrefix("logical drive number") {
@@ -49,22 +53,34 @@ package enum ArcconfText: ForeignFormat {
                 }
             } else if lowered.hasAny([
                 "controller battery information", "cache backup unit", "battery information", "zmm information",
+                "green backup information",
             ]),
                 line.labelled?.value.isEmpty ?? true
             {
                 (place, id) = (.battery, "controller battery")
-            } else if lowered.hasPrefix("controller information") {
+            } else if lowered.hasPrefix("controller information") || endsBatterySection(lowered) {
                 (place, id) = (.controller, "controller")
             } else if let (label, value) = line.labelled, !value.isEmpty {
                 field(label.lowercased(), value)
             }
         }
 
+        private func endsBatterySection(_ heading: String) -> Bool {
+            place == .battery && !heading.hasAny([":", "supercap"])
+                && (heading.hasSuffix("information") || heading.hasSuffix("properties"))
+        }
+
+        /// Other labels that end in "status" hold a percentage or the progress of a learn cycle.
+        private static let batteryStates: Set<String> = [
+            "status", "battery status", "overall backup unit status", "non-volatile storage status", "supercap status",
+            "backup power status",
+        ]
+
         /// "2/1/0": all that a report of the controller alone tells of its volumes.
         private mutating func volumes(_ text: String) {
             let counts = text.split(separator: "/").compactMap { Int($0.trimmingBlanks()) }
             guard counts.count == 3, counts[1] > 0 || counts[2] > 0 else { return }
-            report.change(.array, "logical devices") { $0.say(counts[1] > 0 ? .arrayFailed : .arrayDegraded) }
+            report.change(.array, ArcconfText.volumeSummaryID) { $0.say(counts[1] > 0 ? .arrayFailed : .arrayDegraded) }
         }
 
         private mutating func field(_ label: String, _ value: String) {
@@ -80,7 +96,7 @@ package enum ArcconfText: ForeignFormat {
                     }
                 }
             case .battery:
-                if label.hasSuffix("status"), value.lowercased() != "zmm not installed" {
+                if Reader.batteryStates.contains(label), !DiskStateWords.isBatteryAbsent(value) {
                     report.change(.battery, id) { DiskStateWords.applyBattery(value, to: &$0) }
                 }
             case .volume:

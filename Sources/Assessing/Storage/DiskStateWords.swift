@@ -5,7 +5,7 @@ enum DiskStateWords {
     /// A physical disk. An unknown word is a report that somebody should look at.
     static func apply(_ text: String, to disk: inout Measurement) {
         let state = text.lowercased().trimmingBlanks()
-        if state.hasAny(["predictive", "predicted", "pred fail", "smart trip"]) {
+        if state.hasAny(["predictive", "predicted", "pred fail", "smart trip"]) || state == "replace" {
             disk.say(.drivePredictiveFailure)
         } else if state.hasAny(["rebuild", "rbld", "copyback", "cpybck", "recovering", "expanding", "copying"]) {
             disk.say(.arrayRebuilding)
@@ -28,7 +28,7 @@ enum DiskStateWords {
         }
         return state.hasAny([
             "failed", "unconfigured(bad)", "unconfigured bad", "not responding", "unconf bad", "inaccessible",
-            "unsupported",
+            "unsupported", "unusable",
         ])
     }
 
@@ -67,15 +67,29 @@ enum DiskStateWords {
         }
     }
 
+    /// Whether a battery state means that none is fitted. A battery that was lost is called "Missing".
+    static func isBatteryAbsent(_ text: String) -> Bool {
+        let state: String = text.lowercased().trimmingBlanks()
+        return ["n/a", "na", "none", "absent", "unavailable", "-"].contains(state)
+            || ["not installed", "not present", "not available", "not applicable", "not supported"].contains(
+                where: state.hasSuffix)
+    }
+
     /// A battery, capacitor or flash module that keeps the cache.
     static func applyBattery(_ text: String, to battery: inout Measurement) {
         let state = text.lowercased().trimmingBlanks()
-        guard !["not available", "n/a", "not applicable", "none"].contains(state) else { return }
-        if state.hasAny(["fail", "replace", "degrad", "missing", "bad", "dead", "low", "not present", "faulty"]) {
+        guard !isBatteryAbsent(state) else { return }
+        let isNegated: Bool = state.hasAny(["not ", "non ", "non-op", "nonop", "subopt", "sub-opt", "unhealthy"])
+        if state.hasAny(["fail", "replace", "degrad", "missing", "bad", "dead", "low", "faulty", "fatal"])
+            || state == "critical"
+        {
             battery.say(.batteryFailed)
-        } else if state.hasAny(["charging", "recharg", "learn"]) {
+        } else if state.hasAny(["charging", "recharg", "learn", "not fully charged", "preparing"]) {
             battery.say(.lowBattery)
-        } else if state.hasAny(["opt", "ok", "ready", "good", "healthy", "non-critical"]) {
+        } else if !isNegated,
+            state.hasAny(["opt", "ok", "ready", "good", "healthy", "non-critical", "operational", "fully charged"])
+                || state == "normal"
+        {
             battery.say(.working)
         } else {
             battery.say(.reportedWarning)

@@ -87,7 +87,7 @@ package enum SSACLIText: ForeignFormat {
             var states = (inside ?? "").split(separator: ",").map { $0.trimmingBlanks() }
             // `show status`: "physicaldrive 1I:1:1 (port 1I:box 1:bay 1, 300 GB): OK".
             if let after = line.cut(at: "):")?.after, !after.trimmingBlanks().isEmpty { states = [after] }
-            if states.last == "spare" || states.last == "active spare" { states.removeLast() }
+            if states.count > 1, states.last?.hasAny(["spare", "% complete"]) == true { states.removeLast() }
             // A row that was cut within its state says nothing; the part is there all the same, and lacks its state.
             let state = inside == nil ? nil : states.last
             report.examine(isDrive ? .drive : .array, id) { part, doubts in
@@ -147,7 +147,7 @@ package enum SSACLIText: ForeignFormat {
             switch label {
             case "Controller Status":
                 report.change(.storageController, id) { DiskStateWords.applyController(value, to: &$0) }
-            case "Battery/Capacitor Status":
+            case "Battery/Capacitor Status" where !DiskStateWords.isBatteryAbsent(value):
                 report.change(.battery, "\(id)/battery", name: "battery of the controller in \(id)") {
                     DiskStateWords.applyBattery(value, to: &$0)
                 }

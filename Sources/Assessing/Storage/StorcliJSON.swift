@@ -47,14 +47,21 @@ private struct StorcliWalk {
         case .array(let elements):
             for element in elements { visit(element, path: path, into: &report) }
         case .object(let members):
+            let path: String = drivePath(value) ?? path
             take(value, path: path, into: &report)
             for (name, member) in members.sorted(by: { $0.key < $1.key }) {
                 // "Drive /c0/e252/s0 - Detailed Information" names the drive that the members below are about.
-                visit(
-                    member, path: name.has("/c") || name.has("_Info") || name == "Status" ? name : path, into: &report)
+                let isSubject: Bool = name.hasAny(["/c", "_Info", "Energy Pack Info"]) || name == "Status"
+                visit(member, path: isSubject ? name : path, into: &report)
             }
         default: return
         }
+    }
+
+    /// storcli2 names a drive beside its details, not in their key.
+    private func drivePath(_ object: JSON) -> String? {
+        guard let slot = object["Drive Information", "EID:Slt"]?.text?.cut(at: ":") else { return nil }
+        return "/c\(controller)/e\(slot.before)/s\(slot.after)"
     }
 
     private func take(_ object: JSON, path: String, into report: inout ControllerReport) {
@@ -96,8 +103,10 @@ private struct StorcliWalk {
                 }
             }
         }
-        if path.has("BBU_Info") || path.has("Cachevault_Info") || path.has("BBU Info"),
-            let state = object["State"]?.text
+        let isStateRow: Bool = ["State", "Battery State"].contains(object["Property"]?.text ?? "")
+        if path.hasAny(["BBU_Info", "Cachevault_Info", "BBU Info", "Energy Pack Info"]),
+            let state = (isStateRow ? object["Value"] : object.first("State", "Status"))?.text,
+            !DiskStateWords.isBatteryAbsent(state)
         {
             report.change(.battery, "c\(controller)/battery", name: "battery of controller \(controller)") {
                 DiskStateWords.applyBattery(state, to: &$0)
@@ -120,7 +129,7 @@ private struct StorcliWalk {
         guard let start = path.cut(at: "/c")?.after else { return nil }
         let parts = (start.split(separator: " ").first ?? "").split(separator: "/").map(String.init)
         guard let number = parts.first else { return nil }
-        let enclosure = parts.first { $0.hasPrefix("e") }.map { String($0.dropFirst()) } ?? " "
+        let enclosure = parts.first { $0.hasPrefix("e") }.map { String($0.dropFirst()) } ?? ""
         guard let slot = parts.first(where: { $0.hasPrefix("s") }).map({ String($0.dropFirst()) }) else { return nil }
         return "c\(number)/\(enclosure):\(slot)"
     }
