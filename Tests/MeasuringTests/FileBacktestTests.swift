@@ -29,10 +29,19 @@ import Testing
     @Test func theFailureIsCaughtFromItsFirstSignOn() throws {
         let result = try result(Self.series())
         #expect(result.failedDrives == 1 && result.livedDrives == 2 && result.driveDays == 30)
-        let point = try #require(result.operatingPoints.first { $0.chance == 0.05 }).point
+        let point = try #require(result.operatingPoints.first { $0.chance == 0.02 }).point
         #expect(point.caught == 1 && point.caughtADayAhead == 1)
         #expect(point.medianLead == 4)
         #expect(point.falseAlarmsPerThousandDays == 0)
+    }
+
+    @Test func copiedRowsAreDroppedButStillDateTheFailure() throws {
+        let rows = "2019-01-01,F,M,0,0,700,90\n2019-01-02,F,M,0,0,700,90\n2019-01-03,F,M,1,0,700,90\n"
+        let copied = try result(SeriesReaderTests.header + rows + "2019-01-03,L,M,0,0,700,90\n")
+        #expect(copied.copiedRows == 2 && copied.driveDays == 2 && copied.failedDrives == 1)
+        #expect(copied.operatingPoints.first?.point.medianLead == 2)
+        let withoutHours = try result("serial_number,date,smart_5_raw\nA,2019-01-01,5\nA,2019-01-02,5\n")
+        #expect(withoutHours.copiedRows == 0)
     }
 
     @Test func aBaselineIsMeasuredOnTheSameDays() throws {

@@ -1,21 +1,19 @@
-/// Chance by log-odds of the score: knots, and between them a straight line in log-odds of the chance. Rises strictly;
-/// beyond its last knot it stays.
-struct ChanceCurve: Sendable {
-    private let positions: [Double]
-    private let heights: [Double]
+/// Maps a score to the chance of failing within 30 days with a logistic curve.
+package struct ChanceCurve: Codable, Equatable, Sendable {
+    /// The fit that `forewarn-measure backtest` prints for Backblaze's daily data of 2013 (docs/prediction.md).
+    package static let shipped: ChanceCurve = ChanceCurve(intercept: -7.28, slope: 0.73)
+    /// The curve is flat from here on: too few drives score higher to support a larger chance.
+    package static let highestScore: Double = 8
 
-    init(_ knots: [(logOdds: Double, chance: Double)]) {
-        positions = knots.map(\.logOdds)
-        heights = knots.map { Logarithm.logOdds($0.chance) }
+    package var intercept: Double
+    package var slope: Double
+
+    package init(intercept: Double, slope: Double) {
+        self.intercept = intercept
+        self.slope = slope
     }
 
-    func chance(at logOdds: Double) -> Double {
-        guard let lowest = heights.first, let highest = heights.last else { return 0 }
-        guard let above = positions.firstIndex(where: { $0 > logOdds }) else {
-            return Logarithm.chance(ofLogOdds: highest)
-        }
-        guard above > 0 else { return Logarithm.chance(ofLogOdds: lowest) }
-        let share = (logOdds - positions[above - 1]) / (positions[above] - positions[above - 1])
-        return Logarithm.chance(ofLogOdds: heights[above - 1] + share * (heights[above] - heights[above - 1]))
+    package func chance(at score: Double) -> Double {
+        Logarithm.chance(ofLogOdds: intercept + slope * min(score, Self.highestScore))
     }
 }

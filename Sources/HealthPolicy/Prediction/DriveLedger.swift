@@ -35,18 +35,15 @@ package struct DriveLedger: Sendable {
         of measurement: Measurement, on today: NodeDay, at now: MonotonicInstant
     ) -> DrivePrediction? {
         guard measurement.component.kind == .drive else { return nil }
-        if measurement.condition == .asleep { rests(measurement.component.id) }
         guard measurement.condition == .answered else { return nil }
         let filed = keeper.believed(today.day, newest: newestDay, at: now)
         let day = filed ?? newestDay ?? today.day
         if let filed, let newestDay, filed < newestDay { forget(after: filed) }
-        var sample = DriveSample(day: day, measurement: measurement)
+        let sample = DriveSample(day: day, measurement: measurement)
         let key = key(of: measurement)
         var drive = drives[key] ?? DriveDays(place: measurement.component.id)
         if drive.isAnother(sample) { drive = DriveDays(place: measurement.component.id) }
         let past = drive.past(before: day)
-        sample.nodeRanThroughout =
-            past.last.map { drive.ranThroughout(since: $0, until: day, boot: today.boot, at: now) } ?? false
         guard let prediction = DriveLedger.predictor(for: measurement).predict(past.map(\.sample) + [sample]) else {
             return nil
         }
@@ -63,14 +60,6 @@ package struct DriveLedger: Sendable {
 
     private static func predictor(for measurement: Measurement) -> DrivePredictor {
         DriveMedium(of: measurement) == .spinning ? spinning : solidState
-    }
-
-    private mutating func rests(_ place: String) {
-        for (key, drive) in drives where drive.place == place {
-            guard let last = drive.entries.indices.last, !drive.entries[last].restedAfter else { continue }
-            drives[key]?.entries[last].restedAfter = true
-            revision += 1
-        }
     }
 
     /// Where there is no room, what was not seen for longest makes it; who was seen today stays, so that a thousand

@@ -16,8 +16,6 @@ package struct DrivePrediction: Equatable, Sendable {
             case level
             /// Within so many days.
             case growth(days: Int)
-            /// Its hours stand still while the node's pass.
-            case standstill
         }
 
         package var sign: PredictionSign
@@ -31,7 +29,6 @@ package struct DrivePrediction: Equatable, Sendable {
             return switch aspect {
             case .level: "\(number) \(sign.words)"
             case .growth(let days): "\(number) more \(sign.words) within \(days) days"
-            case .standstill: "its \(sign.words) stand still"
             }
         }
     }

@@ -1,5 +1,5 @@
 /// The chance that a drive fails within 30 days, from its counters by day: a sum of log-odds of levels and growths, and a
-/// table from it to a chance.
+/// curve from it to a chance.
 ///
 /// Pure and without memory: the caller keeps one sample a day for `window` days. Works with one sample, and with any
 /// subset of the counters.
@@ -7,14 +7,14 @@ package struct DrivePredictor: Sendable {
     /// Days of history that are looked at.
     package static let window = PredictionTable.longWindow
 
-    private let table: PredictionTable
-    private let calibration: ChanceCurve
+    /// The chance from which the daemon reports a drive.
+    package static let reportedChance: Double = 0.02
 
-    package init(medium: DriveMedium, withStandstill: Bool = true) {
-        var table = medium == .spinning ? PredictionTable.spinning : PredictionTable.solidState
-        if !withStandstill { table.standstill = 0 }
-        self.table = table
-        calibration = ChanceCurve(table.calibration)
+    private let table: PredictionTable
+    private let calibration: ChanceCurve = .shipped
+
+    package init(medium: DriveMedium) {
+        table = medium == .spinning ? PredictionTable.spinning : PredictionTable.solidState
     }
 
     /// - Parameter history: Samples of one drive in order of day, the newest last; older ones than `window` are ignored.
@@ -31,7 +31,6 @@ package struct DrivePredictor: Sendable {
             let within = past.suffix(while: { newest.day - $0.day <= days })
             for row in rows { logOdds += growth(row, from: within, to: newest, days: days, &reasons) }
         }
-        if let before = past.last { logOdds += standstill(from: before, to: newest, &reasons) }
         let unmeasured = table.unmeasured.filter { newest[$0.sign] == nil }
         let unsure = unmeasured.reduce(0) { $0 + $1.logOdds }
         return DrivePrediction(
@@ -81,21 +80,6 @@ package struct DrivePredictor: Sendable {
             reasons.append(.init(sign: row.sign, aspect: .growth(days: days), value: grown, logOdds: logOdds))
         }
         return logOdds
-    }
-
-    /// Power-on hours that advanced by less than half of the time that passed. Only over a day or two, and only if the
-    /// node ran throughout.
-    private func standstill(
-        from before: DriveSample, to newest: DriveSample, _ reasons: inout [DrivePrediction.Reason]
-    ) -> Double {
-        let days = newest.day - before.day
-        guard table.standstill > 0, newest.nodeRanThroughout, (1...2).contains(days),
-            let now = newest[.powerOnHours], let then = before[.powerOnHours]
-        else { return 0 }
-        guard now - then <= 12 * Double(days) else { return 0 }
-        reasons.append(
-            .init(sign: .powerOnHours, aspect: .standstill, value: now - then, logOdds: table.standstill))
-        return table.standstill
     }
 }
 

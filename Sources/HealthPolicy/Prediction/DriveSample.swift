@@ -4,21 +4,17 @@ package import HealthModel
 package struct DriveSample: Equatable, Sendable {
     /// Days since any day that is the same for all samples of a drive.
     package var day: Int
-    /// Whether the node ran all the time since the sample before. Only then do power-on hours that lag behind the hours
-    /// that passed say something of the drive.
-    package var nodeRanThroughout: Bool
     /// By sign; NaN where it was not measured.
     private(set) var values: [Double]
 
-    package init(day: Int, nodeRanThroughout: Bool = true) {
+    package init(day: Int) {
         self.day = day
-        self.nodeRanThroughout = nodeRanThroughout
         values = Array(repeating: .nan, count: PredictionSign.allCases.count)
     }
 
     /// The counters of a measurement. One that did not answer carries none.
-    package init(day: Int, measurement: Measurement, nodeRanThroughout: Bool = true) {
-        self.init(day: day, nodeRanThroughout: nodeRanThroughout)
+    package init(day: Int, measurement: Measurement) {
+        self.init(day: day)
         guard measurement.condition == .answered else { return }
         for (quantity, sign) in PredictionSign.sources {
             guard let value = measurement[quantity] else { continue }
@@ -47,7 +43,7 @@ package struct DriveSample: Equatable, Sendable {
 
     // NaN is not equal to itself; two samples that did not measure the same thing are equal.
     package static func == (left: DriveSample, right: DriveSample) -> Bool {
-        left.day == right.day && left.nodeRanThroughout == right.nodeRanThroughout
+        left.day == right.day
             && zip(left.values, right.values).allSatisfy { $0 == $1 || ($0.isNaN && $1.isNaN) }
     }
 }

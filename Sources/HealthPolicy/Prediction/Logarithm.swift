@@ -39,11 +39,4 @@ enum Logarithm {
 
     /// The chance whose log-odds these are.
     static func chance(ofLogOdds logOdds: Double) -> Double { 1 / (1 + exponential(-logOdds)) }
-
-    /// ln(p / (1 - p)) for 0 < p < 1.
-    static func logOdds(_ p: Double) -> Double {
-        let odds = p / (1 - p)
-        guard odds.isFinite, odds > 0 else { return 0 }
-        return Double(odds.exponent) * ln2 + natural(odds.significand)
-    }
 }

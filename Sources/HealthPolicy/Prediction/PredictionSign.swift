@@ -19,7 +19,7 @@ package enum PredictionSign: Int, CaseIterable, Sendable {
     case enduranceUsed
     /// 100 less the percent of spare blocks left.
     case spareUsed
-    /// Not an error: it must advance with the hours that pass (`standstill`).
+    /// Not scored. Hours that fall identify a replaced drive without a serial number.
     case powerOnHours
 
     /// The quantities that it is read from; of several the largest counts.

@@ -26,12 +26,8 @@ struct PredictionTable: Sendable {
     /// By how much a counter grew within the last `longWindow` and `shortWindow` days.
     var longGrowth: [Row]
     var shortGrowth: [Row]
-    /// For power-on hours that lag behind the days that passed; 0: not looked at.
-    var standstill: Double
     /// Added for a telling counter that this drive does not carry: less is known, so it is less surely well.
     var unmeasured: [(sign: PredictionSign, logOdds: Double)]
-    /// Chance of failing within 30 days by log-odds.
-    var calibration: [(logOdds: Double, chance: Double)]
 
     static let echo = 0.3
     /// Days; as far as a growth is looked for.
@@ -76,15 +72,8 @@ extension PredictionTable {
             Row(.pendingSectors, [(0, 0), (1, 0.8)]),
             Row(.reportedUncorrectable, [(0, 0), (1, 0.8)]),
         ],
-        // 34 % of the drives that failed in 2013 stood still or repeated their last answer on their last day; 11 of
-        // 62,300 days of drives that lived.
-        standstill: 5.8,
         // ln(1 / share of failures that leave the counter at zero), shrunk by half because the counters overlap.
-        unmeasured: [(.reallocatedSectors, 0.5), (.pendingSectors, 0.3), (.reportedUncorrectable, 0.3)],
-        calibration: [
-            (0, 0.0006), (1.5, 0.0025), (2.5, 0.01), (3.5, 0.022), (4.5, 0.06), (5.3, 0.13), (6.2, 0.33), (8, 0.6),
-            (12, 0.9),
-        ])
+        unmeasured: [(.reallocatedSectors, 0.5), (.pendingSectors, 0.3), (.reportedUncorrectable, 0.3)])
 
     /// Flash. Not fitted: no public set that we have holds living SSDs next to failed ones. Order and size follow
     /// Schroeder, Lagisetty and Merchant, "Flash Reliability in Production" (FAST 2016: uncorrectable errors and bad
@@ -115,7 +104,5 @@ extension PredictionTable {
             Row(.reportedUncorrectable, [(0, 0), (1, 0.5)]),
             Row(.programFailures, [(0, 0), (1, 0.3)]),
         ],
-        standstill: 0,
-        unmeasured: [(.reallocatedSectors, 0.2), (.reportedUncorrectable, 0.2)],
-        calibration: spinning.calibration)
+        unmeasured: [(.reallocatedSectors, 0.2), (.reportedUncorrectable, 0.2)])
 }

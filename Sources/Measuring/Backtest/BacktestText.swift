@@ -28,11 +28,10 @@ enum BacktestText {
     private static func rows(_ comparisons: [BaselineComparison], hasLead: Bool, _ table: inout TableText) {
         for comparison in comparisons {
             table.row(cells("baseline: \(comparison.baseline)", comparison.theirs, lead: hasLead))
-            guard let ours = comparison.ours, let reduced = comparison.withoutStandstill else { continue }
+            guard let ours = comparison.ours else { continue }
             let word =
                 comparison.beaten == true ? "beaten" : ours.caught == comparison.theirs.caught ? "equal" : "not beaten"
             table.row(cells("  ours at its false alarms: \(word)", ours, lead: hasLead))
-            table.row(cells("  the same without standstill", reduced, lead: hasLead))
         }
     }
 
@@ -55,7 +54,7 @@ enum BacktestText {
         ]
     }
 
-    private static func calibration(_ bands: [CalibrationBand]) -> [String] {
+    static func calibration(_ bands: [CalibrationBand]) -> [String] {
         var table = TableText(["chance of failing within 30 days", "drive-days", "predicted", "observed"])
         for band in bands {
             table.row([

@@ -6,18 +6,18 @@ struct FileBacktest {
     private let described: SamplingDescription?
     private var design: SamplingDesign?
     private let predictor: DrivePredictor
-    private let withoutStandstill: DrivePredictor
 
     private var tallies = DetectorTallies()
     private var calibration = Calibration()
+    private(set) var outcomes: ScoreOutcomes = ScoreOutcomes()
     private var result: FileResult
 
     static func run(path: String, readMe: String) throws(MeasureError) -> (
-        result: FileResult, tallies: DetectorTallies
+        result: FileResult, tallies: DetectorTallies, outcomes: ScoreOutcomes
     ) {
         var backtest = FileBacktest(try SeriesReader(path: path), readMe: readMe)
         let result = backtest.measure()
-        return (result, backtest.tallies)
+        return (result, backtest.tallies, backtest.outcomes)
     }
 
     /// - Parameter readMe: What its folder says of its files.
@@ -26,7 +26,6 @@ struct FileBacktest {
         described = SamplingDescription(file: reader.file, in: readMe)
         let medium: DriveMedium = reader.columns.isOfSolidState ? .solidState : .spinning
         predictor = DrivePredictor(medium: medium)
-        withoutStandstill = DrivePredictor(medium: medium, withStandstill: false)
         result = FileResult(file: reader.file, attributes: reader.columns.attributes, medium: medium.rawValue)
     }
 
@@ -35,8 +34,10 @@ struct FileBacktest {
         var shape = SeriesShape()
         let summary = reader.forEachDrive { drive in
             shape.add(drive)
-            result.driveDays += drive.days.count
-            if drive.failed, drive.days.count > 1 { result.failedWithHistory += 1 }
+            let measured: Int = drive.measuredDays.count
+            result.driveDays += measured
+            result.copiedRows += drive.days.count - measured
+            if drive.failed, measured > 1 { result.failedWithHistory += 1 }
         }
         (result.rows, result.skippedRows, result.complaints) = (summary.rows, summary.skipped, summary.complaints)
         (result.livedDrives, result.failedDrives) = (shape.living, shape.failed)
@@ -54,56 +55,55 @@ struct FileBacktest {
         // It left service before the file ends: whether its last 30 days were followed by a failure is not known.
         let censored = drive.lastDay < endOfFile - 1
         if censored { result.leftService += 1 }
-        for (day, verdict) in zip(drive.days, verdicts(of: drive)) {
+        for (day, verdict) in zip(drive.measuredDays, verdicts(of: drive)) {
             let followed = drive.lastDay - day.sample.day
             if !censored || followed > AlarmTally.horizon {
                 tallies.ours.living(level: verdict.level, standingFor: result.drivesPerLived)
-                tallies.levelsAndGrowth.living(level: verdict.reducedLevel, standingFor: result.drivesPerLived)
                 for baseline in Baseline.allCases {
                     tallies.baselines[baseline]?.living(
                         level: baseline.calls(day.raw) ? 1 : 0, standingFor: result.drivesPerLived)
                 }
             }
-            if let design, let chance = verdict.chance, !censored,
-                design.isSnapshot || followed > AlarmTally.horizon
-            {
-                calibration.day(
-                    chance: chance, failed: false, standingFor: result.drivesPerLived * design.daysPerResolvedDay)
+            if let design, !censored, design.isSnapshot || followed > AlarmTally.horizon {
+                record(verdict, of: drive, failed: false, weight: result.drivesPerLived * design.daysPerResolvedDay)
             }
         }
     }
 
     private mutating func take(failed drive: DriveHistory) {
         let verdicts = verdicts(of: drive)
-        let before = drive.days.map { drive.lastDay - $0.sample.day }
+        let before = drive.measuredDays.map { drive.lastDay - $0.sample.day }
         tallies.ours.failed(zip(before, verdicts).map { .init(daysBefore: $0, level: $1.level) })
-        tallies.levelsAndGrowth.failed(zip(before, verdicts).map { .init(daysBefore: $0, level: $1.reducedLevel) })
         for baseline in Baseline.allCases {
             tallies.baselines[baseline]?.failed(
-                zip(before, drive.days).map { .init(daysBefore: $0, level: baseline.calls($1.raw) ? 1 : 0) })
+                zip(before, drive.measuredDays).map { .init(daysBefore: $0, level: baseline.calls($1.raw) ? 1 : 0) })
         }
-        guard design != nil else { return }
         for (days, verdict) in zip(before, verdicts) {
-            guard let chance = verdict.chance else { continue }
-            calibration.day(chance: chance, failed: days <= AlarmTally.horizon, standingFor: 1)
+            record(verdict, of: drive, failed: days <= AlarmTally.horizon, weight: 1)
         }
+    }
+
+    private mutating func record(_ verdict: DayVerdict, of drive: DriveHistory, failed: Bool, weight: Double) {
+        guard let design, let chance = verdict.chance else { return }
+        calibration.day(chance: chance, failed: failed, standingFor: weight)
+        // Shorter series show failed drives only at their worst, which would inflate the fitted chances.
+        guard design.livingSpan > Double(AlarmTally.horizon) else { return }
+        outcomes.add(drive: drive.drive, level: verdict.level, failed: failed, weight: weight)
     }
 
     private struct DayVerdict {
         var level: Int
-        var reducedLevel: Int
         var chance: Double?
     }
 
     /// Each day judged by what was known on that day.
     private func verdicts(of drive: DriveHistory) -> [DayVerdict] {
-        let samples = drive.days.map(\.sample)
+        let samples = drive.measuredDays.map(\.sample)
         return samples.indices.map { index in
             let known = samples[max(0, index - DrivePredictor.window)...index]
             let prediction = predictor.predict(known)
             return DayVerdict(
                 level: OperatingPoint.level(of: prediction),
-                reducedLevel: OperatingPoint.level(of: withoutStandstill.predict(known)),
                 chance: prediction?.chance)
         }
     }

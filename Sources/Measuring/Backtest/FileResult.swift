@@ -6,6 +6,8 @@ struct FileResult: Codable, Equatable, Sendable {
     var medium: String
     var rows = 0
     var skippedRows = 0
+    /// Rows left out because they repeat the previous row of their drive.
+    var copiedRows: Int = 0
     var complaints: [String] = []
     var driveDays = 0
     var failedDrives = 0
@@ -45,7 +47,8 @@ struct FileResult: Codable, Equatable, Sendable {
         if failedDrives == 0 { sentences.append("None of its drives failed: recall cannot be measured.") }
         if livedDrives > 0, failedDrives > 0 { sentences.append(sampling ?? SamplingDesign.missing) }
         if failedDrives > 0, failedWithHistory == 0 {
-            sentences.append("It has one day of each failed drive: no growth, no lead time.")
+            sentences.append(
+                "It has one day of each failed drive: no growth, no lead time, and observed rates are biased.")
         }
         let baseline = Set(attributes).intersection(SeriesRow.baselineAttributes)
         let missing = SeriesRow.baselineAttributes.subtracting(baseline).sorted()
@@ -53,6 +56,10 @@ struct FileResult: Codable, Equatable, Sendable {
             sentences.append(
                 "It does not carry \(missing.map(String.init).joined(separator: ", ")); neither we nor the baselines see "
                     + "it.")
+        }
+        if copiedRows > 0 {
+            sentences.append(
+                "\(copiedRows) copied rows are left out: they repeat every value, including power-on hours.")
         }
         if leftService > 0 {
             sentences.append(
@@ -72,8 +79,6 @@ struct BaselineComparison: Codable, Equatable, Sendable {
     var theirs: AlarmPoint
     /// nil where false alarms cannot be measured.
     var ours: AlarmPoint?
-    /// The same without looking at power-on hours that stand still.
-    var withoutStandstill: AlarmPoint?
 
     init(baseline: String, theirs: AlarmPoint) {
         self.baseline = baseline

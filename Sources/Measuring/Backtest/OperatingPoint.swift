@@ -3,7 +3,7 @@ internal import HealthPolicy
 /// The predictor's thresholds. Fixed here; nothing is chosen on the files that are measured.
 enum OperatingPoint {
     /// Chance of failing within 30 days at which to call.
-    static let chances = [0.0025, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.3]
+    static let chances = [0.0025, 0.005, 0.01, 0.02, 0.05, 0.1]
 
     /// Levels of a tally: steps of 0.01 in log-odds; level 0 is below one step.
     static let step = 0.01

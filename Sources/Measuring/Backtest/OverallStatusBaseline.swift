@@ -52,7 +52,7 @@ struct OverallStatusResult: Codable, Equatable, Sendable {
     }
 
     /// From this chance on the daemon speaks (docs/prediction.md, In the daemon).
-    private static let forecastChance = 0.05
+    private static let forecastChance: Double = DrivePredictor.reportedChance
     /// smartctl says FAILED for each bit of the critical warning; our readings keep the bits instead of that word.
     private static let failedStates: [StateName] = [
         .smartFailed, .nvmeSpareLow, .nvmeTemperature, .nvmeReliability, .nvmeReadOnly, .nvmeBackupFailed,

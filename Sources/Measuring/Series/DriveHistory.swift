@@ -6,6 +6,8 @@ package struct DriveHistory: Sendable {
         package var sample: DriveSample
         /// Raw values of 5, 187, 197 and 198, as the baselines look at them; nil where the file or the row has none.
         package var raw: [Int: Double]
+        /// It repeats every value of the previous row, power-on hours included: the collector did not read the drive.
+        var isCopy: Bool = false
 
         package init(sample: DriveSample, raw: [Int: Double]) {
             self.sample = sample
@@ -25,6 +27,9 @@ package struct DriveHistory: Sendable {
         self.days = days
         self.failed = failed
     }
+
+    /// Without copied rows, which a live probe never produces. A copy still dates the failure.
+    var measuredDays: [Day] { days.filter { !$0.isCopy } }
 
     package var lastDay: Int { days.last?.sample.day ?? 0 }
 }

@@ -35,6 +35,7 @@ struct SeriesReader {
     func forEachDrive(_ body: (DriveHistory) -> Void) -> SeriesSummary {
         var summary = SeriesSummary()
         var current: DriveHistory?
+        var previous: [Double] = []
         var seen: Set<String> = []
         for line in TextLines(bytes).dropFirst() {
             if line.text?.isEmpty == true { continue }
@@ -63,7 +64,10 @@ struct SeriesReader {
                     keeping: Self.mostComplaints)
                 continue
             }
-            current?.days.append(row.day)
+            var day: DriveHistory.Day = row.day
+            day.isCopy = current?.days.isEmpty == false && day.sample[.powerOnHours] != nil && row.values == previous
+            previous = row.values
+            current?.days.append(day)
             if row.failed { current?.failed = true }
             if let count = current?.days.count, count > Self.mostDays { current?.days.removeFirst() }
             summary.lastDay = max(summary.lastDay, row.day.sample.day)

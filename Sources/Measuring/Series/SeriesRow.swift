@@ -5,6 +5,8 @@ struct SeriesRow {
     var drive: String
     var day: DriveHistory.Day
     var failed: Bool
+    /// Every SMART value, also those that the predictor does not use.
+    var values: [Double]
 
     struct Complaint: Error, CustomStringConvertible {
         var description: String
@@ -83,7 +85,8 @@ struct SeriesRow {
             }
             return .success(
                 SeriesRow(
-                    drive: "\(model) \(serial)", day: DriveHistory.Day(sample: sample, raw: raw), failed: failed))
+                    drive: "\(model) \(serial)", day: DriveHistory.Day(sample: sample, raw: raw), failed: failed,
+                    values: numbers.map(\.value)))
         }
     }
 }

@@ -32,7 +32,7 @@ import Testing
         #expect(!finding.latched)
         #expect(assessment.health == .green)
         let words = try #require(finding.evidence.first)
-        #expect(words.hasPrefix("sda: likely to fail within 30 days (chance about "))
+        #expect(words.hasPrefix("sda: raised risk of failing within 30 days (chance about "))
         #expect(words.contains("800 reallocated sectors"))
         #expect(words.contains("judged by today's reading alone, so growth is not known"))
         #expect(words.contains("it does not count reported uncorrectable errors"))

@@ -48,25 +48,19 @@ import Testing
         #expect(grown.historyDays == 10)
         #expect(grown.reasons.contains { $0.aspect == .growth(days: 30) && $0.value == 7 })
         #expect(!grown.reasons.contains { $0.aspect == .growth(days: 3) })
-        // Hours that stand still over ten days say nothing: nobody looked in between.
-        #expect(!grown.reasons.contains { $0.aspect == .standstill })
     }
 
-    @Test func hoursThatStandStillTellOnlyIfTheNodeRan() throws {
-        func standsStill(hoursBetween: Int, boot: UInt64 = 7, asleep: Bool = false) throws -> Bool {
-            var ledger = DriveLedger()
-            let evening = noon(100).advanced(by: Self.hour * 11)
-            _ = ledger.outlook(of: reading(), on: day(100), at: evening)
-            if asleep { _ = ledger.outlook(of: reading(condition: .asleep), on: day(100), at: evening) }
-            let now = evening.advanced(by: Self.hour * hoursBetween)
-            return try ledger.foretold(of: reading(), on: day(101, boot: boot), at: now)
-                .reasons.contains { $0.aspect == .standstill }
-        }
-        #expect(try standsStill(hoursBetween: 24))
-        // Another day, and two hours later.
-        #expect(try !standsStill(hoursBetween: 2))
-        #expect(try !standsStill(hoursBetween: 24, boot: 8), "it was rebooted in between")
-        #expect(try !standsStill(hoursBetween: 24, asleep: true))
+    @Test func aReleasedHistoryWithItsSleepFlagStillOpens() throws {
+        let parts: [[UInt8]] = [
+            [1, 0, 0, 0], [11, 0, 0, 0], Array("serial S1 M".utf8), [5, 0, 0, 0], Array("wwn-1".utf8), [1, 0, 0, 0],
+            // Day 100, boot and instant, seen asleep, 2 pending sectors and 512 hours.
+            [100, 0, 0, 0], Array(repeating: 1, count: 16), [1], [0x02, 0x20], [0, 0, 0, 0, 0, 0, 0, 0x40],
+            [0, 0, 0, 0, 0, 0, 0x80, 0x40],
+        ]
+        var ledger = try #require(DriveLedger(bytes: Array(parts.joined())))
+        #expect(ledger.bytes == Array(parts.joined()))
+        let grown = try ledger.foretold(of: reading(pending: 9), on: day(101), at: noon(101))
+        #expect(grown.reasons.contains { $0.aspect == .growth(days: 3) && $0.value == 7 })
     }
 
     @Test func aDriveInAnothersPlaceHasNoPast() throws {

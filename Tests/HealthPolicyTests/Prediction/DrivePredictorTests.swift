@@ -5,8 +5,8 @@ import Testing
 @Suite struct DrivePredictorTests {
     let predictor = DrivePredictor(medium: .spinning)
 
-    private func sample(_ day: Int = 0, _ values: [PredictionSign: Double], ran: Bool = true) -> DriveSample {
-        var sample = DriveSample(day: day, nodeRanThroughout: ran)
+    private func sample(_ day: Int = 0, _ values: [PredictionSign: Double]) -> DriveSample {
+        var sample = DriveSample(day: day)
         for (sign, value) in values { sample[sign] = value }
         return sample
     }
@@ -18,7 +18,7 @@ import Testing
     @Test func aCleanDriveHasTheLowestChanceAndNoReason() throws {
         let prediction = try #require(predictor.predict([sample(clean)]))
         #expect(prediction.logOdds == 0)
-        #expect(abs(prediction.chance - 0.0006) < 1e-9)
+        #expect(abs(prediction.chance - 0.00069) < 1e-5)
         #expect(prediction.reasons.isEmpty)
         #expect(prediction.unmeasured.isEmpty)
     }
@@ -113,26 +113,9 @@ import Testing
         #expect(!fallen.reasons.contains { $0.aspect != .level })
     }
 
-    @Test func hoursThatStandStillWhileTheNodeRunsTellOfADriveThatStopped() throws {
-        func predict(_ hours: Double, days: Int = 1, ran: Bool = true) throws -> DrivePrediction {
-            let then = sample(0, clean.merging([.powerOnHours: 1000]) { $1 })
-            let now = sample(days, clean.merging([.powerOnHours: hours]) { $1 }, ran: ran)
-            return try #require(predictor.predict([then, now]))
-        }
-        #expect(try predict(1000).chance > 0.2)
-        #expect(try predict(1000).reasons.first?.aspect == .standstill)
-        #expect(try predict(1024).chance < 0.001)
-        #expect(try predict(1013).chance < 0.001)
-        // The node was off, or nobody looked for a week: nothing is known.
-        #expect(try predict(1000, ran: false).chance < 0.001)
-        #expect(try predict(1000, days: 7).chance < 0.001)
-        #expect(
-            DrivePredictor(medium: .spinning, withStandstill: false)
-                .predict([
-                    sample(0, clean.merging([.powerOnHours: 9]) { $1 }),
-                    sample(1, clean.merging([.powerOnHours: 9]) { $1 }),
-                ])?
-                .logOdds == 0)
+    @Test func unchangedPowerOnHoursAreNotScored() {
+        let values = clean.merging([.powerOnHours: 1000]) { $1 }
+        #expect(predictor.predict([sample(0, values), sample(1, values)])?.logOdds == 0)
     }
 
     @Test func aDriveThatCarriesLessIsLessSurelyWell() throws {
