@@ -40,7 +40,7 @@ import Testing
     }
 
     @Test(
-        arguments: [(7200, 5, 0xC0, 64), (7200, 5, 0x80, nil), (7200, 187, nil, nil), (1, 5, nil, nil)]
+        arguments: [(7200, 5, 0xC0, 64), (7200, 5, 0x80, nil), (7200, 187, nil, 0), (1, 5, nil, nil)]
             as [(Int, UInt8, UInt8?, Double?)])
     func statisticsAreReadFromHardDisksWithoutAttribute187(
         rotation: Int, attribute: UInt8, flags: UInt8?, count: Double?
