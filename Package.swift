@@ -103,6 +103,9 @@ let package = Package(
             dependencies: ["DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "ProbeRuntime"],
             swiftSettings: strict),
         .target(
+            name: "RAIDProbe", dependencies: ["Assessing", "HealthModel", "LinuxAccess", "ProbeRuntime"],
+            swiftSettings: strict),
+        .target(
             name: "SensorProbe",
             dependencies: ["CSensors", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
             swiftSettings: strict),
@@ -162,7 +165,7 @@ let package = Package(
             name: "forewarn-probe",
             dependencies: [
                 "AgentConfiguration", "BMCProbe", "DeviceEvents", "DiskProbe", "LinuxAccess", "MemoryProbe",
-                "NICProbe", "ProbeRuntime", "SensorProbe", "SystemProbe", argumentParser,
+                "NICProbe", "ProbeRuntime", "RAIDProbe", "SensorProbe", "SystemProbe", argumentParser,
             ],
             swiftSettings: strict),
         .executableTarget(
@@ -201,6 +204,10 @@ let package = Package(
         .testTarget(
             name: "DiskProbeTests",
             dependencies: ["DiskProbe", "DriveData", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime"],
+            swiftSettings: strict),
+        .testTarget(
+            name: "RAIDProbeTests",
+            dependencies: ["DriveData", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime", "RAIDProbe"],
             swiftSettings: strict),
         .testTarget(
             name: "SensorProbeTests",

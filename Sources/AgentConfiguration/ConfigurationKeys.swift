@@ -5,7 +5,7 @@ package enum ConfigurationKeys {
         NodeKeys.all + BMCKeys.all + SenseKeys.all + PolicyKeys.all + ClusterKeys.all + PathKeys.all + AccessKeys.all
 
     static let sections: [String] = [
-        "node", "bmc", "disk", "sensors", "nic", "memory", "system", "extensions", "policy", "cluster", "paths",
+        "node", "bmc", "disk", "sensors", "nic", "memory", "system", "extensions", "raid", "policy", "cluster", "paths",
         "access",
     ]
 }

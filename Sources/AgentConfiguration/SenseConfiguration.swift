@@ -9,6 +9,7 @@ extension Configuration {
         package var memory: Schedule
         package var system: System
         package var extensions: Extensions
+        package var raid: RAID = RAID()
     }
 
     /// How often a sense looks, and how long it may take.
@@ -92,6 +93,7 @@ extension Configuration.Senses {
             schedule: Configuration.Schedule(
                 interval: reader.value(SenseKeys.extensionsInterval),
                 deadline: reader.value(SenseKeys.extensionsDeadline)))
+        raid = Configuration.RAID(&reader)
         reader.require(
             disk.closeInterval <= disk.interval,
             [SenseKeys.diskCloseInterval.path, SenseKeys.diskInterval.path],

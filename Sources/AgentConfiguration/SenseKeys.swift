@@ -77,6 +77,7 @@ enum SenseKeys {
         memoryInterval.description, memoryDeadline.description, systemInterval.description,
         systemDeadline.description, systemWrites.description, extensionsDirectory.description,
         extensionsInterval.description, extensionsDeadline.description,
+        RAIDKeys.tools.description, RAIDKeys.interval.description, RAIDKeys.deadline.description,
     ]
 
     private static func interval(_ section: String, _ seconds: Int, most: Int) -> Key<Duration> {

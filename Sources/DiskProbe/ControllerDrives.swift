@@ -76,11 +76,14 @@ struct ControllerDrives {
 
     /// Of each controller whether the drives behind it are known. One that is well is told too, or it would be missed as
     /// soon as it is.
-    func measurements() -> [Measurement] {
+    func measurements(tools: [RAIDTool] = []) -> [Measurement] {
         // Nothing but smartctl reads them, also where the configuration names them.
         let known: Set<String> = smartctl == nil ? [] : Set((configured + (scanned ?? [])).map(\.family))
-        return controllers.map { $0.measurement(isRead: known.contains($0.family), trouble) }
+        return controllers.map { $0.measurement(isRead: known.contains($0.family), trouble, tools: tools) }
     }
+
+    /// Kernel names of the disks whose monitoring is reported with their controller.
+    var volumeNames: Set<String> { Set(controllers.filter { !$0.isHandingThrough }.flatMap(\.blockNames)) }
 
     /// `smartctl --scan --json`, which opens no drive and so wakes none, unlike `--scan-open`; nothing where no RAID
     /// controller is there.

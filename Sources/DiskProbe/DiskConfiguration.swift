@@ -24,6 +24,8 @@ package struct DiskConfiguration: Sendable {
     package var replication: [String: String]
     /// Drives behind a controller that smartctl does not find by itself: ("/dev/sg0", "cciss,0").
     package var controllerDrives: [ControllerDrive]
+    /// The RAID probe monitors the controllers that these tools manage.
+    package var raidTools: [RAIDTool] = []
     package var tree: KernelTree
 
     package init(

@@ -145,10 +145,13 @@ package actor DiskSense: Sense {
         controllers.remember(measured)
 
         // Of a drive behind a controller the serial number is known only now.
-        let kept = measured.map(\.1).filter { !configuration.ignored.contains($0.identity["serial"] ?? "") }
+        let kept = measured.map { DriveCoverage.marked($1, of: $0, volumes: controllers.volumeNames) }
+            .filter { !configuration.ignored.contains($0.identity["serial"] ?? "") }
         var readings = (kept + change.removed).map { Reading.measurement($0) }
         readings += layers.arrays.map { .measurement($0.measurement) }
-        readings += controllers.measurements().filter { !configuration.ignored.contains($0.component.id) }.map {
+        readings += controllers.measurements(tools: configuration.raidTools).filter {
+            !configuration.ignored.contains($0.component.id)
+        }.map {
             .measurement($0)
         }
         readings += await replicas.read(configuration.tree, deadline: configuration.suspectDeadline).map {

@@ -11,6 +11,8 @@ struct StorageController: Hashable, Sendable {
     var id: String
     /// It shows disks, and each is a physical drive that is read as such: there is no volume with drives behind it.
     var isHandingThrough: Bool
+    /// Kernel names of the disks that it presents.
+    var blockNames: [String] = []
 
     /// What smartctl calls the drives behind each driver's hosts (smartctl(8), --device).
     private static let families = [
@@ -23,6 +25,13 @@ struct StorageController: Hashable, Sendable {
     /// What such a volume calls itself: LSI's own, and Dell's and IBM's cards.
     private static let volumes: Set<String> = ["Logical Volume", "Virtual Disk", "VIRTUAL DISK"]
 
+    /// RAID drivers that smartctl cannot see through. Others are recognised by their PCI class.
+    private static let opaque: Set<String> = ["mpi3mr", "ipr", "ips", "megaraid", "mvumi", "myrb", "myrs", "stex"]
+    /// SCSI vendor names that only physical drives have.
+    private static let driveVendors: Set<String> = [
+        "ATA", "NVME", "HGST", "HITACHI", "KIOXIA", "MICRON", "SAMSUNG", "SANDISK", "SEAGATE", "TOSHIBA", "WD", "WDC",
+    ]
+
     var family: String { StorageController.families[driver] ?? "" }
 
     var component: Component { Component(kind: .storageController, id: id, name: "\(host) (\(driver))") }
@@ -32,18 +41,25 @@ struct StorageController: Hashable, Sendable {
         var found: [StorageController] = []
         for host in tree.names("/sys/class/scsi_host") {
             let place = "/sys/class/scsi_host/\(host)"
-            guard let driver = tree.word("\(place)/proc_name"), let family = families[driver],
-                family != integrated || hasVolume(host, tree)
-            else { continue }
+            guard let driver = tree.word("\(place)/proc_name"), isRAID(host, driver: driver, tree) else { continue }
             let id = DriveNaming.id(
                 worldWideName: nil, serial: nil, place: tree.resolved(place) ?? place, name: host)
             // Two hosts of one function are one card.
             guard !found.contains(where: { $0.id == id }) else { continue }
             found.append(
                 StorageController(
-                    host: host, driver: driver, id: id, isHandingThrough: isHandingThrough(host, tree)))
+                    host: host, driver: driver, id: id, isHandingThrough: isHandingThrough(host, tree),
+                    blockNames: disks(of: host, tree).flatMap { tree.names("\($0)/block") }))
         }
         return found
+    }
+
+    private static func isRAID(_ host: String, driver: String, _ tree: KernelTree) -> Bool {
+        if let family = families[driver] { return family != integrated || hasVolume(host, tree) }
+        if opaque.contains(driver) { return true }
+        // PCI class 0104h is "RAID bus controller".
+        return tree.word("/sys/class/scsi_host/\(host)/device/../class")?.hasPrefix("0x0104") == true
+            && !disks(of: host, tree).isEmpty
     }
 
     private static func disks(of host: String, _ tree: KernelTree) -> [String] {
@@ -61,14 +77,23 @@ struct StorageController: Hashable, Sendable {
     private static func isHandingThrough(_ host: String, _ tree: KernelTree) -> Bool {
         let disks = disks(of: host, tree)
         return !disks.isEmpty && !hasVolume(host, tree)
-            && disks.allSatisfy { tree.word("\($0)/vendor") == "ATA" || tree.word("\($0)/raid_level") == "N/A" }
+            && disks.allSatisfy {
+                driveVendors.contains(tree.word("\($0)/vendor")?.uppercased() ?? "")
+                    || tree.word("\($0)/raid_level") == "N/A"
+            }
     }
 
     /// - Parameters:
     ///   - isRead: some drive behind it is known.
     ///   - trouble: why smartctl named none.
-    func measurement(isRead: Bool, _ trouble: ControllerDrives.Trouble?) -> Measurement {
-        guard !isRead, !isHandingThrough else { return Measurement(component: component) }
+    ///   - tools: those of the RAID probe.
+    func measurement(isRead: Bool, _ trouble: ControllerDrives.Trouble?, tools: [RAIDTool] = []) -> Measurement {
+        if isHandingThrough { return Measurement(component: component) }
+        if tools.contains(where: { $0.drivers.contains(driver) }) {
+            return Measurement(component: component, states: [.raidProbeExpected])
+        }
+        if isRead { return Measurement(component: component, states: [.volumesUnmonitored]) }
+        let trouble: ControllerDrives.Trouble? = family.isEmpty ? nil : trouble
         return Measurement(
             component: component, condition: trouble?.condition ?? .refused,
             message: "The drives behind \(component.name) are not read: \(trouble?.sentence ?? remedy)")
@@ -76,6 +101,10 @@ struct StorageController: Hashable, Sendable {
 
     /// Where smartctl answers and names none.
     private var remedy: String {
+        if driver == "mpi3mr" {
+            return "smartctl cannot reach them; name storcli2 or perccli2 in raid.tools (docs/senses/raid.md)."
+        }
+        if family.isEmpty { return "no probe supports this controller; use an extension (docs/probe-protocol.md)." }
         if family == "megaraid" {
             return "smartctl finds none, and needs /dev/megaraid_sas_ioctl_node for that; give it to the disk service"
                 + " by the drop-in of docs/senses/disk.md."

@@ -8,12 +8,15 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
     case disk
     case host
     case extensions
+    /// Only root has it: the vendors' tools run as root.
+    case raid
 
     /// The names that a report of this service may carry.
     func mayName(_ probe: String) -> Bool {
         switch self {
         case .bmc: probe == "bmc"
         case .disk: probe == "disk"
+        case .raid: probe == "raid"
         case .host: ["sensors", "nic", "memory", "system"].contains(probe)
         case .extensions: ProbeAuthority.isExtension(probe)
         }
@@ -36,6 +39,7 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
                 .temperature, .fan, .voltage, .current, .powerSupply, .memory, .driveSlot, .processor, .bmc, .other,
             ]
         case "disk": [.drive, .array, .storageController, .replica]
+        case "raid": [.drive, .array, .storageController, .battery, .fan, .powerSupply]
         case "sensors": [.temperature, .fan, .voltage, .current, .power, .humidity, .intrusion, .other]
         case "nic": [.nic]
         case "memory": [.memory, .pciDevice, .processor, .kernel]

@@ -27,7 +27,9 @@ extension Assessor {
             let isController = measurement.component.kind == .storageController
             let isLayer = measurement.component.kind == .array || measurement.component.kind == .replica
             // A controller that is only there says nothing of what hangs on it: no drive is read by that.
-            let isBare = answered && isController && measurement.quantities.isEmpty && measurement.states.isEmpty
+            let isBare =
+                answered && isController && measurement.quantities.isEmpty
+                && measurement.states.allSatisfy { $0 == .volumesUnmonitored }
             if !isBare, told || (measurement.condition == .asleep && sense.records[slot].readAt != nil) {
                 read += 1
                 if isLayer { layers += 1 }

@@ -6,6 +6,7 @@ extension Assessor {
         guard !measured.values.allSatisfy({ isQuiet($0, at: now) }) else { return [] }
         let raw = measured.sorted { $0.key < $1.key }.flatMap { probe, sense in
             rawFindings(of: sense, probe: probe, fresh: fresh.contains(probe), at: now)
+                .filter { !RAIDRules.isResolved($0.finding, freshProbes: fresh) }
         }
         guard !raw.isEmpty else { return [] }
         return onceOnly(weighed(merged(raw), fresh: fresh, at: now))

@@ -20,6 +20,7 @@ extension AgentConfiguration.Configuration {
         configuration.alsoDrives = Set(disk.alsoDrives)
         configuration.replication = disk.replication
         configuration.controllerDrives = disk.controllerDrives
+        configuration.raidTools = senses.raid.tools
         let sense = DiskSense(
             configuration: configuration, reader: OwnProgramReader(), smartctl: SmartctlReader.installed(),
             drbdsetup: DRBDReader.installed(), replicationEvents: ReplicationEvents.installed())

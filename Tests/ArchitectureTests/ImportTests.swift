@@ -7,7 +7,7 @@ import Testing
         "HealthModel", "HealthPolicy", "HealthStore", "HealthAgent", "HealthTestKit", "AgentAPI",
         "AgentConfiguration", "Assessing", "BMCProbe", "Cluster", "DeviceEvents", "DiskProbe", "DriveData",
         "History", "LinuxAccess", "Measuring", "MemoryProbe", "NICProbe", "Operations", "PolicyConfiguration",
-        "PowerControl",
+        "PowerControl", "RAIDProbe",
         "ProbeRuntime", "Replay", "SensorProbe", "Simulation", "SystemProbe",
     ]
     static let system: Set<String> = [
@@ -26,6 +26,7 @@ import Testing
         "DeviceEvents": ["HealthModel", "LinuxAccess", "CUdev"],
         "ProbeRuntime": ["HealthModel", "LinuxAccess"],
         "DiskProbe": ["DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "ProbeRuntime"],
+        "RAIDProbe": ["Assessing", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "SensorProbe": ["CSensors", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "NICProbe": ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "MemoryProbe": ["CSQLite", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
@@ -58,7 +59,7 @@ import Testing
         "forewarn-measure": ["Measuring", "Simulation"],
         "forewarn-probe": [
             "AgentConfiguration", "BMCProbe", "DeviceEvents", "DiskProbe", "LinuxAccess", "MemoryProbe", "NICProbe",
-            "ProbeRuntime", "SensorProbe", "SystemProbe",
+            "ProbeRuntime", "RAIDProbe", "SensorProbe", "SystemProbe",
         ],
         "forewarn-actuator": ["Cluster", "AgentConfiguration", "LinuxAccess"],
         "fence_forewarn": ["PowerControl"],

@@ -2,7 +2,7 @@ import Testing
 
 /// What systemd would refuse our services, by the units as they are.
 @Suite struct ServiceUnitTests {
-    private static let probes = ["bmc", "disk", "host", "extensions"].map { "forewarn-probe@\($0)" }
+    private static let probes = ["bmc", "disk", "host", "extensions", "raid"].map { "forewarn-probe@\($0)" }
 
     /// Of an instance: those of its template, then those of its drop-in.
     private func lines(of unit: String) throws -> [Substring] {
@@ -15,6 +15,12 @@ import Testing
     func noDropInGivesAProbeUp(_ unit: String) throws {
         let said = try lines(of: unit).filter { $0.hasPrefix("Restart=") || $0.hasPrefix("StartLimitIntervalSec=") }
         #expect(said == ["StartLimitIntervalSec=0", "Restart=always"])
+    }
+
+    @Test func theRootProbeIsOptIn() throws {
+        for file in ["systemd/forewarn-probes.target", "systemd/forewarnd.service", "debian/forewarn.postinst"] {
+            #expect(try !SourceTree.text(file).contains("@raid"))
+        }
     }
 
     /// Every worker thread of libdispatch calls setpriority(2) as it starts (seen with strace(1) in each service). The call is

@@ -16,7 +16,7 @@ enum ReadRules {
         row(
             "controller.refused", .refused, .degraded, kinds: [.storageController],
             advice:
-                "Let the probe read the drives behind this controller (docs/senses/disk.md, Drives behind RAID controllers), or, if "
+                "Enable the RAID probe (docs/senses/raid.md) or let smartctl read these drives (docs/senses/disk.md), or, if "
                 + "they are watched otherwise, name it in disk.ignore.",
             source: "docs/probe-protocol.md: condition refused"),
         row(
