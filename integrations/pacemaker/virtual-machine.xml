@@ -6,6 +6,8 @@
         <nvpair id="vm1-config" name="config" value="/etc/libvirt/vm1.xml"/>
         <nvpair id="vm1-hypervisor" name="hypervisor" value="qemu:///system"/>
         <nvpair id="vm1-transport" name="migration_transport" value="ssh"/>
+        <!-- Slows a guest down that changes its memory faster than it is copied. -->
+        <nvpair id="vm1-migrate-options" name="migrate_options" value="--auto-converge"/>
         <nvpair id="vm1-force-stop" name="force_stop" value="false"/>
         <!-- Otherwise the resource agent's monitor changes the cluster configuration. -->
         <nvpair id="vm1-autoset-cpu" name="autoset_utilization_cpu" value="false"/>
@@ -19,8 +21,7 @@
         <op id="vm1-start" name="start" interval="0" timeout="120s"/>
         <op id="vm1-stop" name="stop" interval="0" timeout="180s"/>
         <op id="vm1-monitor" name="monitor" interval="10s" timeout="60s"/>
-        <!-- Without on-fail="block", Pacemaker stops the healthy guest when a migration fails.
-             The timeout ends a migration that does not converge. -->
+        <!-- Without on-fail="block", Pacemaker stops the healthy guest when a migration fails or times out. -->
         <op id="vm1-migrate-to" name="migrate_to" interval="0" timeout="1200s" on-fail="block"/>
         <op id="vm1-migrate-from" name="migrate_from" interval="0" timeout="120s"/>
       </operations>

@@ -58,6 +58,7 @@ def after_warning(machine: vm.Machine) -> int:
 
 def by_virsh(machine: vm.Machine) -> int:
     source, began = machine.host, boottime()
-    hypervisor.virsh(source, "migrate", "--live", vm.NAME, f"qemu+tcp://{profile.other(source)}/system")
+    peer = f"qemu+tcp://{profile.other(source)}/system"
+    hypervisor.virsh(source, "migrate", "--live", "--auto-converge", vm.NAME, peer)
     machine.client.wait_served()
     return machine.client.gap_ms(began)

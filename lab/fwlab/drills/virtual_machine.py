@@ -10,6 +10,8 @@ from ..workloads.resources import PATIENCE
 from .steps import alarms, crash_and_fence, drain, overheat, wait_alarm, wait_plan
 
 MIGRATION_FAILED = f"live migration of {vm.NAME} failed"
+# From a failed migration to its first retry.
+RETRY_SECONDS = 10
 
 
 def migrated(drill: Drill, machine: vm.Machine, *hosts: str) -> None:
@@ -101,7 +103,7 @@ def bad_input(drill: Drill) -> None:
     unsafe = {'timeout="1200s" on-fail="block"': 'timeout="20s"'}
     with vm.running(source, resource=unsafe, domain={"-- idle": "-- busy"}) as machine:
         drill.inject("migrate_to has Pacemaker's default on-fail")
-        fix = printed_fix(drill, wait_alarm(drill, source, vm.NAME, "on-fail"))
+        fix = printed_command(drill, wait_alarm(drill, source, vm.NAME, "on-fail"), "cibadmin")
         wait_plan(drill, source, 1, "migration-safe", vm.NAME)
         drill.inject(fix)
         nodes.enter(source, ["sh", "-c", fix])
@@ -110,7 +112,7 @@ def bad_input(drill: Drill) -> None:
 
         drill.inject(f"{target} lacks the guest's bridge")
         with hypervisor.without_bridge(target):
-            wait_plan(drill, source, 1, "target-ready", hypervisor.BRIDGE)
+            wait_plan(drill, source, 1, "target-ready", "bridge", hypervisor.BRIDGE)
         drill.inject(f"{target} has 64 MiB of memory left")
         with hypervisor.short_of_memory(target):
             wait_plan(drill, source, 1, "target-ready", "memory")
@@ -120,14 +122,24 @@ def bad_input(drill: Drill) -> None:
             machine.throttle(True)
 
         drill.inject("the target has room, but the guest changes its memory faster than it is copied")
-        wait_alarm(drill, source, MIGRATION_FAILED)
-        machine.check_uninterrupted(source)
-        drill.inject("the bandwidth limit is lifted")
-        machine.throttle(False)
-        migrated(drill, machine, source, target)
+        outlives_timeout(drill, machine, source, target)
 
 
-def printed_fix(drill: Drill, alarm: str) -> str:
-    commands: list[str] = re.findall(r"`(cibadmin [^`]+)`", alarm)
+def outlives_timeout(drill: Drill, machine: vm.Machine, source: str, target: str) -> None:
+    """Pacemaker's timeout does not end virsh. The first migration is aborted as advised; its retry finishes late."""
+    abort = printed_command(drill, wait_alarm(drill, source, MIGRATION_FAILED, "domjobabort"), "virsh")
+    drill.stays("no retry while memory is being copied", RETRY_SECONDS + 5, lambda: cluster.view().failures, 0.5)
+    machine.check_uninterrupted(source)
+    drill.inject(abort)
+    nodes.enter(source, ["sh", "-c", abort])
+    drill.until("the retry", lambda: not cluster.view().failures, PATIENCE, 0.5)
+    drill.until("the retry to time out", lambda: cluster.view().failures, PATIENCE, 0.5)
+    drill.inject("the bandwidth limit is lifted")
+    machine.throttle(False)
+    migrated(drill, machine, source, target)
+
+
+def printed_command(drill: Drill, alarm: str, program: str) -> str:
+    commands: list[str] = re.findall(rf"`({program} [^`]+)`", alarm)
     drill.check(commands, f"the alarm contains no command: {alarm}")
     return commands[0]
