@@ -161,7 +161,9 @@ package struct FenceAgent {
             let isGuarded =
                 [.off, .reboot].contains(request.action) || request.action == .monitor && request.plug != nil
             if isGuarded, !isMeant, let uuid = SystemUUID.read() {
-                transport = OwnMachineGuard(uuid, transport, device: device)
+                let timeout = request.action == .monitor ? request.timing.loginTimeout : request.timing.powerTimeout
+                transport = OwnMachineGuard(
+                    uuid, transport, device: device, clock: clock, timeout: timeout, isEnrolledWithoutGUID: pin != nil)
             }
         }
         guard let pin else { return transport }

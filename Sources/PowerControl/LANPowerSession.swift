@@ -4,7 +4,7 @@ internal import LinuxAccess
 
 /// An open RMCP+ session; the only owner of the C handle.
 package final class LANPowerSession: PowerSession {
-    private var handle: OpaquePointer?
+    private(set) var handle: OpaquePointer?
     private let device: String
     /// FreeIPMI drops an answer to any but its newest request without a word.
     package let repeatsAfter: Duration
@@ -50,9 +50,20 @@ package final class LANPowerSession: PowerSession {
     package func readIdentity() throws(PowerError) -> BMCIdentity {
         var device = fwpc_device_id()
         try call { fwpc_read_device_id($0, &device) }
+        let guid: [UInt8]?
+        do {
+            guid = try readSystemGUID()
+        } catch {
+            // Busy, timeout, out of space, updating, initialising, destination unavailable (IPMI 2.0, table 5-2).
+            let isBusy = [0xC0, 0xC3, 0xC4, 0xD0, 0xD1, 0xD2, 0xD3].contains(
+                handle.map { fwpc_completion_code($0) } ?? 0)
+            var failure = error
+            failure.withholdsGUID = device.is_starting == 0 && !isBusy && [.timeout, .bmcError].contains(error.code)
+            throw failure
+        }
         return BMCIdentity(
             pin: BMCPin(
-                systemGUID: try readSystemGUID(), manufacturer: device.manufacturer, product: device.product,
+                systemGUID: guid, manufacturer: device.manufacturer, product: device.product,
                 device: device.device),
             firmwareMajor: device.firmware_major, firmwareMinor: device.firmware_minor,
             isStarting: device.is_starting != 0)

@@ -1,47 +1,60 @@
 import HealthModel
 
-/// Lets no machine switch itself off in another one's place: two BMCs whose cables or addresses were exchanged, where nobody
-/// has enrolled them.
+/// Stops a machine from cutting its own power when the cables or addresses of two unenrolled BMCs are swapped.
 ///
-/// The BMC is asked for its GUID in the first session, and refused if that is this machine's UUID. One that says that it has
-/// none, or that gives no answer twice, is used all the same: this is a guard against one mistake, and no proof;
-/// `IdentityLock` is.
+/// A BMC whose GUID is this machine's UUID is refused. A busy or starting BMC gets no command until it answers. A BMC
+/// without a GUID is used, so this guards against one mistake and proves nothing; `IdentityLock` does.
 package final class OwnMachineGuard: PowerTransport {
     private let uuid: SystemUUID
     private let transport: any PowerTransport
     private let device: String
-    private var isOver = false
-    private var attempts = 0
-    private static let patience = 2
+    private let clock: any PowerClock
+    private let patience: Duration
+    private let isEnrolledWithoutGUID: Bool
+    private var isOver: Bool = false
+    private var withheldSince: MonotonicInstant?
 
-    /// - Parameter device: the BMC's name, for sentences.
-    package init(_ uuid: SystemUUID, _ transport: any PowerTransport, device: String) {
+    /// - Parameters:
+    ///   - device: the BMC's name, for messages.
+    ///   - timeout: of the whole action. An otherwise working BMC that withholds its GUID for a quarter of it, in at
+    ///     least two sessions, is taken to have none.
+    package init(
+        _ uuid: SystemUUID, _ transport: any PowerTransport, device: String, clock: any PowerClock, timeout: Duration,
+        isEnrolledWithoutGUID: Bool = false
+    ) {
         self.uuid = uuid
         self.transport = transport
         self.device = device
+        self.clock = clock
+        self.isEnrolledWithoutGUID = isEnrolledWithoutGUID
+        patience = timeout / 4
     }
 
     package func openSession(budget: Duration) throws(PowerError) -> any PowerSession {
         let session = try transport.openSession(budget: budget)
         guard !isOver else { return session }
-        attempts += 1
+        let askedAt = clock.now()
         do throws(PowerError) {
-            let identity = try session.readIdentity()
-            isOver = true
-            guard let guid = identity.pin.systemGUID, uuid.order(in: guid) != nil else { return session }
-            session.close()
-            throw PowerError(.ownMachine, device: device, detail: "GUID \(identity.pin)")
+            try check(try session.readIdentity())
         } catch {
-            if error.code == .ownMachine { throw error }
-            // An answer may get lost, or the BMC be busy for a moment: asked again in a new session. "Busy" as a completion
-            // code to these questions comes as `bmcError`, because they are sent raw.
-            let isSilent = [.timeout, .busy, .bmcError, .interrupted].contains(error.code)
-            guard isSilent, attempts < Self.patience else {
-                isOver = true
-                return session
+            // Asking again does not change a missing privilege.
+            if error.code != .privilegeInsufficient {
+                isOver = error.withholdsGUID && withheldSince.map { $0.age(at: clock.now()) >= patience } == true
+                withheldSince = error.withholdsGUID ? withheldSince ?? askedAt : nil
+                session.close()
+                throw error
             }
-            session.close()
-            throw error
         }
+        isOver = true
+        return session
+    }
+
+    private func check(_ identity: BMCIdentity) throws(PowerError) {
+        if let guid = identity.pin.systemGUID {
+            guard uuid.order(in: guid) != nil else { return }
+            throw PowerError(.ownMachine, device: device, detail: "GUID \(identity.pin)")
+        }
+        guard identity.isStarting, !isEnrolledWithoutGUID else { return }
+        throw PowerError(.mayBeOwnMachine, device: device, detail: "\(identity.pin)")
     }
 }

@@ -24,6 +24,8 @@ package struct PowerError: Error, Equatable, Sendable {
         package static let anotherBMC = Code(rawValue: "another-bmc")
         /// The BMC is that of the machine on which this runs.
         package static let ownMachine = Code(rawValue: "own-machine")
+        /// The BMC is starting and has no GUID yet, so it may be that of this machine.
+        package static let mayBeOwnMachine: Code = Code(rawValue: "may-be-own-machine")
         /// The BMC does not know yet, or no longer, who it is.
         package static let identityUnproven = Code(rawValue: "identity-unproven")
         /// The BMC speaks no IPMI 2.0 over LAN.
@@ -51,6 +53,8 @@ package struct PowerError: Error, Equatable, Sendable {
     package let device: String
     /// What the BMC or the library said, or what was read last; never a secret.
     package let detail: String
+    /// The BMC has started and is not busy, but ignored or rejected Get System GUID.
+    var withholdsGUID: Bool = false
 
     package init(_ code: Code, device: String, detail: String = "") {
         self.code = code
@@ -62,7 +66,9 @@ package struct PowerError: Error, Equatable, Sendable {
     /// again can lock the account.
     package var isTransient: Bool {
         switch code {
-        case .timeout, .busy, .sessionRefused, .passwordUnverified, .bmcError, .system, .identityUnproven: true
+        case .timeout, .busy, .sessionRefused, .passwordUnverified, .bmcError, .system, .identityUnproven,
+            .mayBeOwnMachine:
+            true
         default: false
         }
     }
@@ -95,6 +101,9 @@ extension PowerError: CustomStringConvertible {
         case .ownMachine:
             "\(bmc) is that of this machine\(said), which would switch itself off; it was given no command: check the cables of"
                 + " the BMCs, and ip of the fence devices; where that is meant, enrol the BMC, or give its host name (uname -n) as plug."
+        case .mayBeOwnMachine:
+            "\(bmc) is starting and reports no GUID, so it may belong to this machine; it was given no command:"
+                + " wait until it has started, or set bmc_identity=\(detail) if it never has a GUID."
         case .identityUnproven:
             "\(bmc) does not prove that it is the one that was enrolled\(said); it was given no command, and the state of the"
                 + " node is not proven: wait until it has started, and enrol it again if the board was replaced."

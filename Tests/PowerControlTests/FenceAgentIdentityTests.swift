@@ -85,25 +85,36 @@ import Testing
     @Test(
         .enabled(if: Namespaces.areAvailable, "no user namespaces here (unshare(1))"),
         arguments: [0xC0, 0xC3, 0xD2] as [UInt8])
-    func oneAnswerOfABusyBMCDoesNotOpenTheWay(code: UInt8) async throws {
+    func aBusyOrStartingBMCDoesNotOpenTheWay(code: UInt8) async throws {
         let own = "01020304-0506-0708-090a-0b0c0d0e0f10"
         var script = WireBMC.Script()
-        script.guidAnswers = [code]
+        script.guidAnswers = [code, code, code]
+        script.startingSessions = code == 0xD2 ? 2 : 0
         try await WireBMC.with(script) { bmc in
             let result = try await run(on: own, bmc, "off", plug: "node-b")
             #expect(result.code == 1 && result.errors.contains("this machine"), "\(result.errors)")
             #expect(bmc.isOn && bmc.openSessions == 0)
         }
-        script.guidAnswers = .init(repeating: code, count: 100)
+    }
+
+    /// Invalid command, unspecified and invalid data field are ways to have no GUID. Busy is not.
+    @Test(
+        .enabled(if: Namespaces.areAvailable, "no user namespaces here (unshare(1))"),
+        arguments: [(0xC1, true), (0xFF, true), (0xCC, true), (0xC0, false)] as [(UInt8, Bool)])
+    func onlyABMCWithoutAGUIDIsFencedUnidentified(code: UInt8, isFenced: Bool) async throws {
+        var script = WireBMC.Script()
+        script.guidAnswers = .init(repeating: code, count: 1000)
         try await WireBMC.with(script) { bmc in
-            let result = try await run(on: "f" + own.dropFirst(), bmc, "off", plug: "node-b")
-            #expect(result.code == 0 && !bmc.isOn, "who never tells is fenced all the same: \(result.errors)")
+            let result = try await run(
+                on: "01020304-0506-0708-090a-0b0c0d0e0f10", bmc, "off", plug: "node-b",
+                more: isFenced ? "" : "power_timeout=3\n")
+            #expect(result.code == (isFenced ? 0 : 1) && bmc.isOn != isFenced, "\(result.errors)")
         }
     }
 
     /// The agent on a machine whose firmware has this UUID.
     private func run(
-        on uuid: String, _ bmc: WireBMC, _ action: String, plug: String
+        on uuid: String, _ bmc: WireBMC, _ action: String, plug: String, more: String = ""
     ) async throws -> AgentProcess.Result {
         let script = """
             mount -t tmpfs none /sys/class && mkdir -p /sys/class/dmi/id || exit 90
@@ -112,6 +123,6 @@ import Testing
             """
         return try await AgentProcess.run(
             "unshare", ["-rm", "sh", "-c", script, uuid, AgentProcess.agent],
-            input: "ip=\(bmc.address)\nusername=fence\npassword=fencepass\nplug=\(plug)\naction=\(action)\n")
+            input: "ip=\(bmc.address)\nusername=fence\npassword=fencepass\nplug=\(plug)\naction=\(action)\n" + more)
     }
 }

@@ -49,9 +49,12 @@ import Testing
     @Test func aMachineDoesNotSwitchItselfOffForAnother() throws {
         let uuid = try #require(SystemUUID("01020304-0506-0708-090a-0b0c0d0e0f10"))
         let bmc = ScriptedBMC(.on, .off)
-        func controller() -> PowerController {
+        func controller(isEnrolled: Bool = false) -> PowerController {
             PowerController(
-                device: "bmc-test", transport: OwnMachineGuard(uuid, bmc, device: "bmc-test"), clock: bmc,
+                device: "bmc-test",
+                transport: OwnMachineGuard(
+                    uuid, bmc, device: "bmc-test", clock: bmc, timeout: .seconds(20), isEnrolledWithoutGUID: isEnrolled),
+                clock: bmc,
                 timing: PowerTiming())
         }
         #expect(failure { try controller().off() } == .ownMachine)
@@ -63,8 +66,16 @@ import Testing
         bmc.identities = [other]
         #expect(try controller().off() == .poweredOff)
         bmc.readings = [.reads(.on), .reads(.off)]
-        bmc.introductions = [.fails(.bmcError)]
-        #expect(try controller().off() == .poweredOff, "who does not tell is fenced all the same")
+        for code in [PowerError.Code.bmcError, .busy, .timeout, .system] {
+            bmc.introductions = [.fails(code)]
+            #expect(failure { try controller().off() } == code)
+        }
+        bmc.introductions = [.accepts]
+        bmc.identities = [try #require(BMCPin("none/1/2/3"))]
+        bmc.introducesItselfAsStarting = true
+        #expect(failure { try controller().off() } == .mayBeOwnMachine)
+        #expect(bmc.downs == 1 && bmc.openSessions == 0)
+        #expect(try controller(isEnrolled: true).off() == .poweredOff)
     }
 
     @Test func theSentenceNamesBoth() {

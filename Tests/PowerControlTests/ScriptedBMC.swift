@@ -43,6 +43,7 @@ final class ScriptedBMC: PowerTransport, PowerClock {
     var startsUntil: Duration = .zero
     /// It does not answer whether it is starting.
     var hidesItsStart = false
+    var introducesItselfAsStarting = false
     private(set) var calls: [Call] = []
     private(set) var openSessions = 0
     private var elapsed: Duration = .zero
@@ -130,7 +131,7 @@ final class ScriptedBMC: PowerTransport, PowerClock {
 
         func readIdentity() throws(PowerError) -> BMCIdentity {
             try bmc.answer(&bmc.introductions, .identity(identity), session: number, budget: budget)
-            return BMCIdentity(pin: identity)
+            return BMCIdentity(pin: identity, isStarting: bmc.introducesItselfAsStarting)
         }
 
         func isStarting() throws(PowerError) -> Bool {
