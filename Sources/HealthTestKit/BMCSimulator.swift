@@ -58,8 +58,9 @@ package final class BMCSimulator: Sendable {
 
     /// Generates and starts a BMC and waits until it answers.
     ///
+    /// - Parameter profile: a vendor's sensors from lab/bmc/profiles.py instead of the thirteen.
     /// - Throws: `BMCSimulatorError` if a program is missing or no reply came within 20 s; nothing is left behind then.
-    package init(power: Bool = true, chassis: ChassisBehaviour = .obedient) throws {
+    package init(power: Bool = true, chassis: ChassisBehaviour = .obedient, profile: String? = nil) throws {
         address = try Self.freeAddress()
         var template = Array("/tmp/forewarn-bmc-XXXXXX".utf8CString)
         guard let created = mkdtemp(&template) else {
@@ -74,6 +75,7 @@ package final class BMCSimulator: Sendable {
         guardSocket = ends[0]
         do {
             try Self.generate(in: directory, address: address)
+            if let profile { try Self.apply(profile, in: directory) }
             try ChassisFiles(directory: directory).prepare(power: power, behaviour: chassis)
             processID = try BMCSimulatorProcess.spawn(
                 [
@@ -172,6 +174,12 @@ extension BMCSimulator {
         guard code == 0 else {
             throw BMCSimulatorError("\(generator) ended with code \(code); install the package openipmi (sdrcomp).")
         }
+    }
+
+    private static func apply(_ profile: String, in directory: String) throws {
+        let program: String = repositoryRoot + "/lab/bmc/apply_profile.py"
+        let code: Int32 = try BMCSimulatorProcess.run(["python3", program, directory, "bmc-test", profile])
+        guard code == 0 else { throw BMCSimulatorError("\(program) ended with code \(code) for \(profile).") }
     }
 
     /// The checkout, found from where this file was compiled.
