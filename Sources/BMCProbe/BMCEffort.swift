@@ -12,6 +12,10 @@ struct BMCEffort: Equatable, Sendable {
     var other = 0
     /// What the pass would have cost, where it left the sensors out for that.
     var wanted: Int?
+    /// The pass continued a sweep that an earlier one began.
+    var isResumed: Bool = false
+    /// The sweep goes on in the next pass.
+    var isUnfinished: Bool = false
 }
 
 /// What passes cost in requests, never less than they do: sessions as counted against ipmi_sim, each request of IPMI 2.0
@@ -42,6 +46,11 @@ struct BMCCost: Equatable, Sendable {
 
     /// One session, Get SDR Repository Info, Get Device ID, and each sensor.
     func sensors(_ count: Int) -> Int { session + 3 + count }
+
+    /// What a pass has cost so far, with its look at the log.
+    func total(_ effort: BMCEffort) -> Int {
+        selLook + (effort.sensors > 0 ? sensors(effort.sensors) : 0) + beyond(effort, entries: 0)
+    }
 
     /// What was asked beyond a pass that found its cache and an unchanged log.
     func beyond(_ effort: BMCEffort, entries: Int) -> Int {

@@ -80,6 +80,8 @@ struct BMCErrorMapping {
         BMCError(code, sentence(code, detail: detail))
     }
 
+    func overBudget(_ price: Int) -> BMCError { error(.budget, detail: "a pass over its sensors takes \(price) now") }
+
     private func sentence(_ code: BMCError.Code, detail: String?) -> String {
         let because = detail.map { " (\($0))" } ?? ""
         switch code {

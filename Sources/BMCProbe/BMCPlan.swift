@@ -27,6 +27,7 @@ struct BMCPlan: Sendable {
     private var other = 0
     private var watched = SensorWatch()
     private var isAlarmed = false
+    private var isSweepUnfinished: Bool = false
     /// Fetches of the SDR in a row that broke off, and until when none is begun again.
     private var brokenFetches = 0
     private var restsUntil: MonotonicInstant?
@@ -41,10 +42,13 @@ struct BMCPlan: Sendable {
         cost = BMCCost(isLAN: isLAN)
     }
 
+    /// Read in every pass, also during a slow sweep.
+    var watchedRecords: [Int] { watched.records }
+
     /// What is due by schedule.
     func due(at now: MonotonicInstant) -> Pass {
         if isResting(at: now) { return .look([]) }
-        guard let lastSweep, !isAlarmed else { return .sweep }
+        guard let lastSweep, !isAlarmed, !isSweepUnfinished else { return .sweep }
         // A sweep that would be due before the next look is made now: passes keep to one beat.
         if lastSweep.age(at: now) + briskInterval / 2 >= interval { return .sweep }
         // Without an SDR a look at sensors would begin to fetch it.
@@ -74,7 +78,8 @@ struct BMCPlan: Sendable {
         entries: Int, change: SELStatus.Change?, beyond requests: Int, effort: BMCEffort = BMCEffort()
     ) {
         if pass == .sweep {
-            lastSweep = began
+            if !effort.isResumed { lastSweep = began }
+            isSweepUnfinished = effort.isUnfinished
             isAlarmed = false
             (wanted, other) = (effort.wanted, effort.other)
             sensorCount = max(sensorCount, sensors.count, effort.sensors)
@@ -83,7 +88,8 @@ struct BMCPlan: Sendable {
         // Something happened: what it did to the sensors is looked at without waiting for their turn.
         if pass != .sweep, change == .appended || change == .cleared { isAlarmed = true }
         fetched(effort, isRead: !sensors.isEmpty, at: now)
-        let made = effort.wanted == nil || effort.sensors > 0 ? pass : .look([])
+        let isPart: Bool = effort.isResumed || effort.isUnfinished
+        let made = !isPart && (effort.wanted == nil || effort.sensors > 0) ? pass : .look([])
         budget.charge(plain(made, asked: effort.sensors) + cost.beyond(effort, entries: entries) + requests, at: now)
     }
 
@@ -105,7 +111,7 @@ struct BMCPlan: Sendable {
 
     /// When the next pass is wanted, from now: by schedule, and as the budget allows.
     func next(after began: MonotonicInstant, at now: MonotonicInstant) -> Duration {
-        let isUrgent = isAlarmed && !isResting(at: now)
+        let isUrgent = (isAlarmed || isSweepUnfinished) && !isResting(at: now)
         let schedule = isUrgent ? .zero : max(.zero, briskInterval - began.age(at: now))
         return max(schedule, wait(for: due(at: now.advanced(by: schedule)), at: now))
     }
@@ -123,7 +129,8 @@ struct BMCPlan: Sendable {
     private func plain(_ pass: Pass, asked: Int) -> Int {
         switch pass {
         case .sweep: cost.selLook + cost.sensors(max(sensorCount, asked))
-        case .look(let records): cost.selLook + (records.isEmpty ? 0 : cost.sensors(max(records.count, asked)))
+        case .look(let records):
+            cost.selLook + (records.isEmpty && asked == 0 ? 0 : cost.sensors(max(records.count, asked)))
         }
     }
 }

@@ -48,11 +48,19 @@ package actor BMCProbe {
         mapping = BMCErrorMapping(target: target)
     }
 
-    /// Makes one pass and reports it; returns at the deadline at the latest. One caller at a time.
+    /// Reads everything, in as many passes as that takes, each within the deadline. One caller at a time.
     package func report() async -> ProbeReport {
         let began = MonotonicClock.now()
         let wallTime = WallClock.now()
-        let (outcome, readings) = await makePass(began)
+        let scope: BMCScope = BMCScope(defersLog: true)
+        var (outcome, readings) = await makePass(began, scope: scope)
+        if underWay != nil, isDownloadingSDR {
+            while underWay != nil, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
+            (outcome, readings) = await makePass(MonotonicClock.now(), scope: scope)
+        }
+        while lastPass.take()?.effort.isUnfinished == true {
+            (outcome, readings) = await makePass(MonotonicClock.now(), scope: scope)
+        }
         sequence += 1
         return ProbeReport(
             probe: Self.name, source: Printable.clean(target.source), sequence: sequence, observedAt: began,
@@ -90,15 +98,29 @@ package actor BMCProbe {
 
     // MARK: - One pass
 
+    /// The library cannot pause a download. It writes record by record, and the file is valid only at the end.
+    private var isDownloadingSDR: Bool {
+        guard let file: FileFacts = try? FileFacts.read(target.cachePath), file.size > 0 else { return false }
+        return SDRCacheFile(path: target.cachePath) == nil
+    }
+
+    private func overrun(_ detail: String) -> BMCError {
+        guard isDownloadingSDR else { return mapping.error(.timeout, detail: detail) }
+        return BMCError(
+            .timeout,
+            "The sensor data records of the BMC \(Printable.clean(target.source)) are still being downloaded: wait, this"
+                + " is needed only once and after they change.")
+    }
+
     private func makePass(
         _ began: MonotonicInstant, scope: BMCScope = .everything
     ) async -> (ProbeOutcome, [Reading]) {
         if let underWay {
             let seconds = underWay.age(at: began).wholeMilliseconds / 1000
-            return failed(mapping.error(.timeout, detail: "a pass begun \(seconds) s ago is still in the library"))
+            return failed(overrun("a pass begun \(seconds) s ago is still in the library"))
         }
         guard let pass = await race(began, scope) else {
-            return failed(mapping.error(.timeout, detail: "the pass overran its deadline"))
+            return failed(overrun("the pass overran its deadline"))
         }
         return compose(pass)
     }
@@ -195,9 +217,13 @@ extension BMCProbe: Sense {
         isHeard = false
         var scope = BMCScope(entryLimit: plan.entryLimit(for: pass, at: began), allowance: plan.left(at: began))
         if case .look(let records) = pass { scope.records = records }
+        scope.watched = plan.watchedRecords
+        // The rest of the interval is for the SEL.
+        scope.slice = plan.briskInterval * 7 / 10
         let isResting = plan.isResting(at: began)
         let (made, readings) = await makePass(began, scope: scope)
         let outcome = isResting && made.status == .complete ? resting : made
+        let isSweep: Bool = pass == .sweep && lastPass?.effort.isUnfinished != true
         settle(pass, began: began)
         // What is left of the log follows at once, but only to somebody who listens.
         let now = MonotonicClock.now()
@@ -206,7 +232,7 @@ extension BMCProbe: Sense {
         // may keep.
         if outcome.status == .failed { next = max(next, plan.briskInterval) }
         var result = SenseResult(
-            outcome: outcome, readings: readings, sweep: pass == .sweep, next: next, nextWithin: .zero)
+            outcome: outcome, readings: readings, sweep: isSweep, next: next, nextWithin: .zero)
         if wasHeard, pass == .look([]), outcome == .complete, readings.count == 1,
             case .selStatus(let status) = readings[0], status.change == .unchanged
         {

@@ -30,6 +30,12 @@ struct BMCScope: Equatable, Sendable {
     var entryLimit = Int.max
     /// Most requests in all.
     var allowance = Int.max
+    /// Records that a sweep reads in each of its passes.
+    var watched: [Int] = []
+    /// After this time a sweep pauses for the SEL; at half the deadline at the latest.
+    var slice: Duration?
+    /// The SEL is read only in the pass that finishes the sweep.
+    var defersLog: Bool = false
 
     static let everything = BMCScope()
 }
@@ -49,7 +55,8 @@ actor BMCReader {
     private nonisolated let end = PassEnd()
     private var hasRested = false
     private var tracker = SELTracker()
-    private var decoded: (file: FileFacts, table: SDRTable)?
+    private var collector: SensorCollector
+    private var progress: SweepProgress = SweepProgress()
     /// A session status of "success" says nothing about a failure and costs the BMC half a session until that times
     /// out: it is not asked again before.
     private var nextDiagnosis = MonotonicInstant(nanoseconds: 0)
@@ -75,6 +82,7 @@ actor BMCReader {
         cost = BMCCost(isLAN: target.isLAN)
         mapping = BMCErrorMapping(target: target)
         workaroundFlags = try WorkaroundFlags.mask(of: target)
+        collector = SensorCollector(target, workaroundFlags: workaroundFlags, end: end)
     }
 
     /// Has the pass that is under way close its session, and lets no other one begin.
@@ -83,7 +91,7 @@ actor BMCReader {
     /// Returns when no pass is under way. The compiler leaves out the wait for an actor whose function touches nothing.
     func rest() { hasRested = true }
 
-    /// Reads everything once.
+    /// Reads the sensors of `scope`, or the next part of a slow sweep, and then the SEL.
     ///
     /// - Parameter restartsSEL: report the log from its beginning, as at the first pass.
     func pass(deadline: MonotonicInstant, restartsSEL: Bool, scope: BMCScope = .everything) -> BMCPass {
@@ -95,55 +103,63 @@ actor BMCReader {
         } catch {
             return BMCPass(sensors: .failure(error), sel: nil)
         }
-        let cacheBefore = try? FileFacts.read(target.cachePath)
         var effort = BMCEffort()
         allowance = scope.allowance
-        let samples =
-            scope.records == []
-            ? nil
-            : afford(scope, &effort).flatMap { sweep(deadline: deadline, records: scope.records, effort: &effort) }
+        let now: MonotonicInstant = MonotonicClock.now()
+        let half: Duration = now.age(at: deadline) / 2
+        let limits: SensorCollector.Limits = SensorCollector.Limits(
+            pause: now.advanced(by: min(scope.slice ?? half, half)), latestPause: now.advanced(by: half),
+            deadline: deadline, allowance: allowance)
+        var batch: SensorBatch =
+            scope.records.map { SensorBatch(priority: $0, isSweep: false) }
+            ?? progress.batch(watching: scope.watched, at: now)
+        let backoff: BridgeBackoff = collector.backoff
+        let failure: BMCError? = scope.records == [] ? nil : collect(&batch, within: limits, &effort)
         if end.isSet { return BMCPass(sensors: .failure(mapping.error(.timeout)), sel: nil, effort: effort) }
+        if let failure, failure.code.endsPass { return BMCPass(sensors: .failure(failure), sel: nil, effort: effort) }
+        if scope.defersLog, failure == nil, !batch.pending.isEmpty {
+            effort.isUnfinished = !progress.advance(to: batch, isOutdated: false, at: MonotonicClock.now())
+            return BMCPass(effort: effort)
+        }
         let cache = SDRCacheFile(path: target.cachePath)
-        let records = cache?.recordCount()
-        // Another cache than before: it was filled in this pass.
-        if case .success = samples, let records, cacheBefore != (try? FileFacts.read(target.cachePath)) {
-            effort.records = records
-            ownThresholds = [:]
-        }
-        if case .failure(let error) = samples, error.code.endsPass {
-            return BMCPass(sensors: .failure(error), sel: nil, effort: effort)
-        }
-        var table = currentTable()
-        for (record, thresholds) in ownThresholds {
-            if let answer = thresholds.answer, let sensor = cache?.sensor(record: record, with: answer) {
-                table.replace(sensor)
-            }
-        }
-        let disputed = ((try? samples?.get()) ?? []).compactMap { table.disputed($0) }
-        let sel = selResult(
-            deadline: deadline, restarts: restartsSEL, limit: scope.entryLimit, disputed, effort: &effort
+        let table: SDRTable = tableWithOwnThresholds()
+        var sel = selResult(
+            deadline: deadline, restarts: restartsSEL, limit: scope.entryLimit,
+            batch.samples.compactMap(table.disputed),
+            effort: &effort
         ) { record in
             SELEntry(record, table: table, words: cache?.words(for: record) ?? SELWords(record))
         }
-        for sensor in disputed {
-            guard let answer = ownThresholds[sensor.recordID]?.answer else { continue }
-            if let sensor = cache?.sensor(record: sensor.recordID, with: answer) { table.replace(sensor) }
+        if case .failure(let error) = sel {
+            // The BMC itself failed, so neither the controllers behind it nor single sensors are to blame.
+            if error.code.endsPass { collector.backoff = backoff }
+            // Two sessions, and the second says who it is: what changes hands between them spoils that pass.
+            if !isProved || (error.code.endsPass && progress.isUnderWay) {
+                return BMCPass(sensors: .failure(error), sel: nil, effort: effort)
+            }
         }
-        // Two sessions, and the second says who it is: what changes hands between them spoils that pass.
-        if !isProved, case .failure(let error) = sel {
-            return BMCPass(sensors: .failure(error), sel: nil, effort: effort)
+        if let failure { return BMCPass(sensors: .failure(failure), sel: sel, effort: effort) }
+        let isSteady: Bool? = checkReference(after: &sel, within: limits, &effort)
+        if batch.isSweep {
+            effort.isResumed = progress.isUnderWay
+            effort.isUnfinished = !progress.advance(to: batch, isOutdated: isSteady == false, at: MonotonicClock.now())
         }
+        let isWhole: Bool = batch.isSweep && !effort.isUnfinished
+        let samples: [SensorSample] = isWhole ? batch.samples : batch.prioritySamples
+        guard isWhole || !samples.isEmpty else { return BMCPass(sel: sel, effort: effort) }
         return BMCPass(
-            sensors: samples?.flatMap { Self.readings($0, table: table, mapping: mapping) }, sel: sel, effort: effort)
+            sensors: Self.readings(samples, table: tableWithOwnThresholds(), mapping: mapping), sel: sel, effort: effort
+        )
     }
 
-    /// Empty without a valid cache. Decoded once for each file: libfreeipmi builds an object for every field that it is asked.
-    private func currentTable() -> SDRTable {
-        let file = try? FileFacts.read(target.cachePath)
-        if let decoded, decoded.file == file { return decoded.table }
-        decoded = nil
-        guard let file, let table = SDRCacheFile(path: target.cachePath)?.table() else { return SDRTable([]) }
-        decoded = (file, table)
+    private func tableWithOwnThresholds() -> SDRTable {
+        var table: SDRTable = collector.currentTable()
+        guard !ownThresholds.isEmpty, let cache = SDRCacheFile(path: target.cachePath) else { return table }
+        for (record, thresholds) in ownThresholds {
+            if let answer = thresholds.answer, let sensor = cache.sensor(record: record, with: answer) {
+                table.replace(sensor)
+            }
+        }
         return table
     }
 
@@ -165,111 +181,63 @@ actor BMCReader {
     }
 
     /// The library cannot be stopped while it fetches the SDR, so the price of the sensors is found out before they are asked for.
-    private func afford(_ scope: BMCScope, _ effort: inout BMCEffort) -> Result<Void, BMCError> {
+    private func afford(_ batch: SensorBatch, _ effort: inout BMCEffort) -> Result<Void, BMCError> {
         let cache = SDRCacheFile(path: target.cachePath)
-        let table = currentTable()
-        let sensors = (scope.records ?? table.readable).reduce(0) {
-            $0 + Int(table.sensor(record: UInt16(truncatingIfNeeded: $1))?.shareCount ?? 1)
-        }
+        let sensors = batch.pending.reduce(0) { $0 + Int($1.shareCount) }
         var price = cost.selLook + cost.sensors(sensors)
         let worst = max(price, cost.fetching((cache?.recordCount()).map { $0 * 2 } ?? BMCCost.mostRecords))
-        guard scope.allowance < worst else { return .success(()) }
+        guard allowance < worst else { return .success(()) }
         price += cost.inquiry
-        if price <= scope.allowance {
+        if price <= allowance {
             effort.other += cost.inquiry
             do throws(BMCError) {
                 let session = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
                 let missing = try session.missingRecords(cache: target.cachePath)
                 if missing > 0 { price = cost.inquiry + cost.fetching(missing) }
             } catch {
-                return .failure(diagnose(error))
+                return .failure(error)
             }
         }
-        guard price > scope.allowance else { return .success(()) }
+        guard price > allowance else { return .success(()) }
         effort.wanted = price
-        return .failure(tooDear(price))
-    }
-
-    private func tooDear(_ price: Int) -> BMCError {
-        mapping.error(.budget, detail: "a pass over its sensors takes \(price) now")
-    }
-
-    /// Requests that the pass may still make beyond a plain look at the log.
-    private func spare(after effort: BMCEffort) -> Int {
-        allowance - cost.selLook - (effort.sensors > 0 ? cost.sensors(effort.sensors) : 0)
-            - cost.beyond(effort, entries: 0)
+        return .failure(mapping.overBudget(price))
     }
 
     // MARK: - Sensors
 
-    private func sweep(
-        deadline: MonotonicInstant, records: [Int]?, effort: inout BMCEffort
-    ) -> Result<[SensorSample], BMCError> {
-        let sweep = SensorSweep(
-            target: target, workaroundFlags: workaroundFlags, mapping: mapping, deadline: deadline, end: end,
-            records: records)
-        let kept = KeptCache(target.cachePath)
-        let outcome = withoutSilencers(sweep.outcome(), sweep, &effort)
-        effort.sensors += outcome.asked
-        guard case .failure(let error) = outcome.samples else { return outcome.samples }
-        if kept.restore(), !end.isSet, !error.code.precludesFetch {
-            effort.isFetchBroken = !kept.wasValid || isCacheOutdated(&effort)
+    private func collect(
+        _ batch: inout SensorBatch, within limits: SensorCollector.Limits, _ effort: inout BMCEffort
+    ) -> BMCError? {
+        defer { if effort.records > 0 { ownThresholds = [:] } }
+        batch.use(collector.currentTable())
+        do throws(BMCError) {
+            try afford(batch, &effort).get()
+            try collector.collect(&batch, within: limits, &effort)
+            return nil
+        } catch {
+            return end.isSet ? error : diagnoseCache(diagnose(error))
         }
-        return .failure(end.isSet ? error : diagnoseCache(diagnose(error)))
     }
 
-    /// False if the BMC does not answer: it is then read again as soon as it is back.
-    private func isCacheOutdated(_ effort: inout BMCEffort) -> Bool {
-        effort.other += cost.inquiry
-        let session: BMCSession? = try? BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
-        return ((try? session?.missingRecords(cache: target.cachePath)) ?? 0) > 0
+    /// After new SEL entries on a slow BMC, reads the reference sensors and records the result in the SEL's status.
+    ///
+    /// - Returns: whether they are steady; nil if they were not read.
+    private func checkReference(
+        after result: inout Result<BMCPass.SEL, BMCError>, within limits: SensorCollector.Limits,
+        _ effort: inout BMCEffort
+    ) -> Bool? {
+        let reference: ReferenceSensors = progress.reference
+        guard case .success(var sel) = result, sel.status.change != .first, !sel.entries.isEmpty,
+            !reference.records.isEmpty, end.now() < limits.latestPause,
+            cost.total(effort) + cost.sensors(reference.records.count + 1) <= allowance
+        else { return nil }
+        var batch: SensorBatch = SensorBatch(priority: reference.records, isSweep: false)
+        // Sensors that cannot be read are not steady.
+        try? collector.collect(&batch, within: limits, &effort)
+        sel.status.sensorsSteady = reference.areSteady(in: batch.samples)
+        result = .success(sel)
+        return sel.status.sensorsSteady
     }
-
-    /// Goes on after a sensor that answers with an error, and leaves it out: one that is busy or broken must not hide the others.
-    private func withoutSilencers(
-        _ first: SensorSweep.Outcome, _ sweep: SensorSweep, _ effort: inout BMCEffort
-    ) -> SensorSweep.Outcome {
-        var (outcome, sweep, samples) = (first, sweep, first.early)
-        var isAnswering = !first.early.isEmpty
-        for turn in 0..<Self.sparedSensors {
-            // Without its cache the library got the error before it came to the sensors. Where none was read yet it may be
-            // the first of them: tried once, because a BMC that refuses everybody says the same.
-            guard case .failure(let error) = outcome.samples, [.bmcError, .busy].contains(error.code),
-                isAnswering || turn == 0, !outcome.early.isEmpty || error.code == .bmcError, !end.isSet,
-                end.now() < sweep.deadline,
-                let table = SDRCacheFile(path: target.cachePath)?.table()
-            else { return outcome }
-            let records = sweep.records ?? table.readable
-            let last = outcome.early.last { records.contains($0.recordID) }?.recordID
-            let count = outcome.early.count { $0.recordID == last }
-            let share = last.flatMap { table.sensor(record: UInt16(truncatingIfNeeded: $0))?.shareCount } ?? 1
-            guard let rest = SensorSweep.rest(of: records, after: last, isWhole: count >= Int(share)),
-                isAnswering || !rest.isEmpty
-            else { return outcome }
-            let lack = cost.sensors(outcome.asked) + cost.sensors(rest.count + 1) - spare(after: effort)
-            guard lack <= 0 else {
-                effort.wanted = allowance + lack
-                outcome.samples = .failure(tooDear(allowance + lack))
-                return outcome
-            }
-            effort.sensors += outcome.asked
-            let silent = records[records.count - rest.count - 1]
-            if silent != last, let sensor = table.sensor(record: UInt16(truncatingIfNeeded: silent)) {
-                samples.append(SensorSample(unreadable: sensor))
-            }
-            guard !rest.isEmpty else { return SensorSweep.Outcome(samples: .success(samples)) }
-            sweep.records = rest
-            effort.other += cost.sensors(1)
-            outcome = sweep.outcome()
-            samples += outcome.early
-            isAnswering = isAnswering || !outcome.early.isEmpty
-            if case .success(let found) = outcome.samples { outcome.samples = .success(samples + found) }
-        }
-        return outcome
-    }
-
-    /// More of them are no trouble of sensors.
-    private static let sparedSensors = 8
 
     /// Both libraries say "internal IPMI error" to a BMC without a free session and to an unknown cipher suite.
     private func diagnose(_ error: BMCError) -> BMCError {
@@ -343,7 +311,7 @@ actor BMCReader {
         isProved = target.guid == nil
         do throws(BMCError) {
             let session = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
-            session.allowance = BMCCost.log + max(0, spare(after: effort))
+            session.allowance = BMCCost.log + max(0, allowance - cost.total(effort))
             defer { effort.log = session.requests }
             try proveIdentity(session)
             askThresholds(of: disputed, session)
@@ -359,7 +327,7 @@ actor BMCReader {
                     news: news?.records.map(decode) ?? [], newsChange: news?.status.change, status: look.status,
                     entries: look.records.map(decode), shortfall: look.shortfall))
         } catch {
-            return .failure(error)
+            return .failure(effort.log == 0 ? diagnose(error) : error)
         }
     }
 }

@@ -2,6 +2,11 @@ internal import HealthModel
 internal import LinuxAccess
 
 extension BMCTarget {
+    /// For these names libipmimonitoring looks for a local BMC and sends nothing over the network.
+    private static let inBandHosts: Set<String> = [
+        "localhost", "ip6-localhost", "ipv6-localhost", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1",
+    ]
+
     /// The file in which libipmimonitoring keeps this BMC's SDR.
     var cachePath: String {
         let host =
@@ -24,6 +29,12 @@ extension BMCTarget {
             throw BMCError(
                 .configuration,
                 "\"\(Printable.clean(session.host))\" is no name or address of a BMC: check bmc.address.")
+        }
+        guard !Self.inBandHosts.contains(session.host.lowercased()) else {
+            throw BMCError(
+                .configuration,
+                "bmc.address is \(session.host), which FreeIPMI treats as in-band access and not as a network address:"
+                    + " set bmc.driver to \"openipmi\" and remove bmc.address, or give the BMC's own address.")
         }
         guard (0...17).contains(session.cipherSuite) else {
             throw BMCError(

@@ -7,6 +7,7 @@ struct SDRSensor: Hashable {
     var recordID: UInt16
     /// Slave address or software id of its owner; 20h is the BMC itself.
     var ownerID: UInt8
+    var lun: UInt8
     /// First of `shareCount` consecutive sensor numbers.
     var sensorNumber: UInt8
     var shareCount: UInt8
@@ -23,6 +24,7 @@ struct SDRSensor: Hashable {
         guard (0x01...0x03).contains(record.record_type) else { return nil }
         recordID = record.record_id
         ownerID = record.owner_id
+        lun = record.owner_lun
         sensorNumber = record.sensor_number
         shareCount = max(1, record.share_count)
         isReadable = record.record_type != 0x03
@@ -39,6 +41,8 @@ struct SDRSensor: Hashable {
         guard fwbr_sdr_decode(bytes, UInt32(bytes.count), &record) == 0 else { return nil }
         self.init(record)
     }
+
+    var owner: SensorOwner { SensorOwner(id: ownerID, lun: lun) }
 
     func includes(number: UInt8) -> Bool {
         number >= sensorNumber && Int(number) < Int(sensorNumber) + Int(shareCount)
@@ -57,9 +61,9 @@ struct SDRSensor: Hashable {
 }
 
 /// All sensors of the SDR cache.
-struct SDRTable {
+struct SDRTable: Equatable {
     private var byRecord: [UInt16: SDRSensor] = [:]
-    private var byOwner: [UInt16: UInt16] = [:]
+    private var byOwner: [SensorOwner: [UInt8: UInt16]] = [:]
     /// Ids of the records that can be read, in the order of the SDR.
     let readable: [Int]
 
@@ -68,7 +72,7 @@ struct SDRTable {
         for sensor in sensors {
             byRecord[sensor.recordID] = sensor
             for offset in 0..<Int(sensor.shareCount) where Int(sensor.sensorNumber) + offset <= 0xFF {
-                byOwner[Self.key(sensor.ownerID, sensor.sensorNumber + UInt8(offset))] = sensor.recordID
+                byOwner[sensor.owner, default: [:]][sensor.sensorNumber + UInt8(offset)] = sensor.recordID
             }
         }
     }
@@ -80,18 +84,16 @@ struct SDRTable {
     mutating func replace(_ sensor: SDRSensor) { byRecord[sensor.recordID] = sensor }
 
     /// The sensor that a SEL entry names by generator and number.
-    func sensor(owner: UInt8, number: UInt8) -> SDRSensor? {
-        byOwner[Self.key(owner, number)].flatMap { byRecord[$0] }
+    func sensor(owner: UInt8, lun: UInt8 = 0, number: UInt8) -> SDRSensor? {
+        byOwner[SensorOwner(id: owner, lun: lun)]?[number].flatMap { byRecord[$0] }
     }
 
     /// The BMC's own sensor whose thresholds say something else than the BMC does.
     func disputed(_ sample: SensorSample) -> SDRSensor? {
         guard let record = UInt16(exactly: sample.recordID), let sensor = sensor(record: record),
-            sensor.ownerID == 0x20,
+            sensor.owner == .bmc,
             let thresholds = sensor.thresholds, sample.contradicts(thresholds)
         else { return nil }
         return sensor
     }
-
-    private static func key(_ owner: UInt8, _ number: UInt8) -> UInt16 { UInt16(owner) << 8 | UInt16(number) }
 }

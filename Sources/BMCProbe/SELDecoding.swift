@@ -55,8 +55,8 @@ extension SELEntry {
         self.init(
             recordID: Int(record.id), recordType: Int(type), timestamp: timestamp,
             component: .sensor(
-                type: sensorType, number: number, owner: bytes[7],
-                name: table.sensor(owner: bytes[7], number: number)?.name),
+                type: sensorType, number: number, owner: SensorOwner(id: bytes[7], lun: bytes[8]),
+                name: table.sensor(owner: bytes[7], lun: bytes[8], number: number)?.name),
             sensorTypeCode: Int(sensorType), sensorType: SensorVocabulary.sensorType(sensorType),
             sensorNumber: Int(number), direction: bytes[12] & 0x80 == 0 ? .assertion : .deassertion,
             eventTypeCode: Int(bytes[12] & 0x7F), eventOffset: Int(bytes[13] & 0x0F), event: event,
@@ -65,14 +65,13 @@ extension SELEntry {
 }
 
 extension Component {
-    /// The component of a sensor: "CPU Temp#1". A sensor of another controller than the BMC has its owner in the id,
+    /// The component of a sensor: "CPU Temp#1". A sensor of another controller or LUN has its owner in the id,
     /// because numbers are unique within their owner only (IPMI 2.0 section 43.1 byte 6).
-    static func sensor(type: UInt8, number: UInt8, owner: UInt8, name: String?) -> Component {
+    static func sensor(type: UInt8, number: UInt8, owner: SensorOwner, name: String?) -> Component {
         let known = name.flatMap { $0.isEmpty ? nil : $0 }
         let words = SensorVocabulary.sensorType(type)
-        let suffix = owner == 0x20 ? "" : "@\(SensorVocabulary.hexadecimal(owner))"
         return Component(
-            kind: SensorVocabulary.componentKind(type), id: "\(known ?? words)#\(number)\(suffix)",
+            kind: SensorVocabulary.componentKind(type), id: "\(known ?? words)#\(number)\(owner.suffix)",
             name: known ?? "\(words) sensor \(number)")
     }
 }

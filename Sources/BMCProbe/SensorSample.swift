@@ -29,6 +29,9 @@ struct SensorSample: Hashable {
 }
 
 extension SensorSample {
+    /// False where the library got no reading.
+    var hasReading: Bool { SensorState(monitoring: state) != .unknown || value != nil || !words.isEmpty }
+
     /// One that answered with an error: there is nothing to tell of it but its name.
     init(unreadable sensor: SDRSensor) {
         self.init(
@@ -46,7 +49,7 @@ extension SensorReading {
         else { return nil }
         let ownName = Printable.clean(sample.name)
         let name = ownName.isEmpty ? sensor.name : ownName
-        let component = Component.sensor(type: sensor.sensorType, number: number, owner: sensor.ownerID, name: name)
+        let component = Component.sensor(type: sensor.sensorType, number: number, owner: sensor.owner, name: name)
         let bits = sample.bitmask > 0 ? sample.bitmask & 0xFFFF : 0
         self.init(
             component: component, recordID: sample.recordID, sensorNumber: sample.sensorNumber, name: component.name,

@@ -2,75 +2,84 @@ internal import CIPMIMonitoring
 internal import HealthModel
 internal import LinuxAccess
 
-/// Reads all sensors with one call of libipmimonitoring, which opens a session, keeps the SDR cache and closes the session.
+/// Reads sensors with one call of libipmimonitoring, which opens a session, keeps the SDR cache and closes the session.
 struct SensorSweep {
-    let target: BMCTarget
+    var target: BMCTarget
     let workaroundFlags: UInt32
     let mapping: BMCErrorMapping
     let deadline: MonotonicInstant
     let end: PassEnd
     /// SDR record ids; nil: every sensor.
     var records: [Int]?
+    /// The sensors belong to other controllers or LUNs.
+    var isBridged: Bool = false
+    /// Called after each sensor with all samples so far; true ends the call without an error.
+    var isEnough: ([SensorSample]) -> Bool = { _ in false }
+
+    /// In band, the kernel gives up on a silent controller after five seconds, and the library goes on to its next sensor.
+    private static let stall: Duration = .seconds(4)
 
     /// The file that the library keeps the SDR in: one cache for it and for us.
     static func cacheName(host: String) -> String { "sdr.\(host)" }
 
-    /// How a sweep ended.
+    /// How a call ended.
     struct Outcome {
-        var samples: Result<[SensorSample], BMCError>
-        /// Sensors that were asked for, also by a sweep that was cut.
-        var asked = 0
-        /// What was read before it failed.
-        var early: [SensorSample] = []
-    }
-
-    /// One sensor that answers with an error ends the library's call: the records after it, or nil if none can be told.
-    /// - Parameters:
-    ///   - last: the record of the last sensor that was read; nil for none.
-    ///   - isWhole: it has no further sensors.
-    static func rest(of records: [Int], after last: Int?, isWhole: Bool) -> [Int]? {
-        guard let last else { return records.isEmpty ? nil : Array(records.dropFirst()) }
-        return records.firstIndex(of: last).map { Array(records.dropFirst($0 + (isWhole ? 2 : 1))) }
+        /// What was read, also before an error.
+        var samples: [SensorSample] = []
+        /// The library stops at the first sensor that answers with an error.
+        var error: BMCError?
+        /// The call was ended early on purpose.
+        var wasCut: Bool = false
     }
 
     /// What the library's callback sees after each sensor.
     private struct Progress {
-        let deadline: MonotonicInstant
-        let end: PassEnd
-        var sensors = 0
-        var wasCut = false
-        var samples: [SensorSample] = []
+        let sweep: SensorSweep
+        var outcome: Outcome = Outcome()
+        var lastAnswer: MonotonicInstant = MonotonicClock.now()
+
+        /// - Returns: whether to go on.
+        mutating func add(_ sample: SensorSample) -> Bool {
+            let now: MonotonicInstant = MonotonicClock.now()
+            if sweep.isBridged, !sweep.target.isLAN, !sample.hasReading, lastAnswer.age(at: now) >= SensorSweep.stall {
+                outcome.error = sweep.mapping.error(.timeout)
+                return false
+            }
+            lastAnswer = now
+            outcome.samples.append(sample)
+            outcome.wasCut = sweep.end.now() >= sweep.deadline || sweep.isEnough(outcome.samples)
+            return !outcome.wasCut
+        }
     }
 
     /// The session is closed in any case.
     func outcome() -> Outcome {
         guard let context = ipmi_monitoring_ctx_create() else {
-            return Outcome(samples: .failure(mapping.error(.bmcError, detail: "no memory")))
+            return Outcome(error: mapping.error(.bmcError, detail: "no memory"))
         }
         defer { ipmi_monitoring_ctx_destroy(context) }
         guard ipmi_monitoring_ctx_sdr_cache_directory(context, target.cacheDirectory) == 0,
             ipmi_monitoring_ctx_sdr_cache_filenames(context, Self.cacheName(host: "%H")) == 0
-        else { return Outcome(samples: .failure(mapping.error(.configuration, detail: "cache directory"))) }
-        let start = MonotonicClock.now()
+        else { return Outcome(error: mapping.error(.configuration, detail: "cache directory")) }
         let (count, number, progress) = read(context)
-        guard count >= 0 else {
-            let isLate = progress.wasCut || start.age(at: MonotonicClock.now()) >= target.sessionTimeout
-            return Outcome(
-                samples: .failure(mapping.monitoring(number, isLate: isLate)), asked: progress.sensors,
-                early: progress.samples)
+        var outcome: Outcome = progress.outcome
+        if count < 0, !outcome.wasCut, outcome.error == nil {
+            let isLate: Bool = progress.lastAnswer.age(at: MonotonicClock.now()) >= target.sessionTimeout
+            outcome.error = mapping.monitoring(number, isLate: isLate)
         }
-        let samples: [SensorSample] = (0..<count).map { index in
-            if index > 0 { ipmi_monitoring_sensor_iterator_next(context) }
-            return SensorSample(current: context)
-        }
-        return Outcome(samples: .success(samples), asked: progress.sensors)
+        return outcome
     }
 
     private func read(_ context: ipmi_monitoring_ctx_t) -> (count: Int32, number: Int32, progress: Progress) {
         // Shared: one compact record may stand for several sensors. Nothing is left out that cannot be interpreted.
-        let flags =
+        var flags =
             IPMI_MONITORING_SENSOR_READING_FLAGS_SHARED_SENSORS.rawValue | WorkaroundFlags.readingMask(of: target)
-        var progress = Progress(deadline: deadline, end: end)
+        if isBridged {
+            flags |= IPMI_MONITORING_SENSOR_READING_FLAGS_BRIDGE_SENSORS.rawValue
+            // That workaround would read the sensor with the same number on LUN 0.
+            flags &= ~IPMI_MONITORING_SENSOR_READING_FLAGS_ASSUME_BMC_OWNER.rawValue
+        }
+        var progress = Progress(sweep: self)
         var wanted = (records ?? []).map { UInt32(clamping: $0) }
         let count = withConfiguration { host, configuration in
             wanted.withUnsafeMutableBufferPointer { wanted in
@@ -80,11 +89,10 @@ struct SensorSweep {
                         context, host, configuration, flags, wanted.isEmpty ? nil : wanted.baseAddress,
                         UInt32(clamping: wanted.count),
                         { context, progress in
-                            guard let progress = progress?.assumingMemoryBound(to: Progress.self) else { return -1 }
-                            progress.pointee.sensors += 1
-                            if let context { progress.pointee.samples.append(SensorSample(current: context)) }
-                            progress.pointee.wasCut = progress.pointee.end.now() >= progress.pointee.deadline
-                            return progress.pointee.wasCut ? -1 : 0
+                            guard let context, let progress = progress?.assumingMemoryBound(to: Progress.self) else {
+                                return -1
+                            }
+                            return progress.pointee.add(SensorSample(current: context)) ? 0 : -1
                         }, progress)
                 }
             }

@@ -64,6 +64,7 @@ static int decode(ipmi_sdr_ctx_t ctx, const void *bytes, unsigned int length, fw
         return 0;
     uint8_t owner_type = 0, owner = 0, instance_type = 0;
     if (ipmi_sdr_parse_sensor_owner_id(ctx, bytes, length, &owner_type, &owner) < 0 ||
+        ipmi_sdr_parse_sensor_owner_lun(ctx, bytes, length, &record->owner_lun, NULL) < 0 ||
         ipmi_sdr_parse_sensor_number(ctx, bytes, length, &record->sensor_number) < 0 ||
         ipmi_sdr_parse_sensor_type(ctx, bytes, length, &record->sensor_type) < 0 ||
         ipmi_sdr_parse_event_reading_type_code(ctx, bytes, length, &record->event_type_code) < 0 ||

@@ -75,6 +75,8 @@ package struct SELStatus: Codable, Hashable, Sendable {
     package var lastErase: Int64
     /// Only with `first`: ids of records that stood in the log and could not be read. They are old, should they come later.
     package var unreadable: [Int]?
+    /// True if a slow BMC's reference sensors were read again after these new entries, and had not changed.
+    package var sensorsSteady: Bool?
 
     package init(
         change: Change, entries: Int, freeBytes: Int, overflow: Bool, lastAddition: Int64, lastErase: Int64

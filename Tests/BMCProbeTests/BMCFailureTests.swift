@@ -188,7 +188,7 @@ extension RealBMC {
         @Test("options that cannot work are a configuration error before anything is sent")
         func badOptions() async throws {
             func session(_ change: (inout LANSession) -> Void) -> BMCTarget {
-                var session = LANSession(host: "127.0.0.1", username: "a", password: nil, cipherSuite: 3)
+                var session = LANSession(host: "127.0.0.2", username: "a", password: nil, cipherSuite: 3)
                 change(&session)
                 return BMCTarget(transport: .lan(session), cacheDirectory: "/nowhere")
             }

@@ -3,19 +3,6 @@ internal import Testing
 
 @testable internal import BMCProbe
 
-/// libipmimonitoring ends its call at the first sensor that answers with an error.
-@Suite struct SensorSweepRestTests {
-    @Test(arguments: [(nil, [2, 5, 9]), (1, [5, 9]), (5, []), (9, []), (7, nil)] as [(Int?, [Int]?)])
-    func whatComesAfterTheOneThatFailed(last: Int?, rest: [Int]?) {
-        #expect(SensorSweep.rest(of: [1, 2, 5, 9], after: last, isWhole: true) == rest)
-    }
-
-    /// Of a record that stands for several sensors the second may have failed.
-    @Test func theRecordAfterAnUnfinishedOneIsRead() {
-        #expect(SensorSweep.rest(of: [1, 2, 5, 9], after: 2, isWhole: false) == [5, 9])
-    }
-}
-
 @Suite("Sensor samples")
 struct SensorSampleTests {
     private let table: SDRTable

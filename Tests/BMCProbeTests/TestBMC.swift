@@ -20,7 +20,7 @@ final class TestBMC {
         }
     }
 
-    private init(_ simulator: BMCSimulator) {
+    init(_ simulator: BMCSimulator) {
         self.simulator = simulator
         // Removed with the simulator's directory.
         cache = simulator.directory + "/sdr-cache"

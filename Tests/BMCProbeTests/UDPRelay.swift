@@ -14,6 +14,10 @@ final class UDPRelay: Sendable {
         case garbled(after: Int)
         /// Answers get this completion code, in a session of cipher suite 1, until one to another request comes.
         case refusingOnce(UInt8)
+        /// With cipher suite 1: the BMC acknowledges bridged requests, and no controller answers them.
+        case silentControllers
+        /// With cipher suite 1: these sensors of the BMC answer with an unspecified error.
+        case failingSensors(Set<UInt8>)
     }
 
     private struct State {
@@ -21,6 +25,8 @@ final class UDPRelay: Sendable {
         var requests = 0
         var refusedSequence: UInt8?
         var stopped = false
+        /// Of the last request without encryption: its command and first data byte.
+        var request: (command: UInt8, data: UInt8) = (0, 0)
         var seed: UInt64 = 0x9E37_79B9_7F4A_7C15
         var waiter: CheckedContinuation<Void, Never>?
 
@@ -120,6 +126,7 @@ final class UDPRelay: Sendable {
             }
         }
         guard count > 0, passes(isRequest: true) else { return }
+        state.withLock { $0.request = block[4...5] == [6, 0] ? (block[21], block[22]) : (0, 0) }
         let known = clients.first { $0.address.sin_port == sender.sin_port }
         if known == nil {
             let outgoing = socket(AF_INET, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
@@ -134,6 +141,13 @@ final class UDPRelay: Sendable {
     private func answer(_ client: Client, _ block: inout [UInt8]) {
         let count = recv(client.descriptor, &block, 2048, 0)
         guard count > 0, passes(isRequest: false) else { return }
+        switch state.withLock({ ($0.behaviour, $0.request) }) {
+        case (.silentControllers, (0x34, _)) where count > 24: return
+        case (.failingSensors(let numbers), (0x2D, let number)) where numbers.contains(number):
+            block[22] = 0xFF
+            block[count - 1] &-= 0xFF
+        default: break
+        }
         if isGarbled { for index in max(0, count - 20)..<count { block[index] = ~block[index] } }
         state.withLock { state in
             // IPMI 2.0 sections 13.6 and 13.8: 16 bytes of headers, then rqSeq at 4, the code at 6, and a checksum at the end.
@@ -155,7 +169,7 @@ final class UDPRelay: Sendable {
         state.withLock { state in
             if isRequest { state.requests += 1 }
             switch state.behaviour {
-            case .forward, .garbled, .refusingOnce: return true
+            case .forward, .garbled, .refusingOnce, .silentControllers, .failingSensors: return true
             case .silent:
                 if state.isSilent { state.waiter.take()?.resume() }
                 return !state.isSilent

@@ -129,6 +129,7 @@ typedef struct {
     /// 01h full sensor, 02h compact sensor, 03h event-only, others are no sensors.
     uint8_t record_type;
     uint8_t owner_id;
+    uint8_t owner_lun;
     uint8_t sensor_number;
     /// Compact and event-only records can stand for several sensors with consecutive numbers; else 1.
     uint8_t share_count;
