@@ -12,6 +12,10 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
     package var duration: String?
     /// The plan is made and nothing is done.
     package var dryRun: Bool?
+    /// For a drain: resources that can run nowhere else may stop.
+    package var allowStop: Bool?
+    /// For a drain: gate questions to pass over.
+    package var skipChecks: [String]?
 
     package init(node: String, reason: String? = nil, duration: String? = nil, dryRun: Bool? = nil) {
         self.node = node
@@ -21,7 +25,7 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
     }
 
     private enum CodingKeys: String, CodingKey, CaseIterable {
-        case node, reason, duration, dryRun
+        case node, reason, duration, dryRun, allowStop, skipChecks
     }
 
     private struct AnyKey: CodingKey {
@@ -45,6 +49,8 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
         reason = container.contains(.reason) ? try container.decode(String.self, forKey: .reason) : nil
         duration = container.contains(.duration) ? try container.decode(String.self, forKey: .duration) : nil
         dryRun = container.contains(.dryRun) ? try container.decode(Bool.self, forKey: .dryRun) : nil
+        allowStop = try container.decodeIfPresent(Bool.self, forKey: .allowStop)
+        skipChecks = try container.decodeIfPresent([String].self, forKey: .skipChecks)
     }
 }
 
@@ -131,12 +137,15 @@ package struct MoveDocument: Codable, Equatable, Sendable {
     package var role: String
     package var from: String
     package var to: String
+    /// In a plan: "live migration", "restart", "promotion", "stays" or "stops".
+    package var method: String?
 
-    package init(resource: String, role: String, from: String, to: String) {
+    package init(resource: String, role: String, from: String, to: String, method: String? = nil) {
         self.resource = resource
         self.role = role
         self.from = from
         self.to = to
+        self.method = method
     }
 }
 

@@ -6,7 +6,7 @@ package enum ProgressText {
         case .plan:
             var lines = ["Plan: \(line.message)"]
             lines += ExplainText.gate(line.gate ?? [])
-            lines += (line.moves ?? []).map { "  moves    \($0.resource) (\($0.role)): \($0.from) -> \($0.to)" }
+            lines += (line.moves ?? []).map(Self.line)
             lines += (line.stops ?? []).map { "  stops    \($0) (a clone instance or fence device of this node)" }
             return lines
         case .outcome, .progress: return ["\(time) \(line.message)"]
@@ -14,5 +14,13 @@ package enum ProgressText {
         case .done:
             return ["\(time) \(line.result == .ok ? "" : "\(line.result?.rawValue ?? "unknown"): ")\(line.message)"]
         }
+    }
+
+    private static func line(_ move: MoveDocument) -> String {
+        let resource = "\(move.resource) (\(move.role))"
+        if let method = move.method, ["stays", "stops"].contains(method) {
+            return "  \(method)    \(resource) on \(move.from)"
+        }
+        return "  moves    \(resource): \(move.from) -> \(move.to)" + (move.method.map { ", \($0)" } ?? "")
     }
 }

@@ -76,8 +76,8 @@ struct APIRoutes: Sendable {
         else {
             return APIRoutes.refusal(
                 .badRequest,
-                "The body must be a JSON object with node, nothing besides but reason, duration and dryRun, and at most "
-                    + "\(APIRoutes.bodyLimit) bytes")
+                "The body must be a JSON object with node, nothing besides but reason, duration, dryRun, allowStop and "
+                    + "skipChecks, and at most \(APIRoutes.bodyLimit) bytes")
         }
         if let defect = wanted.defect { return APIRoutes.refusal(.badRequest, defect) }
         let owner = UserDatabase.name(ofUser: peer.uid) ?? "uid-\(peer.uid)"

@@ -19,7 +19,8 @@ extension DecisionLoop {
         var wasThere = false
         let begun = await carryOutPlan(order, emit) { input, preview in
             if case .view(let view) = input.cluster { wasThere = view.node(named: request.node)?.online == true }
-            return engine.planDrain(of: request.node, mark: mark, input, preview: preview)
+            let options = DrainOptions(allowsStops: request.allowStop == true, skippedChecks: request.skipChecks ?? [])
+            return engine.planDrain(of: request.node, mark: mark, input, preview: preview, options: options)
         } simulating: { node in
             node.standby ? nil : .standby(node: node.name)
         }
@@ -270,7 +271,7 @@ extension DecisionLoop {
     private func watch(
         _ order: Order, stays: String, _ emit: @escaping ProgressSink, _ look: (ClusterView) -> Sight
     ) async {
-        let deadline = time.now().advanced(by: settings.decision.vacateDeadline)
+        var wait = OrderWait(from: time.now(), timeout: settings.decision.vacateDeadline)
         var said: String?
         var saidAt = time.now()
         while true {
@@ -282,7 +283,8 @@ extension DecisionLoop {
                 await done(order, .failed, why, emit)
                 return
             case .waiting(let remaining, let missing, let why):
-                let words = troubles["cluster"] ?? why ?? words(remaining, missing)
+                let words =
+                    troubles["cluster"] ?? why ?? OrderWait.words(remaining: remaining, missing: missing, lastView)
                 if said != words || saidAt.age(at: time.now()) >= DecisionLoop.progressPeriod {
                     await emit(
                         ProgressLine(
@@ -290,7 +292,7 @@ extension DecisionLoop {
                             remaining: remaining))
                     (said, saidAt) = (words, time.now())
                 }
-                guard time.now() < deadline else {
+                guard !wait.isOver(at: time.now(), lastView) else {
                     await done(
                         order, troubles["cluster"] == nil ? .failed : .unknown,
                         "Not finished within \(settings.decision.vacateDeadline.wholeMilliseconds / 1000) s "
@@ -310,16 +312,6 @@ extension DecisionLoop {
     private func lastSight(_ look: (ClusterView) -> Sight) -> Sight {
         guard case .view(let view) = cluster else { return .waiting() }
         return look(view)
-    }
-
-    private func words(_ remaining: [String], _ missing: [DrainMove]) -> String {
-        // What has not left cannot have arrived: it is named once.
-        let away = missing.filter { !remaining.contains($0.resource) }.map { "\($0.resource) (\($0.role))" }
-        let words = [
-            remaining.isEmpty ? nil : "still there: \(remaining.joined(separator: ", "))",
-            away.isEmpty ? nil : "not running on another node: \(away.joined(separator: ", "))",
-        ].compactMap { $0 }
-        return words.isEmpty ? "the cluster is still busy" : words.joined(separator: "; ")
     }
 
     private func readOnce(_ order: Order, _ emit: @escaping ProgressSink) async {
@@ -370,6 +362,6 @@ extension DecisionLoop {
 
 extension MoveDocument {
     fileprivate init(_ move: DrainMove) {
-        self.init(resource: move.resource, role: move.role, from: move.from, to: move.to)
+        self.init(resource: move.resource, role: move.role, from: move.from, to: move.to, method: move.method?.rawValue)
     }
 }

@@ -192,6 +192,13 @@ package actor DecisionLoop {
     var alarms: [String] {
         // Who cannot reach the cluster cannot tell the peer anything either: one sentence for one cause.
         var standing = troubles.filter { $0.key != "statement" || troubles["cluster"] == nil }
+        if assessment.findings.contains(where: {
+            $0.rule == "bmc.log-overflow" && $0.confidence == .confirmed && $0.severity > .advisory
+        }) {
+            standing["sel"] =
+                "The BMC's event log (SEL) is full, so new hardware errors are not recorded; run forewarn bmc clear-sel on this "
+                + "node to archive and clear it"
+        }
         if let damagedState, troubles["observe-only"] != nil {
             standing["state-read"] = nil
             // What lies unread is not written either.

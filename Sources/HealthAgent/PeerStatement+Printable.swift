@@ -15,6 +15,8 @@ extension PeerStatement {
         word.powerOff?.nonce = Printable.clean(powerOff?.nonce ?? "", limit: 64)
         word.powerOff?.reason = Printable.clean(powerOff?.reason ?? "", limit: 256)
         word.environment = environment?.prefix(16).map { Printable.clean($0, limit: 64) }
+        word.critical = critical?.prefix(16).map { Printable.clean($0, limit: 64) }
+        word.unaffected = unaffected?.prefix(16).map { Printable.clean($0, limit: 64) }
         word.cannotFence = cannotFence?.prefix(16).map { Printable.clean($0, limit: 255) }
         return word
     }
@@ -32,6 +34,8 @@ extension PeerStatement {
         var word = self
         if let reason = powerOff?.reason {
             word.powerOff?.reason = StatementReason.plain(reason, limit: PeerStatement.longestReason)
+            // A node that asks for its power-off is no target anyway.
+            (word.critical, word.unaffected) = (nil, nil)
             // There is room for two of the three.
             word.why = nextValue == nil ? why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) } : nil
         }

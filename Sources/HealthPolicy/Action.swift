@@ -18,6 +18,8 @@ package struct Action: Codable, Equatable, Sendable {
         case withdrawPowerOffRequest
         /// Have the fencer switch the peer off, at its own request.
         case fencePeer(node: String, nonce: String, reason: String)
+        /// Clear the failed live migration that blocks a guest on this node.
+        case retryMigration(resource: String)
     }
 
     package let kind: Kind

@@ -78,8 +78,12 @@ package enum GateQuestion: String, Codable, Sendable, CaseIterable {
     /// What calls for the move was bad at its newest reading: nothing begins for what is getting better. Said only where it
     /// is not so.
     case causeStands = "cause-stands"
-    /// `crm_simulate` says that everything that runs here runs on a peer afterwards.
+    /// `crm_simulate` says that everything that can move runs on a peer afterwards, and that nothing stops.
     case everythingMoves = "everything-moves"
+    /// The target's libvirt can take every guest that moves.
+    case targetReady = "target-ready"
+    /// A failed live migration would leave the guest running.
+    case migrationSafe = "migration-safe"
     /// For a power-off: the peer carries no workload any more.
     case targetVacated = "target-vacated"
     /// For a power-off: this node is itself green.

@@ -42,6 +42,10 @@ extension DecisionEngine {
                 if decision.wanted == .evacuate { decision.wanted = .standby }
             } else if case .preview = decision.step {
                 return
+            } else if decision.gate.closed.map(\.question) == [.everythingMoves], case .ready(let preview) = preview {
+                // Not everything can leave: the value moves the rest.
+                let partial = PlacementCheck(preview, keeper).answers(tolerating: .stays)
+                decision.gate = decision.gate.filter { $0.question != .everythingMoves } + partial
             }
         }
         guard decision.gate.isOpen else {
@@ -67,6 +71,8 @@ extension DecisionEngine {
         var answers = keeper.answers(to: workload.isEmpty ? ofEmpty : step.gate) { question in
             switch question {
             case .peerBetter where choice.consolidatesOn != nil: keeper.maySurvive()
+            // The environment costs few points, so the scores say nothing about it.
+            case .peerBetter where choice.isForEnvironment: keeper.peerWell()
             case .peerBetter: keeper.peerBetter(than: input.assessment, ahead: ahead)
             case .notEnvironment: keeper.notEnvironment(choice.causes, own: input.assessment)
             default: nil
@@ -85,7 +91,7 @@ extension DecisionEngine {
         switch preview {
         case .needed: break
         case .failed(let message): answers.append(GateAnswer(.everythingMoves, .unknown, message))
-        case .ready(let preview): answers.append(keeper.everythingMoves(preview))
+        case .ready(let preview): answers += PlacementCheck(preview, keeper).answers()
         }
         return answers
     }
@@ -204,6 +210,15 @@ extension DecisionEngine {
 
     // MARK: - After the publication
 
+    /// A peer that announces now would publish at almost the same moment: our intent stands for as long as that.
+    private mutating func endAnnouncement(_ input: DecisionInput, _ decision: inout Decision) {
+        if let due = announced?.publishedAt?.advanced(by: configuration.intentSettle), input.now < due {
+            decision.recheckAt = due
+        } else {
+            announced = nil
+        }
+    }
+
     private mutating func settleEvacuated(
         _ input: DecisionInput, _ view: ClusterView, _ local: NodeView, _ choice: LadderChoice,
         _ decision: inout Decision
@@ -211,12 +226,7 @@ extension DecisionEngine {
         let remaining = Self.workload(on: view.localNode, in: view).map(\.id)
         let dangerous = choice.dangerous
         if remaining.isEmpty {
-            // A peer that announces now would publish at almost the same moment: our intent stands for as long as that.
-            if let due = announced?.publishedAt?.advanced(by: configuration.intentSettle), input.now < due {
-                decision.recheckAt = due
-            } else {
-                announced = nil
-            }
+            endAnnouncement(input, &decision)
             // Where it took a standby although the value stood: nothing comes back any more when that ends.
             if state.held == .standby, view.transition == .idle { state.held = .evacuate }
             decision.held = state.held
@@ -224,14 +234,26 @@ extension DecisionEngine {
         } else {
             let names = remaining.joined(separator: ", ")
             decision.reason = "Evacuated; still here: \(names)"
+            let pins = PinnedWorkload(on: view.localNode, in: view)
+            let pinned = remaining.compactMap { name in pins.reason(for: name).map { "\(name), because \($0)" } }
+            if !pinned.isEmpty, choice.rung.isEvacuation {
+                decision.alarms.append(
+                    "\(view.localNode) is only partly evacuated and keeps running \(pinned.joined(separator: "; ")). "
+                        + (dangerous.isEmpty ? "" : "It can corrupt data and is not powered off meanwhile. ")
+                        + "To stop what is pinned: forewarn drain \(view.localNode) --allow-stop")
+            }
             if !Self.isServed(without: view.localNode, in: view) {
                 announced = nil
                 decision.alarms.append(
                     "\(view.localNode) should be empty and runs \(names), because no other node can serve; bring one back"
                 )
+            } else if pinned.count == remaining.count {
+                decision.reason = "Partly evacuated; pinned here: \(names)"
+                endAnnouncement(input, &decision)
             } else if movesWhatCameBack(input, view, local, choice, &decision) {
                 return
-            } else if choice.rung.isEvacuation, isLate(.evacuate, after: evacuationAge(input)) {
+            } else if choice.rung.isEvacuation, isLate(.evacuate, after: evacuationAge(input) - view.migrationAllowance)
+            {
                 // A node that is well again and waits out its dwell has nothing that must leave.
                 announced = nil
                 decision.alarms.append(overdueAlarm(names, behind: decision.gate, input, view))

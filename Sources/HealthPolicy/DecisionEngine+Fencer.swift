@@ -8,8 +8,10 @@ extension DecisionEngine {
         for cause: Finding, _ input: DecisionInput, _ view: ClusterView, _ local: NodeView
     ) -> DecisionState.OwnPowerOff {
         if let standing = state.powerOff { return standing }
-        // The standby that emptied the node, where it had to be one, is that before the power-off too.
-        let aside = local.standby && local.standbyMark?.owner == Self.markOwner ? local.standbyMark?.id : nil
+        // The standby that emptied the node, where it had to be one, is that before the power-off too. The mark of an earlier
+        // boot may have been spent on a power-off.
+        let mark = local.standby && local.standbyMark?.owner == Self.markOwner ? local.standbyMark?.id : nil
+        let aside = state.moves.contains { $0.nonce == mark && $0.boot == input.boot } ? mark : nil
         // One power-off a cause, also where the request for it was made and taken back in between.
         let earlier = [state.withdrawn, state.putOff].compactMap { $0 }
             .first { $0.requested && $0.keeping(unanswered(input.assessment.findings)) != nil }?.nonce
@@ -76,7 +78,9 @@ extension DecisionEngine {
 
     /// Why no other node would, and whether that may pass by itself in a moment; nil if one would.
     private func objection(_ input: DecisionInput, _ view: ClusterView) -> (why: String, passes: Bool)? {
-        guard view.stonithAction == "off" else { return ("stonith-action is not off", false) }
+        guard view.stonithAction == "off" else {
+            return ("\(FencingOption.action.name(renamed: view.renamedFencingOptions)) is not off", false)
+        }
         let keeper = gateKeeper(input, view, source: view.localNode)
         let shut = [
             keeper.quorate(without: view.localNode), keeper.notInMaintenance(),

@@ -27,13 +27,22 @@ extension DecisionEngine {
                     score: doubts ? nil : input.assessment.score?.points,
                     evacuated: state.held.isEvacuation, silence: nil, ageMilliseconds: 0,
                     environment: input.assessment.sharedCauses, cannotFence: unreached,
-                    corrupts: input.assessment.corruptsData)
+                    corrupts: input.assessment.corruptsData, critical: input.assessment.criticalCauses)
                 : target(node.name, at: input.now)
         }
         var keeper = GateKeeper(
             view: view, now: input.now, boot: input.boot, configuration: configuration, source: source,
             targets: targets, state: state, replicas: input.assessment.replicas)
         keeper.replicationLinks = input.assessment.replicationLinks
+        if source == view.localNode {
+            // A suspicion counts: the peer may be one reading ahead.
+            keeper.environment = SharedCause.allCases.filter { !input.assessment.findings(of: $0).isEmpty }
+            keeper.isUrgent = input.assessment.findings.contains {
+                $0.confidence == .confirmed && ($0.consequence != .none || $0.isSharedStop)
+            }
+        } else {
+            keeper.environment = target(source, at: input.now).environment
+        }
         guard anyPeerSays({ $0.hold == true }) else { return keeper }
         keeper.heldPeers = view.peers.map(\.name).filter {
             peerKnowledge(of: $0, at: input.now).statement?.hold == true
@@ -59,7 +68,8 @@ extension DecisionEngine {
                 node: node, health: statement.health, score: statement.score,
                 evacuated: statement.rung.isEvacuation, silence: nil, ageMilliseconds: age.wholeMilliseconds,
                 environment: (statement.environment ?? []).compactMap(SharedCause.init(rawValue:)),
-                cannotFence: statement.cannotFence ?? [], corrupts: statement.corrupts == true)
+                cannotFence: statement.cannotFence ?? [], corrupts: statement.corrupts == true,
+                critical: (statement.critical ?? []).compactMap(SharedCause.init(rawValue:)))
         }
     }
 }

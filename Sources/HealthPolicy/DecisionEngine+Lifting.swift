@@ -50,6 +50,11 @@ extension DecisionEngine {
                     decision.alarms.append(
                         "\(view.localNode) stays in standby, and serves only when nobody else does: \(binding.id) would bring "
                             + "\(moved) back; \(way)")
+                } else {
+                    decision.alarms.append(
+                        "\(view.localNode) stays in standby, and serves only when nobody else does: its scores would bring "
+                            + "\(moved) back (crm_simulate -Ls); to end it all the same: crm_standby -N \(view.localNode) -D"
+                    )
                 }
             } else if let restarts = preview.restarts, !isNeeded {
                 decision.reason =

@@ -21,6 +21,7 @@ extension DecisionEngine {
         let own = powerOffRequest(for: cause, input, view, local)
         guard findsFencer(for: own, input, view, local, &decision) else { return }
         state.powerOff = own
+        let mark = StandbyMark(owner: Self.markOwner, reason: cause.rule, since: input.wall, until: nil, id: own.nonce)
         guard local.standby else {
             switch preview(.standby(node: view.localNode), input) {
             case .needed(let request):
@@ -34,13 +35,17 @@ extension DecisionEngine {
                     decision.reason = "No standby before the power-off: it would stop or move \(hurt.resource)"
                     isStuck(own, decision.reason, input, view, &decision)
                 } else {
-                    let mark = StandbyMark(
-                        owner: Self.markOwner, reason: cause.rule, since: input.wall, until: nil, id: own.nonce)
                     decision.reason = "Standby before the power-off, so that clone instances stop cleanly"
                     act(.standby(node: view.localNode, mark: mark), because: decision.reason, input, &decision)
                     isStuck(own, decision.reason, input, view, &decision)
                 }
             }
+            return
+        }
+        if let earlier = local.standbyMark, earlier.owner == Self.markOwner, earlier.id != own.nonce {
+            decision.reason = "The standby of an earlier cause gets the mark of this power-off"
+            act(.standby(node: view.localNode, mark: mark), because: decision.reason, input, &decision)
+            isStuck(own, decision.reason, input, view, &decision)
             return
         }
         guard local.standbyMark?.id == own.nonce else {

@@ -21,6 +21,13 @@ extension DecisionEngine {
             !Self.isServed(without: view.localNode, in: view)
                 || isReplicated && gateKeeper(input, view, source: view.localNode).replicaInSync().verdict != .yes
         else { return false }
+        // After a partial evacuation, what is left does not move anyway. A promoted role is no such case: DRBD bans it from a
+        // lost peer and removes the ban by itself.
+        let pins = PinnedWorkload(on: view.localNode, in: view)
+        let isAllPinned = Self.workload(on: view.localNode, in: view).allSatisfy {
+            $0.role != "Promoted" && pins.reason(for: $0.id) != nil
+        }
+        if isAllPinned { return false }
         let why =
             isReplicated
             ? "what runs on \(view.localNode) may have the only good copy of its data: a node that takes over is to be in sync"

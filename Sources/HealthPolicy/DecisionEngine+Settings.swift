@@ -5,14 +5,16 @@ extension DecisionEngine {
     static func settingsAlarms(_ view: ClusterView) -> [String] {
         var alarms: [String] = []
         if !view.stonithEnabled {
+            let option = FencingOption.enabled.name(renamed: view.renamedFencingOptions)
             alarms.append(
-                "stonith-enabled is false, so nothing is moved and no node switched off; run "
-                    + "`crm_attribute -n stonith-enabled -v true`")
+                "\(option) is false, so nothing is moved and no node switched off; run "
+                    + "`crm_attribute -n \(option) -v true`")
         }
         if view.stonithAction != "off" {
+            let option = FencingOption.action.name(renamed: view.renamedFencingOptions)
             alarms.append(
-                "stonith-action is \(view.stonithAction ?? "not set (reboot)"), so no node is switched off at its own request; "
-                    + "run `crm_attribute -n stonith-action -v off`")
+                "\(option) is \(view.stonithAction ?? "not set (reboot)"), so no node is switched off at its own request; "
+                    + "run `crm_attribute -n \(option) -v off`")
         }
         if view.healthStrategy != "progressive" {
             alarms.append(
@@ -29,6 +31,21 @@ extension DecisionEngine {
             alarms.append(
                 "symmetric-cluster is false, so no health value is written and nothing is moved; run "
                     + "`crm_attribute -n symmetric-cluster -v true`")
+        }
+        for bundle in view.unguardedBundles ?? [] {
+            let rule =
+                "<rsc_location id=\"\(bundle)-on-hosts\" rsc=\"\(bundle)\"><rule id=\"\(bundle)-on-hosts-rule\" "
+                + "score=\"-INFINITY\"><expression id=\"\(bundle)-on-hosts-kind\" attribute=\"#kind\" operation=\"eq\" "
+                + "value=\"container\"/></rule></rsc_location>"
+            alarms.append(
+                "With node-health-base set, bundle \(bundle) can crash Pacemaker's scheduler at the next standby or failover; "
+                    + "run `cibadmin --create --scope constraints --xml-text '\(rule)'`")
+        }
+        for guest in view.guests ?? [] {
+            guard let remedy = guest.unsafeMigrationRemedy else { continue }
+            alarms.append(
+                "A failed live migration would stop \(guest.resource), so its node is evacuated only when it is about to stop "
+                    + "or can corrupt data; run `\(remedy)`")
         }
         return alarms + idleWorkload(view) + boundWorkload(view)
     }

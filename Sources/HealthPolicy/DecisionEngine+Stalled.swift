@@ -43,12 +43,12 @@ extension DecisionEngine {
         guard !names.isEmpty else { return [] }
         let advice = "crm_mon -rfj shows what hangs or has failed"
         if let drainedSince {
-            guard isLate(.standby, after: drainedSince.age(at: input.now)) else { return [] }
+            guard isLate(.standby, after: drainedSince.age(at: input.now) - view.migrationAllowance) else { return [] }
             return ["\(view.localNode) was drained and still runs \(names); \(advice)"]
         }
         guard case .integer(...RungValue.evacuate) = local.transientHealth,
             Self.isServed(without: view.localNode, in: view),
-            isLate(.evacuate, after: evacuationAge(input))
+            isLate(.evacuate, after: evacuationAge(input) - view.migrationAllowance)
         else { return [] }
         var alarms: [String] = []
         // Of a failing node the ladder says it (`overdueAlarm`). On one that is well again nothing must leave, but nothing may hang either.

@@ -45,7 +45,7 @@ extension DecisionEngine {
             names.isEmpty
             ? "In standby; what ran here has yet to find its place" : "In standby; still here: \(names)"
         let age = state.evacuatedAt?.age(at: input.now, boot: input.boot) ?? .zero
-        if isLate(.standby, after: age) {
+        if isLate(.standby, after: age - view.migrationAllowance) {
             // An intent that stands for ever would have both agents look at the cluster every second.
             announced = nil
             decision.alarms.append(
@@ -55,8 +55,8 @@ extension DecisionEngine {
         return true
     }
 
-    /// The gate is shut because a health value would leave something here: if that is bound here and nothing else, and would
-    /// run elsewhere with this node in standby, the last answer is that.
+    /// The gate is shut because a health value would leave something here: if everything would run elsewhere with this
+    /// node in standby, the last answers are those for the standby.
     /// - Returns: the gate for the standby, or nil if it is no way out; a preview that is needed is the step.
     mutating func gateForStandby(
         _ keeper: GateKeeper, _ left: PreviewAnswer, _ input: DecisionInput, _ decision: inout Decision
@@ -74,10 +74,12 @@ extension DecisionEngine {
             decision.reason = "Where everything would go from a standby has to be simulated first"
             return nil
         case .ready(let preview):
-            var answer = keeper.everythingMoves(preview)
-            guard answer.verdict == .yes else { return nil }
-            answer.evidence += " with \(keeper.source) in standby; \(why)"
-            return decision.gate.filter { $0.question != .everythingMoves } + [answer]
+            var answers = PlacementCheck(preview, keeper).answers()
+            guard answers[0].verdict == .yes else { return nil }
+            // A guest that cannot leave does not hold back what the health value moves.
+            guard answers.isOpen || WorkloadPlan(left, source: keeper.source).moving.isEmpty else { return nil }
+            answers[0].evidence += " with \(keeper.source) in standby; \(why)"
+            return decision.gate.filter { $0.question != .everythingMoves } + answers
         }
     }
 
@@ -158,14 +160,11 @@ extension GateKeeper {
 
     /// What keeps a resource on the source whatever the health of nodes is.
     func binding(of resource: String) -> ConstraintView? {
-        view.constraints.first { constraint in
-            guard constraint.resources.contains(resource) || constraint.resources == ["*"] else { return false }
-            return constraint.kind == .stickiness || constraint.kind == .prefer && constraint.node == source
-        }
+        view.constraints.first { $0.binds(resource, to: source) }
     }
 
-    /// What binds something of what `preview` leaves on the source, in the words of the first constraint; nil if all is left for
-    /// another reason. What hangs on the bound one, as its group, stays for its sake: that it goes along is for the next preview.
+    /// What binds something of what `preview` leaves on the source, in the words of the first constraint; nil if a standby would
+    /// not help. What hangs on the bound one, as its group, stays for its sake: that it goes along is for the next preview.
     func whatBinds(_ preview: PlacementPreview) -> String? {
         for placement in preview.after where placement.isWorkload && placement.node == source {
             guard let constraint = binding(of: placement.resource) else { continue }
@@ -173,6 +172,10 @@ extension GateKeeper {
                 ? "\(constraint.id) has stickiness INFINITY, so that no health value moves it"
                 : "\(constraint.id) binds \(placement.resource) to \(source), so that no health value moves it"
         }
-        return nil
+        // Colocation scores add up to INFINITY, and the health of a host does not reach a role inside a bundle.
+        let staying = WorkloadPlan(preview, source: source).staying.map(\.resource)
+        let pins = PinnedWorkload(on: source, in: view)
+        guard let first = staying.first, staying.allSatisfy({ pins.reason(for: $0) == nil }) else { return nil }
+        return "no health value outweighs the scores of \(first)"
     }
 }

@@ -40,6 +40,11 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     /// When this node was last seen evacuated with no other one that could serve; nil if never.
     var aloneAt: MonotonicInstant?
 
+    /// nil unless this node alone has a critical inlet temperature or UPS.
+    private var oneSided: OneSidedEnvironment?
+    /// nil in a cluster without guests.
+    var migrations: MigrationRecovery?
+
     struct Failure: Codable, Equatable, Sendable {
         var since: MonotonicInstant
         var last: MonotonicInstant
@@ -59,6 +64,8 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
     package init(configuration: DecisionConfiguration, state: DecisionState) {
         self.configuration = configuration
         self.state = state
+        // A dangerous finding may have followed the clear without being saved, so a restart needs a new clear.
+        self.state.mayLiftMark = nil
     }
 
     /// What `earlier` knows, under another configuration.
@@ -140,6 +147,9 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             moved: lastOwnMove(input), environment: shared.isEmpty ? nil : shared.map(\.rawValue),
             consolidates: !shared.isEmpty && configuration.environmentPlan == .consolidate ? true : nil)
         if input.assessment.corruptsData { statement.corrupts = true }
+        let (critical, unaffected) = (input.assessment.criticalCauses, input.assessment.unaffectedCauses)
+        if !critical.isEmpty { statement.critical = critical.map(\.rawValue) }
+        if !unaffected.isEmpty { statement.unaffected = unaffected }
         if saysThatItEnds(input) { statement.ends = true }
         if saysThatMainsAreUnsure(input) { statement.mainsUnsure = true }
         // What a peer's replica has yet to catch up is cut off by its standby, and counts no more then.
@@ -170,7 +180,9 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         var decision = Decision(
             decidedAt: input.now, wanted: state.held, held: state.held, causes: [], reason: "", gate: [], step: .wait,
             alarms: [], recheckAt: nil)
-        var choice = LadderChoice.wanted(by: input.assessment)
+        let alone = oneSided?.choice(input.assessment, after: configuration.peerTimeToLive)
+        if alone != nil { (wellSince, state.mayRecover) = (nil, nil) }
+        var choice = alone ?? LadderChoice.wanted(by: input.assessment)
         if case .view(let view) = input.cluster {
             choice = byThePlan(choice, input, view)
             // What ends the node's stay in standby is not its own being well.
@@ -194,6 +206,9 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         }
         decision.alarms = environmentAlarms(input, view) + Self.settingsAlarms(view) + silenceAlarms(input, view)
         decision.alarms += stopAlarm(input, view)
+        if let oneSided, alone != nil { decision.alarms.append(oneSided.alarm(on: view.localNode)) }
+        let blocked = migrations?.evaluate(gateKeeper(input, view, source: view.localNode))
+        decision.alarms += blocked?.alarms ?? []
         decision.alarms += fencePathAlarm(input, view) + stalledAlarms(choice, input, view, local)
         if serve(input, view, &decision) { return decision }
         let owed = (reason: decision.reason, gate: decision.gate)
@@ -204,6 +219,10 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             (decision.reason, decision.gate) = owed
         }
         inquire(input, view, &decision)
+        if case .wait = decision.step, let guest = blocked?.retry {
+            decision.reason = "The failed live migration of \(guest) is retried"
+            act(.retryMigration(resource: guest), because: decision.reason, input, &decision)
+        }
         return decision
     }
 
@@ -240,8 +259,7 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         let isFailing = LadderChoice.wanted(by: input.assessment)?.rung.isEvacuation
         // A person's clear is no answer to what stood all the same, or came after it.
         if isFailing == true { state.mayRecover = nil }
-        // The permission is for the mark that the person saw. Kept any longer, it would lift a later one after a restart
-        // that has lost the latch.
+        // The permission is for the mark that the person saw. Kept any longer, it would lift a later one.
         if input.assessment.corruptsData { state.mayLiftMark = nil }
         if case .view(let view) = input.cluster, view.local?.carriesMark == false { state.mayLiftMark = nil }
         if isFailing == false, input.assessment.complete {
@@ -270,6 +288,14 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
             countMove(of: statement, boot: input.boot)
         }
         trackEnvironment(input)
+        if case .view(let view) = input.cluster {
+            let targets = input.assessment.hasEnvironmentFinding ? asked(beside: view.localNode, input, view) : []
+            oneSided = OneSidedEnvironment(
+                input.assessment, peers: targets.map { peerKnowledge(of: $0.name, at: input.now).fresh },
+                continuing: oneSided, at: input.now)
+            migrations = view.guests == nil ? nil : migrations ?? MigrationRecovery()
+            migrations?.observe(view, at: input.now)
+        }
         trackSilence(input)
         trackDeadlines(input)
         state.trim()

@@ -5,7 +5,7 @@ package import HealthModel
 package struct DrainPlan: Codable, Equatable, Sendable {
     package var node: String
     package var gate: [GateAnswer]
-    /// What leaves the node, and where it goes.
+    /// What happens to each workload that is affected.
     package var moves: [DrainMove]
     /// Clone instances and fence devices that stop with the standby.
     package var stops: [Placement]
@@ -23,6 +23,8 @@ package struct DrainMove: Codable, Equatable, Sendable {
     package var role: String
     package var from: String
     package var to: String
+    /// nil where no simulation says how it moves.
+    package var method: MoveMethod?
 }
 
 /// How far a drain is.
@@ -45,9 +47,14 @@ extension DecisionEngine {
     /// The plan for putting `node` in standby at a person's wish.
     /// - Parameter preview: of `.standby(node:)`, nil if it could not be made.
     package func planDrain(
-        of node: String, mark: StandbyMark, _ input: DecisionInput, preview: PreviewKnowledge?
+        of node: String, mark: StandbyMark, _ input: DecisionInput, preview: PreviewKnowledge?,
+        options: DrainOptions = DrainOptions()
     ) -> DrainPlan {
         var plan = DrainPlan(node: node, gate: [], moves: [], stops: [], action: nil, verdict: "", allowed: false)
+        if let defect = options.defect {
+            plan.verdict = defect
+            return plan
+        }
         guard case .view(let view) = input.cluster else {
             plan.verdict = input.cluster.silence
             plan.gate = [GateAnswer(.clusterReachable, .unknown, "the cluster was not read")]
@@ -93,25 +100,38 @@ extension DecisionEngine {
         case nil: plan.gate.append(GateAnswer(.everythingMoves, .unknown, "not simulated"))
         case .failed(_, _, let message): plan.gate.append(GateAnswer(.everythingMoves, .unknown, message))
         case .preview(let preview):
-            plan.gate.append(keeper.everythingMoves(preview))
-            plan.moves = preview.leaving.filter { $0.isWorkload && $0.node == node }.compactMap { leaving in
-                let to = preview.after.first { $0.resource == leaving.resource && $0.isWorkload }?.node
-                return DrainMove(resource: leaving.resource, role: leaving.role, from: node, to: to ?? "nowhere")
+            let check = PlacementCheck(preview, keeper)
+            plan.gate += check.answers(tolerating: options.allowsStops ? .stops : .nothing)
+            plan.moves = check.plan.own + check.plan.others
+            plan.moves += check.plan.restartedInPlace.filter { $0.from != node }.map {
+                DrainMove(resource: $0.resource, role: $0.role, from: $0.from, to: $0.to, method: .restart)
             }
             plan.stops = preview.leaving.filter { !$0.isWorkload && $0.node == node }
         }
+        let skipped = plan.gate.filter { options.skips($0, keeper) }
+        plan.gate = plan.gate.map {
+            skipped.contains($0) ? GateAnswer($0.question, .yes, "SKIPPED by the operator: \($0.evidence)") : $0
+        }
+        let stopping = plan.moves.filter { $0.method == .stops }.map(\.resource).joined(separator: ", ")
         guard plan.gate.isOpen else {
             plan.verdict = "Refused: \(plan.gate.closedInWords)"
             if plan.gate.closed.map(\.question) == [.fencePathProved] {
                 plan.verdict +=
-                    ". To empty it all the same, for a repair of its BMC say: crm_standby -N \(node) -v on; if something "
+                    ". To empty it all the same, for a repair of its BMC say, add --skip-check fence-path-proved; if something "
                     + "does not stop there, nobody can switch the node off"
+            } else if plan.gate.closed.map(\.question) == [.everythingMoves], !stopping.isEmpty, !options.allowsStops {
+                plan.verdict += ". To stop \(stopping) until the undrain, add --allow-stop"
             }
             return plan
         }
         plan.allowed = true
-        plan.verdict = "\(plan.moves.count) resource(s) move away from \(node), then it is in standby until undrained"
-        plan.action = Action(.standby(node: node, mark: mark), reason: "drain by \(mark.displayName): \(mark.reason)")
+        let accepted =
+            (stopping.isEmpty ? "" : "; stops: \(stopping)")
+            + (skipped.isEmpty ? "" : "; skipped \(skipped.closedInWords)")
+        let count = plan.moves.count { $0.from == node && $0.method != .stops }
+        plan.verdict = "\(count) resource(s) move away from \(node), then it is in standby until undrained\(accepted)"
+        plan.action = Action(
+            .standby(node: node, mark: mark), reason: "drain by \(mark.displayName): \(mark.reason)\(accepted)")
         return plan
     }
 
@@ -174,11 +194,7 @@ extension DecisionEngine {
                 + "To lift it all the same: crm_standby -N \(node) -D"
             return plan
         case .preview(let preview):
-            plan.moves = preview.leaving.filter { $0.isWorkload && $0.node != node }.compactMap { leaving in
-                guard let from = leaving.node else { return nil }
-                let to = preview.after.first { $0.resource == leaving.resource && $0.isWorkload }?.node
-                return DrainMove(resource: leaving.resource, role: leaving.role, from: from, to: to ?? "nowhere")
-            }
+            plan.moves = WorkloadPlan(preview, source: node).others
             if !plan.moves.isEmpty {
                 let names = plan.moves.map { "\($0.resource) (to \($0.to))" }.joined(separator: ", ")
                 plan.verdict += ", and by the cluster's constraints this moves: \(names)"
@@ -207,13 +223,13 @@ extension DecisionEngine {
         let remaining = workload(on: node, in: view).map(\.id)
         var arrived: [DrainMove] = []
         var missing: [DrainMove] = []
-        for move in moves {
+        for move in moves where move.method != .stops {
             let running = view.resources.first { resource in
                 resource.id == move.resource && resource.role == move.role && !resource.failed
                     && resource.nodes.contains { $0 != node }
             }
             if let place = running?.nodes.first(where: { $0 != node }) {
-                arrived.append(DrainMove(resource: move.resource, role: move.role, from: node, to: place))
+                arrived.append(DrainMove(resource: move.resource, role: move.role, from: move.from, to: place))
             } else {
                 missing.append(move)
             }

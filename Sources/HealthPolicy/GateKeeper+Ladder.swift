@@ -27,7 +27,7 @@ extension GateKeeper {
         case .budget: budgetLeft()
         case .noHold: noHold()
         case .peerBetter, .notEnvironment, .causeStands, .everythingMoves, .targetVacated, .selfGreen,
-            .causeNotAnswered:
+            .causeNotAnswered, .targetReady, .migrationSafe:
             nil
         }
     }

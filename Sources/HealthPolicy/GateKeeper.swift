@@ -19,6 +19,11 @@ package struct GateKeeper: Sendable {
     /// What they say of the links that carry replication.
     package var replicationLinks: [ReplicationLink] = []
 
+    /// What the source sees of what both share.
+    var environment: [SharedCause] = []
+    /// The source is about to stop, or can corrupt data.
+    var isUrgent: Bool = false
+
     package struct Target: Equatable, Sendable {
         package var node: String
         package var health: NodeHealth
@@ -34,10 +39,13 @@ package struct GateKeeper: Sendable {
         package var cannotFence: [String]
         /// It says that it has a finding that can corrupt data.
         package var corrupts: Bool
+        /// The causes in `environment` that are critical there.
+        package var critical: [SharedCause]
 
         package init(
             node: String, health: NodeHealth, score: Int?, evacuated: Bool, silence: String?, ageMilliseconds: Int64?,
-            environment: [SharedCause] = [], cannotFence: [String] = [], corrupts: Bool = false
+            environment: [SharedCause] = [], cannotFence: [String] = [], corrupts: Bool = false,
+            critical: [SharedCause] = []
         ) {
             self.node = node
             self.health = health
@@ -48,6 +56,7 @@ package struct GateKeeper: Sendable {
             self.environment = environment
             self.cannotFence = cannotFence
             self.corrupts = corrupts
+            self.critical = critical
         }
     }
 
@@ -156,6 +165,7 @@ package struct GateKeeper: Sendable {
             if target.health == .red && !ahead {
                 return GateAnswer(.peerBetter, .no, words, ageMilliseconds: target.ageMilliseconds)
             }
+            if let refusal = oneSidedEnvironment(of: target) { return refusal }
             if ahead, let danger = danger(of: target.node),
                 targets.allSatisfy({ $0.health == .red || evacuationStands(on: $0.node) })
             {
@@ -189,12 +199,18 @@ package struct GateKeeper: Sendable {
     }
 
     /// A sentence if the node can corrupt data: by its own word, or by the mark that outlives its agent's memory.
-    private func danger(of node: String) -> String? {
-        var isDangerous = targets.contains { $0.node == node && $0.corrupts }
-        if case .integer(let mark)? = view.node(named: node)?.permanentHealth, mark <= RungValue.permanentDangerous {
-            isDangerous = true
-        }
+    func danger(of node: String) -> String? {
+        let isDangerous =
+            targets.contains { $0.node == node && $0.corrupts } || view.node(named: node)?.carriesMark == true
         return isDangerous ? "\(node) can corrupt data, and is no target until forewarn clear \(node)" : nil
+    }
+
+    /// A node is no target while it has a critical inlet temperature or UPS that the source does not share.
+    private func oneSidedEnvironment(of target: Target) -> GateAnswer? {
+        target.critical.first { !environment.contains($0) }.map {
+            GateAnswer(
+                .peerBetter, .no, "on \(target.node) the \($0.criticalWords)", ageMilliseconds: target.ageMilliseconds)
+        }
     }
 
     func evacuationStands(on node: String) -> Bool {
@@ -225,6 +241,7 @@ package struct GateKeeper: Sendable {
                     ageMilliseconds: age)
             }
             if case .malformed(let text) = standing(on: target.node) { return malformed(text, on: target.node) }
+            if let refusal = oneSidedEnvironment(of: target) { return refusal }
             switch target.health {
             case .green, .yellow: continue
             case .red: return GateAnswer(.peerBetter, .no, "\(target.node) is red", ageMilliseconds: age)
@@ -241,7 +258,8 @@ package struct GateKeeper: Sendable {
 
     package func fencePathProved(to node: String) -> GateAnswer {
         guard view.stonithEnabled else {
-            return GateAnswer(.fencePathProved, .no, "stonith-enabled is false", ageMilliseconds: viewAge)
+            let option = FencingOption.enabled.name(renamed: view.renamedFencingOptions)
+            return GateAnswer(.fencePathProved, .no, "\(option) is false", ageMilliseconds: viewAge)
         }
         let paths = view.fencePaths.filter { $0.target == node }
         // The device's monitor may have run anywhere. Who would have to do it has tried it from where it stands.
@@ -295,53 +313,5 @@ package struct GateKeeper: Sendable {
             return GateAnswer(.noHold, .no, "a person holds \(peer); forewarn unhold on \(peer) lifts it")
         }
         return GateAnswer(.noHold, .yes, "no hold is set")
-    }
-
-    // MARK: - Simulation
-
-    /// Every workload that is active on the source before must be active, in the same role, on another node after, and
-    /// nothing else may stop.
-    package func everythingMoves(_ preview: PlacementPreview) -> GateAnswer {
-        let age = preview.observedAt.age(at: now).wholeMilliseconds
-        let here = preview.before.filter { $0.isWorkload && $0.node == source }
-        var after = preview.after.filter { $0.isWorkload && $0.node != source }
-        for placement in preview.before where placement.isWorkload && placement.node != source {
-            guard let index = after.firstIndex(of: placement) else {
-                return GateAnswer(
-                    .everythingMoves, .no,
-                    "\(placement.resource) would leave \(placement.node ?? "its node") as well", ageMilliseconds: age)
-            }
-            after.remove(at: index)
-        }
-        for placement in here {
-            guard
-                let index = after.firstIndex(where: {
-                    $0.resource == placement.resource && $0.role == placement.role
-                })
-            else {
-                let end = preview.after.first { $0.resource == placement.resource && $0.isWorkload }
-                let words = end.map { "stays on \($0.node ?? "no node")" } ?? "would stop"
-                // One that is bound holds the rest of its group.
-                let held = [placement] + here.filter { preview.after.contains($0) }
-                let why =
-                    held.lazy.compactMap { constraintWords($0.resource) }.first.map { ", because \($0)" }
-                    ?? "; it may be unmanaged, or have failed on the peer (crm_mon -rf; crm_resource --cleanup -r "
-                    + "\(placement.resource))"
-                return GateAnswer(
-                    .everythingMoves, .no, "crm_simulate: \(placement.resource) \(words)\(why)", ageMilliseconds: age)
-            }
-            // Of several peers Pacemaker chooses one. A single one was judged by `peerBetter`.
-            if targets.count > 1, let danger = after[index].node.flatMap(danger(of:)) {
-                return GateAnswer(
-                    .everythingMoves, .no, "crm_simulate: \(placement.resource) would go where it must not: \(danger)",
-                    ageMilliseconds: age)
-            }
-            after.remove(at: index)
-        }
-        let names = here.map(\.resource).joined(separator: ", ")
-        return GateAnswer(
-            .everythingMoves, .yes,
-            here.isEmpty ? "crm_simulate: nothing runs here" : "crm_simulate: \(names) would run on a peer",
-            ageMilliseconds: age)
     }
 }

@@ -13,6 +13,9 @@ package struct LadderChoice: Equatable, Sendable {
     /// Findings that end with a power-off.
     package var dangerous: [Finding] { causes.filter { $0.consequence == .corruptsData } }
 
+    /// An evacuation for the inlet temperature or the UPS alone.
+    var isForEnvironment: Bool { rung == .evacuate && causes.contains { $0.scope == .environment } }
+
     /// nil when the health is unknown: nothing is called for, and nothing may improve.
     package static func wanted(by assessment: Assessment) -> LadderChoice? {
         let confirmed = assessment.findings.filter { $0.confidence == .confirmed }

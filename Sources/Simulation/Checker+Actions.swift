@@ -28,6 +28,7 @@ extension Checker {
             evacuation(.standby(node: agent.name), agent, world)
         case .standby(let target, _): standby(target, agent, world)
         case .liftStandby(let target, let id): lift(target, id, agent, world)
+        case .retryMigration: fail("I2", "\(agent.name) retries a migration in a cluster without guests", world)
         case .requestPowerOff: powerOffRequest(agent, world)
         case .fencePeer(let target, let nonce, let reason):
             fence(target, nonce, isInquiry: reason == PeerStatement.PowerOffRequest.inquiry, agent, world)
@@ -93,11 +94,15 @@ extension Checker {
             "\(name) evacuates, and has seen its replica and that the link of it is down", world)
         if nodes[node].previewedAt == world.changes {
             let after = world.placement(asSeenBy: node, change: change)
+            let here = after.indices.filter { world.resources[$0].active.contains(node) }
+            require(
+                here.isEmpty || here.contains { after[$0] != node }, "I1",
+                "\(name) evacuates, and nothing can leave it", world)
             // What ran on a node that died a moment ago is still there for all that anybody knows.
             for (index, target) in after.enumerated() where !isLostUnnoticed(world.resources[index], node, world) {
                 let active = world.resources[index].active
-                let fits =
-                    target < 0 ? active.isEmpty : active.contains(node) ? target != node : active.contains(target)
+                // What cannot leave may keep running here.
+                let fits = target < 0 ? active.isEmpty : active.contains(node) || active.contains(target)
                 require(
                     fits, "I1", "\(name) evacuates, and \(world.resources[index].name) does not find its place", world)
             }

@@ -119,7 +119,11 @@ extension Simulation {
             return ended(.confirmed)
         case .standby(let target, let mark):
             guard let target = Scenario.index(of: target) else { return ended(.refused) }
-            if sides[node].cib.standby[target] != nil { return ended(.refused, "in standby already") }
+            if let standing = sides[node].cib.standby[target],
+                standing.mark?.owner != StandbyMark.agentOwner || mark.owner != StandbyMark.agentOwner
+            {
+                return ended(.refused, "in standby already")
+            }
             let side = sides[node]
             let others = (0..<nodeCount).contains { other in
                 other != target && side.members.contains(other) && !side.unclean.contains(other)
@@ -140,7 +144,8 @@ extension Simulation {
             checker.standbyLifted(target, standing, agent, self)
             changeCIB(on: node) { $0.standby[target] = nil }
             return ended(.confirmed)
-        case .announce, .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .fencePeer: return ended(.refused)
+        case .announce, .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .fencePeer, .retryMigration:
+            return ended(.refused)
         }
     }
 

@@ -42,19 +42,6 @@ struct Forewarn: AsyncParsableCommand {
         func run() async throws { try await options.end { await $0.status() } }
     }
 
-    struct Drain: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Empties a node and keeps it empty until undrain.")
-        @OptionGroup var options: Options
-        @Argument(help: "The cluster node.") var node: String
-        @Flag(help: "Say what would happen, and do nothing.") var dryRun = false
-        @Option(help: "Why, in a word or two.") var reason: String?
-
-        func run() async throws {
-            let order = OperatorRequest(node: node, reason: reason, dryRun: dryRun)
-            try await options.order("/v1/drain", order)
-        }
-    }
-
     struct Undrain: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Takes a drain back.")
         @OptionGroup var options: Options

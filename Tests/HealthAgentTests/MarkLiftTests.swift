@@ -39,7 +39,7 @@ import Testing
         await clear(stage)
         await stage.pass(.seconds(15))
         #expect(stage.cluster.takeVerbs().count { $0 == "permanent -500" } >= 2)
-        #expect(await stage.store.saved?.decision.mayLiftMark == true, "a restart still knows that it was cleared")
+        #expect(await stage.store.saved?.decision.mayLiftMark == true)
         stage.cluster.change { $0.outcome = .confirmed }
         await stage.pass(.seconds(5))
         #expect(stage.cluster.takeVerbs().contains("permanent -500"))

@@ -17,6 +17,7 @@ import Testing
         statement.fences = true
         statement.corrupts = true
         statement.ends = true
+        (statement.critical, statement.unaffected) = (["heat", "mains"], ["heat", "mains"])
         statement.release = "10.100.100-rc.10"
         statement.cannotFence = ["a", "b", "c"].map { String(repeating: $0, count: 120) } + ["é"]
         statement.why = StatementReason.plain(String(repeating: "\"\\é", count: 200))
@@ -31,6 +32,8 @@ import Testing
         #expect(statement.bounded.cannotFence == statement.cannotFence)
         #expect(try encoder.encode(statement.bounded).count <= 1_024)
         statement.nextValue = -500
+        #expect(try encoder.encode(statement.bounded).count <= 1_024)
+        statement.powerOff = nil
         #expect(try encoder.encode(statement.bounded).count <= 1_024)
     }
 }

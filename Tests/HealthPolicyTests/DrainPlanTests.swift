@@ -56,7 +56,7 @@ import Testing
     /// The node that is to be emptied may be the one whose BMC is broken.
     @Test func aRefusalForTheFencePathAloneSaysWhatCanBeDone() {
         let plan = Self.plan("node-a") { pair, _, _ in pair.fencingProved = false }
-        #expect(!plan.allowed && plan.verdict.contains("crm_standby -N node-a -v on"), "\(plan.verdict)")
+        #expect(!plan.allowed && plan.verdict.contains("--skip-check fence-path-proved"), "\(plan.verdict)")
     }
 
     @Test func thePeerCanBeDrainedFromHereAndOurOwnHealthCounts() {

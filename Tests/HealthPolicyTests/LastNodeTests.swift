@@ -1,7 +1,8 @@
 import HealthModel
-import HealthPolicy
 import HealthTestKit
 import Testing
+
+@testable import HealthPolicy
 
 /// A node that is to be switched off is still a node: found by the simulation (docs/simulation.md), told here alone.
 @Suite struct LastNodeTests {
@@ -148,6 +149,6 @@ import Testing
         let preview = PlacementPreview(
             request: .health(node: "node-a", value: RungValue.evacuateAhead), observedAt: world.now,
             before: on("node-a"), after: on(chosen))
-        #expect((keeper.everythingMoves(preview).verdict == .yes) == (chosen == "node-c"))
+        #expect((PlacementCheck(preview, keeper).answers()[0].verdict == .yes) == (chosen == "node-c"))
     }
 }

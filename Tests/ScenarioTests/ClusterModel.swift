@@ -58,6 +58,8 @@ struct ClusterModel: Sendable {
         var failsOn: Set<String> = []
         /// Promotion scores by node.
         var promotionScores: [String: Int] = [:]
+        var guest: GuestView?
+        var failsToMigrate = false
     }
 
     let names: [String]
@@ -121,7 +123,9 @@ struct ClusterModel: Sendable {
         if maintenance || !quorate { return services.map { Places(at: $0.at, instances: $0.instances) } }
         var placed: [String: String] = [:]
         return services.map { service in
-            guard service.isManaged else { return Places(at: service.at, instances: service.instances) }
+            guard service.isManaged, service.guest?.failedMigration == nil else {
+                return Places(at: service.at, instances: service.instances)
+            }
             // What runs on an unclean node stays there, as far as anybody knows, until the node is fenced.
             if let at = service.at, nodes[at]?.unclean == true || nodes[at]?.maintenance == true {
                 return Places(at: at, instances: service.instances)
@@ -186,6 +190,11 @@ struct ClusterModel: Sendable {
         for (index, place) in placement().enumerated() {
             let service = services[index]
             guard !service.failsToStop else { continue }
+            if service.failsToMigrate, service.at != place.at {
+                happened.append("\(service.id): migration fails")
+                services[index].guest?.failedMigration = "timed out"
+                continue
+            }
             if service.at != place.at {
                 happened.append("\(service.id): \(service.at ?? "stopped") -> \(place.at ?? "stopped")")
                 if service.at != nil { moves += 1 }
@@ -266,6 +275,10 @@ struct ClusterModel: Sendable {
                 return .unconfirmed
             }
             powerOff(node, by: local, at: now)
+        case .retryMigration(let id):
+            for index in services.indices where services[index].id == id {
+                services[index].guest?.failedMigration = nil
+            }
         case .observe, .revision, .readHealth, .preview, .testFencing, .state: break
         }
         advance(to: now)

@@ -3,7 +3,7 @@ import HealthModel
 extension ClusterModel {
     func view(of local: String, observedAt: MonotonicInstant) -> ClusterView {
         let dc = names.first { nodes[$0]?.online == true }
-        return ClusterView(
+        var view = ClusterView(
             observedAt: observedAt, localNode: local, dc: dc, quorate: quorate, maintenanceMode: maintenance,
             transition: dcSays ?? (busyUntil == nil ? .idle : .active), stonithEnabled: stonithEnabled,
             stonithAction: "off", symmetric: true, healthStrategy: "progressive", healthBase: Self.base,
@@ -16,6 +16,13 @@ extension ClusterModel {
                     standbyMark: node.standby?.mark, statement: node.statement, attributes: attributes(of: name))
             }, resources: resources, fencePaths: fencePaths, replicated: replicated, paths: paths,
             constraints: constraints)
+        let guests = services.compactMap { service in
+            var guest = service.guest
+            guest?.readiness[service.at ?? ""] = nil
+            return guest
+        }
+        view.guests = guests.isEmpty ? nil : guests
+        return view
     }
 
     /// Promotion scores as `crm_master` writes them, and what a line of the case says.
@@ -44,10 +51,12 @@ extension ClusterModel {
     }
 
     func preview(_ request: PreviewRequest, observedAt: MonotonicInstant) -> PlacementPreview {
-        PlacementPreview(
+        var preview = PlacementPreview(
             request: request, observedAt: observedAt,
             before: placements(services.map { Places(at: $0.at, instances: $0.instances) }),
             after: placements(placement(request)))
+        preview.migrations = services.compactMap(\.guest?.resource)
+        return preview
     }
 
     private var fencePaths: [FencePath] {

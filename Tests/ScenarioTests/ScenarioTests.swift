@@ -5,7 +5,7 @@ import Testing
 /// replays without a difference.
 ///
 /// `FOREWARN_REFRESH_SCENARIOS=1` writes the transcripts anew; what a timeline expects must hold even then.
-/// `FOREWARN_SCENARIO=name` runs the cases whose name contains it.
+/// `FOREWARN_SCENARIO=a,b` runs the cases whose name contains one of them.
 /// One case after the other: all at once would keep the threads from tests that wait for something.
 @Suite(.serialized) struct ScenarioTests {
     static let folder = String(#filePath.dropLast("ScenarioTests.swift".count)) + "Cases"
@@ -14,7 +14,8 @@ import Testing
     static let names: [String] = {
         let all = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
         let part = ProcessInfo.processInfo.environment["FOREWARN_SCENARIO"]
-        return all.filter { name in part.map { name.contains($0) } ?? true }.sorted()
+        return all.filter { name in part.map { $0.split(separator: ",").contains { name.contains($0) } } ?? true }
+            .sorted()
     }()
 
     static func text(_ path: String) -> String? {

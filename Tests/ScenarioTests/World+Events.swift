@@ -40,11 +40,14 @@ extension World {
     /// A person's command, given on the node that it is for.
     private mutating func order(_ verb: String, _ words: [String], _ fail: Failing) async throws {
         guard let node = words.first, let loop = station(node)?.loop else { throw fail("no such agent") }
-        let isLive = verb == "drain" && words == [node, "now"]
+        let isLive = verb == "drain" && words.starts(with: [node, "now"])
         let duration = verb == "hold" && words.count == 3 && words[1] == "for" ? words[2] : nil
         guard words.count == 1 || isLive || duration != nil else { throw fail("too many words for \(verb)") }
-        let request = OperatorRequest(
+        var options = OperatorRequest(
             node: node, reason: "test", duration: duration, dryRun: verb == "drain" && !isLive)
+        options.allowStop = words.contains("allow-stop")
+        options.skipChecks = Array(words.drop { $0 != "skip" }.dropFirst())
+        let request = options
         let transcript = transcript
         let emit: ProgressSink = { line in
             // An order waits in real time, while the cluster's stands still: the watching ends, and what was done stands.
@@ -94,9 +97,14 @@ extension World {
         while let word = rest.popFirst() {
             switch word {
             case "promotable": service.kind = .promotable
+            case "guest":
+                let ready = Dictionary(uniqueKeysWithValues: scenario.nodes.map { ($0, GuestView.Readiness.ready) })
+                service.guest = GuestView(resource: service.id, migrationTimeout: .seconds(1200), readiness: ready)
             case "clone": service.kind = .clone
             case "on": service.at = rest.popFirst()
-            case "sticky": service.stickiness = rest.popFirst() == "infinity" ? ClusterModel.infinity : 1000
+            case "sticky":
+                let scores = ["infinity": ClusterModel.infinity, "saturated": ClusterModel.infinity - 1]
+                service.stickiness = rest.popFirst().flatMap { scores[$0] } ?? 1000
             case "apart-from": service.apart = rest.popFirst()
             case "agent": agent = rest.popFirst()
             case "device": device = rest.popFirst()
@@ -139,6 +147,10 @@ extension World {
             case "names": model.paths.named.append(arguments(1)[0])
             case "may-use-any-path": model.paths.untold.append(id)
             case "does-not-stop": model.services[index].failsToStop = true
+            case "not-ready": model.services[index].guest?.readiness[arguments(2)[0]] = .notReady(arguments(2)[1])
+            case "ready": model.services[index].guest?.readiness[arguments(1)[0]] = .ready
+            case "migration": model.services[index].failsToMigrate = arguments(1)[0] == "fails"
+            case "unsafe": model.services[index].guest?.unsafeMigrationRemedy = arguments(1)[0]
             case "unmanaged": model.services[index].isManaged = false
             case "managed": model.services[index].isManaged = true
             case "stops-again": model.services[index].failsToStop = false
@@ -229,6 +241,7 @@ extension World {
                 $0.nodes[name]?.statement = nil
             }
         case "attribute garbage": cluster.with { $0.nodes[name]?.transient = .malformed("red") }
+        case "permanent garbage": cluster.with { $0.nodes[name]?.permanent = .malformed("red") }
         case "permanent lost": cluster.with { $0.nodes[name]?.permanent = .absent }
         case "statement garbage": cluster.with { $0.nodes[name]?.statement = "health=green" }
         case "fence-path lost": cluster.with { $0.nodes[name]?.fencingProved = false }

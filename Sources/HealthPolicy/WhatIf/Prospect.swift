@@ -27,7 +27,7 @@ package struct Prospect: Equatable, Sendable {
 
     enum Doing: Hashable, Sendable {
         case announces, withdraws, publishes(Int), records(Int), standby(String), lifts(String), requests, takesBack
-        case fences(String)
+        case fences(String), retries(String)
 
         init(_ kind: Action.Kind) {
             self =
@@ -38,6 +38,7 @@ package struct Prospect: Equatable, Sendable {
                 case .recordPermanentHealth(let value): .records(value)
                 case .standby(let node, _): .standby(node)
                 case .liftStandby(let node, _): .lifts(node)
+                case .retryMigration(let resource): .retries(resource)
                 case .requestPowerOff: .requests
                 case .withdrawPowerOffRequest: .takesBack
                 case .fencePeer(let node, _, _): .fences(node)
@@ -77,6 +78,7 @@ extension Prospect {
             return moves.isEmpty
                 ? "would go into standby\(end)"
                 : "would evacuate \(moves.joined(separator: ", ")) by going into standby (\(colour))\(end)"
+        case .retries(let guest): return "would retry the live migration of \(guest)"
         case .lifts(let node): return "would lift the standby of \(node)"
         case .requests: return "would ask to be switched off"
         case .takesBack: return "would take its request to be switched off back"

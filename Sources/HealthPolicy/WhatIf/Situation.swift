@@ -72,7 +72,10 @@ package struct Situation: Sendable {
             }
             decision = engine.step(input)
         }
-        let moving = action?.countsAsMove == true ? view.map { DecisionEngine.workload(on: $0.localNode, in: $0) } : nil
+        let moving = (action?.countsAsMove == true ? view : nil).map { view in
+            let pins = PinnedWorkload(on: view.localNode, in: view)
+            return DecisionEngine.workload(on: view.localNode, in: view).filter { pins.reason(for: $0.id) == nil }
+        }
         return Prospect(
             health: input.assessment.health, score: input.assessment.score?.points, wanted: decision.wanted,
             held: decision.held, action: action, moves: moving?.map(\.id) ?? [], gate: decision.gate,

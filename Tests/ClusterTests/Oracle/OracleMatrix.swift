@@ -1,7 +1,8 @@
 import Cluster
 import HealthModel
-import HealthPolicy
 import Testing
+
+@testable import HealthPolicy
 
 /// Every cell, asked of the real scheduler.
 struct OracleMatrix {
@@ -75,7 +76,7 @@ struct OracleMatrix {
         answer.sameCIB = given.meaning == tree.meaning
         if case .health(_, RungValue.evacuate) = question.request, let view = views[Self.viewKey(question.before)] {
             let keeper = keeper(of: cell, view)
-            let moves = keeper.everythingMoves(preview)
+            let moves = PlacementCheck(preview, keeper).answers()[0]
             answer.everythingMoves = moves
             answer.gate = [
                 keeper.clusterReachable(), keeper.quorate(), keeper.notInMaintenance(), keeper.noTransition(),

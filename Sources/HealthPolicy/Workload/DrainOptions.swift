@@ -1,0 +1,32 @@
+import HealthModel
+
+/// What an operator accepts for one drain.
+package struct DrainOptions: Equatable, Sendable {
+    /// The checks that may be skipped. The others protect quorum, data, another operator's hold, or the plan itself.
+    package static let skippable: [GateQuestion] = [.fencePathProved, .peerBetter, .targetReady, .migrationSafe]
+
+    /// Resources that can run nowhere else may stop.
+    package var allowsStops: Bool
+    /// Gate questions by name, as the operator typed them.
+    package var skippedChecks: [String]
+
+    package init(allowsStops: Bool = false, skippedChecks: [String] = []) {
+        self.allowsStops = allowsStops
+        self.skippedChecks = skippedChecks
+    }
+
+    /// Why the options are refused; nil if they are valid.
+    var defect: String? {
+        let names: [String] = Self.skippable.map(\.rawValue)
+        guard let name = skippedChecks.first(where: { !names.contains($0) }) else { return nil }
+        let problem: String = GateQuestion(rawValue: name) == nil ? "is not a check" : "cannot be skipped"
+        return "\(name.debugDescription) \(problem); --skip-check takes \(names.joined(separator: ", "))"
+    }
+
+    /// Whether a failed check is passed over. A target that is unknown or can corrupt data is never accepted (I2).
+    func skips(_ answer: GateAnswer, _ keeper: GateKeeper) -> Bool {
+        guard answer.verdict != .yes, skippedChecks.contains(answer.question.rawValue) else { return false }
+        return answer.question != .peerBetter
+            || keeper.targets.allSatisfy { $0.health != .unknown && keeper.danger(of: $0.node) == nil }
+    }
+}

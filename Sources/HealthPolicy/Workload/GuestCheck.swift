@@ -1,0 +1,56 @@
+package import HealthModel
+
+/// The gate questions about the virtual machines in a plan. They are asked only where one moves.
+struct GuestCheck: Sendable {
+    private let moves: [(guest: GuestView, move: DrainMove)]
+
+    init(moves: [DrainMove], in view: ClusterView) {
+        self.moves = (view.guests ?? []).compactMap { guest in
+            moves.first { $0.resource == guest.resource }.map { (guest, $0) }
+        }
+    }
+
+    /// - Parameter isUrgent: the source is about to stop or can corrupt data, which is worse than a restart of the guest.
+    func answers(isUrgent: Bool) -> [GateAnswer] {
+        moves.isEmpty ? [] : [targetReady(), migrationSafe(isUrgent: isUrgent)]
+    }
+
+    func targetReady() -> GateAnswer {
+        var undecided: GateAnswer?
+        for (guest, move) in moves {
+            switch guest.readiness[move.to] {
+            case .notReady(let why):
+                return GateAnswer(.targetReady, .no, "\(move.to) cannot take \(guest.resource): \(why)")
+            case .unknown(let why):
+                undecided = GateAnswer(
+                    .targetReady, .unknown, "whether \(move.to) can take \(guest.resource) is unknown: \(why)")
+            case .ready, nil: continue
+            }
+        }
+        let unchecked: DrainMove? = moves.first { $0.guest.readiness[$0.move.to] == nil }?.move
+        return undecided
+            ?? GateAnswer(
+                .targetReady, .yes,
+                unchecked.map { "not checked: Forewarn on \($0.to) does not report on libvirt" }
+                    ?? "libvirt on the target can take \(moves.map(\.guest.resource).joined(separator: ", "))")
+    }
+
+    private func migrationSafe(isUrgent: Bool) -> GateAnswer {
+        for (guest, move) in moves where move.method == .liveMigration {
+            guard let remedy = guest.unsafeMigrationRemedy else { continue }
+            let risk: String = "a failed live migration would stop \(guest.resource)"
+            return isUrgent
+                ? GateAnswer(.migrationSafe, .yes, "\(risk), but staying on \(move.from) is the greater risk")
+                : GateAnswer(.migrationSafe, .no, "\(risk); run `\(remedy)`")
+        }
+        return GateAnswer(.migrationSafe, .yes, "no guest is stopped by a failed live migration")
+    }
+}
+
+extension ClusterView {
+    /// The time to add to a deadline while a transition runs: Pacemaker may migrate the guests one after the other, each
+    /// for as long as its timeouts allow.
+    package var migrationAllowance: Duration {
+        transition == .idle ? .zero : (guests ?? []).compactMap(\.migrationTimeout).reduce(.zero, +)
+    }
+}

@@ -1,0 +1,79 @@
+import HealthModel
+
+/// Answers the gate questions that depend on a simulated change: where each workload goes, and whether guests can go there.
+struct PlacementCheck: Sendable {
+    /// What may happen to a workload that does not move.
+    enum Tolerance: Sendable {
+        case nothing
+        /// It keeps running where it is, provided that something else moves.
+        case stays
+        /// It stops, because an operator accepted that.
+        case stops
+    }
+
+    let plan: WorkloadPlan
+    private let keeper: GateKeeper
+    private let pins: PinnedWorkload
+    private let age: Int64
+
+    init(_ preview: PlacementPreview, _ keeper: GateKeeper) {
+        plan = WorkloadPlan(preview, source: keeper.source)
+        self.keeper = keeper
+        pins = PinnedWorkload(on: keeper.source, in: keeper.view)
+        age = preview.observedAt.age(at: keeper.now).wholeMilliseconds
+    }
+
+    /// `everything-moves` and, once that is yes, the questions about the guests that move.
+    func answers(tolerating tolerance: Tolerance = .nothing) -> [GateAnswer] {
+        if let obstacle = obstacle(tolerance) {
+            return [GateAnswer(.everythingMoves, .no, "crm_simulate: \(obstacle)", ageMilliseconds: age)]
+        }
+        let rest: [DrainMove] = (plan.own + plan.others).filter { $0.method == .stays || $0.method == .stops }
+        let parts: [String] =
+            (plan.moving.isEmpty ? [] : ["\(plan.moving.summary) would run on a peer"]) + rest.map(explanation)
+        let evidence: String = parts.isEmpty ? "nothing runs here" : parts.joined(separator: "; ")
+        return [GateAnswer(.everythingMoves, .yes, "crm_simulate: \(evidence)", ageMilliseconds: age)]
+            + GuestCheck(moves: plan.moving, in: keeper.view).answers(isUrgent: keeper.isUrgent)
+    }
+
+    private func obstacle(_ tolerance: Tolerance) -> String? {
+        if let other = plan.others.first(where: { tolerance != .stops || $0.method != .stops }) {
+            return "\(other.resource) would leave \(other.from) as well"
+        }
+        let mayStay: Bool = tolerance == .stays && !plan.moving.isEmpty
+        let stuck: DrainMove? = plan.own.first { move in
+            move.method == .stops && tolerance != .stops
+                || move.method == .stays && (!mayStay || plan.restartedInPlace.contains(move))
+        }
+        if let stuck {
+            return mayStay && stuck.method == .stays
+                ? "moving the rest would restart \(stuck.resource), and \(explanation(stuck))" : explanation(stuck)
+        }
+        // Pacemaker chooses among several peers. A single one was checked by `peerBetter`.
+        for move in plan.moving where keeper.targets.count > 1 {
+            if let danger = keeper.danger(of: move.to) {
+                return "\(move.resource) would go where it must not: \(danger)"
+            }
+        }
+        return nil
+    }
+
+    private func explanation(_ move: DrainMove) -> String {
+        let outcome: String = "\(move.resource) \(move.method == .stays ? "stays on \(move.from)" : "would stop")"
+        if let why = cause(move) { return "\(outcome), because \(why)" }
+        return
+            "\(outcome); it may have failed on the peer (crm_mon -rf; crm_resource --cleanup -r \(move.resource)), or a "
+            + "rule or a score keeps it away from there (crm_simulate -Ls)"
+    }
+
+    private func cause(_ move: DrainMove) -> String? {
+        if let pin = pins.reason(for: move.resource) { return pin }
+        if keeper.view.resources.contains(where: { $0.id == move.resource && !$0.managed }) {
+            return "it is unmanaged or blocked (crm_mon -rf)"
+        }
+        // One that is bound holds the rest of its group.
+        return ([move] + plan.staying).lazy.compactMap {
+            keeper.binding(of: $0.resource)?.explanation(for: $0.resource)
+        }.first
+    }
+}
