@@ -27,7 +27,9 @@ package struct ActuatorService: Sendable {
         guests: GuestWatch? = nil
     ) {
         reader = ClusterReader(runner: runner, now: clock.now, guests: guests)
-        migrations = MigrationRetry(runner: runner, reader: reader, clock: clock)
+        migrations = MigrationRetry(runner: runner, reader: reader, clock: clock) {
+            await guests?.hasArrived($0, on: $1) ?? false
+        }
         let recent = RecentHealthGround()
         simulator = PlacementSimulator(runner: runner, now: clock.now, recent: recent)
         statements = StatementWriter(runner: runner, reader: reader, clock: clock)

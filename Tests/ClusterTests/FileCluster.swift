@@ -11,6 +11,8 @@ final class FileCluster: CommandRunner {
     let directory = "/tmp/forewarn-cib-\(UUID().uuidString)"
     /// A shell line that runs just before the next `cibadmin --modify`.
     let interference = Mutex<String?>(nil)
+    /// The exit code of the probe that follows `crm_resource --refresh`.
+    let probeResult = Mutex(7)
     private let real: SubprocessRunner
 
     static func set(_ id: String, _ values: [String: String], kind: String = "meta_attributes", rule: String = "")
@@ -69,6 +71,15 @@ final class FileCluster: CommandRunner {
         try await shell("crm_simulate -Q -S -x cib.xml -O next.xml \(options); \(repair)")
     }
 
+    /// Migrates "vm" to "b" and back, then fails its next migration.
+    func blockGuest() async throws {
+        try await shell(try #require(await reader.observe().guests?.first?.unsafeMigrationRemedy))
+        for (from, to, options) in [("a", "b", ""), ("b", "a", ""), ("a", "b", "--op-fail vm_migrate_to_0@a=1")] {
+            try await shell("crm_attribute -N \(from) -n standby -v on; crm_attribute -N \(to) -n standby -v off")
+            try await settle(options)
+        }
+    }
+
     var reader: ClusterReader { ClusterReader(runner: self, now: Fixture.clock.now, hasQuorumDevice: { false }) }
 
     func preview(_ request: PreviewRequest) async throws -> PlacementPreview {
@@ -83,7 +94,11 @@ final class FileCluster: CommandRunner {
         case .crmadmin: return .printed(Fixture.controller(node: "a", state: "S_IDLE"))
         case .crmResource:
             let history = "//node_state[@uname='\(command.arguments[4])']//lrm_resource[@id='\(command.arguments[2])']"
-            return await run(PacemakerCommand(.cibadmin, ["--delete", "--xpath", history]))
+            let result = await run(PacemakerCommand(.cibadmin, ["--delete", "--xpath", history]))
+            guard command.arguments[0] == "--refresh" else { return result }
+            let probe = "\(command.arguments[2])_monitor_0@\(command.arguments[4])=\(probeResult.withLock { $0 })"
+            await #expect(throws: Never.self) { try await self.settle("--op-inject \(probe)") }
+            return result
         default:
             if command.arguments.first == "--modify", let line = interference.withLock({ $0.take() }) {
                 await #expect(throws: Never.self) { try await self.shell(line) }

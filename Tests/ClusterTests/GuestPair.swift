@@ -42,7 +42,7 @@ final class GuestPair {
 
     let cluster: FileCluster
     let shared = Shared()
-    private var watches: [String: GuestWatch] = [:]
+    private(set) var watches: [String: GuestWatch] = [:]
 
     static func domain(_ name: String = "vm", devices: String = "") -> String {
         "<domain type='test'><name>\(name)</name><memory unit='MiB'>1024</memory><os><type>hvm</type></os>"

@@ -29,6 +29,20 @@ import Testing
         #expect(await pair.verdict() == "ready")
     }
 
+    @Test func aMigrationThatOutlivesItsTimeoutIsAwaited() async throws {
+        let pair = try await GuestPair()
+        try await pair.cluster.blockGuest()
+        try await pair.start("a")
+        try pair.define(GuestPair.domain(), on: "b")
+        await pair.run()
+        #expect(await pair.verdict().hasSuffix("`virsh domjobabort vm` on a"))
+        #expect(await pair.watches["a"]?.hasArrived("vm", on: "b") == false)
+        try pair.define("", on: "a")
+        await pair.run()
+        #expect(await pair.verdict() == "ready")
+        #expect(await pair.watches["a"]?.hasArrived("vm", on: "b") == true)
+    }
+
     @Test func onlyALivingActuatorCounts() async throws {
         let pair = try await GuestPair()
         await pair.run(on: ["a"])

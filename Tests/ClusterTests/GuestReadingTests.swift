@@ -1,4 +1,5 @@
 import HealthModel
+import Synchronization
 import Testing
 
 @testable import Cluster
@@ -51,12 +52,32 @@ import Testing
         #expect(try await retry.retry("--all").status == .refused)
         try await cluster.shell("crm_attribute -N a -n standby -v on")
         try await cluster.settle("--op-fail vm_migrate_to_0@a=1")
+        // crm_simulate reuses call ids, so the old probe needs another difference from the new one.
+        try await cluster.shell("sed -i s/crm_simulate/earlier/ cib.xml")
         let peer = Fixture.reader(ScriptedRunner().answer(Argv.name, .printed("b\n")))
         #expect(
             try await MigrationRetry(runner: cluster, reader: peer, clock: Fixture.clock).retry("vm").status == .refused
         )
         #expect(try await retry.retry("vm").status == .confirmed)
         #expect(try await cluster.reader.observe().guests?.map(\.failedMigration) == [nil])
+    }
+
+    @Test(arguments: [(7, false, true), (0, false, false), (0, true, true), (1, true, false)])
+    func aRetryNeverRestartsTheGuest(probe: Int, hasArrived: Bool, isCleared: Bool) async throws {
+        let cluster = try await FileCluster(FileCluster.guest())
+        try await cluster.blockGuest()
+        cluster.probeResult.withLock { $0 = probe }
+        let retry = MigrationRetry(runner: cluster, reader: cluster.reader, clock: Fixture.clock) { _, _ in hasArrived }
+        #expect(try await retry.retry("vm").status == (isCleared ? .confirmed : .refused))
+        #expect((try await cluster.reader.observe().guests?.first?.failedMigration == nil) == isCleared)
+        guard isCleared else { return }
+        try await cluster.shell("crm_simulate -Q -x cib.xml -O cib.xml -i vm_monitor_0@a=\(hasArrived ? 7 : 0)")
+        // An injected result lacks the digest of the (empty) parameters, which reads as a changed definition.
+        let digest = #"op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8""#
+        try await cluster.shell("sed -i '/op-digest/!s/<lrm_rsc_op /&\(digest) /' cib.xml")
+        let preview = try await cluster.preview(.standby(node: "a"))
+        #expect(preview.restarts == nil && preview.after.map(\.node) == ["b"])
+        #expect(preview.migrations == (hasArrived ? nil : ["vm"]))
     }
 
     @Test func aFailedStopIsNotAFailedMigration() async throws {

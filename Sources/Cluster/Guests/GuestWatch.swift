@@ -67,6 +67,16 @@ package actor GuestWatch {
         }
     }
 
+    /// Whether both nodes' libvirt currently report that a blocked guest has completed its migration to `target`.
+    func hasArrived(_ id: String, on target: String) -> Bool {
+        guard let layout, let guest = layout.guests.first(where: { $0.id == id }), let source = guest.source,
+            let reports = exchange.reports(at: clock.now()), let own = reports[source], let offer = reports[target],
+            [own, offer].allSatisfy({ $0.isCurrent && $0.status.failure == nil })
+        else { return false }
+        return TargetCheck(layout: layout, source: source, target: target, inventory: own.inventory, offer: offer)
+            .hasArrived(guest)
+    }
+
     /// A failure to reach attrd needs no handling here: observations report it, and the reports expire.
     func round() async {
         guard let layout else { return }

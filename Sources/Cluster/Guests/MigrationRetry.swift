@@ -5,6 +5,8 @@ struct MigrationRetry: Sendable {
     let runner: any CommandRunner
     let reader: ClusterReader
     let clock: ActuatorClock
+    /// Whether libvirt reports the guest on that node, and no longer on its source.
+    var hasArrived: @Sendable (_ guest: String, _ node: String) async -> Bool = { _, _ in false }
 
     func retry(_ id: String) async throws(ClusterError) -> ActionOutcome {
         let node = try await reader.localName()
@@ -24,6 +26,11 @@ struct MigrationRetry: Sendable {
         guard guest.migrates else {
             return clock.outcome(.refused, "\(id) no longer has allow-migrate, so a retry would restart it.")
         }
+        for other in monitor.nodes where other.name != node {
+            if let why = try await obstacle(for: id, on: other, in: reading.cib) {
+                return clock.outcome(.refused, "The migration of \(id) is not retried: \(why).")
+            }
+        }
         let failure = reading.lastAction(of: id, on: node)?["call-id"]
         // --force limits the cleanup to this member of a group.
         let command = PacemakerCommand(
@@ -39,6 +46,41 @@ struct MigrationRetry: Sendable {
         return cleared
             ? clock.outcome(.confirmed, "The failed migration of \(id) is cleared.")
             : clock.outcome(.unconfirmed, "The failed migration of \(id) is still on record after the cleanup.")
+    }
+
+    /// Replaces another node's history of the guest with a new probe, while the guest is still blocked.
+    ///
+    /// Pacemaker restarts the guest after the cleanup if that node still records an earlier `migrate_to`, or if the domain
+    /// is active on both nodes. The latter happens because `virsh migrate` outlives a timeout of the resource agent.
+    private func obstacle(for id: String, on node: MonitorReading.Node, in cib: CIBReading) async throws(ClusterError)
+        -> String?
+    {
+        let before = cib.operations(of: id, on: node.name)
+        guard node.online else {
+            return before.contains { $0["operation"] == "migrate_to" } ? "\(node.name) must be online first" : nil
+        }
+        let isTarget = cib.nodeNames.flatMap { cib.operations(of: id, on: $0) }.contains {
+            $0["migrate_target"] == node.name
+        }
+        guard isTarget || !before.isEmpty else { return nil }
+        try await runner.succeed(
+            PacemakerCommand(.crmResource, ["--refresh", "--resource", id, "--node", node.name, "--force"]))
+        var records: [XMLTree] = []
+        let isProbed = await ReadBack.confirms(clock, pauses: ReadBack.pauses + ReadBack.pauses.suffix(3)) {
+            () async throws(ClusterError) in
+            records = try CIBReading(try await runner.document(CIBReading.command)).operations(of: id, on: node.name)
+            return !records.isEmpty && records != before
+                && records.allSatisfy { $0["operation"] == "monitor" && $0["op-status"] != "-1" }
+        }
+        guard isProbed else { return "Pacemaker has not probed it on \(node.name) yet" }
+        // OCF exit codes: 0 running, 5 not installed, 7 not running.
+        if records.allSatisfy({ ["5", "7"].contains($0["rc-code"]) }) { return nil }
+        guard records.allSatisfy({ $0["rc-code"] == "0" }) else {
+            return "its probe on \(node.name) failed; see `crm_mon -1rf`"
+        }
+        return await hasArrived(id, node.name)
+            ? nil
+            : "it is active on \(node.name), so the migration may still be running; see `virsh list` on both nodes"
     }
 
     private func read(_ monitor: MonitorReading) async throws(ClusterError) -> GuestReading {

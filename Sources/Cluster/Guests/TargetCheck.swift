@@ -33,6 +33,12 @@ struct TargetCheck {
         }
     }
 
+    /// A migration can complete after Pacemaker has given up on it.
+    func hasArrived(_ guest: Guest) -> Bool {
+        guard guest.view.failedMigration != nil, let name = domainName(of: guest) else { return false }
+        return inventory.domains[name] == nil && offer.inventory.domains[name] != nil
+    }
+
     private var hostVerdict: GuestView.Readiness? {
         guard offer.isCurrent else {
             return .unknown("\(target) has no current libvirt report; check `systemctl status forewarn-actuator` there")
@@ -49,7 +55,8 @@ struct TargetCheck {
     /// libvirt's own definition files are readable by root only, but are named after their domains.
     private func domainName(of guest: Guest) -> String? {
         let file = guest.config?.split(separator: "/").last.map { String($0.dropLast($0.hasSuffix(".xml") ? 4 : 0)) }
-        return inventory.names[guest.id] ?? [file ?? guest.id, guest.id].first { inventory.domains[$0] != nil }
+        return inventory.names[guest.id]
+            ?? [file ?? guest.id, guest.id].first { (inventory.domains[$0] ?? offer.inventory.domains[$0]) != nil }
     }
 
     private func unreported(_ guest: Guest) -> GuestView.Readiness {
@@ -57,7 +64,13 @@ struct TargetCheck {
     }
 
     private func verdict(for guest: Guest, as name: String, among arriving: Set<String>) -> GuestView.Readiness {
-        guard let domain = inventory.domains[name] else { return unreported(guest) }
+        guard let domain = inventory.domains[name] else { return hasArrived(guest) ? .ready : unreported(guest) }
+        if guest.view.failedMigration != nil, offer.inventory.domains[name] != nil {
+            let word = PlainWord.holds(name, limit: 255) ? name : "DOMAIN"
+            return .notReady(
+                "a migration of \(guest.id) is still running; wait for it, or end it with "
+                    + "`virsh domjobabort \(word)` on \(source)")
+        }
         if guest.migrates, let obstacle = domain.obstacle {
             return .notReady(
                 "\(guest.id) cannot live-migrate because it has \(Printable.clean(obstacle)); remove that, ban the "
