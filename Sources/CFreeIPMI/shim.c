@@ -24,25 +24,43 @@ const uint32_t fwpc_workaround_opensesspriv = IPMI_WORKAROUND_FLAGS_OUTOFBAND_2_
 const uint32_t fwpc_workaround_integritycheckvalue = IPMI_WORKAROUND_FLAGS_OUTOFBAND_2_0_NON_EMPTY_INTEGRITY_CHECK_VALUE;
 const uint32_t fwpc_workaround_nochecksumcheck = IPMI_WORKAROUND_FLAGS_OUTOFBAND_2_0_NO_CHECKSUM_CHECK;
 
+static fwpc_session *create_session(void) {
+    fwpc_session *created = calloc(1, sizeof *created);
+    if (!created) return NULL;
+    created->completion_code = -1;
+    created->context = ipmi_ctx_create();
+    if (created->context) return created;
+    free(created);
+    return NULL;
+}
+
+/* Frees a session that could not be opened, and returns the reason. */
+static int discard_session(fwpc_session *session) {
+    int error = ipmi_ctx_errnum(session->context);
+    ipmi_ctx_destroy(session->context);
+    free(session);
+    return error ? error : IPMI_ERR_INTERNAL_ERROR;
+}
+
+int fwpc_open_device(const char *device, fwpc_session **session) {
+    *session = NULL;
+    fwpc_session *opened = create_session();
+    if (!opened) return IPMI_ERR_OUT_OF_MEMORY;
+    if (ipmi_ctx_open_inband(opened->context, IPMI_DEVICE_OPENIPMI, 0, 0, 0, device, 0, IPMI_FLAGS_DEFAULT) < 0)
+        return discard_session(opened);
+    *session = opened;
+    return 0;
+}
+
 int fwpc_open(const struct fwpc_target *target, fwpc_session **session) {
     *session = NULL;
-    fwpc_session *opened = calloc(1, sizeof *opened);
+    fwpc_session *opened = create_session();
     if (!opened) return IPMI_ERR_OUT_OF_MEMORY;
-    opened->completion_code = -1;
-    opened->context = ipmi_ctx_create();
-    if (!opened->context) {
-        free(opened);
-        return IPMI_ERR_OUT_OF_MEMORY;
-    }
     if (ipmi_ctx_open_outofband_2_0(opened->context, target->hostname, target->username, target->password, target->k_g,
                                     target->k_g_length, target->privilege, target->cipher_suite,
                                     target->session_timeout, target->retransmission_timeout,
-                                    target->workaround_flags, IPMI_FLAGS_DEFAULT) < 0) {
-        int error = ipmi_ctx_errnum(opened->context);
-        ipmi_ctx_destroy(opened->context);
-        free(opened);
-        return error ? error : IPMI_ERR_INTERNAL_ERROR;
-    }
+                                    target->workaround_flags, IPMI_FLAGS_DEFAULT) < 0)
+        return discard_session(opened);
     *session = opened;
     return 0;
 }
@@ -134,3 +152,61 @@ int fwpc_read_system_guid(fwpc_session *session, uint8_t *guid) {
 }
 
 const char *fwpc_error_text(int error) { return ipmi_ctx_strerror(error); }
+
+static uint32_t sel_field(fiid_obj_t answer, const char *name) {
+    uint64_t value = 0;
+    return fiid_obj_get(answer, name, &value) == 1 ? (uint32_t)value : 0;
+}
+
+int fwpc_sel_read_info(fwpc_session *session, struct fwpc_sel_info *info) {
+    fiid_obj_t answer = fiid_obj_create(tmpl_cmd_get_sel_info_rs);
+    if (!answer) return IPMI_ERR_OUT_OF_MEMORY;
+    int result = ipmi_cmd_get_sel_info(session->context, answer);
+    int error = finish(session, result, answer);
+    info->entries = (uint16_t)sel_field(answer, "entries");
+    info->last_addition = sel_field(answer, "most_recent_addition_timestamp");
+    info->last_erase = sel_field(answer, "most_recent_erase_timestamp");
+    info->can_reserve = (uint8_t)sel_field(answer, "reserve_sel_command_supported");
+    info->can_delete = (uint8_t)sel_field(answer, "delete_sel_command_supported");
+    fiid_obj_destroy(answer);
+    return error;
+}
+
+int fwpc_sel_read_entry(fwpc_session *session, uint16_t id, uint8_t *record, uint16_t *next) {
+    fiid_obj_t answer = fiid_obj_create(tmpl_cmd_get_sel_entry_rs);
+    if (!answer) return IPMI_ERR_OUT_OF_MEMORY;
+    int result = ipmi_cmd_get_sel_entry(session->context, 0, id, 0, IPMI_SEL_READ_ENTIRE_RECORD_BYTES_TO_READ, answer);
+    int error = finish(session, result, answer);
+    if (!error && fiid_obj_get_data(answer, "record_data", record, 16) != 16) error = IPMI_ERR_IPMI_ERROR;
+    *next = (uint16_t)sel_field(answer, "next_record_id");
+    fiid_obj_destroy(answer);
+    return error;
+}
+
+int fwpc_sel_reserve(fwpc_session *session, uint16_t *reservation) {
+    fiid_obj_t answer = fiid_obj_create(tmpl_cmd_reserve_sel_rs);
+    if (!answer) return IPMI_ERR_OUT_OF_MEMORY;
+    int result = ipmi_cmd_reserve_sel(session->context, answer);
+    int error = finish(session, result, answer);
+    *reservation = (uint16_t)sel_field(answer, "reservation_id");
+    fiid_obj_destroy(answer);
+    return error;
+}
+
+int fwpc_sel_delete_entry(fwpc_session *session, uint16_t reservation, uint16_t id) {
+    fiid_obj_t answer = fiid_obj_create(tmpl_cmd_delete_sel_entry_rs);
+    if (!answer) return IPMI_ERR_OUT_OF_MEMORY;
+    int result = ipmi_cmd_delete_sel_entry(session->context, reservation, id, answer);
+    int error = finish(session, result, answer);
+    fiid_obj_destroy(answer);
+    return error;
+}
+
+int fwpc_sel_clear(fwpc_session *session, uint16_t reservation) {
+    fiid_obj_t answer = fiid_obj_create(tmpl_cmd_clear_sel_rs);
+    if (!answer) return IPMI_ERR_OUT_OF_MEMORY;
+    int result = ipmi_cmd_clear_sel(session->context, reservation, IPMI_SEL_CLEAR_OPERATION_INITIATE_ERASE, answer);
+    int error = finish(session, result, answer);
+    fiid_obj_destroy(answer);
+    return error;
+}

@@ -5,9 +5,10 @@ internal import Operations
 extension Forewarn {
     struct BMC: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "bmc", abstract: "Looks at the BMC of a node, and pins it to its fence device.",
+            commandName: "bmc",
+            abstract: "Looks at the BMC of a node, pins it to its fence device, or clears its event log.",
             discussion: "Needs no daemon, and a running cluster only to enrol; run it as root on a node.",
-            subcommands: [Look.self, Enrol.self, Doctor.self])
+            subcommands: [Look.self, Enrol.self, Doctor.self, ClearSEL.self])
 
         struct Choice: ParsableArguments {
             @Argument(help: "The cluster node behind the BMC.") var node: String

@@ -1,6 +1,6 @@
 /*
  * The part of libfreeipmi that power control needs, and no more: one LAN 2.0 session, chassis status, hard power-down,
- * power-up, device id and system GUID.
+ * power-up, device id and system GUID. Also what `forewarn bmc clear-sel` needs; no probe links this module.
  *
  * Reason for a shim: FIID templates (fiid_template_t) and multi-line string macros are not importable by Swift, and
  * what is not declared here (the chassis commands that do not leave the power off) cannot be called by mistake.
@@ -77,6 +77,31 @@ int fwpc_read_device_id(fwpc_session *session, struct fwpc_device_id *device);
 
 /* Get System GUID (IPMI 2.0, 22.14): 16 bytes as sent. */
 int fwpc_read_system_guid(fwpc_session *session, uint8_t *guid);
+
+/* Opens the Linux OpenIPMI device ("/dev/ipmi0"), as fwpc_open does a LAN session. */
+int fwpc_open_device(const char *device, fwpc_session *_Nullable *_Nonnull session);
+
+/* Get SEL Info (IPMI 2.0, 31.2). */
+struct fwpc_sel_info {
+    uint16_t entries;
+    uint32_t last_addition;
+    uint32_t last_erase;
+    uint8_t can_reserve;
+    uint8_t can_delete;
+};
+int fwpc_sel_read_info(fwpc_session *session, struct fwpc_sel_info *info);
+
+/* Get SEL Entry (31.5): 16 bytes. Id 0 is the first record and FFFFh the last; *next is FFFFh after the last. */
+int fwpc_sel_read_entry(fwpc_session *session, uint16_t id, uint8_t *record, uint16_t *next);
+
+/* Reserve SEL (31.4). */
+int fwpc_sel_reserve(fwpc_session *session, uint16_t *reservation);
+
+/* Delete SEL Entry (31.8). */
+int fwpc_sel_delete_entry(fwpc_session *session, uint16_t reservation, uint16_t id);
+
+/* Clear SEL (31.9): starts the erasure. */
+int fwpc_sel_clear(fwpc_session *session, uint16_t reservation);
 
 /* FreeIPMI's words for an error number; a constant string. */
 const char *fwpc_error_text(int error);
