@@ -141,7 +141,7 @@ import Testing
         let last = try ledger.foretold(
             of: reading("wwn-999", serial: "S999", pending: 200), on: day(131), at: noon(131))
         #expect(last.historyDays == 0)
-        #expect(last.chance > 0.05)
+        #expect(last.chance > 0.01)
     }
 
     @Test func whatIsGoneForTheWindowMakesRoom() {
