@@ -1,0 +1,142 @@
+"""One server without a cluster: a simulated BMC with a profile, and the real probe and daemon at their defaults."""
+
+import contextlib
+import http.client
+import json
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from apply_profile import apply
+from profiles import BMC, MEMORY, SPECIFIC, Profile, Sensor
+from slow_link import IPMI_PORT, SlowLink
+
+CONSOLE_PORT = 9001
+TIMEOUT_SECONDS = 180
+CONFIGURATION = """[node]
+name = "server"
+[paths]
+state_directory = "{directory}/daemon"
+probe_socket = "{directory}/probe.sock"
+api_socket = "{directory}/api.sock"
+actuator_socket = "{directory}/no-actuator.sock"
+[access]
+bmc_user = "root"
+[bmc]
+driver = "lan"
+address = "{address}"
+username = "monitor"
+password_file = "{directory}/password"
+cipher_suite = 3
+workaround_flags = ["opensesspriv"]
+sdr_cache_directory = "{directory}/cache"
+"""
+
+
+class CheckError(Exception):
+    pass
+
+
+@dataclass
+class Status:
+    health: str
+    is_fresh: bool
+    # Ids of the confirmed findings above advisory: RULE/KIND/COMPONENT.
+    faults: list[str]
+
+    def rule(self, sensor: Sensor) -> str | None:
+        """The rule that has found a fault on exactly this sensor."""
+        component = f"/{sensor.name}#{sensor.number}"
+        if (sensor.owner, sensor.lun) != (BMC, 0):
+            component += f"@0x{sensor.owner:02X}" + (f".{sensor.lun}" if sensor.lun else "")
+        return next((fault.partition("/")[0] for fault in self.faults if fault.endswith(component)), None)
+
+
+class Server:
+    def __init__(self, directory: Path, network: str, cleanup: contextlib.ExitStack) -> None:
+        self.directory: Path = directory
+        self.bmc: str = f"{network}.1"
+        self.relay: str = f"{network}.2"
+        self.cleanup: contextlib.ExitStack = cleanup
+        self.processes: list[subprocess.Popen[bytes]] = []
+        # Set once the first sweep has arrived.
+        self.must_be_fresh: bool = False
+
+    def start(self, binaries: Path, profile: Profile) -> None:
+        generator = Path(__file__).with_name("generate.py")
+        subprocess.check_call(
+            [sys.executable, generator, self.directory, "bmc", self.bmc, str(IPMI_PORT), str(CONSOLE_PORT), "/bin/true"]
+        )
+        apply(self.directory, "bmc", profile)
+        self.spawn("ipmi_sim", "-c", "lan.conf", "-f", "sim.emu", "-s", "state", "-n")
+        link = SlowLink(self.relay, self.bmc, 0) if profile.answer_seconds else None
+        (self.directory / "daemon").mkdir()
+        (self.directory / "password").touch(0o600)
+        (self.directory / "password").write_text("monpass\n")
+        configuration = self.directory / "forewarn.toml"
+        address = self.relay if profile.answer_seconds else self.bmc
+        configuration.write_text(CONFIGURATION.format(directory=self.directory, address=address))
+        self.spawn(binaries / "forewarnd", "--config", configuration)
+        if link:
+            # The SDR is downloaded at full speed: that is rarely needed, and would double this check.
+            subprocess.run(
+                [binaries / "forewarn-probe", "bmc", "--config", configuration, "--once"], stdout=subprocess.DEVNULL
+            )
+            link.seconds = profile.answer_seconds
+        self.spawn(binaries / "forewarn-probe", "bmc", "--config", configuration)
+        self.wait("the first sweep", lambda status: status.is_fresh and status.health != "unknown")
+        self.must_be_fresh = True
+
+    def spawn(self, *command: str | Path) -> None:
+        with open(self.directory / "log", "ab") as log:
+            process = subprocess.Popen(command, cwd=self.directory, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.processes.append(process)
+        self.cleanup.callback(process.wait)
+        self.cleanup.callback(process.kill)
+
+    def log_memory_error(self, sensor: Sensor) -> None:
+        """An uncorrectable error that only the SEL shows."""
+        entry = f"{sensor.owner} {sensor.lun} 4 {MEMORY} {sensor.number} {SPECIFIC} 1 0xff 0xff"
+        with socket.create_connection((self.bmc, CONSOLE_PORT), 20) as console:
+            console.sendall(f"sel_add {BMC} 2 0 0 0 0 {entry}\n".encode())
+            # ipmi_sim dies of SIGPIPE unless it is the one that closes.
+            console.shutdown(socket.SHUT_WR)
+            console.makefile("rb").read()
+
+    def status(self) -> Status:
+        with socket.socket(socket.AF_UNIX) as channel:
+            channel.settimeout(30)
+            if channel.connect_ex(str(self.directory / "api.sock")):
+                return Status("unknown", False, [])
+            connection = http.client.HTTPConnection("forewarn")
+            connection.sock = channel
+            connection.request("GET", "/v1/status")
+            document = json.load(connection.getresponse())
+        assessment = document.get("assessment", {})
+        return Status(
+            document["health"],
+            any(probe["probe"] == "bmc" and probe["freshness"] == "fresh" for probe in assessment.get("senses", [])),
+            [
+                finding["id"]
+                for finding in assessment.get("findings", [])
+                if finding["confidence"] == "confirmed" and finding["severity"] != "advisory"
+            ],
+        )
+
+    def wait(self, what: str, condition: Callable[[Status], object], period: float = 0.5) -> Status:
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while True:
+            status = self.status()
+            if any(process.poll() is not None for process in self.processes):
+                raise CheckError(f"a process ended while waiting for {what}")
+            if self.must_be_fresh and not status.is_fresh:
+                raise CheckError(f"the probe went stale while waiting for {what}")
+            if condition(status):
+                return status
+            if time.monotonic() > deadline:
+                raise CheckError(f"timed out waiting for {what}: {status}")
+            time.sleep(period)
