@@ -12,6 +12,7 @@ package struct ActuatorService: Sendable {
     private let standby: StandbyKeeper
     private let fencing: PeerFencing
     private let tester: FencingTester
+    private let guestBan: GuestBan
     private let migrations: MigrationRetry
     private let logger: Logger
     private let failures = Failures()
@@ -27,6 +28,7 @@ package struct ActuatorService: Sendable {
         guests: GuestWatch? = nil
     ) {
         reader = ClusterReader(runner: runner, now: clock.now, guests: guests)
+        guestBan = GuestBan(runner: runner, clock: clock)
         migrations = MigrationRetry(runner: runner, reader: reader, clock: clock) {
             await guests?.hasArrived($0, on: $1) ?? false
         }
@@ -92,6 +94,7 @@ package struct ActuatorService: Sendable {
         case .liftStandby(let node, let markID): return try await standby.lift(node, markID: markID)
         case .fencePeer(let node, let nonce, let reason):
             return try await fencing.powerOff(node, nonce: nonce, reason: reason)
+        case .banGuests(let node, let guests): return try await guestBan.set(guests, on: node)
         case .retryMigration(let resource): return try await migrations.retry(resource)
         case .observe, .revision, .readHealth, .preview, .testFencing, .state:
             throw ClusterError(.badRequest, "\(verb.name) is not an action.")
@@ -132,6 +135,7 @@ extension ActuatorVerb {
         case .standby: "standby"
         case .liftStandby: "lift-standby"
         case .fencePeer: "fence-peer"
+        case .banGuests: "ban-guests"
         case .retryMigration: "retry-migration"
         }
     }

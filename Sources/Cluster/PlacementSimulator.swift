@@ -38,15 +38,22 @@ package struct PlacementSimulator: Sendable {
             throw ClusterError(
                 .simulationRefused, "crm_simulate printed no state before and after, so what would move is unknown.")
         }
-        func resources(_ action: String) -> [String]? {
+        func resources(_ action: String, in result: XMLTree) -> [String]? {
             let ids = (result.child("actions")?.children("rsc_action") ?? [])
                 .filter { $0["action"] == action }.compactMap { $0["resource"] }
             return ids.isEmpty ? nil : ids
         }
         var preview = PlacementPreview(
             request: request, observedAt: observedAt, before: try PlacementSimulator.placements(in: before, of: live),
-            after: try PlacementSimulator.placements(in: after, of: live), restarts: resources("restart"))
-        preview.migrations = resources("migrate")
+            after: try PlacementSimulator.placements(in: after, of: live), restarts: resources("restart", in: result))
+        preview.migrations = resources("migrate", in: result)
+        if case .standby(let node) = request {
+            let guests = GuestBan.candidates(on: node, preview, live)
+            if !guests.isEmpty {
+                let banned = try await simulate(GuestBan.applying(to: live, guests: guests, node: node))
+                preview.guestsFirst = resources("migrate", in: banned)?.filter(guests.contains)
+            }
+        }
         return preview
     }
 

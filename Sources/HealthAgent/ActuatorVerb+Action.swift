@@ -13,6 +13,7 @@ extension ActuatorVerb {
         case .recordPermanentHealth(let value): self = .recordPermanentHealth(value: value)
         case .standby(let node, let mark): self = .standby(node: node, mark: mark)
         case .liftStandby(let node, let markID): self = .liftStandby(node: node, markID: markID)
+        case .banGuests(let node, let guests): self = .banGuests(node: node, guests: guests)
         case .retryMigration(let resource): self = .retryMigration(resource: resource)
         case .fencePeer(let node, let nonce, let reason):
             // The peer wrote the reason as a sentence, or anybody else did: it goes into the fencer's record as one word.
@@ -33,6 +34,7 @@ extension Action.Kind {
         case .liftStandby: "lift-standby"
         case .requestPowerOff: "request-power-off"
         case .withdrawPowerOffRequest: "withdraw-power-off-request"
+        case .banGuests: "ban-guests"
         case .retryMigration: "retry-migration"
         case .fencePeer: "fence-peer"
         }
@@ -46,6 +48,7 @@ extension Action.Kind {
         case .publishHealth(let value), .recordPermanentHealth(let value): String(value)
         case .standby(let node, let mark): "\(node) \(mark.id)"
         case .liftStandby(let node, let markID): "\(node) \(markID)"
+        case .banGuests(let node, let guests): ([node] + guests).joined(separator: " ")
         case .retryMigration(let resource): resource
         case .requestPowerOff(let request): request.nonce
         case .fencePeer(let node, let nonce, _): "\(node) \(nonce)"

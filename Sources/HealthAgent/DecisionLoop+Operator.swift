@@ -16,40 +16,23 @@ extension DecisionLoop {
             owner: PlainText.word(StandbyMark.owner(ofPerson: owner), or: "operator"),
             reason: PlainText.word(request.reason ?? "", or: "maintenance"), since: Int64(time.wall()), until: nil,
             id: time.nonce())
-        var wasThere = false
-        let begun = await carryOutPlan(order, emit) { input, preview in
-            if case .view(let view) = input.cluster { wasThere = view.node(named: request.node)?.online == true }
-            let options = DrainOptions(allowsStops: request.allowStop == true, skippedChecks: request.skipChecks ?? [])
-            return engine.planDrain(of: request.node, mark: mark, input, preview: preview, options: options)
-        } simulating: { node in
-            node.standby ? nil : .standby(node: node.name)
-        }
-        guard case .planned(let plan, let outcome) = begun else { return await stuck(order, begun, emit) }
-        guard await report(plan, outcome, order, emit) else { return }
-        let stays = "\(request.node) stays in standby; to take it back: forewarn undrain \(request.node)"
-        await watch(order, stays: stays, emit) { view in
-            let progress = DecisionEngine.drainProgress(
-                of: request.node, markID: plan.standing?.id ?? mark.id, moves: plan.moves, in: view)
-            guard !progress.isGone || !wasThere else {
-                return .lost(
-                    "\(request.node) left the cluster while it was drained: Pacemaker switches off a node on which something "
-                        + "does not stop (stonith_admin --history \(request.node)); see forewarn status for what runs where"
-                )
+        let options = DrainOptions(allowsStops: request.allowStop == true, skippedChecks: request.skipChecks ?? [])
+        var moved: [DrainMove] = []
+        // A second round follows where guests have to leave before the standby.
+        while true {
+            var wasThere = false
+            let begun = await carryOutPlan(order, emit) { input, preview in
+                if case .view(let view) = input.cluster { wasThere = view.node(named: request.node)?.online == true }
+                return engine.planDrain(of: request.node, mark: mark, input, preview: preview, options: options)
+            } simulating: { node in
+                node.standby ? nil : .standby(node: node.name)
             }
-            guard progress.standing else { return .lost("the standby of \(request.node) was lifted by somebody else") }
-            // Whoever was to take it is gone, and nothing brings it back by itself.
-            if !progress.complete, view.transition == .idle, view.serving.isEmpty,
-                !view.nodes.contains(where: \.pending)
-            {
-                let names = Set(progress.remaining + progress.missing.map(\.resource)).sorted().joined(separator: ", ")
-                return .lost(
-                    "No other node can run anything now, so that \(names) runs nowhere: forewarn undrain \(request.node) lets it "
-                        + "start on \(request.node) again")
-            }
-            guard progress.complete, view.transition == .idle else {
-                return .waiting(remaining: progress.remaining, missing: progress.missing)
-            }
-            return .reached(moved: progress.arrived)
+            guard case .planned(let plan, let outcome) = begun else { return await stuck(order, begun, emit) }
+            guard await report(plan, outcome, order, emit) else { return }
+            let drain = DrainWatch(plan: plan, markID: plan.standing?.id ?? mark.id, wasOnline: wasThere)
+            guard let arrived = await watch(order, stays: drain.afterTimeout, emit, drain.look) else { return }
+            moved += arrived
+            if plan.guestsFirst.isEmpty { return await prove(order, moved, emit) }
         }
     }
 
@@ -63,7 +46,7 @@ extension DecisionLoop {
         }
         guard case .planned(let plan, let outcome) = begun else { return await stuck(order, begun, emit) }
         guard await report(plan, outcome, order, emit) else { return }
-        await watch(order, stays: "what was lifted stays lifted", emit) { view in
+        let moved = await watch(order, stays: "what was lifted stays lifted", emit) { view in
             guard let node = view.node(named: request.node) else {
                 return .lost("the cluster does not know \(request.node) any more")
             }
@@ -76,6 +59,7 @@ extension DecisionLoop {
                     : nil
             return node.standby || view.transition != .idle ? .waiting(why: others) : .reached()
         }
+        if let moved { await prove(order, moved, emit) }
     }
 
     /// Lifts this node's latched findings after a full pass.
@@ -196,7 +180,8 @@ extension DecisionLoop {
                 gate: plan.gate.map(GateDocument.init),
                 moves: plan.moves.map(MoveDocument.init),
                 stops: plan.stops.map(\.resource)))
-        guard let action = plan.action, plan.allowed, !order.isDry else {
+        let actions = [plan.action, lastView.flatMap(plan.cleanup)].compactMap(\.self)
+        guard !actions.isEmpty, plan.allowed, !order.isDry else {
             return .planned(plan, nil)
         }
         guard underWay == nil else {
@@ -207,10 +192,14 @@ extension DecisionLoop {
                     finishedAt: time.now())
             )
         }
-        guard let verb = ActuatorVerb(action) else { return .planned(plan, nil) }
-        let outcome = await asking("for: \(action.reason)") { await perform(verb, through: actuators.hand) }
-        // A refusal is written down where it is said.
-        if outcome.status != .refused { await note(.drain, action, outcome) }
+        var outcome: ActionOutcome?
+        for action in actions where outcome?.succeeded != false {
+            guard let verb = ActuatorVerb(action) else { continue }
+            let result = await asking("for: \(action.reason)") { await perform(verb, through: actuators.hand) }
+            // A refusal is written down where it is said.
+            if result.status != .refused { await note(.drain, action, result) }
+            if outcome == nil || !result.succeeded { outcome = result }
+        }
         previews = []
         record(.previewsForgotten)
         await refresh()
@@ -268,20 +257,20 @@ extension DecisionLoop {
     }
 
     /// - Parameter stays: what is so after the deadline, and how to take it back.
+    /// - Returns: what has moved; nil if the order has ended otherwise.
     private func watch(
         _ order: Order, stays: String, _ emit: @escaping ProgressSink, _ look: (ClusterView) -> Sight
-    ) async {
+    ) async -> [DrainMove]? {
         var wait = OrderWait(from: time.now(), timeout: settings.decision.vacateDeadline)
         var said: String?
         var saidAt = time.now()
         while true {
             switch lastSight(look) {
             case .reached(let moved):
-                await prove(order, moved, emit)
-                return
+                return moved
             case .lost(let why):
                 await done(order, .failed, why, emit)
-                return
+                return nil
             case .waiting(let remaining, let missing, let why):
                 let words =
                     troubles["cluster"] ?? why ?? OrderWait.words(remaining: remaining, missing: missing, lastView)
@@ -297,11 +286,11 @@ extension DecisionLoop {
                         order, troubles["cluster"] == nil ? .failed : .unknown,
                         "Not finished within \(settings.decision.vacateDeadline.wholeMilliseconds / 1000) s "
                             + "(cluster.vacate_deadline): \(words); \(stays)", emit)
-                    return
+                    return nil
                 }
             }
             // Only a cancelled sleep throws: the daemon stops, and the standby stands.
-            guard (try? await Task.sleep(for: settings.watchInterval)) != nil else { return }
+            guard (try? await Task.sleep(for: settings.watchInterval)) != nil else { return nil }
             await readOnce(order, emit)
         }
     }

@@ -34,6 +34,8 @@ package enum ActuatorVerb: Codable, Equatable, Sendable {
     case fencePeer(node: String, nonce: String, reason: String)
     /// Clears the failed `migrate_to` that blocks a guest on the local node, so that Pacemaker migrates it again.
     case retryMigration(resource: String)
+    /// Bans guests from a node as the first step of a drain; an empty list removes the ban.
+    case banGuests(node: String, guests: [String])
 }
 
 /// The reply to one request.

@@ -67,6 +67,10 @@ package struct ClusterView: Codable, Equatable, Sendable {
     /// The cluster nodes that are not this one.
     package var peers: [NodeView] { nodes.filter { $0.name != localNode } }
 
+    package func hasDrainBan(on node: String) -> Bool {
+        constraints.contains { $0.node == node && $0.id == ConstraintView.drainBan(on: node) }
+    }
+
     /// Workload that is to run and runs nowhere.
     package var unserved: [ResourceView] {
         resources.filter { $0.isWorkload && $0.nodes.isEmpty && $0.managed && $0.isOff != true }

@@ -21,6 +21,9 @@ package struct ConstraintView: Codable, Hashable, Sendable {
     package var node: String?
     package var other: String?
 
+    /// The id of the ban with which a drain moves guests before the standby.
+    package static func drainBan(on node: String) -> String { "forewarn-drain-\(node)" }
+
     package init(kind: Kind, id: String, resources: [String], node: String? = nil, other: String? = nil) {
         self.kind = kind
         self.id = id

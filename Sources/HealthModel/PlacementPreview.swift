@@ -8,6 +8,8 @@ package struct PlacementPreview: Codable, Equatable, Sendable {
     package var restarts: [String]?
     /// Resources that move by live migration; nil for none.
     package var migrations: [String]?
+    /// Of a standby: guests that must live-migrate before it, because it stops a clone that they may depend on; nil for none.
+    package var guestsFirst: [String]?
 
     package init(
         request: PreviewRequest, observedAt: MonotonicInstant, before: [Placement], after: [Placement],

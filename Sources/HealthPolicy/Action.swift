@@ -20,6 +20,8 @@ package struct Action: Codable, Equatable, Sendable {
         case fencePeer(node: String, nonce: String, reason: String)
         /// Clear the failed live migration that blocks a guest on this node.
         case retryMigration(resource: String)
+        /// Bans guests from a node as the first step of a drain; an empty list removes the ban.
+        case banGuests(node: String, guests: [String])
     }
 
     package let kind: Kind

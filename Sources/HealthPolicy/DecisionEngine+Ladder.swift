@@ -206,6 +206,7 @@ extension DecisionEngine {
         case .recordPermanentHealth: "permanent"
         case .standby(let node, _): "standby \(node)"
         case .liftStandby(let node, _): "lift \(node)"
+        case .banGuests(let node, _): "ban \(node)"
         case .retryMigration(let resource): "migrate \(resource)"
         case .requestPowerOff: "request"
         case .withdrawPowerOffRequest: "withdraw-request"

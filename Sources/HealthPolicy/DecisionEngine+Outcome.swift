@@ -30,6 +30,7 @@ extension DecisionEngine {
             backOffUntil = now.advanced(by: configuration.intentSettle * 3)
         case .publishHealth(let value):
             published(value, outcome, action, stamp(), input)
+        case .banGuests: break
         case .retryMigration(let resource): migrations?.retried(resource)
         case .requestPowerOff:
             if outcome.succeeded { state.powerOff?.requested = true }

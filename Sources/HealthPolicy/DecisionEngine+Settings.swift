@@ -41,13 +41,7 @@ extension DecisionEngine {
                 "With node-health-base set, bundle \(bundle) can crash Pacemaker's scheduler at the next standby or failover; "
                     + "run `cibadmin --create --scope constraints --xml-text '\(rule)'`")
         }
-        for guest in view.guests ?? [] {
-            guard let remedy = guest.unsafeMigrationRemedy else { continue }
-            alarms.append(
-                "A failed live migration would stop \(guest.resource), so its node is evacuated only when it is about to stop "
-                    + "or can corrupt data; run `\(remedy)`")
-        }
-        return alarms + idleWorkload(view) + boundWorkload(view)
+        return alarms + GuestCheck.alarms(view) + idleWorkload(view) + boundWorkload(view)
     }
 
     /// What `crm_resource --ban` and `--move` leave behind is forgotten until the node fails, and then nothing may leave it.

@@ -76,6 +76,14 @@ extension DecisionEngine {
         case .ready(let preview):
             var answers = PlacementCheck(preview, keeper).answers()
             guard answers[0].verdict == .yes else { return nil }
+            if let guest = preview.guestsFirst?.first, !keeper.isUrgent {
+                answers.removeAll { $0.question == .migrationSafe }
+                answers.append(
+                    GateAnswer(
+                        .migrationSafe, .no,
+                        "a standby could stop a clone that \(guest) depends on before it has left; forewarn drain \(keeper.source) moves it first (\(why))"
+                    ))
+            }
             // A guest that cannot leave does not hold back what the health value moves.
             guard answers.isOpen || WorkloadPlan(left, source: keeper.source).moving.isEmpty else { return nil }
             answers[0].evidence += " with \(keeper.source) in standby; \(why)"

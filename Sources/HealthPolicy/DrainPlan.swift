@@ -16,6 +16,14 @@ package struct DrainPlan: Codable, Equatable, Sendable {
     package var allowed: Bool
     /// Of an earlier drain that the node is still in: there is nothing to do but to watch it.
     package var standing: StandbyMark?
+    /// Guests that `action` migrates before the standby. The drain is planned again once they have left.
+    package var guestsFirst: [String] = []
+
+    /// Removes the ban of that first step; due once the standby is set, and with an undrain.
+    package func cleanup(in view: ClusterView) -> Action? {
+        guard allowed, guestsFirst.isEmpty, view.hasDrainBan(on: node) else { return nil }
+        return Action(.banGuests(node: node, guests: []), reason: "the guests of \(node) need no ban any more")
+    }
 }
 
 package struct DrainMove: Codable, Equatable, Sendable {
@@ -106,6 +114,7 @@ extension DecisionEngine {
             plan.moves += check.plan.restartedInPlace.filter { $0.from != node }.map {
                 DrainMove(resource: $0.resource, role: $0.role, from: $0.from, to: $0.to, method: .restart)
             }
+            plan.guestsFirst = preview.guestsFirst ?? []
             plan.stops = preview.leaving.filter { !$0.isWorkload && $0.node == node }
         }
         let skipped = plan.gate.filter { options.skips($0, keeper) }
@@ -130,8 +139,11 @@ extension DecisionEngine {
             + (skipped.isEmpty ? "" : "; skipped \(skipped.closedInWords)")
         let count = plan.moves.count { $0.from == node && $0.method != .stops }
         plan.verdict = "\(count) resource(s) move away from \(node), then it is in standby until undrained\(accepted)"
+        if !plan.guestsFirst.isEmpty { plan.verdict += "; migrated first: \(plan.guestsFirst.joined(separator: ", "))" }
         plan.action = Action(
-            .standby(node: node, mark: mark), reason: "drain by \(mark.displayName): \(mark.reason)\(accepted)")
+            plan.guestsFirst.isEmpty
+                ? .standby(node: node, mark: mark) : .banGuests(node: node, guests: plan.guestsFirst),
+            reason: "drain by \(mark.displayName): \(mark.reason)\(accepted)")
         return plan
     }
 
@@ -161,7 +173,9 @@ extension DecisionEngine {
         }
         guard target.standby else {
             plan.allowed = true
-            plan.verdict = "\(node) is not in standby; nothing to do"
+            plan.verdict =
+                "\(node) is not in standby; "
+                + (view.hasDrainBan(on: node) ? "the ban of its unfinished drain is removed" : "nothing to do")
             if let mark = target.standbyMark, mark.owner != DecisionEngine.markOwner {
                 plan.verdict =
                     "\(node) is not in standby; the mark that \(mark.displayName) left (\(mark.reason)) is taken away"

@@ -80,7 +80,7 @@ package struct SimulatedAgent: Sendable {
             pair.standby[name] = nil
             if pair.leftMarks[name]?.id == id { pair.leftMarks[name] = nil }
         case .fencePeer(let name, _, _): pair.powerOff(name)
-        case .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .retryMigration: break
+        case .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .retryMigration, .banGuests: break
         }
         engine.finished(action, outcome, before)
         speak(&pair, at: now)

@@ -63,6 +63,7 @@ package struct DecisionGist: Codable, Equatable, Sendable {
         case .liftStandby(let node, _): ("lift-standby", node)
         case .requestPowerOff: ("request-power-off", "")
         case .withdrawPowerOffRequest: ("withdraw-power-off-request", "")
+        case .banGuests(let node, _): ("ban-guests", node)
         case .retryMigration(let resource): ("retry-migration", resource)
         case .fencePeer(let node, _, _): ("fence-peer", node)
         }

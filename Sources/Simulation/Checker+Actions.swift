@@ -28,7 +28,7 @@ extension Checker {
             evacuation(.standby(node: agent.name), agent, world)
         case .standby(let target, _): standby(target, agent, world)
         case .liftStandby(let target, let id): lift(target, id, agent, world)
-        case .retryMigration: fail("I2", "\(agent.name) retries a migration in a cluster without guests", world)
+        case .retryMigration, .banGuests: fail("I2", "\(agent.name) migrates in a cluster without guests", world)
         case .requestPowerOff: powerOffRequest(agent, world)
         case .fencePeer(let target, let nonce, let reason):
             fence(target, nonce, isInquiry: reason == PeerStatement.PowerOffRequest.inquiry, agent, world)

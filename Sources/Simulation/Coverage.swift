@@ -57,6 +57,7 @@ package struct Coverage: Sendable {
                 ("request-power-off by the plan", nil)
             case .requestPowerOff: ("request-power-off", nil)
             case .withdrawPowerOffRequest: ("withdraw-power-off-request", nil)
+            case .banGuests: ("ban-guests", nil)
             case .retryMigration: ("retry-migration", nil)
             case .fencePeer: ("fence-peer", "power-off")
             }

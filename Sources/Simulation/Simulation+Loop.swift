@@ -286,6 +286,7 @@ extension Simulation {
         case .standby(let node, let mark): "standby of \(node) for \(mark.owner)"
         case .liftStandby(let node, let id): "lift standby \(id) of \(node)"
         case .requestPowerOff(let request): "request power-off \(request.nonce)"
+        case .banGuests(let node, _): "ban guests from \(node)"
         case .retryMigration(let resource): "retry the migration of \(resource)"
         case .withdrawPowerOffRequest: "withdraw the request"
         case .fencePeer(let node, let nonce, _): "fence \(node) for \(nonce)"

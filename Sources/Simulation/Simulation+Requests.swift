@@ -144,7 +144,7 @@ extension Simulation {
             checker.standbyLifted(target, standing, agent, self)
             changeCIB(on: node) { $0.standby[target] = nil }
             return ended(.confirmed)
-        case .announce, .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .fencePeer, .retryMigration:
+        case .announce, .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .fencePeer, .retryMigration, .banGuests:
             return ended(.refused)
         }
     }

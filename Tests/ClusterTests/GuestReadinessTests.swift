@@ -43,6 +43,27 @@ import Testing
         #expect(await pair.watches["a"]?.hasArrived("vm", on: "b") == true)
     }
 
+    @Test func theConfigFileIsNeededOnTheTarget() async throws {
+        let pair = try await GuestPair()
+        let path = pair.cluster.directory + "/vm.xml"
+        try await pair.cluster.shell("touch \(path); crm_resource -r vm -p config -v \(path)")
+        for node in ["a", "b"] { try await pair.start(node) }
+        await pair.run(rounds: 1, on: ["a"])
+        try await pair.cluster.shell("rm \(path)")
+        await pair.run()
+        #expect(await pair.verdict().hasPrefix("no: b has no file \(path)"))
+    }
+
+    @Test func aBoundGuestThatFitsNowhereTakesNoRoomFromOthers() async throws {
+        let pair = try await GuestPair(
+            FileCluster.guest() + FileCluster.guest("big"),
+            constraints: "<rsc_location id='l' rsc='big' node='a' score='INFINITY'/>",
+            domains: GuestPair.domain() + GuestPair.domain("big").replacing("1024", with: "4096"))
+        await pair.run()
+        #expect(await pair.verdict() == "ready")
+        #expect(await pair.verdict("big").hasPrefix("no: "))
+    }
+
     @Test func onlyALivingActuatorCounts() async throws {
         let pair = try await GuestPair()
         await pair.run(on: ["a"])

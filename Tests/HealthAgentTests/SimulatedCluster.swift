@@ -173,7 +173,7 @@ final class SimulatedCluster: ActuatorPort {
         case .standby(let node, let mark): model.standby[node] = mark
         case .liftStandby(let node, _): model.standby[node] = nil
         case .fencePeer(let node, _, _): model.online.remove(node)
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .retryMigration: break
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .retryMigration, .banGuests: break
         }
         if model.movesAtOnce { place(&model) }
     }
@@ -240,7 +240,7 @@ final class SimulatedCluster: ActuatorPort {
 
     private static func words(_ verb: ActuatorVerb) -> String {
         switch verb {
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .retryMigration: "?"
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .retryMigration, .banGuests: "?"
         case .publishHealth(let value): "publish \(value)"
         case .recordPermanentHealth(let value): "permanent \(value)"
         case .standby(let node, _): "standby \(node)"

@@ -59,6 +59,7 @@ struct ClusterModel: Sendable {
         /// Promotion scores by node.
         var promotionScores: [String: Int] = [:]
         var guest: GuestView?
+        var needsClone = false
         var failsToMigrate = false
     }
 
@@ -275,6 +276,11 @@ struct ClusterModel: Sendable {
                 return .unconfirmed
             }
             powerOff(node, by: local, at: now)
+        case .banGuests(let node, let guests):
+            for index in services.indices where services[index].needsClone {
+                services[index].bans[node] =
+                    guests.contains(services[index].id) ? ConstraintView.drainBan(on: node) : nil
+            }
         case .retryMigration(let id):
             for index in services.indices where services[index].id == id {
                 services[index].guest?.failedMigration = nil

@@ -56,6 +56,9 @@ extension ClusterModel {
             before: placements(services.map { Places(at: $0.at, instances: $0.instances) }),
             after: placements(placement(request)))
         preview.migrations = services.compactMap(\.guest?.resource)
+        if case .standby(let node) = request {
+            preview.guestsFirst = services.filter { $0.needsClone && $0.at == node }.map(\.id)
+        }
         return preview
     }
 

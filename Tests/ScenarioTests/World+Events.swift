@@ -97,6 +97,7 @@ extension World {
         while let word = rest.popFirst() {
             switch word {
             case "promotable": service.kind = .promotable
+            case "after-clone": service.needsClone = true
             case "guest":
                 let ready = Dictionary(uniqueKeysWithValues: scenario.nodes.map { ($0, GuestView.Readiness.ready) })
                 service.guest = GuestView(resource: service.id, migrationTimeout: .seconds(1200), readiness: ready)

@@ -34,13 +34,22 @@ struct GuestLayout: Sendable {
     }
 
     /// False if the guest is unmanaged, or a location constraint keeps it, or a resource it follows, off the target.
-    func mayMove(_ guest: Guest, to target: String) -> Bool {
+    /// - Parameter isImmobile: the target could not take it even by itself.
+    func mayMove(_ guest: Guest, to target: String, isImmobile: Bool) -> Bool {
         let state = view.resources.first { $0.id == guest.id }
         guard state?.managed != false || guest.view.failedMigration != nil else { return false }
         let leaders = view.constraints.filter { $0.kind == .together && $0.resources.contains(guest.id) }
-        let bound = Set([guest.id] + leaders.compactMap(\.other))
-        return !view.constraints.contains {
-            $0.kind == .ban && $0.node == target && !bound.isDisjoint(with: $0.resources)
+        let group = view.resources.filter { $0.group != nil && $0.group == state?.group }.map(\.id)
+        let bound = Set([guest.id] + group + leaders.compactMap(\.other))
+        return !view.constraints.contains { constraint in
+            guard !bound.isDisjoint(with: constraint.resources) else { return false }
+            return switch constraint.kind {
+            case .ban: constraint.node == target
+            // A standby moves a guest that only prefers its node, unless it cannot leave at all.
+            case .prefer: constraint.node == guest.source && isImmobile
+            case .apart: view.resources.contains { $0.id == constraint.other && $0.nodes.contains(target) }
+            case .stickiness, .together: false
+            }
         }
     }
 

@@ -43,9 +43,9 @@ struct HostSurvey: Sendable {
             let definitions = try? await libvirt.definitions(of: active.keys.sorted())
         {
             if isDue { await readCapabilities() }
-            await take(definitions)
             let names = await files.domainNames(in: configs.values.sorted())
             inventory.names = configs.compactMapValues { names[$0] }
+            await take(definitions, configs: configs)
             domainsRead = (now, active, configs)
         }
         if needsCheckedAt.map({ $0.age(at: now) >= Self.needInterval }) ?? true
@@ -78,12 +78,16 @@ struct HostSurvey: Sendable {
 
     /// Publishes only the needs that the same check finds met here, where the guest runs. What the sandbox or a
     /// permission hides from the actuator is therefore never reported as missing on a target.
-    private mutating func take(_ definitions: [XMLTree]) async {
+    private mutating func take(_ definitions: [XMLTree], configs: [String: String]) async {
         var domains: [String: (summary: GuestInventory.Domain, needs: [GuestNeed])] = [:]
         for xml in definitions {
             guard let name = xml.child("name")?.text else { continue }
             let definition = DomainDefinition(xml: xml)
-            var needs = definition.needs
+            // Without its config file on the target, the agent reports a stop there and leaves the migrated guest running.
+            let own = configs.filter { id, path in
+                inventory.names[id].map { $0 == name } ?? (id == name || path.hasSuffix("/\(name).xml"))
+            }
+            var needs = definition.needs + own.values.sorted().map { GuestNeed(kind: .file, name: $0) }
             if xml["type"] == "kvm", let cpu = xml.child("cpu"), let host = offered[.cpu],
                 let need = CPUFeatures.need(of: cpu, model: await modelFeatures(of: cpu) ?? [], host: host)
             {

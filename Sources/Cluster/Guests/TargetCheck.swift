@@ -15,7 +15,13 @@ struct TargetCheck {
         if let verdict = hostVerdict { return guests.reduce(into: [:]) { $0[$1.id] = verdict } }
         let names: [String: String] = guests.reduce(into: [:]) { $0[$1.id] = domainName(of: $1) }
         let unclaimed = Set(inventory.domains.keys).subtracting(names.values)
-        let arriving = Set(guests.filter { layout.mayMove($0, to: target) }.compactMap { names[$0.id] })
+        let arriving = Set(
+            guests.compactMap { guest in
+                names[guest.id].flatMap { name in
+                    let isImmobile = verdict(for: guest, as: name, among: []) != .ready
+                    return layout.mayMove(guest, to: target, isImmobile: isImmobile) ? name : nil
+                }
+            })
         return guests.reduce(into: [:]) { verdicts, guest in
             if let name = names[guest.id] {
                 verdicts[guest.id] = verdict(for: guest, as: name, among: arriving)
@@ -74,7 +80,8 @@ struct TargetCheck {
         if guest.migrates, let obstacle = domain.obstacle {
             return .notReady(
                 "\(guest.id) cannot live-migrate because it has \(Printable.clean(obstacle)); remove that, ban the "
-                    + "guest from \(target), or let it restart instead: `crm_resource --resource \(guest.id) --meta "
+                    + "guest from \(target), or, only if it can start there, let it restart: "
+                    + "`crm_resource --resource \(guest.id) --meta "
                     + "--set-parameter allow-migrate --parameter-value false`")
         }
         for key in domain.needs {
@@ -92,11 +99,11 @@ struct TargetCheck {
 
     private func applies(_ need: GuestNeed, to guest: Guest) -> Bool {
         switch need.kind {
-        // A restart resolves host-model and machine aliases again on the target.
-        case .cpu, .machine: guest.migrates
+        // A restart resolves host-model again on the target.
+        case .cpu: guest.migrates
         case .network, .pool: !guest.startsResources
-        case .file, .device: !(guest.migrates && guest.copiesStorage)
-        case .hypervisor, .link: true
+        case .file, .device: need.name == guest.config || !(guest.migrates && guest.copiesStorage)
+        case .hypervisor, .machine, .link: true
         }
     }
 
@@ -121,7 +128,7 @@ struct TargetCheck {
         case .link: "has no bridge or interface \(name); create it there"
         case .network: "has no active libvirt network \(name); start it there with `virsh net-start`"
         case .pool: "has no active storage pool \(name); start it there with `virsh pool-start`"
-        case .file: "has no file \(name); mount its storage there, or detach it from the guest"
+        case .file: "has no file \(name); copy it or mount its storage there, or detach it from the guest"
         case .device: "has no block device \(name); activate it there"
         }
     }

@@ -36,7 +36,7 @@ package struct Prospect: Equatable, Sendable {
                 case .withdraw: .withdraws
                 case .publishHealth(let value): .publishes(value)
                 case .recordPermanentHealth(let value): .records(value)
-                case .standby(let node, _): .standby(node)
+                case .standby(let node, _), .banGuests(let node, _): .standby(node)
                 case .liftStandby(let node, _): .lifts(node)
                 case .retryMigration(let resource): .retries(resource)
                 case .requestPowerOff: .requests

@@ -70,7 +70,8 @@ struct MigrationRecovery: Codable, Equatable, Sendable {
 
     /// Forewarn has evacuated or drained this node. Any other migration is the operator's to retry.
     private static func isLeaving(_ view: ClusterView) -> Bool {
-        view.local.map { DecisionEngine.evacuationStands($0) || $0.standby && $0.standbyMark != nil } ?? false
+        view.hasDrainBan(on: view.localNode)
+            || view.local.map { DecisionEngine.evacuationStands($0) || $0.standby && $0.standbyMark != nil } ?? false
     }
 
     /// Pacemaker lists a blocked guest on both nodes; its source is the one without a readiness entry.

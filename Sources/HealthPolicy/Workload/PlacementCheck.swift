@@ -61,8 +61,11 @@ struct PlacementCheck: Sendable {
     private func explanation(_ move: DrainMove) -> String {
         let outcome: String = "\(move.resource) \(move.method == .stays ? "stays on \(move.from)" : "would stop")"
         if let why = cause(move) { return "\(outcome), because \(why)" }
+        // --cleanup can restart a guest that has migrated before.
+        let reset: String =
+            keeper.view.guests?.contains { $0.resource == move.resource } == true ? "--refresh" : "--cleanup"
         return
-            "\(outcome); it may have failed on the peer (crm_mon -rf; crm_resource --cleanup -r \(move.resource)), or a "
+            "\(outcome); it may have failed on the peer (crm_mon -rf; crm_resource \(reset) -r \(move.resource)), or a "
             + "rule or a score keeps it away from there (crm_simulate -Ls)"
     }
 

@@ -26,6 +26,7 @@ struct WorkloadPlan: Sendable {
         // Instances of a clone share their id, so those that stay are matched first.
         let before: [Placement] = preview.before.filter(\.isWorkload)
         let unchanged: [Placement?] = before.map { placement in take { $0 == placement } }
+        let live: [String] = (preview.migrations ?? []) + (preview.guestsFirst ?? [])
         let all: [DrainMove] = zip(before, unchanged).map { start, same in
             let end: Placement? = same ?? take { $0.resource == start.resource && $0.role == start.role }
             let method: MoveMethod =
@@ -33,7 +34,7 @@ struct WorkloadPlan: Sendable {
                 case nil: .stops
                 case start.node: .stays
                 case _ where start.role == "Promoted": .promotion
-                default: preview.migrations?.contains(start.resource) == true ? .liveMigration : .restart
+                default: live.contains(start.resource) ? .liveMigration : .restart
                 }
             return DrainMove(
                 resource: start.resource, role: start.role, from: start.node ?? "", to: end?.node ?? "nowhere",
