@@ -12,6 +12,7 @@ package enum ExplainText {
         lines.append("Seen")
         lines += status.assessment.senses.map { "  \(StatusText.sense($0))" }
         lines += meaning(status)
+        lines += (status.overrides ?? []).flatMap(\.lines).map { "  \($0)" }
         lines += decision(status)
         lines += done(explain.journal)
         lines += otherwise(explain)

@@ -28,12 +28,14 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var fencingTests: [FencingTestDocument]?
     /// What is good to know before something else is done, one sentence each. nil from an older agent.
     package var notices: [String]?
+    /// In the order of the configuration. nil without any.
+    package var overrides: [OverrideDocument]?
 
     package init(
         node: String, mode: String, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],
         assessment: AssessmentDocument, cluster: ClusterDocument, fencing: [FencingDocument],
         decision: DecisionDocument, alarms: [String], hold: HoldDocument? = nil,
-        fencingTests: [FencingTestDocument]? = nil, notices: [String]? = nil
+        fencingTests: [FencingTestDocument]? = nil, notices: [String]? = nil, overrides: [OverrideDocument]? = nil
     ) {
         schema = StatusDocument.currentSchema
         self.node = node
@@ -51,6 +53,7 @@ package struct StatusDocument: Codable, Equatable, Sendable {
         self.hold = hold
         self.fencingTests = fencingTests
         self.notices = notices
+        self.overrides = overrides
     }
 }
 

@@ -9,6 +9,7 @@ package enum StatusText {
         lines += (status.notices ?? []).map { "NOTE   \($0)" }
         lines += status.peer.map(peer)
         lines += status.assessment.findings.flatMap(finding)
+        lines += (status.overrides ?? []).flatMap(\.lines)
         lines += status.assessment.senses.map(sense)
         lines.append(cluster(status.cluster))
         lines += status.cluster.nodes.map(node)

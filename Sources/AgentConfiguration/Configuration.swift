@@ -12,6 +12,7 @@ package struct Configuration: Equatable, Sendable {
     package var cluster: Cluster
     package var paths: Paths
     package var access: Access
+    package var overrides: [HealthOverride] = []
 
     package struct Node: Equatable, Sendable {
         /// nil: ask the cluster.

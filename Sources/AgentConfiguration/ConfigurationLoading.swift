@@ -67,11 +67,13 @@ extension Configuration {
             let problem = ConfigurationProblem(position: sources.position(of: ["version"]), message: message)
             throw ConfigurationError(file: file, problems: [problem])
         }
+        let overrides = document.removeValue(forKey: OverrideReader.section)
         var reader = ConfigurationReader(document: document, sources: sources)
         let configuration = Configuration(
             node: Node(name: reader.value(NodeKeys.name)), bmc: BMC(&reader), senses: Senses(&reader),
             policy: Policy(&reader),
-            cluster: Cluster(&reader), paths: Paths(&reader), access: Access(&reader))
+            cluster: Cluster(&reader), paths: Paths(&reader), access: Access(&reader),
+            overrides: OverrideReader.read(overrides, reportingTo: &reader))
         configuration.checkAcrossSections(&reader)
         guard reader.problems.isEmpty else { throw ConfigurationError(file: file, problems: reader.problems) }
         return configuration

@@ -67,6 +67,9 @@ struct ConfigurationReader {
 
     private static func unknownAtTop(_ name: String, _ value: ConfigurationValue) -> String {
         let shown = Printable.clean(name)
+        if NearestName.distance(name, OverrideReader.section) <= 2 {
+            return "Unknown section `\(shown)`: did you mean [[override]]?"
+        }
         if case .table = value {
             let hint = NearestName.of(name, among: ConfigurationKeys.sections).map { "did you mean [\($0)]?" }
             let list = "the sections are \(some(ConfigurationKeys.sections.map { "[\($0)]" }))."

@@ -26,13 +26,21 @@ struct SourceMap {
     private mutating func scan() {
         if current == "\u{FEFF}" { index += 1 }
         var table: [String] = []
+        var overrides = 0
         while true {
             skipTrivia()
             guard let scalar = current else { return }
             if scalar == "[" {
                 advance()
                 if current == "[" { advance() }
+                let start = position
                 table = readKey(in: [])
+                // The only array of tables: its elements are found by their index.
+                if table == [OverrideReader.section] {
+                    table.append("\(overrides)")
+                    positions[table] = start
+                    overrides += 1
+                }
                 while let scalar = current, scalar != "\n" { advance(scalar) }
             } else {
                 let path = readKey(in: table)

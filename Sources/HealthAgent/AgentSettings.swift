@@ -1,4 +1,5 @@
 package import AgentConfiguration
+package import HealthModel
 package import HealthPolicy
 internal import PolicyConfiguration
 
@@ -23,6 +24,7 @@ package struct AgentSettings: Equatable, Sendable {
     package var patience: OrderPatience
     /// `bmc.required`.
     package var needsBMC = true
+    package var overrides: [HealthOverride] = []
 
     package init(
         node: String? = nil, mode: Mode, watchInterval: Duration, heartbeatInterval: Duration,
@@ -49,6 +51,7 @@ extension AgentSettings {
             // A command of Pacemaker's that hangs is the actuator's to tell, and it tells it better.
             patience: OrderPatience(total: min(cluster.callDeadline + .seconds(2), .seconds(20))))
         needsBMC = configuration.bmc.isRequired
+        overrides = configuration.overrides
     }
 }
 

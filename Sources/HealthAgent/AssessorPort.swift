@@ -8,6 +8,7 @@ package protocol AssessorPort: Sendable {
     mutating func clear(at now: MonotonicInstant) -> ClearResult
     /// Findings of these rules only advise.
     mutating func demote(_ rules: [String])
+    mutating func setOverrides(_ entries: [HealthOverride])
     /// The cluster was read.
     mutating func workloadUses(_ paths: WorkloadPaths?)
     var paths: WorkloadPaths? { get }
@@ -32,6 +33,7 @@ extension AssessorPort {
 }
 
 extension AssessorPort {
+    package mutating func setOverrides(_ entries: [HealthOverride]) {}
     package mutating func demote(_ rules: [String]) {}
     package mutating func workloadUses(_ paths: WorkloadPaths?) {}
     package var paths: WorkloadPaths? { nil }

@@ -57,7 +57,7 @@ package actor ConfigurationKeeper: Service {
 }
 
 extension Configuration {
-    /// With the keys of `other` that only decisions read.
+    /// With the keys of `other` that a reload can switch.
     fileprivate func deciding(as other: Configuration) -> Configuration {
         var result = self
         result.policy.mode = other.policy.mode
@@ -69,6 +69,7 @@ extension Configuration {
         result.policy.recoveryDwellLimit = other.policy.recoveryDwellLimit
         result.policy.environmentPlan = other.policy.environmentPlan
         result.policy.acknowledged = other.policy.acknowledged
+        result.overrides = other.overrides
         return result
     }
 

@@ -17,6 +17,7 @@ package struct ConfigurationSummary: Sendable {
             }
         document = [
             "schema": "forewarn.config-summary/1",
+            "overrides": .array(configuration.overrides.map { .string("\($0.summary) (\($0.reason))") }),
             "bmc": [
                 "connection": bmc, "poll_interval_ms": milliseconds(configuration.bmc.pollInterval),
                 "required": .bool(configuration.bmc.isRequired),
@@ -59,5 +60,6 @@ package struct ConfigurationSummary: Sendable {
         return
             "mode \(policy.mode.rawValue), \(bmc) every \(period), \(moves), move interval "
             + "\(DurationText.format(policy.moveInterval)), recovery dwell \(DurationText.format(policy.recoveryDwell))"
+            + (configuration.overrides.isEmpty ? "" : ", overrides: \(configuration.overrides.count)")
     }
 }

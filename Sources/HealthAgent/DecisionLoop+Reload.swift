@@ -1,6 +1,7 @@
 internal import AgentAPI
 internal import HealthModel
 internal import HealthPolicy
+internal import History
 internal import LinuxAccess
 internal import Logging
 
@@ -24,6 +25,9 @@ extension DecisionLoop {
         await adopt(next)
         await keep()
         logger.info("configuration reloaded", metadata: ["mode": "\(settings.mode.rawValue)"])
+        for entry in overrideDocuments(at: time.now()) ?? [] where entry.mismatch != nil {
+            logger.warning("override matches nothing", metadata: ["override": "\(entry.summary)"])
+        }
     }
 
     /// The settings stand, and an alarm says why.
@@ -96,6 +100,9 @@ extension DecisionLoop {
             await noteMode()
         }
         recordedFor = nil
+        // Together with the checkpoint, so that a replay switches between the same two reports.
+        assessor.setOverrides(next.overrides)
+        history?.setOverrides(next.overrides)
         beginChapter(isStart: false)
         signal.fire()
     }

@@ -22,7 +22,14 @@ extension DecisionLoop {
                 } : [],
             decision: decisionDocument(at: now), alarms: alarms, hold: holdDocument(at: now),
             fencingTests: fencingBook.tests.map { FencingTestDocument($0, at: now) },
-            notices: doubt(current) + notices)
+            notices: doubt(current) + notices, overrides: overrideDocuments(at: now))
+    }
+
+    func overrideDocuments(at now: MonotonicInstant) -> [OverrideDocument]? {
+        guard !settings.overrides.isEmpty, let assessor = assessor as? Assessor else { return nil }
+        return OverrideUse.all(in: assessor, at: now).map {
+            OverrideDocument($0.entry, components: $0.components, findings: $0.findings, mismatch: $0.mismatch)
+        }
     }
 
     private func document(_ finding: Finding, at now: MonotonicInstant) -> FindingDocument {

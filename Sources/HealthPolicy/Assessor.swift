@@ -5,7 +5,7 @@ package import HealthModel
 /// Pure: no clock, no input or output; the order of readings within a report makes no difference. `received` takes in,
 /// `assess` only looks.
 package struct Assessor: Sendable {
-    package let configuration: AssessorConfiguration
+    package internal(set) var configuration: AssessorConfiguration
     /// Kept across a restart together with `latches`.
     package internal(set) var acknowledged: SELAcknowledgement
     /// Senses that once told something of this node, kept across a restart: a node of which less is known than before is
@@ -74,6 +74,25 @@ package struct Assessor: Sendable {
 
     /// From now on the findings of these rules, and of no others, only advise.
     package mutating func demote(_ rules: [String]) { demoted = Set(rules) }
+
+    var overrides: OverrideSet { OverrideSet(all: configuration.overrides ?? []) }
+
+    /// A BMC sensor's finding ends at once if its last reading is inside the new thresholds. Beginning one takes readings.
+    package mutating func setOverrides(_ entries: [HealthOverride]) {
+        let previous = overrides
+        configuration.overrides = entries.isEmpty ? nil : entries
+        for (key, record) in sensors {
+            guard let raw = record.trackedReading else { continue }
+            let reading = overrides.applied(to: raw)
+            guard reading != previous.applied(to: raw) else { continue }
+            let before = SensorVerdict(previous.applied(to: raw), wasPresent: record.wasPresent)
+            let after = SensorVerdict(reading, wasPresent: record.wasPresent)
+            sensors[key]?.tracks.remove { track in
+                let id = track.rule.id
+                return after.bad[id] == nil && (before.bad[id] != nil || !after.holding.contains(id))
+            }
+        }
+    }
 
     /// The cluster was read.
     package mutating func workloadUses(_ paths: WorkloadPaths?) { self.paths = paths }

@@ -33,6 +33,7 @@ extension Assessor {
                 return fresh.contains(key.probe) && sicknesses[key.probe] == nil && record.readAt != nil
                     && record.levels >= ThresholdLevel.upperNonCritical.bit && record.missed == 0
                     && record.suspects == 0
+                    && TemperatureRules.inletRows.allSatisfy { overrides.mayFail($0.id, record.component) }
             }
         case .mains:
             // Batteries of the other probes back a RAID cache.
@@ -41,6 +42,7 @@ extension Assessor {
                 return (measured[probe]?.records ?? []).contains { record in
                     record.component.kind == .battery && record.condition == .answered && record.missed == 0
                         && !record.isOverdue(at: now, limit: configuration.longestTimeToLive)
+                        && overrides.mayFail("battery.on-battery", record.component)
                 }
             }
         }
@@ -135,7 +137,10 @@ extension Assessor {
         let blind = confirmed.contains { $0.finding.rule == BMCRules.sensorsLost.id }
         let lapsed = judged.contains { $0.hasLapsed && $0.finding.severity > .advisory }
         // Whether an entry that waits is true is not known yet, and it would be red.
-        guard complete, sicknesses.isEmpty, log.waiting.isEmpty, !blind, !lapsed,
+        let waits =
+            !log.waiting.isEmpty
+            && waitingFindings().contains { overrides.mayFail($0.finding.rule, $0.finding.component) }
+        guard complete, sicknesses.isEmpty, !waits, !blind, !lapsed,
             serious.allSatisfy({ $0.isFresh(at: now) })
         else {
             return .unknown

@@ -24,6 +24,8 @@ package struct AssessorConfiguration: Codable, Equatable, Sendable {
     package var neededMounts: [String]?
     /// Mounts that a person says no resource uses without naming them; nil without any.
     package var unneededMounts: [String]?
+    /// nil without any.
+    package var overrides: [HealthOverride]?
 
     /// Numbers below 1 become 1, and the window is never shorter than K.
     package init(

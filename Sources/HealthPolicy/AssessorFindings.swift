@@ -35,6 +35,7 @@ extension Assessor {
         all += trendFindings(notable, at: now)
         all += measuredFindings(at: now, fresh: fresh)
         for index in all.indices { all[index].finding.advise(if: demoted) }
+        all = overrides.applied(to: all)
         // A board with many empty headers is no worse than a board with one.
         let headers = all.indices.filter { all[$0].finding.rule == SensorRules.neverTurned.id }
             .sorted { (all[$1].finding.penalty, all[$0].finding.id) < (all[$0].finding.penalty, all[$1].finding.id) }
@@ -68,7 +69,7 @@ extension Assessor {
         set.tracks.compactMap { track in
             let worse = set.tracks.contains {
                 ($0.confirmed || ($0.lapsed && !track.confirmed)) && $0.rule.family == track.rule.family
-                    && $0.rule.rank > track.rule.rank && outweighs($0.rule, track.rule)
+                    && $0.rule.rank > track.rule.rank && outweighs($0.rule, track.rule, on: track.component)
             }
             let id = track.id
             guard !worse, latched[id] == nil else { return nil }
@@ -82,7 +83,10 @@ extension Assessor {
     }
 
     /// A rule that only advises hides none that evacuates: a part that gets worse would make its node better.
-    private func outweighs(_ higher: Rule, _ lower: Rule) -> Bool {
+    private func outweighs(_ higher: Rule, _ lower: Rule, on component: Component) -> Bool {
+        guard let ceiling = overrides.ceiling(higher.id, component),
+            ceiling >= min(lower.severity, overrides.ceiling(lower.id, component) ?? .advisory)
+        else { return false }
         func evacuates(_ rule: Rule) -> Bool {
             rule.severity > .degraded && !onlyAdvises(rule.id, rule.consequence, demoted: demoted)
         }
@@ -138,7 +142,7 @@ extension Assessor {
     }
 
     /// What waits for a sweep.
-    private func waitingFindings() -> [JudgedFinding] {
+    func waitingFindings() -> [JudgedFinding] {
         var seen: Set<String> = []
         return log.waiting.sorted { $0.key < $1.key }.flatMap { probe, waiting in
             waiting.entries.compactMap { entry in
@@ -196,7 +200,9 @@ extension Assessor {
     /// ones, went over to nonsense: a few at a time, no single report shows that.
     private func sensorsLostFinding() -> Finding? {
         let enough = configuration.confirmReadings
-        let gone = sensors.values.filter { $0.readAt != nil && max($0.missed, $0.suspects) >= enough }
+        let gone = sensors.values.filter {
+            $0.readAt != nil && max($0.missed, $0.suspects) >= enough && !overrides.ignoresEntirely($0.component)
+        }
         let unread = unreadSensors.values.reduce(0) { $0 + $1.count }
         guard gone.count + unread >= 2 else { return nil }
         let unreadSince = unreadSensors.values.map(\.since).max()
@@ -218,7 +224,7 @@ extension Assessor {
 
     private func logFinding() -> Finding? {
         guard let status = log.status, let since = log.shortSince, let seen = log.shortSeen else { return nil }
-        let rule = status.overflow ? BMCRules.logOverflow : BMCRules.logNearlyFull
+        let rule = status.overflow || status.freeBytes < 16 ? BMCRules.logOverflow : BMCRules.logNearlyFull
         let evidence =
             status.overflow
             ? "the SEL holds \(status.entries) entries and has dropped events"

@@ -52,7 +52,10 @@ extension Assessor {
     }
 
     private var supplies: [SensorRecord] {
-        records { $0.isSupply && ($0.wasPresent || worst(of: $0, rules: PowerSupplyRules.lost) != nil) }
+        records { record in
+            record.isSupply
+                && (record.wasPresent || PowerSupplyRules.lost.contains { record.tracks[$0]?.confirmed == true })
+        }
     }
 
     /// No supply has its input, or fewer than a person says are needed. It stands beside what the supplies themselves lack, and
@@ -92,7 +95,7 @@ extension Assessor {
                 && $0.readAt != nil
         }
         let redundancyGone = sensors.values.contains { record in
-            record.tracks.tracks.contains { $0.confirmed && RedundancyRules.gone.contains($0.rule.id) }
+            record.tracks.tracks.contains { countsInGroups($0) && RedundancyRules.gone.contains($0.rule.id) }
         }
         guard sound.isEmpty || tooFew || (isOwnFault && lost.count >= 2 && redundancyGone) else { return nil }
         let hottest = ailing.compactMap { worst(of: $0, rules: PowerSupplyRules.ailing) }
@@ -139,6 +142,11 @@ extension Assessor {
         return nil
     }
 
+    /// A part whose fault is overridden counts as working, so that an override never makes its group worse.
+    private func countsInGroups(_ track: FindingTrack) -> Bool {
+        track.confirmed && overrides.mayFail(track.rule.id, track.component)
+    }
+
     private func records(where condition: (SensorRecord) -> Bool) -> [SensorRecord] {
         sensors.filter { condition($0.value) }.sorted { $0.key < $1.key }.map(\.value)
     }
@@ -146,7 +154,7 @@ extension Assessor {
     /// The confirmed track of one component under one of these rules; a fault of the part before one of the mains.
     private func worst(of record: SensorRecord, rules: Set<String>) -> FindingTrack? {
         record.tracks.tracks
-            .filter { $0.confirmed && rules.contains($0.rule.id) }
+            .filter { countsInGroups($0) && rules.contains($0.rule.id) }
             .sorted { $0.rule.id < $1.rule.id }
             .min { left, right in
                 let mains = PowerSupplyRules.mainsLost

@@ -7,6 +7,8 @@ struct JudgedSensor {
     let record: SensorRecord
     /// The first, where the report has several under its name.
     let reading: SensorReading
+    /// The same before overrides.
+    let raw: SensorReading
     let isAlone: Bool
     let verdict: SensorVerdict
 

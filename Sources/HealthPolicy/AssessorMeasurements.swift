@@ -59,7 +59,7 @@ extension Assessor {
         var pending = [Measurement?](repeating: nil, count: sense.records.count)
         for reading in readings {
             guard case .measurement(let said) = reading, !said.says(.unconnected) else { continue }
-            let measurement = said.believable
+            let measurement = configuration.overrides == nil ? said.believable : overrides.applied(to: said.believable)
             guard let slot = sense.slot(of: measurement.component, book: book, at: instant) else { continue }
             if slot == pending.count { pending.append(nil) }
             if let other = pending[slot], other != measurement {

@@ -9,7 +9,7 @@ extension Assessor {
                 .filter { !RAIDRules.isResolved($0.finding, freshProbes: fresh) }
         }
         guard !raw.isEmpty else { return [] }
-        return onceOnly(weighed(merged(raw), fresh: fresh, at: now))
+        return onceOnly(weighed(overrides.applied(to: merged(raw)), fresh: fresh, at: now))
     }
 
     /// Whether `rawFindings` has nothing to say of it.

@@ -20,14 +20,16 @@ extension Assessor {
         let ordered = groups.sorted { $0.key < $1.key }
         let judged = ordered.compactMap { judge($0.value, key: $0.key, numbered: numbered) }
         let hasAirflow = judged.contains { $0.record.subject == .fan && $0.reading.value ?? 0 > 0 }
-        let news = judged.filter { sensor in
+        let heeded =
+            configuration.overrides == nil ? judged : judged.filter { !overrides.ignoresEntirely($0.record.component) }
+        let news = heeded.filter { sensor in
             // An empty header always reads 0, which is no sign of a faulty BMC.
             let isEmptyHeader =
                 sensor.reading.isStoppedFan && sensor.record.subject == .fan && !sensor.record.wasPresent
                 && (hasAirflow || sensor.record.readAt != nil)
             return !isEmptyHeader && sensor.record.suspects < configuration.confirmReadings
-        }.flatMap { groups[$0.key] ?? [] }
-        if let sentence = ReportPlausibility.sickness(in: news) ?? jump(in: judged, of: probe, at: instant) {
+        }.flatMap { $0.isAlone ? [$0.reading] : groups[$0.key] ?? [] }
+        if let sentence = ReportPlausibility.sickness(in: news) ?? jump(in: heeded, of: probe, at: instant) {
             let since = sicknesses[probe]?.firstSeen ?? instant
             sicknesses[probe] = Sickness(sentence: sentence, firstSeen: since, lastSeen: instant)
             forgetSuspicions(of: probe)
@@ -77,7 +79,8 @@ extension Assessor {
     }
 
     private func judge(_ group: [SensorReading], key: SensorKey, numbered: Bool) -> JudgedSensor? {
-        let readings = group.count == 1 ? group : group.sorted(by: SensorReading.precedes)
+        let raw = group.count == 1 ? group : group.sorted(by: SensorReading.precedes)
+        let readings = configuration.overrides == nil ? raw : raw.map { overrides.applied(to: $0) }
         guard let first = readings.first else { return nil }
         var record = sensors[key] ?? SensorRecord(first)
         record.wasSeen(first)
@@ -87,7 +90,8 @@ extension Assessor {
             verdict.merge(SensorVerdict(reading, wasPresent: record.wasPresent))
         }
         if numbered, readings.count > 1 { verdict.suspectContradiction(in: readings, wasPresent: record.wasPresent) }
-        return JudgedSensor(key: key, record: record, reading: first, isAlone: readings.count == 1, verdict: verdict)
+        return JudgedSensor(
+            key: key, record: record, reading: first, raw: raw[0], isAlone: readings.count == 1, verdict: verdict)
     }
 
     /// - Parameter pace: how old the readings of the pass before may be and still count.
@@ -111,6 +115,7 @@ extension Assessor {
                 record.contradictedUpTo = sensor.isAlone ? SecondSource.ceiling(for: first) : nil
             }
             apply(verdict, to: &record, key: key, at: instant, patience: patience)
+            record.trackedReading = record.tracks.tracks.isEmpty ? nil : sensor.raw
         case .suspect(let sentence):
             record.wasSuspect(sentence, isCritical: first.isCalledCritical, at: instant)
             record.tracks.update { $0.wasUnreadable() }

@@ -14,13 +14,14 @@ package final class HistoryInbox: Sendable {
         var gist: DecisionGist?
         var day: Int??
         var offset: Double?
+        var assessor: AssessorConfiguration?
     }
 
     private let state = Mutex(State())
     private let limit: Int
     private let press: @Sendable () -> Void
     /// For the chapters.
-    package let assessor: AssessorConfiguration?
+    package var assessor: AssessorConfiguration? { state.withLock { $0.assessor } }
 
     /// - Parameters:
     ///   - limit: of what waits to be fetched: an entry counts 1, and a report 1 more for each 16 of its readings.
@@ -29,8 +30,12 @@ package final class HistoryInbox: Sendable {
         limit: Int = 2048, assessor: AssessorConfiguration? = nil, press: @escaping @Sendable () -> Void = {}
     ) {
         self.limit = limit
-        self.assessor = assessor
         self.press = press
+        state.withLock { $0.assessor = assessor }
+    }
+
+    package func setOverrides(_ entries: [HealthOverride]) {
+        state.withLock { $0.assessor?.overrides = entries.isEmpty ? nil : entries }
     }
 
     package func note(_ event: HistoryEvent, at instant: MonotonicInstant) {

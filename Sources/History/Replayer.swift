@@ -6,7 +6,9 @@ package import HealthPolicy
 /// and not done.
 package struct Replayer: Sendable {
     private let decision: DecisionConfiguration
-    private let assessing: AssessorConfiguration
+    private var assessing: AssessorConfiguration
+    /// Overrides change when the daemon changed them, instead of applying to the whole history.
+    package var followsRecordedOverrides: Bool = false
 
     var engine: DecisionEngine
     private(set) var assessor: Assessor
@@ -107,6 +109,10 @@ package struct Replayer: Sendable {
         if summary.mode != chapter.mode { engine.forgetAnnouncement() }
         summary.mode = chapter.mode
         summary.then = (chapter.engine.configuration, chapter.assessor)
+        if followsRecordedOverrides, let recorded = chapter.assessor {
+            assessing.overrides = recorded.overrides
+            assessor.setOverrides(recorded.overrides ?? [])
+        }
         // In the middle of what is known the chapter says nothing new.
         if case .cold = warmth {} else if !chapter.isStart { return }
         boot = chapter.boot

@@ -12,6 +12,7 @@ extension AssessorConfiguration {
             readingTimeToLive: policy.readingTimeToLive, longestTimeToLive: policy.longestReadingTimeToLive)
         replicationLinks = configuration.senses.nic.replication
         if !policy.groups.isEmpty { groups = policy.groups }
+        if !configuration.overrides.isEmpty { overrides = configuration.overrides }
         let disk = configuration.senses.disk
         let needed = disk.neededMounts + configuration.senses.system.writes
         if !needed.isEmpty { neededMounts = needed }

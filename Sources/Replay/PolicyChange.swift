@@ -42,6 +42,7 @@ struct PolicyChange: Codable, Equatable {
             ("needed_mounts", "\(assessor.neededMounts ?? [])"),
             ("unneeded_mounts", "\(assessor.unneededMounts ?? [])"),
             ("replication", "\(assessor.replicationLinks ?? [])"),
+            ("overrides", assessor.overrides?.map(\.summary).joined(separator: "; ") ?? "none"),
             ("groups", (assessor.groups ?? []).map { "\($0.name)=\($0.needed) \($0.parts)" }.joined(separator: ", ")),
         ]
     }

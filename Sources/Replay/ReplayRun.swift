@@ -65,6 +65,7 @@ package struct ReplayRun {
         do throws(HistoryReader.Refusal) {
             var files: [String] = []
             for path in paths { files += try HistoryReader.files(at: path) }
+            replayer.followsRecordedOverrides = lastRecorded(in: files)?.overrides == assessor.overrides
             try read(files) { show(replayer.take($0)) }
         } catch {
             complain(error.description)
@@ -74,6 +75,18 @@ package struct ReplayRun {
         let changes = summary.then.map { PolicyChange.between($0.decision, $0.assessor, decision, assessor) } ?? []
         show(.summary(summary, configuration: source, changes: changes))
         return summary.differences == 0 ? .same : .differs
+    }
+
+    /// What the daemon ran on at the end. Damage is reported by the replay itself.
+    private func lastRecorded(in files: [String]) -> AssessorConfiguration? {
+        var last: AssessorConfiguration?
+        for file in files.reversed() where last == nil {
+            var reader = HistoryReader()
+            try? reader.read(file: file) { item in
+                if case .entry(let entry) = item, case .chapter(let chapter) = entry.event { last = chapter.assessor }
+            }
+        }
+        return last
     }
 
     /// A damaged file among others is a gap; files that are all no history are none.

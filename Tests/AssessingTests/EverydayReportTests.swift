@@ -97,7 +97,7 @@ import Testing
     }
 
     static let texts: [(String, Verdict)] = [
-        ("Inlet Temp       | 22 degrees C      | ok\n12V              | 0 Volts           | nr\n", .unknown),
+        ("Inlet Temp       | 22 degrees C      | ok\n12V              | 0 Volts           | nr\n", .warning),
         (
             "Inlet Temp       | 04h | ok  |  7.1 | 22 degrees C\n"
                 + "Fan 2            | 07h | ok  |  7.2 | 0 percent, Transition to Off Line\n", .warning
