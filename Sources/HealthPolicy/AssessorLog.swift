@@ -72,7 +72,7 @@ extension Assessor {
 
     /// An ill BMC writes nonsense into its log before a sweep shows that it is ill. So what a look between two sweeps finds
     /// new there, and would latch by itself, waits for the next sweep, which the probe makes at once; until then the node's
-    /// health is unknown.
+    /// health is unknown. On a slow BMC, steady reference sensors take the place of that sweep.
     mutating func inTurn(
         _ readings: [Reading], of probe: String, at instant: MonotonicInstant, sweep: Bool
     ) -> [Reading] {
@@ -84,7 +84,10 @@ extension Assessor {
         let isNews = readings.contains { reading in
             if case .selStatus(let status) = reading { [.appended, .cleared].contains(status.change) } else { false }
         }
-        guard isNews else { return readings }
+        let isSteady: Bool = readings.contains { reading in
+            if case .selStatus(let status) = reading { status.sensorsSteady == true } else { false }
+        }
+        guard isNews, !isSteady else { return readings }
         return readings.filter { reading in
             guard case .selEntry(let entry) = reading, entry.direction != .deassertion,
                 place(of: entry, probe: probe).rule?.logSuffices == true
@@ -161,6 +164,7 @@ extension Assessor {
     }
 
     private mutating func logHasStatus(_ status: SELStatus, isNew: Bool, at instant: MonotonicInstant) {
+        let wraps: Bool = log.status.flatMap(status.showsWrapping) ?? log.wraps ?? acknowledged.wraps ?? false
         if isNew {
             acknowledged.logWasErased(lastErase: status.lastErase)
             suspicions = [:]
@@ -170,7 +174,9 @@ extension Assessor {
         }
         acknowledged.lastErase = status.lastErase
         log.status = status
-        if status.overflow || status.freeBytes < BMCRules.fewFreeBytes {
+        log.wraps = wraps
+        acknowledged.wraps = wraps ? true : nil
+        if !wraps, status.isFull || (16..<BMCRules.fewFreeBytes).contains(status.freeBytes) {
             log.shortSince = log.shortSince ?? instant
             log.shortSeen = instant
         } else {
@@ -192,6 +198,7 @@ extension Assessor {
         let named = SensorKey(probe: probe, component: entry.component)
         let numbered = sensors.keys.filter { key in
             key.probe == probe && key.kind == named.kind && sensors[key]?.sensorNumber == entry.sensorNumber
+                && sensors[key]?.component.sensorOwner == entry.component.sensorOwner
         }
         let key = sensors[named] != nil ? named : numbered.min()
         let component = key.flatMap { sensors[$0]?.component } ?? entry.component

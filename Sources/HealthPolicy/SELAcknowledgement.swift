@@ -13,6 +13,8 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
     package var disbelieved: [Int]
     /// What was there before the agent; nil if it had a memory from before it kept this.
     package var firstLook: SELFirstLook?
+    /// True once the log was seen to overwrite old entries when it is full.
+    var wraps: Bool?
 
     /// How far the records go that were latched and are not answered for yet; nil for none. A clear covers them, also where the
     /// log has not been read again since a restart.

@@ -40,6 +40,7 @@ struct LogSuspicion: Sendable {
 
     func isEnded(by deassertion: SELEntry) -> Bool {
         !disbelieved && deassertion.sensorNumber == entry.sensorNumber
+            && deassertion.component.sensorOwner == entry.component.sensorOwner
             && deassertion.sensorTypeCode == entry.sensorTypeCode
             && deassertion.eventTypeCode == entry.eventTypeCode && deassertion.eventOffset == entry.eventOffset
     }
@@ -48,6 +49,8 @@ struct LogSuspicion: Sendable {
 /// Where the reader of the log stands.
 struct LogRecord: Sendable {
     var status: SELStatus?
+    /// Outlasts the replacement of `SELAcknowledgement`, which stores it.
+    var wraps: Bool?
     /// The newest record since the log was erased.
     var newestRecordID = 0
     var newestTimestamp: Int64?

@@ -235,11 +235,11 @@ import Testing
         #expect(bench.assessor.latches.first?.finding.evidence.count == 4, "a latch has a bounded size")
     }
 
-    @Test func aLogWithoutRoomIsAdvisory() {
+    @Test func aFullLogIsYellow() {
         var bench = AssessorBench()
         let full = bench.pass(status: .status(entries: 900, freeBytes: 0, overflow: true))
         #expect(full.rules == ["bmc.log-overflow"])
-        #expect(full.health == .green)
+        #expect(full.health == .yellow)
         #expect(bench.pass(status: .status(freeBytes: 100)).rules == ["bmc.log-nearly-full"])
         #expect(bench.pass().findings.isEmpty)
     }

@@ -162,6 +162,7 @@ extension Hardware {
         case "full":
             logStatus.overflow = true
             logStatus.freeBytes = 0
+        case "nearly-full": logStatus.freeBytes = 160
         case "room":
             logStatus.overflow = false
             logStatus.freeBytes = 16_000

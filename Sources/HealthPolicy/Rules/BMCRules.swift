@@ -1,6 +1,6 @@
 internal import HealthModel
 
-/// The BMC itself: whether it answers sensibly, and whether its log has room. None of it is a fault of the node.
+/// The BMC itself: whether it answers sensibly, and whether its log has room. A full log degrades the node: it hides faults.
 enum BMCRules {
     static let implausibleReport = Rule(
         id: "bmc.implausible", trigger: .derived, severity: .advisory,
@@ -24,12 +24,12 @@ enum BMCRules {
         advice: "Compare this sensor with another one; its BMC calls a threshold crossed that its value is far from.",
         source: "IPMI 2.0 section 35.14 bytes 2 and 4", family: "sensor.contradicted", rank: 1)
     static let logOverflow = Rule(
-        id: "bmc.log-overflow", trigger: .derived, severity: .advisory,
-        advice: "Save the SEL and clear it; new events are lost.",
+        id: "bmc.log-overflow", trigger: .derived, severity: .degraded,
+        advice: "Archive and clear the SEL with forewarn bmc clear-sel; new events are lost.",
         source: "IPMI 2.0 section 31.2 byte 15 bit 7", family: "bmc.log", rank: 2)
     static let logNearlyFull = Rule(
         id: "bmc.log-nearly-full", trigger: .derived, severity: .advisory,
-        advice: "Save the SEL and clear it before events are lost.",
+        advice: "Archive and clear the SEL with forewarn bmc clear-sel before events are lost.",
         source: "IPMI 2.0 section 31.2 bytes 5 and 6", family: "bmc.log", rank: 1)
 
     /// Room for 32 more records of 16 bytes (IPMI 2.0 section 32.1).
