@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 # What is built needs the packages that are installed before it.
 .NOTPARALLEL:
-.PHONY: help packages build programs deb check test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest throughput simulate latency footprint fuzz model oracle \
+.PHONY: help packages build programs deb check test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate latency footprint fuzz model oracle \
 	lint format clean
 
 TEST_BUILD := .build-test
@@ -90,6 +90,8 @@ test: packages ## everything that must hold: tests, lint, each drill once withou
 	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(TEST_BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
 	@echo "== a simulated BMC starts again while its chassis is busy"
 	@if lab/possible "the restart check"; then lab/bmc-restart-check; else [ $$? -eq 2 ]; fi
+	@echo "== vendor BMC profiles through probe and daemon"
+	@if lab/possible "the profile check"; then lab/bmc/check_profiles.py $(TEST_BUILD)/release; else [ $$? -eq 2 ]; fi
 	@echo "== drills and chaos"
 	@if lab/possible; then lab/side-by-side $(TEST_BUILD)/release; else [ $$? -eq 2 ]; fi
 
@@ -131,6 +133,9 @@ judge: build ## the rules against the labelled files of DATA=DIR: confusion matr
 
 backtest: build ## the disk predictor against the time series of DATA=DIR, beside two baselines
 	$(MEASURE) backtest --data "$(DATA)"
+
+bench: build ## planning 50 resources beside a bare crm_simulate
+	lab/bench_planning.py .build/release
 
 throughput: build ## readings assessed in a second
 	$(MEASURE) throughput
