@@ -46,6 +46,8 @@
         <nvpair id="pg-lag-max-lag" name="max_lag" value="5"/>
       </instance_attributes>
       <operations>
+        <!-- By default a failed stop, as after removing Forewarn's package, would fence the primary. -->
+        <op id="pg-lag-stop" name="stop" interval="0" timeout="20s" on-fail="block"/>
         <op id="pg-lag-monitor" name="monitor" interval="5s" timeout="60s"/>
       </operations>
     </primitive>

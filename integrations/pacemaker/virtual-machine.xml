@@ -23,7 +23,7 @@
         <op id="vm1-monitor" name="monitor" interval="10s" timeout="60s"/>
         <!-- Without on-fail="block", Pacemaker stops the healthy guest when a migration fails or times out. -->
         <op id="vm1-migrate-to" name="migrate_to" interval="0" timeout="1200s" on-fail="block"/>
-        <op id="vm1-migrate-from" name="migrate_from" interval="0" timeout="120s"/>
+        <op id="vm1-migrate-from" name="migrate_from" interval="0" timeout="120s" on-fail="block"/>
       </operations>
     </primitive>
   </resources>

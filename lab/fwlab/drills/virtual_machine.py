@@ -1,6 +1,7 @@
 """A virtual machine is migrated live before a failure, restarted after one, and left running if it cannot move."""
 
 import re
+from concurrent.futures import ThreadPoolExecutor
 
 from .. import agent, bmc, cluster, health, profile
 from .. import node as nodes
@@ -12,6 +13,15 @@ from .steps import alarms, crash_and_fence, drain, overheat, wait_alarm, wait_pl
 MIGRATION_FAILED = f"live migration of {vm.NAME} failed"
 # From a failed migration to its first retry.
 RETRY_SECONDS = 10
+# A Dummy clone stands for a cluster file system below the guest.
+ON_STORAGE = {
+    "</resources>": """<clone id="storage-clone">
+      <meta_attributes id="storage-meta"><nvpair id="storage-pairs" name="interleave" value="true"/></meta_attributes>
+      <primitive id="storage" class="ocf" provider="pacemaker" type="Dummy"/>
+    </clone></resources>""",
+    "</constraints>": """<rsc_order id="storage-then-vm1" first="storage-clone" then="vm1"/>
+    <rsc_colocation id="vm1-with-storage" rsc="vm1" with-rsc="storage-clone" score="INFINITY"/></constraints>""",
+}
 
 
 def migrated(drill: Drill, machine: vm.Machine, *hosts: str) -> None:
@@ -83,17 +93,46 @@ def target_down(drill: Drill) -> None:
         health.bring_about(True, PATIENCE)
         machine.throttle(True)
         overheat(drill, second)
-        machine.wait_migrating()
-        drill.inject(f"libvirtd on {first}: SIGKILL during the migration")
-        hypervisor.kill(first, "libvirtd")
-        machine.throttle(False)
-        wait_alarm(drill, second, MIGRATION_FAILED)
+        break_migration(drill, machine)
         machine.check_uninterrupted(first, second)
-        # At the end of a migration libvirt restores the limit that it began with.
-        machine.throttle(False)
         drill.inject(f"libvirtd on {first} is started again")
         hypervisor.start(first, "libvirtd")
         migrated(drill, machine, first, second, first)
+
+
+def break_migration(drill: Drill, machine: vm.Machine) -> None:
+    """Kills the target's libvirtd during a throttled migration, and waits for the alarm."""
+    source, target = machine.host, profile.other(machine.host)
+    machine.wait_migrating()
+    drill.inject(f"libvirtd on {target}: SIGKILL during the migration")
+    hypervisor.kill(target, "libvirtd")
+    machine.throttle(False)
+    wait_alarm(drill, source, MIGRATION_FAILED, "libvirt")
+    # At the end of a migration libvirt restores the limit that it began with.
+    machine.throttle(False)
+
+
+def on_storage(drill: Drill) -> None:
+    """A drain leaves the guest's storage running until the guest has left, also when the first migration fails."""
+    source = drill.active()
+    target = profile.other(source)
+    with ThreadPoolExecutor(1) as pool, vm.running(source, resource=ON_STORAGE) as machine:
+        wait_plan(drill, source, 0, vm.NAME, "live migration")
+        machine.throttle(True)
+        draining = pool.submit(drain, drill, source)
+        break_migration(drill, machine)
+        resources.wait_idle()
+        drill.check(source in resources.instances("storage"), "the storage was stopped under the guest")
+        drill.check(source not in cluster.view().standby, f"{source} is in standby and still runs the guest")
+        machine.check_uninterrupted(source)
+        drill.inject(f"libvirtd on {target} is started again")
+        hypervisor.start(target, "libvirtd")
+        draining.result()
+        migrated(drill, machine, source, target)
+        drill.check(source in cluster.view().standby, f"{source} is not in standby after its drain")
+        drill.check(source not in resources.instances("storage"), f"the storage still runs on {source}")
+        constraints = resources.command("cibadmin", "--query", "--scope", "constraints")
+        drill.check("forewarn-drain" not in constraints, f"the drain left its ban behind: {constraints}")
 
 
 def bad_input(drill: Drill) -> None:
