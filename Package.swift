@@ -54,6 +54,7 @@ let package = Package(
         .systemLibrary(name: "CXML", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
         .target(name: "CFreeIPMIRead", cSettings: strictC, linkerSettings: [.linkedLibrary("freeipmi")]),
         .target(name: "CFreeIPMI", cSettings: strictC, linkerSettings: [.linkedLibrary("freeipmi")]),
+        .target(name: "CArchive", cSettings: strictC),
         .target(name: "CLinuxHardware", cSettings: strictC),
 
         // Pure: the standard library only.
@@ -122,7 +123,7 @@ let package = Package(
 
         // What somebody sent: foreign formats, and the rules measured against labelled files.
         .target(
-            name: "Assessing", dependencies: ["DriveData", "HealthModel", "HealthPolicy", "LinuxAccess"],
+            name: "Assessing", dependencies: ["CArchive", "DriveData", "HealthModel", "HealthPolicy", "LinuxAccess"],
             swiftSettings: strict),
         .target(
             name: "Replay",
@@ -295,7 +296,7 @@ if Context.environment["FOREWARN_FUZZ"] != nil {
         "Assessing", "BMCProbe", "DeviceEvents", "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "History",
         "LinuxAccess", "NICProbe", "ProbeRuntime", "SystemProbe",
     ]
-    let libraries = ["CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CUdev"]
+    let libraries = ["CArchive", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CUdev"]
     package.products = []
     package.dependencies = []
     package.targets.removeAll { !(decoders + libraries).contains($0.name) }

@@ -19,7 +19,9 @@ package protocol ForeignFormat: Sendable {
 package struct ForeignDocument: Sendable {
     /// For messages and as the last resort of a component's name.
     package var name: String
-    package var bytes: [UInt8]
+    package var bytes: [UInt8] { didSet { preview = nil } }
+    /// `head` and `isText`, computed once for all format detectors.
+    var preview: (head: [String], isText: Bool)?
     /// Of a tree: relative path and content of every small file; empty for a file.
     package var tree: [String: [UInt8]]
     /// What of the tree could not be read.

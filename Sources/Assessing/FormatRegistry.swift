@@ -13,10 +13,11 @@ package enum FormatRegistry {
     static let hostFormats: [any ForeignFormat.Type] = [
         HwmonTree.self, MemoryTree.self, InfinibandTree.self, NetworkTree.self,
         RedfishDocument.self, SensorsJSON.self, LinkStatisticsJSON.self, StorcliJSON.self, StorcliText.self,
-        IPMIToolDetails.self, FreeIPMIDetails.self, EventLogTable.self, FreeIPMISensorTable.self,
+        // arcconf has "Sensor ID" lines too.
+        ArcconfText.self, IPMIToolDetails.self, FreeIPMIDetails.self, EventLogTable.self, FreeIPMISensorTable.self,
         IPMIToolSensorTable.self, VendorEventLog.self,
         BondStatus.self, EthtoolModule.self, EthtoolStatistics.self, EthtoolSettings.self,
-        MegaCLIText.self, SSACLIText.self, ArcconfText.self, SASIRCUText.self, MDStatus.self,
+        MegaCLIText.self, SSACLIText.self, SASIRCUText.self, MDStatus.self, ZpoolStatus.self,
         SensorsRaw.self, SensorsText.self,
         ClusterNodeLog.self, KernelLog.self,
     ]
@@ -28,9 +29,15 @@ package enum FormatRegistry {
         case unrecognised(String)
     }
 
-    package static func read(_ document: ForeignDocument) -> Recognition {
+    /// - Parameter detected: the format that the input stage found; it is tried first.
+    package static func read(_ document: ForeignDocument, as detected: (any ForeignFormat.Type)? = nil) -> Recognition {
+        let document = previewed(document)
+        guard document.bytes.count <= DocumentSource.jsonLimit || !document.looksLikeJSON else {
+            return .unrecognised(DocumentSource.tooLarge(document.name, limit: DocumentSource.jsonLimit))
+        }
         var reason: String?
-        for format in formats where format.recognises(document) {
+        let candidates = detected.map { first in [first] + formats.filter { $0 != first } } ?? formats
+        for format in candidates where format == detected || format.recognises(document) {
             do {
                 let readings = try format.readings(document) + document.unread.gapReadings(of: document)
                 return .read(format: format.name, readings: readings)
@@ -41,22 +48,25 @@ package enum FormatRegistry {
         return .unrecognised(reason ?? sentence(for: document))
     }
 
-    /// Whether some format says yes.
-    package static func knows(_ document: ForeignDocument) -> Bool { formats.contains { $0.recognises(document) } }
+    /// The first format that recognises the start of the text.
+    static func detect(_ text: Bytes) -> (any ForeignFormat.Type)? {
+        let isJSON = text.first?.isOne(of: "{[") ?? false
+        let document = previewed(ForeignDocument(name: "", bytes: Array(isJSON ? text : text.prefix(64 << 10))))
+        return formats.first { $0.recognises(document) }
+    }
 
-    /// What people send reports in, by its first bytes (magic(5)).
-    private static let packers: [(magic: [UInt8], kind: String)] = [
-        ([0x1F, 0x8B], "compressed with gzip"), ([0xFD, 0x37, 0x7A, 0x58, 0x5A], "compressed with xz"),
-        ([0x28, 0xB5, 0x2F, 0xFD], "compressed with zstd"), (Array("BZh".utf8), "compressed with bzip2"),
-        ([0x50, 0x4B, 0x03, 0x04], "a ZIP archive or an office document"),
-    ]
+    private static func previewed(_ document: ForeignDocument) -> ForeignDocument {
+        var copy = document
+        copy.preview = (document.head, document.isText)
+        return copy
+    }
 
     private static func sentence(for document: ForeignDocument) -> String {
         if document.tree.isEmpty, document.firstByte == nil {
             return "\(document.name) is empty: there is nothing to judge."
         }
-        if let packer = packers.first(where: { document.bytes.starts(with: $0.magic) }) {
-            return "\(document.name) is \(packer.kind): unpack it and give what is in it."
+        if let packer = ArchiveReader.packing(of: document.bytes) {
+            return "\(document.name) is \(packer.rawValue): unpack it and give what is in it."
         }
         if document.tree.isEmpty, !document.isText {
             return "\(document.name) is neither text nor a known kind of binary file: give a report of a drive, a BMC, "

@@ -47,6 +47,8 @@ extension FuzzTarget {
         "Personalities : [raid1]\nmd0 : active raid1 sda1[0] sdb1[1](F)\n      100 blocks [2/1] [U_]\n",
         "NIC statistics:\n     rx_crc_errors: 7\n", #"{"@odata.id":"/redfish/v1/x","Temperatures":[]}"#,
         "coretemp-isa-0000\nAdapter: ISA adapter\nCore 0: +42.0 C (high = +80.0 C, crit = +90.0 C)\n",
+        "  pool: tank\n state: ONLINE\n\tNAME STATE READ WRITE CKSUM\n\tsda ONLINE 0 0 0\nerrors: No known data errors\n",
+        "root@n1:~# pdsh x\n```\n> n1: Mar 04 11:42:17 n1 sh[8]:     Personalities : [raid1]\n```\n",
         "[    1.000000] EDAC MC0: 1 CE memory read error on CPU_SrcID#0\n",
     ].map { Array($0.utf8) }
 }

@@ -49,9 +49,23 @@ package enum ForeignFile {
         return try read(descriptor.raw, path, limit: limit)
     }
 
-    /// Standard input to its end.
-    package static func readStandardInput(limit: Int) throws(SystemCallError) -> (bytes: [UInt8], isCut: Bool) {
-        try read(STDIN_FILENO, "standard input", limit: limit)
+    /// An open file or standard input, read piece by piece.
+    package struct Reader: Sendable {
+        package static let standardInput: Reader = Reader(descriptor: nil, subject: "standard input")
+
+        fileprivate let descriptor: Descriptor?
+        fileprivate let subject: String
+
+        /// - Returns: the number of bytes stored, 0 at the end.
+        package func read(into buffer: UnsafeMutableRawBufferPointer) throws(SystemCallError) -> Int {
+            try SystemCall.run("read", subject) {
+                Glibc.read(descriptor?.raw ?? STDIN_FILENO, buffer.baseAddress, buffer.count)
+            }
+        }
+    }
+
+    package static func reader(of path: String) throws(SystemCallError) -> Reader {
+        Reader(descriptor: try Descriptor.open(path, flags: O_RDONLY), subject: path)
     }
 
     /// The names in a directory, sorted; at most `limit` of them.

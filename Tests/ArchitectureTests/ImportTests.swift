@@ -12,7 +12,7 @@ import Testing
     ]
     static let system: Set<String> = [
         "CFreeIPMI", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CSensors", "CSQLite", "CUdev",
-        "CXML",
+        "CXML", "CArchive",
     ]
 
     /// Our own modules that each target may import.
@@ -31,7 +31,7 @@ import Testing
         "NICProbe": ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "MemoryProbe": ["CSQLite", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "SystemProbe": ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
-        "Assessing": ["DriveData", "HealthModel", "HealthPolicy", "LinuxAccess"],
+        "Assessing": ["CArchive", "DriveData", "HealthModel", "HealthPolicy", "LinuxAccess"],
         "History": ["HealthModel", "HealthPolicy", "LinuxAccess"],
         "PolicyConfiguration": ["AgentConfiguration", "HealthPolicy"],
         "Simulation": ["HealthModel", "HealthPolicy"],

@@ -114,7 +114,7 @@ import Testing
             #"  Pending defect count:{"json_format_version":[1,0],"smartctl":{"version":[7,2]},"#
                 + #""device":{"protocol":"SCSI"},"smart_status":{"passed":false},"scsi_grown_defect_list":0}"#, .failing
         ),
-        ("NIC statistics:\n     rx_crc_errors: 0\n     rx_packets: 64", .unknown),
+        ("NIC statistics:\n     rx_crc_errors: 0\n     rx_packets:", .unknown),
         (sas + "Total new blocks reassigned = 3000\n", .warning),
         ((sas + "Elements in grown defect list: 3000").split(separator: "\n").map { "    \($0)\n" }.joined(), .warning),
         ("NIC statistics:\n     tx_packets: 1000000\n     tx_errors: 500000\n", .warning),

@@ -62,9 +62,8 @@ import Testing
     }
 
     @Test func rowsThatLookLikePromptsStay() {
-        let rows = "# 1  Short offline       Completed without error       00%     26717         -\n#\n$ 5\n> a\n"
-        let plain = SavedText.plain(ForeignDocument(name: "x", bytes: Array(rows.utf8)))
-        #expect(plain.bytes == Array(rows.utf8))
+        let rows = "# 1  Short offline       Completed without error       00%     26717         -\n$ 5\nDIMM# 3\n"
+        #expect(Transcript.split(Passage(text: Array(rows.utf8)[...])).passages.map(\.text.string) == [rows])
     }
 
     @Test func aDecimalCommaIsNoThousand() {

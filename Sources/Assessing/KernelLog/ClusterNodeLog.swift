@@ -11,6 +11,12 @@ package enum ClusterNodeLog: ForeignFormat {
         return document.head.prefix(20).contains { BlueGeneEvent($0) != nil || NodeEvent($0) != nil }
     }
 
+    static func isEvent(_ line: Bytes) -> Bool {
+        guard line.first?.isDigit == true || line.has(" RAS ") else { return false }
+        let text = line.prefix(TextLines.lineLimit).string
+        return BlueGeneEvent(text) != nil || NodeEvent(text) != nil
+    }
+
     package static func readings(_ document: ForeignDocument) throws(ForeignFormatError) -> [Reading] {
         var report = ControllerReport()
         var nodeEvents: [NodeEvent] = []

@@ -58,9 +58,8 @@ enum KernelArrays {
     /// "md0" of "md/raid1:md0:", "md: md0:", "RAID array md0", "md device /dev/md0".
     private static func arrayName(_ line: KernelLine) -> String? {
         guard line.has("md") else { return nil }
-        let words = line.text.split { " :,./()[]".contains($0) }
-        return words.first { $0.hasPrefix("md") && $0.count > 2 && $0.dropFirst(2).allSatisfy { $0.isNumber } }.map(
-            String.init)
+        let words = line.text.words(separatedBy: " :,./()[]")
+        return words.first { $0.hasPrefix("md") && $0.count > 2 && $0.dropFirst(2).allSatisfy { $0.isNumber } }
     }
 
     /// btrfs's "bdev /dev/sdb1 errs: wr 0, rd 3, flush 0, corrupt 0, gen 0", which it prints at every mount, whatever the

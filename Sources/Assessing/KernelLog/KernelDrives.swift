@@ -68,7 +68,9 @@ enum KernelDrives {
     }
 
     private static func ata(_ line: KernelLine, into report: inout KernelLogReport) {
-        guard let word = line.text.blankSeparated.first(where: { $0.hasPrefix("ata") && $0.hasSuffix(":") }) else {
+        guard line.has("ata"),
+            let word = line.text.words(separatedBy: " \t;").first(where: { $0.hasPrefix("ata") && $0.hasSuffix(":") })
+        else {
             return
         }
         let port = String(word.dropLast().prefix { $0 != "." })

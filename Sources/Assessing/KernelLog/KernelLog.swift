@@ -7,7 +7,7 @@ package enum KernelLog: ForeignFormat {
 
     package static func recognises(_ document: ForeignDocument) -> Bool {
         guard document.isText, document.tree.isEmpty, !document.looksLikeJSON else { return false }
-        return document.head.contains { isLogLine($0) }
+        return document.head.contains { isLogLine(Array($0.utf8)[...]) }
     }
 
     package static func readings(_ document: ForeignDocument) throws(ForeignFormatError) -> [Reading] {
@@ -24,119 +24,30 @@ package enum KernelLog: ForeignFormat {
             KernelLinks.read(message, into: &report)
             KernelSystem.read(message, into: &report)
         }
-        // A message may have any words, so that only its end shows that it is whole.
         return report.readings + Doubts.readings(of: document, isCut: document.unfinishedLine != nil)
     }
 
     /// "Jun 11 06:51:39 node kernel: [  725.79] ...", "[  725.79] ...", "<4>[ 12.0]", or words that only a kernel says.
-    static func isLogLine(_ line: String) -> Bool {
-        if line.hasAny([
-            " kernel: ", "smartd[", "Linux version ", "[Hardware Error]", "Hardware event. This is not a", "EDAC MC",
-            "blk_update_request:",
-        ]) {
-            return true
-        }
-        if line.hasPrefix("[") || line.hasPrefix("<"), let stamp = line.between("[", "]") {
-            let inside = stamp.trimmingBlanks()
-            let isUptime = inside.has(".") && !inside.isEmpty && inside.allSatisfy { $0.isNumber || $0 == "." }
-            let words = inside.blankSeparated
-            if isUptime || (words.count >= 4 && isClock(words[3])) { return true }
-        }
-        // Syslog: month, day, time, node, program.
-        let words = line.blankSeparated
-        guard words.count >= 5 else { return false }
-        let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
-        if months.contains(words[0]), isClock(words[2]) { return true }
-        return words[0].count >= 19 && words[0].has("T") && words[0].has(":") && words[2].hasSuffix(":")
+    static func isLogLine(_ line: Bytes) -> Bool {
+        if hasLogPrefix(line) || hasKernelWords(line) { return true }
+        // Syslog without a regular program name: "Mar  4 09:00:10 node1 -- MARK --".
+        guard line.first?.isLetter == true, let prefix = LogPrefix(line) else { return false }
+        return line[prefix.afterStamp...].trimmed.has(" ")
     }
 
-    private static func isClock(_ word: String) -> Bool {
-        let parts = word.split(separator: ":")
-        return parts.count == 3 && parts.allSatisfy { $0.first?.isNumber ?? false }
-    }
-}
-
-/// One line that may say something: most of a log is passed over for want of any telling word.
-struct KernelLine {
-    let text: String
-    let lowered: String
-
-    init?(_ line: ArraySlice<UInt8>) {
-        guard KernelLine.mayTell(line) else { return nil }
-        text = String(decoding: line, as: UTF8.self)
-        lowered = text.lowercased()
-        let program = lowered.split(separator: " ", maxSplits: 6).prefix(6).first { $0.hasSuffix(":") }
-        if let program, KernelLine.bystanders.contains(program.prefix { $0 != "[" && $0 != ":" }) { return nil }
+    static func hasLogPrefix(_ line: Bytes) -> Bool {
+        LogPrefix(line).map { $0.isKernelStamp || $0.program != nil } ?? false
     }
 
-    /// Programs that know nothing of hardware, and write what strangers typed or what a unit is called ("Started Machine Check
-    /// Exception Logging Daemon").
-    private static let bystanders: Set<Substring> = ["sshd", "sshd-session", "sudo", "su", "login", "cron", "systemd"]
+    /// Identifies a log whose timestamps are missing (`dmesg -t`, `journalctl -o cat`) or of an unknown form.
+    static func hasKernelWords(_ line: Bytes) -> Bool { kernelWords.occurs(in: line) }
 
-    /// Most of it are bytes that no text has: what was to be written there is lost. Such is a file whose blocks never
-    /// reached its disk.
-    static func isNoText(_ line: ArraySlice<UInt8>) -> Bool {
-        guard let first = line.first, first == 0 || first >= 0x80 else { return false }
-        return line.count { $0 == 0 || $0 == 0xFF || $0 == 0xFE } * 2 > line.count
-    }
-
-    /// One pass over the bytes: where one is the first of a telling word, the rest is compared.
-    private static func mayTell(_ line: ArraySlice<UInt8>) -> Bool {
-        line.withUnsafeBufferPointer { bytes in
-            for start in 0..<bytes.count {
-                let words = byFirst[Int(bytes[start] | 0x20)]
-                guard !words.isEmpty else { continue }
-                for word in words where start + word.count <= bytes.count {
-                    var index = 1
-                    while index < word.count, bytes[start + index] | 0x20 == word[index] | 0x20 { index += 1 }
-                    if index == word.count { return true }
-                }
-            }
-            return false
-        }
-    }
-
-    private static let byFirst: [[[UInt8]]] = {
-        var table = [[[UInt8]]](repeating: [], count: 256)
-        for word in telling {
-            if let first = word.utf8.first { table[Int(first | 0x20)].append(Array(word.utf8)) }
-        }
-        return table
-    }()
-
-    private static let telling = [
-        "err", "fail", "edac", "mce:", "hardware", "link", "read-only", "readonly", "shut", "offline", "timeout",
-        "timed out", "reset", "throttl", "temperature", "corrupt", "md/", "md:", "mdadm", "smartd", "out of mem",
-        "blocked for", "lockup", "stall", "nmi", "degraded", "redundan", "sense", "dead", "abort", "watchdog", "panic",
-        "remov", "bond", "raid", "hang", "drbd", "supply", "fan ", "detach", "disable", "interface", "polled",
-        "compromised", "administrator", "ipmievd", "hpasm", "amsd", "emask", "dpc:", "aer:", "machine check", "killing",
-        "fault", "operational", "pcie link", "crash dump", "assert", "parity", "not responding", "crit)", "warn)",
-        "/dead)", "bit set", "recovery mode", "resetting", "failing path", "reinstating path", "pciehp",
-        "loop up", "loop down", "mcgstatus", "configured for", "being resumed",
-    ]
-
-    func has(_ words: String) -> Bool { lowered.has(words) }
-
-    func hasAny(_ words: String...) -> Bool { lowered.hasAny(words) }
-
-    /// The word that follows these, up to a blank or punctuation.
-    func word(after words: String) -> String? {
-        guard let rest = text.cut(at: words)?.after else { return nil }
-        let word = rest.prefix { !" ,:;()[]\"'\t".contains($0) }
-        return word.isEmpty ? nil : String(word.prefix(64))
-    }
-
-    /// The last word before these, without its colon.
-    func word(before words: String) -> String? {
-        guard let before = text.cut(at: words)?.before.blankSeparated.last else { return nil }
-        let word = before.filter { !":,()".contains($0) }
-        return word.isEmpty ? nil : String(word.prefix(64))
-    }
-
-    /// The number directly before these words.
-    func number(before words: String) -> Double? {
-        text.cut(at: words)?.before.blankSeparated.last?.leadingNumber
-    }
+    private static let kernelWords: PhraseSet = PhraseSet([
+        " kernel: ", "smartd[", "Linux version ", "[Hardware Error]", "Hardware event. This is not a", "EDAC MC",
+        "blk_update_request:", " error, dev ", "Buffer I/O error on", "Sense Key : ", "EXT4-fs (", "EXT4-fs error",
+        "XFS (", "BTRFS error (", "md/raid", "NIC Link is ", "exception Emask", "nvme nvme", "PCIe Bus Error:",
+        "Server Administrator: ",
+    ])
 }
 
 /// What the log says of each component so far.
@@ -146,7 +57,8 @@ struct KernelLogReport {
     var unread = UnreadRows()
     /// Lines of vendors' agents, with a severity by their words.
     var agentLines: [SeverityLog.Line] = []
-    private var parts = ControllerReport()
+    private var parts: [Measurement] = []
+    private var places: [ComponentKind: [String: Int]] = [:]
     /// Members of a bond that are down now.
     var downMembers: [String: Set<String>] = [:]
     /// ATA devices that are gone now ("ata2.01:"), by port.
@@ -156,10 +68,14 @@ struct KernelLogReport {
         _ kind: ComponentKind, _ id: String, name: String? = nil, because line: KernelLine,
         _ body: (inout Measurement) -> Void
     ) {
-        parts.change(kind, id, name: name) { part in
-            body(&part)
-            part.note(line.text)
+        let place = places[kind]?[id] ?? parts.count
+        if place == parts.count {
+            guard place < 50_000 else { return unread.add(line.text) }
+            places[kind, default: [:]][id] = place
+            parts.append(Measurement(component: Component(kind, id: id, name: name)))
         }
+        body(&parts[place])
+        parts[place].note(line.text)
     }
 
     var readings: [Reading] {
@@ -172,6 +88,6 @@ struct KernelLogReport {
             log.message = sentence
         }
         let agents = agentLines.isEmpty ? [] : SeverityLog(entries: agentLines).readings.dropFirst()
-        return [.measurement(log)] + parts.readings + agents
+        return ([log] + parts).map { Reading.measurement($0) } + agents
     }
 }

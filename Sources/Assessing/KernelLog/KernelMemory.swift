@@ -27,7 +27,8 @@ enum KernelMemory {
         guard isCounted || corrected != uncorrected else { return }
         let quoted = line.text.between("label \"", "\"")
         let named = line.text.cut(at: " on ")?.after
-        let label = (quoted ?? named.map { String($0.prefix { !" (,".contains($0) }) } ?? "").trimmingBlanks()
+        let label = (quoted ?? named.map { String(Substring($0.utf8.prefix { !$0.isOne(of: " (,") })) } ?? "")
+            .trimmingBlanks()
         let id = label.isEmpty || label == "unknown" ? controller : label
         let uncounted: QuantityName = uncorrected ? .uncorrectedErrors : .correctedErrors
         // "0 UE 0 CE" says that there is nothing; "0 CE memory read error on" is one of a bank that does not count.
@@ -42,7 +43,7 @@ enum KernelMemory {
     private static func count(_ line: KernelLine, _ words: String) -> Double? { line.number(before: words) }
 
     private static func advancedErrors(_ line: KernelLine, into report: inout KernelLogReport) {
-        let device = line.text.split { " ,".contains($0) }.map { $0.hasSuffix(":") ? $0.dropLast() : $0 }.last {
+        let device = line.text.words(separatedBy: " ,").map { $0.hasSuffix(":") ? $0.dropLast() : $0[...] }.last {
             isAddress($0)
         }
         let id = device.map(String.init) ?? "pcie"
@@ -62,6 +63,7 @@ enum KernelMemory {
 
     /// "0000:3b:00.0".
     private static func isAddress(_ word: Substring) -> Bool {
+        guard word.utf8.count >= 11, word.utf8.dropFirst(4).first == UInt8(ascii: ":") else { return false }
         let parts = word.split(separator: ":")
         return parts.count == 3 && parts[0].count == 4 && parts[2].contains(".") && parts[2].count == 4
             && word.allSatisfy { $0.isHexDigit || $0 == ":" || $0 == "." }
@@ -114,7 +116,7 @@ enum KernelMemory {
     /// volume 3 section 15.3.2.2: bit 63 valid, 61 uncorrected, 57 processor context corrupt).
     private static func isGraveRecord(_ line: KernelLine) -> Bool {
         if line.has("processor context corrupt") { return true }
-        if line.lowered.trimmingBlanks().hasSuffix("uncorrected error") { return true }
+        if line.has("uncorrected error"), line.lowered.trimmingBlanks().hasSuffix("uncorrected error") { return true }
         let after = line.text.cut(at: ": 0 Bank ")?.after.cut(at: ": ")?.after
         guard let word = after ?? (line.text.has("MCGSTATUS") ? line.text.cut(at: "STATUS ")?.after : nil) else {
             return false

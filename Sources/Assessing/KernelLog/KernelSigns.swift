@@ -157,7 +157,7 @@ extension KernelSign {
 extension KernelLine {
     /// "0000:3b:00.0", without the colon behind it.
     var busAddress: String? {
-        for word in text.split(whereSeparator: { " ,[]()".contains($0) }) {
+        for word in text.words(separatedBy: " ,[]()") where word.utf8.count >= 12 {
             let name = word.prefix { $0.isHexDigit || $0 == ":" || $0 == "." }
             let parts = name.split(separator: ":")
             guard parts.count >= 3, parts[0].count == 4, parts[1].count == 2, parts[2].count == 4,

@@ -57,15 +57,33 @@ enum KernelSystem {
             // The number tells the kind of event and would be taken for the part's.
             message = event.blankSeparated.dropFirst().joined(separator: " ")
         }
-        let isOver = line.hasAny(
-            "returned to a normal", "returned to normal", "deassert", "regained", "redundancy normal", "repaired")
-        let isCritical = line.hasAny(
-            "detected a failure", "failure value", "failed", "critical", "non-recoverable", "uncorrectable", "lost")
-        let isWarning = line.hasAny("warning", "degraded", "predict", "redundan", "caution", "correctable")
+        let location = message.cut(at: "Sensor location:").map { upToDetails($0.after) }
+        let isOver = line.lowered.hasAny([
+            "returned to a normal", "returned to normal", "deassert", "regained", "redundancy normal", "repaired",
+            "temperature normal", "is within range", "operating normally",
+        ])
+        let current = line.lowered.cut(at: "previous state was")?.before ?? line.lowered
+        let isCritical =
+            current.hasAny([
+                "detected a failure", "failure value", "failed", "non-recoverable", "uncorrectable", "lost",
+            ])
+            || (current.has("critical") && !current.has("non-critical"))
+        let isWarning = line.hasAny(
+            "warning", "degraded", "predict", "redundan", "caution", "correctable", "critical")
         guard isOver || isCritical || isWarning else { return }
         report.agentLines.append(
             SeverityLog.Line(
                 severity: isCritical ? "Critical" : "Warning", message: message, time: "", type: nil, sensor: nil,
-                isOver: isOver))
+                isOver: isOver, location: location))
+    }
+
+    /// Without the fields that OMSA appends after the sensor's location.
+    private static func upToDetails(_ text: String) -> String {
+        let fields = [
+            "Chassis location", "Previous state", "Temperature sensor value", "Fan sensor value",
+            "Voltage sensor value",
+            "Current sensor value", "Power Supply type", "Battery sensor status", "#012",
+        ]
+        return fields.reduce(text) { $0.cut(at: $1)?.before ?? $0 }.trimmingBlanks()
     }
 }

@@ -25,7 +25,8 @@ struct UnwrappedLines {
         while let width, last == width || last == width - 1, whole.count < TextLines.lineLimit,
             let next = lines.nextBytes()
         {
-            guard !next.isEmpty, !KernelLog.isLogLine(String(decoding: next, as: UTF8.self)) else {
+            let isNewLine = LogPrefix(whole) == nil ? KernelLog.isLogLine(next) : LogPrefix(next) != nil
+            guard !next.isEmpty, !isNewLine else {
                 ahead = next
                 break
             }

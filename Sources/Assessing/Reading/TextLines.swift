@@ -19,10 +19,7 @@ package struct TextLines: Sequence, IteratorProtocol {
     /// The same without making a text of it: most lines of a log are passed over.
     package mutating func nextBytes() -> ArraySlice<UInt8>? {
         guard index < bytes.count else { return nil }
-        var end = index
-        bytes.withUnsafeBufferPointer { buffer in
-            while end < buffer.count, buffer[end] != 0x0A { end += 1 }
-        }
+        let end = bytes.withUnsafeBufferPointer { $0.offset(of: 0x0A, from: index) } ?? bytes.count
         var last = end
         while last > index, bytes[last - 1] == 0x0D { last -= 1 }
         let line = bytes[index..<Swift.min(last, index + TextLines.lineLimit)]
@@ -39,14 +36,16 @@ extension ForeignDocument {
 
     /// The first lines that are not empty, without blanks around them.
     package var head: [String] {
-        TextLines(Array(bytes.prefix(ForeignDocument.headLimit))).lazy.map { $0.trimmingBlanks() }
+        if let preview { return preview.head }
+        return TextLines(Array(bytes.prefix(ForeignDocument.headLimit))).lazy.map { $0.trimmingBlanks() }
             .filter { !$0.isEmpty }
     }
 
     /// Text has no NUL and hardly any control character.
     package var isText: Bool {
+        if let preview { return preview.isText }
         let head = bytes.prefix(ForeignDocument.headLimit)
-        guard !head.contains(0) else { return false }
+        guard !head.has("\0") else { return false }
         let odd = head.count { $0 < 0x20 && !(0x07...0x0D).contains($0) && $0 != 0x1B }
         return odd * 50 <= head.count
     }
@@ -69,19 +68,6 @@ extension ForeignDocument {
     /// Whether one of the words stands within the beginning.
     package func headContains(_ words: String...) -> Bool {
         let head = bytes.prefix(ForeignDocument.headLimit)
-        return words.contains { head.contains(sequence: Array($0.utf8)) }
-    }
-}
-
-extension Collection where Element == UInt8 {
-    /// Whether the bytes stand in this order anywhere.
-    func contains(sequence: [UInt8]) -> Bool {
-        guard let first = sequence.first else { return true }
-        var start = startIndex
-        while let found = self[start...].firstIndex(of: first) {
-            if self[found...].starts(with: sequence) { return true }
-            start = index(after: found)
-        }
-        return false
+        return words.contains { head.has($0) }
     }
 }

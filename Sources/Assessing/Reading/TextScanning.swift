@@ -2,31 +2,27 @@
 extension StringProtocol {
     /// Without blanks at either end.
     package func trimmingBlanks() -> String {
-        func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0D).contains(byte) || byte == 0 }
-        let bytes = Array(utf8)
-        guard let first = bytes.firstIndex(where: { !isBlank($0) }), let last = bytes.lastIndex(where: { !isBlank($0) })
-        else { return "" }
-        return String(decoding: bytes[first...last], as: UTF8.self)
+        func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || (byte >= 0x09 && byte <= 0x0D) || byte == 0 }
+        return withBytes { bytes in
+            var (start, end) = (0, bytes.count)
+            while start < end, isBlank(bytes[start]) { start += 1 }
+            while start < end, isBlank(bytes[end - 1]) { end -= 1 }
+            return bytes.string(start..<end)
+        }
     }
 
     /// Whether the words stand in it; both sides as they are.
-    package func has(_ words: String) -> Bool { utf8.contains(sequence: Array(words.utf8)) }
+    package func has(_ words: String) -> Bool { withBytes { bytes in words.withBytes { bytes.offset(of: $0) != nil } } }
 
     /// Whether one of them stands in it.
     package func hasAny(_ words: [String]) -> Bool { words.contains { has($0) } }
 
     /// What stands before and after the first of these; nil if it is not there.
     package func cut(at separator: String) -> (before: String, after: String)? {
-        let hay = Array(utf8)
-        let needle = Array(separator.utf8)
-        guard !needle.isEmpty, hay.count >= needle.count else { return nil }
-        for start in 0...(hay.count - needle.count) where hay[start..<(start + needle.count)].elementsEqual(needle) {
-            return (
-                String(decoding: hay[..<start], as: UTF8.self),
-                String(decoding: hay[(start + needle.count)...], as: UTF8.self)
-            )
+        withBytes { bytes in
+            guard !separator.isEmpty, let start = separator.withBytes({ bytes.offset(of: $0) }) else { return nil }
+            return (bytes.string(0..<start), bytes.string((start + separator.utf8.count)..<bytes.count))
         }
-        return nil
     }
 
     /// What stands between the first of one and the next of the other.
@@ -46,8 +42,25 @@ extension StringProtocol {
     }
 
     /// Words between blanks.
-    package var blankSeparated: [String] {
-        split(whereSeparator: { $0 == " " || $0 == "\t" }).map { String($0) }
+    package var blankSeparated: [String] { words { $0.isBlank } }
+
+    /// The non-empty parts between any of these ASCII characters.
+    func words(separatedBy separators: StaticString) -> [String] { words { $0.isOne(of: separators) } }
+
+    @inline(__always)
+    private func words(_ isSeparator: (UInt8) -> Bool) -> [String] {
+        withBytes { bytes in
+            var words: [String] = []
+            words.reserveCapacity(Swift.min(24, bytes.count / 2))
+            var start = 0
+            while start < bytes.count {
+                var end = start
+                while end < bytes.count, !isSeparator(bytes[end]) { end += 1 }
+                if end > start { words.append(bytes.string(start..<end)) }
+                start = end + 1
+            }
+            return words
+        }
     }
 
     /// The number that the text begins with ("42 degrees C", "-3.5", "1,234 bytes"); nil if it begins with none, or if

@@ -75,6 +75,8 @@ struct SeverityLog {
         var isClosed = false
         /// It is the end of one event, named as at its beginning.
         var isDeassertion = false
+        /// Names the part when the message has a field for it; unlike `sensor`, it does not decide the kind.
+        var location: String?
     }
 
     /// What stands of one part.
@@ -157,8 +159,10 @@ struct SeverityLog {
     /// The event without the word that says whether it began or ended.
     private static func event(_ message: String) -> String {
         let words = ["asserted", "assert", "deasserted", "deassert", "going-low", "going-high", "de-asserted"]
-        return message.lowercased().blankSeparated.map { $0.filter { $0.isLetter || $0.isNumber || "_-".contains($0) } }
-            .filter { !$0.isEmpty && !words.contains($0) }.joined(separator: " ")
+        return withoutReadings(message.lowercased()).map {
+            $0.filter { $0.isLetter || $0.isNumber || "_-".contains($0) }
+        }
+        .filter { !$0.isEmpty && !words.contains($0) }.joined(separator: " ")
     }
 
     private func state(of entry: Line) -> StateName? {
@@ -211,12 +215,27 @@ struct SeverityLog {
         ]
         let typed = entry.type.flatMap { SensorTypeWords.exact($0) }.map(\.kind)
         let kind = typed ?? rows.first { text.hasAny($0.words) }?.kind ?? .chassis
-        return Component(kind, id: entry.sensor ?? SeverityLog.place(in: entry.message) ?? kind.rawValue)
+        return Component(
+            kind, id: entry.sensor ?? entry.location ?? SeverityLog.place(in: entry.message) ?? kind.rawValue)
+    }
+
+    /// The words without measured values ("43.0", "80C", "600 RPM"), which differ between an event's start and end.
+    private static func withoutReadings(_ message: String) -> [String] {
+        let units: Set<String> = ["c", "°c", "degrees", "rpm", "volts", "watts"]
+        let words = message.blankSeparated
+        let bare = words.map { $0.lowercased().filter { !"(),".contains($0) } }
+        return words.indices.filter { index in
+            guard bare[index].leadingNumber != nil else { return true }
+            let suffix = String(bare[index].drop { $0.isNumber || $0 == "." })
+            let before = index > 0 ? words[index - 1].lowercased() : ""
+            let unit = suffix.isEmpty && index + 1 < words.count ? bare[index + 1] : suffix
+            return !units.contains(unit.filter { $0 != "." }) && !before.hasAny(["reading", "value", "):"])
+        }.map { words[$0] }
     }
 
     /// The word of the sentence that says which one: "PSU2", "DIMM_A3", "Fan 4".
     private static func place(in message: String) -> String? {
-        let words = message.blankSeparated.map { $0.filter { $0.isLetter || $0.isNumber || "_-#".contains($0) } }
+        let words = withoutReadings(message).map { $0.filter { $0.isLetter || $0.isNumber || "_-#".contains($0) } }
         return words.first { word in
             word.contains { $0.isNumber } && word.contains { $0.isLetter } && word.count <= 24
         }

@@ -19,6 +19,8 @@ package struct AssessRecord: Codable, Equatable, Sendable {
     package var message: String?
     /// Worst first.
     package var findings: [AssessFinding]
+    /// In the first record of a file: the passages that were not read, if any.
+    package var unread: [String]?
 
     package static func records(of assessment: DocumentAssessment) -> [AssessRecord] {
         guard !assessment.judgements.isEmpty else {
@@ -29,12 +31,13 @@ package struct AssessRecord: Codable, Equatable, Sendable {
             ]
         }
         let fileVerdict = assessment.verdict
-        let components = assessment.judgements.map { judgement in
+        var components = assessment.judgements.map { judgement in
             AssessRecord(
                 file: assessment.name, format: assessment.format, fileVerdict: fileVerdict,
                 component: judgement.component, verdict: judgement.verdict, message: judgement.message,
                 findings: judgement.findings.map(AssessFinding.init))
         }
+        if !assessment.unread.isEmpty { components[0].unread = assessment.unreadSummary }
         // Parts of the file that named no component beside those that did.
         guard let message = assessment.message else { return components }
         return components + [

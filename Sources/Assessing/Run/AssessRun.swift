@@ -1,4 +1,5 @@
 package import HealthPolicy
+internal import LinuxAccess
 
 /// How `forewarn assess` ends (docs/assess.md).
 package enum AssessOutcome: Int32, Sendable {
@@ -38,6 +39,9 @@ package struct AssessRun {
         case json
     }
 
+    /// Unread files that are named for each argument; the summary counts all of them.
+    static let complaintLimit: Int = 20
+
     private let paths: [String]
     private let format: Format
     private let printLine: (String) -> Void
@@ -54,7 +58,7 @@ package struct AssessRun {
         self.paths = paths
         self.format = format
         self.printLine = printLine
-        self.complain = complain
+        self.complain = { complain(Printable.clean($0, limit: 8192)) }
     }
 
     package func run() -> AssessOutcome {
@@ -62,32 +66,71 @@ package struct AssessRun {
             complain("Name at least one file or directory, or - for standard input.")
             return .wrongUsage
         }
-        var verdicts: [Verdict] = []
-        var someNotJudged = false
+        let tallies = paths.map(assess(path:))
+        let verdicts = tallies.flatMap(\.verdicts)
+        let count = tallies.reduce(0) { $0 + $1.reportCount }
+        let someNotJudged = tallies.contains { $0.hasRefusal || $0.reportCount == 0 }
+        if format == .text, count > 1 {
+            let worst = Verdict.ofRun(verdicts)
+            printLine("\(count) files: \((worst == .healthy && someNotJudged ? .unknown : worst).rawValue)")
+        }
+        return AssessOutcome(verdicts: verdicts, someNotJudged: someNotJudged)
+    }
+
+    private func assess(path: String) -> PathTally {
+        var tally = PathTally()
         var source = DocumentSource()
-        for path in paths {
-            var found = false
-            source.forEach(at: path) { document in
-                found = true
-                let assessment = AssessRun.assess(document)
-                if assessment.isRecognised {
-                    verdicts.append(assessment.verdict)
-                } else {
-                    someNotJudged = true
-                    complain(assessment.message ?? "\(assessment.name) could not be judged.")
-                }
-                show(assessment)
+        source.forEachEntry(at: path) { entry in
+            guard case .found(let found, let role) = entry else {
+                tally.isCollection = true
+                return tally.addSkipped()
             }
-            if !found {
-                someNotJudged = true
-                complain("\(path) holds no file that could be judged.")
+            if role != .named { tally.isCollection = true }
+            take(found, role: role, into: &tally)
+        }
+        if tally.reportCount + tally.unreadCount == 0 { complain("\(path) holds no file that could be judged.") }
+        if tally.unreadCount > Self.complaintLimit {
+            complain(
+                "\(tally.unreadCount - Self.complaintLimit) more files of \(path) were not read; -o json lists all.")
+        }
+        if format == .text, tally.isCollection { printLine(tally.summary(of: path == "-" ? "standard input" : path)) }
+        return tally
+    }
+
+    private func take(_ found: DocumentSource.Found, role: FileRole, into tally: inout PathTally) {
+        let assessment = AssessRun.assess(found)
+        let fileName = assessment.name.words(separatedBy: "/").last ?? ""
+        if assessment.verdict == .unknown, !Self.matters(found, assessment, fileName: fileName, role: role) {
+            tally.addSkipped(role.isInSosreport ? nil : fileName)
+            if role.isInSosreport { return }
+        } else if assessment.isRecognised {
+            tally.add(assessment.verdict, role: role)
+            if format == .text, role.isInSosreport, assessment.verdict == .healthy { return }
+        } else {
+            tally.addUnread(role: role)
+            if tally.unreadCount <= Self.complaintLimit {
+                complain(assessment.message ?? "\(assessment.name) could not be judged.")
             }
         }
-        let outcome = AssessOutcome(verdicts: verdicts, someNotJudged: someNotJudged)
-        if format == .text, verdicts.count > 1 {
-            printLine("\(verdicts.count) files: \(Verdict.ofRun(verdicts).rawValue)")
+        show(assessment)
+    }
+
+    /// Whether a file without a verdict may hold hardware information.
+    private static func matters(
+        _ found: DocumentSource.Found, _ assessment: DocumentAssessment, fileName: String, role: FileRole
+    ) -> Bool {
+        guard case .document(let document) = found else { return role != .sosIgnored && role != .sosOther }
+        switch role {
+        case .named: return true
+        case .member:
+            let names = [fileName, fileName.words(separatedBy: "-").joined(separator: "_")]
+            return assessment.isRecognised || assessment.isHardwareReport || !document.tree.isEmpty
+                || names.contains { [.health, .kernelLog].contains(FileRole.subject(ofFile: $0)) }
+                || fileName.lowercased().hasAny(["smart", "ipmi", "raid", "mdstat", "zpool", "nvme"])
+        case .sosReport: return !FileRole.saysNotApplicable(document)
+        case .sosOther: return assessment.isHardwareReport || assessment.judgements.contains(where: \.isGarbled)
+        case .sosIgnored: return false
         }
-        return outcome
     }
 
     private static func assess(_ found: DocumentSource.Found) -> DocumentAssessment {

@@ -18,7 +18,7 @@ enum AssessText {
             lines += component(judgement)
         }
         if healthy.count > healthyLimit { lines.append("  \(healthy.count) other components: healthy") }
-        return lines
+        return lines + assessment.unreadSummary.map { "  not read: \($0)" }
     }
 
     private static func component(_ judgement: ComponentJudgement) -> [String] {

@@ -13,6 +13,10 @@ package struct DocumentAssessment: Equatable, Sendable {
     package var message: String?
     /// Of each part of a document that holds several.
     private var parts: [[ComponentJudgement]] = []
+    /// Text that no reader evaluated.
+    private(set) var unread: [UnreadText] = []
+    /// Its text looks like a hardware report, whether or not it could be read.
+    private(set) var isHardwareReport: Bool = false
 
     package init(name: String, format: String?, judgements: [ComponentJudgement], message: String? = nil) {
         self.name = name
@@ -23,28 +27,40 @@ package struct DocumentAssessment: Equatable, Sendable {
 
     /// Finds out the format, reads and judges. Never traps, whatever the document.
     package init(of document: ForeignDocument) {
-        let pieces = DocumentParts.split(document)
-        guard pieces.count > 1 else {
-            self.init(ofOne: pieces.first ?? document)
-            return
-        }
-        let assessed = pieces.map { DocumentAssessment(ofOne: $0) }
+        let input = DocumentParts(document)
+        let hasSeveralHosts = Set(input.reports.compactMap(\.host)).count > 1
+        let assessed = input.reports.map { DocumentAssessment(of: $0, host: hasSeveralHosts ? $0.host : nil) }
         var formats: [String] = []
         for format in assessed.compactMap(\.format) where !formats.contains(format) { formats.append(format) }
-        let messages = assessed.compactMap(\.message)
+        var messages = assessed.compactMap(\.message)
+        if !formats.isEmpty, let first = input.unread.first(where: \.isHardware) {
+            messages.append(
+                "Possible hardware information was not read: \(first.description). Check it yourself, or supply it in "
+                    + "a format that docs/assess.md lists.")
+        }
         self.init(
             name: document.name, format: formats.isEmpty ? nil : formats.joined(separator: " and "),
             judgements: assessed.flatMap(\.judgements),
             message: messages.isEmpty ? nil : messages.joined(separator: " "))
         parts = assessed.map(\.judgements)
+        unread = input.unread
+        isHardwareReport = input.reports.contains { $0.format != nil } || unread.contains(where: \.isHardware)
     }
 
-    private init(ofOne document: ForeignDocument) {
-        switch FormatRegistry.read(document) {
+    private init(of report: DocumentParts.Report, host: String?) {
+        let document = report.document
+        switch FormatRegistry.read(document, as: report.format) {
         case .unrecognised(let sentence):
             self.init(name: document.name, format: nil, judgements: [], message: sentence)
         case .read(let format, let readings):
-            let judgements = SnapshotJudge.judge(readings)
+            var judgements = SnapshotJudge.judge(readings)
+            if let host {
+                for index in judgements.indices {
+                    let own = judgements[index].component
+                    judgements[index].component = Component(
+                        own.kind, id: "\(host)/\(own.id)", name: "\(own.name) on \(host)")
+                }
+            }
             let sentence = "\(document.name) is \(format), but names no component that could be judged."
             self.init(
                 name: document.name, format: format, judgements: judgements,
@@ -58,7 +74,14 @@ package struct DocumentAssessment: Equatable, Sendable {
     /// What could not be read is never hidden by what could: a document of which a part is garbled is at best unknown.
     /// Parts count as files do.
     package var verdict: Verdict {
-        parts.isEmpty ? Self.verdict(of: judgements) : Verdict.ofRun(parts.map { Self.verdict(of: $0) })
+        let read = parts.isEmpty ? Self.verdict(of: judgements) : Verdict.ofRun(parts.map { Self.verdict(of: $0) })
+        return read == .healthy && unread.contains(where: \.isHardware) ? .unknown : read
+    }
+
+    /// What was not read, possible hardware reports first, in at most 13 entries.
+    var unreadSummary: [String] {
+        let all = (unread.filter(\.isHardware) + unread.filter { !$0.isHardware }).map(\.description)
+        return all.prefix(12) + (all.count > 12 ? ["\(all.count - 12) more passages"] : [])
     }
 
     /// The same of some of its components; nil if it has none of them.

@@ -42,6 +42,10 @@ struct SysfsTree {
     static let fileLimit = 4096
     static let countLimit = 20_000
     static let depthLimit = 6
+    /// `device` and `subsystem` lead out of the tree, and `power` says nothing of health.
+    static let leadingOut: Set<String> = [
+        "device", "subsystem", "power", "driver", "of_node", "firmware_node", "queues",
+    ]
 
     private(set) var files: [String: [UInt8]] = [:]
     private(set) var unread = UnreadFiles()
@@ -53,8 +57,6 @@ struct SysfsTree {
     }
 
     private mutating func read(_ path: String, prefix: String, depth: Int) {
-        // `device` and `subsystem` lead out of the tree, and `power` says nothing of health.
-        let leadingOut: Set<String> = ["device", "subsystem", "power", "driver", "of_node", "firmware_node", "queues"]
         let names: [String]
         do {
             names = try ForeignFile.names(in: path, limit: Self.countLimit)
@@ -62,7 +64,7 @@ struct SysfsTree {
             unread.add(gap: "its folder \(prefix) could not be listed")
             return
         }
-        for name in names where !leadingOut.contains(name) {
+        for name in names where !Self.leadingOut.contains(name) {
             let child = "\(path)/\(name)"
             // A bond's `lower_eth0` is eth0, which would be taken for a part of the bond and not for a link of its own.
             if depth > 0, ForeignFile.isLink(child) { continue }
