@@ -218,8 +218,8 @@ extension BMCProbe: Sense {
         var scope = BMCScope(entryLimit: plan.entryLimit(for: pass, at: began), allowance: plan.left(at: began))
         if case .look(let records) = pass { scope.records = records }
         scope.watched = plan.watchedRecords
-        // The rest of the interval is for the SEL.
-        scope.slice = plan.briskInterval * 7 / 10
+        // The rest of the interval is for the SEL and, after a new entry, the reference sensors.
+        scope.slice = plan.briskInterval / 2
         let isResting = plan.isResting(at: began)
         let (made, readings) = await makePass(began, scope: scope)
         let outcome = isResting && made.status == .complete ? resting : made

@@ -16,6 +16,8 @@ struct SensorCollector {
 
     /// More errors from the BMC's own sensors in one pass are a fault of the BMC.
     private static let mostErrors: Int = 8
+    /// Over LAN the two sessions of a pass take about as long as this many sensors.
+    private static let minimumProgress: Int = 16
 
     private let target: BMCTarget
     private let workaroundFlags: UInt32
@@ -73,15 +75,12 @@ struct SensorCollector {
             }
             guard end.now() < limits.deadline else { throw mapping.error(.timeout) }
             // A timeout has used up this pass's share, however little was read.
-            if outcome.error?.code == .timeout { progress += minimumProgress }
+            if outcome.error?.code == .timeout { progress += Self.minimumProgress }
         }
     }
 
-    /// Over LAN the two sessions of a pass take as long as 15 sensors.
-    private var minimumProgress: Int { target.isLAN ? 24 : 16 }
-
     private func isPauseDue(_ limits: Limits, after progress: Int) -> Bool {
-        progress > 0 && end.now() >= (progress >= minimumProgress ? limits.pause : limits.latestPause)
+        progress > 0 && end.now() >= (progress >= Self.minimumProgress ? limits.pause : limits.latestPause)
     }
 
     private func isBridged(_ sensor: SDRSensor) -> Bool {

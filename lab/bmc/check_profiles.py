@@ -19,7 +19,7 @@ from profile_server import CheckError, Server, Status
 from profiles import MEMORY, PROFILES, Profile, Sensor
 
 # Seconds after a poll at which events are logged: spread evenly over the five seconds between two polls of the SEL.
-PHASES: tuple[float, ...] = (5 / 6, 15 / 6, 25 / 6)
+PHASES: tuple[float, ...] = (0.5, 1.5, 2.5, 3.5, 4.5)
 
 
 def stay_healthy(server: Server, seconds: float) -> str:
@@ -41,7 +41,7 @@ def memory_latency(server: Server, module: Sensor, delay: float) -> float:
 
 def inject_faults(server: Server, profile: Profile) -> tuple[list[str], float]:
     """Returns the rule that found each fault, and the mean latency of the SEL events."""
-    modules = [sensor for sensor in profile.sensors if sensor.kind == MEMORY][-4:]
+    modules = [sensor for sensor in profile.sensors if sensor.kind == MEMORY][-len(PHASES) - 1 :]
     broken = {kind: profile.sensor(name) for kind, (name, _) in profile.faults.items()} | {"memory": modules[0]}
     before = server.status()
     if any(map(before.rule, [*broken.values(), *modules])):
@@ -75,7 +75,7 @@ def check(name: str, binaries: Path, healthy_seconds: float) -> float | None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binaries", type=Path, help="the directory with forewarnd and forewarn-probe")
-    parser.add_argument("--healthy-seconds", type=float, default=22, help="how long to watch the healthy servers")
+    parser.add_argument("--healthy-seconds", type=float, default=12, help="how long to watch the healthy servers")
     arguments = parser.parse_args()
     binaries: Path = arguments.binaries.absolute()
     if os.geteuid() != 0:

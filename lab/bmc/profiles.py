@@ -93,7 +93,7 @@ def dell() -> Profile:
             # Dell's PG sensors are deasserted on a healthy server.
             *parts("CPU{} VCORE PG", 2, VOLTAGE, CPU, 0x01, DIGITAL),
             *parts("PS{} PG Fail", 2, VOLTAGE, BOARD, 0x01, DIGITAL),
-            *parts("DIMM A{}", 4, MEMORY, DIMM, 0x40),
+            *parts("DIMM A{}", 6, MEMORY, DIMM, 0x40),
             *parts("Drive {}", 4, DRIVE, BAY, 0x01),
             power("Pwr Consumption", 210),
             replace(temperature("PCH Temp", BOARD, 51, unc=90, uc=98), owner=0x2C),
@@ -117,7 +117,7 @@ def hpe() -> Profile:
             Sensor("Fans", FAN, BOARD, 0x01, REDUNDANCY),
             *parts("Power Supply {}", 2, SUPPLY, PSU, 0x01),
             Sensor("Power Supplies", SUPPLY, BOARD, 0x01, REDUNDANCY),
-            *parts("Mem_Stat_C01S0{}", 4, MEMORY, DIMM, 0x40),
+            *parts("Mem_Stat_C01S0{}", 6, MEMORY, DIMM, 0x40),
             power("Power Meter", 186),
         ],
         {"fan": ("Fans", 0x02), "supply": ("Power Supply 2", 0x03), "temperature": ("02-CPU 1", 78)},
@@ -136,7 +136,7 @@ def supermicro() -> Profile:
             Sensor("Power Good", SUPPLY, BOARD, 0x02, DIGITAL),
             Sensor("Chassis Intru", INTRUSION, BOARD, 0, SPECIFIC),
             *parts("PS{} Status", 2, SUPPLY, PSU, 0x7F01),
-            *parts("DIMMA{}", 4, MEMORY, DIMM, 0x40),
+            *parts("DIMMA{}", 6, MEMORY, DIMM, 0x40),
         ],
         {"fan": ("FAN2", 0), "supply": ("PS1 Status", 0x7F03), "temperature": ("CPU Margin", 1)},
     )
