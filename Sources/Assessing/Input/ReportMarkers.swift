@@ -66,7 +66,7 @@ enum ReportMarkers {
     ]
 
     static func mayBelongToReport(_ line: Bytes) -> Bool {
-        hints.occurs(in: line) || isCommaSeparated(line) || ClusterNodeLog.isEvent(line)
+        hints.occurs(in: line) || isCommaSeparated(line) || ClusterNodeLog.mayHoldEvent(line)
     }
 
     static func isCommaSeparated(_ line: Bytes) -> Bool {

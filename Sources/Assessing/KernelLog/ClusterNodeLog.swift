@@ -11,6 +11,16 @@ package enum ClusterNodeLog: ForeignFormat {
         return document.head.prefix(20).contains { BlueGeneEvent($0) != nil || NodeEvent($0) != nil }
     }
 
+    /// Behind any prefix: both layouts have a Unix time that is followed by another number.
+    static func mayHoldEvent(_ line: Bytes) -> Bool {
+        var digits: Int = 0
+        for index in line.indices {
+            if digits >= 9, line[index].isBlank, line.byte(at: index + 1).isDigit { return true }
+            digits = line[index].isDigit ? digits + 1 : 0
+        }
+        return false
+    }
+
     static func isEvent(_ line: Bytes) -> Bool {
         guard line.first?.isDigit == true || line.has(" RAS ") else { return false }
         let text = line.prefix(TextLines.lineLimit).string
