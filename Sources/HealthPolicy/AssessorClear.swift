@@ -34,7 +34,7 @@ extension Assessor {
             lastErase: acknowledged.lastErase,
             recordID: max(acknowledged.recordID, log.newestRecordID, acknowledged.latched?.recordID ?? 0),
             timestamp: [newest, log.latestLatching, acknowledged.latched?.timestamp].compactMap(\.self).max(),
-            firstLook: acknowledged.firstLook)
+            firstLook: acknowledged.firstLook, upgradeLook: acknowledged.upgradeLook)
         forgetVanishedSensors()
         for probe in missedSenses(at: now) {
             relied.remove(probe)

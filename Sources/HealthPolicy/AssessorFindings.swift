@@ -128,9 +128,10 @@ extension Assessor {
                 return tracks?[suspicion.rule.id] == nil && latched[suspicion.id] == nil
             }
             .map { suspicion in
-                // An event-only sensor has no reading that could confirm its fault.
+                // An event-only or unreadable sensor has no reading that could confirm its fault.
                 let isOnlyEvidence =
-                    suspicion.sensor == nil && !suspicion.disbelieved && suspicion.rule.severity == .degraded
+                    suspicion.sensor.flatMap { sensors[$0]?.readAt } == nil && !suspicion.disbelieved
+                    && suspicion.rule.severity == .degraded
                     && suspicion.entry.eventTypeCode == EventType.sensorSpecific.rawValue
                 return JudgedFinding(
                     finding: Finding(

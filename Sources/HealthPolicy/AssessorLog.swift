@@ -34,14 +34,10 @@ extension Assessor {
             logHasStatus(status, isNew: isNew, at: instant)
             // Only a look at the log's beginning tells what stood there: without one it is still to come.
             if change == .cleared, believable { acknowledged.firstLook?.lastErase = nil }
-            if change == .first, acknowledged.firstLook?.progress != .over {
-                acknowledged.firstLook?.saw(entries, status)
-            }
+            if change == .first { acknowledged.sawBeginning(entries, status) }
         }
         defer {
-            if let change, change != .first || complete, acknowledged.firstLook?.progress == .begun {
-                acknowledged.firstLook?.progress = .over
-            }
+            if let change, change != .first || complete { acknowledged.endLooks() }
         }
         guard !entries.isEmpty else { return }
 
@@ -54,7 +50,9 @@ extension Assessor {
             guard let rule = place.rule, var age = age(of: entry, found, lastErase: status?.lastErase ?? 0) else {
                 continue
             }
+            if age == .old, acknowledged.predatesRule(entry, rule, lastErase: status?.lastErase ?? 0) { age = .history }
             if entry.direction == .deassertion {
+                if !rule.latches { latched[FindingTrack.id(rule: rule, component: place.component)] = nil }
                 for id in suspicions.keys.sorted() where suspicions[id]?.isEnded(by: entry) == true {
                     suspicions[id] = nil
                 }

@@ -16,7 +16,7 @@ package struct LatchedFinding: Codable, Equatable, Sendable {
         finding = Finding(
             rule: rule, component: component, confidence: .confirmed, firstSeen: instant, lastSeen: instant,
             latched: true, evidence: [evidence])
-        finding.severity = min(rule.severity, .degraded)
+        finding.severity = rule.severity > .degraded ? .degraded : .advisory
         finding.consequence = .none
         finding.penalty = ScoreTable.penalty(finding.severity, finding.scope)
         finding.advice = "If it has been repaired run forewarn clear NODE, else replace the part."

@@ -14,7 +14,7 @@ struct Rule: Sendable {
     /// Stays until a person clears it.
     var latches = false
     /// A single SEL assertion confirms it: the BMC latched the event itself, and it may never be asserted again.
-    /// Such an entry always latches. Rows without it take a SEL entry as corroboration of a readable sensor.
+    /// Without `latches`, its deassertion ends it. Rows without it take a SEL entry as corroboration of a readable sensor.
     var logSuffices = false
     /// An advisory that makes its component's verdict `warning` in `forewarn assess`: somebody who asks about one part is
     /// told to look at it, though it moves nothing.

@@ -81,6 +81,10 @@ enum RuleBook {
         }
         if eventType == .sensorSpecific, let rule = PlatformRules.postError(entry) { return rule }
         guard let typeCode = entry.sensorTypeCode, let type = SensorType(rawValue: typeCode) else { return nil }
+        // Dell logs an uncorrectable machine check as a transition to non-recoverable of "CPU Machine Chk".
+        if type == .processor, eventType == .severity, [3, 6].contains(offset) {
+            return rule("processor.machine-check")
+        }
         return eventRules(for: type, eventType).first { $0.offset == offset }?.rule
             ?? assertedState(type, eventType, offset: offset, name: entry.component.name)
     }

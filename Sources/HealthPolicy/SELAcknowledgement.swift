@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// How much of the BMC's event log a person has already answered for. Entries up to here make no finding.
 ///
 /// Record ids begin anew when the log is cleared, so the position holds for one erase only, and an entry that is newer by
@@ -13,6 +15,8 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
     package var disbelieved: [Int]
     /// What was there before the agent; nil if it had a memory from before it kept this.
     package var firstLook: SELFirstLook?
+    /// What was there at the upgrade from 0.1.0: history for the rules that did not latch then. nil without such an upgrade.
+    var upgradeLook: SELFirstLook?
     /// True once the log was seen to overwrite old entries when it is full.
     var wraps: Bool?
 
@@ -27,12 +31,13 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
 
     package init(
         lastErase: Int64? = nil, recordID: Int = 0, timestamp: Int64? = nil, disbelieved: [Int] = [],
-        firstLook: SELFirstLook? = nil
+        firstLook: SELFirstLook? = nil, upgradeLook: SELFirstLook? = nil
     ) {
         self.lastErase = lastErase
         self.recordID = recordID
         self.timestamp = timestamp
         self.disbelieved = disbelieved
+        self.upgradeLook = upgradeLook
         self.firstLook = firstLook
     }
 
@@ -45,6 +50,29 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
         guard recordID <= self.recordID else { return false }
         guard let timestamp, let own = self.timestamp else { return true }
         return timestamp <= own
+    }
+
+    private static let latchedInFirstRelease: Set<String> = [
+        "memory.uncorrectable-error", "processor.internal-error", "processor.thermal-trip",
+        "critical-interrupt.fatal-nmi",
+        "critical-interrupt.bus-fatal-error",
+    ]
+
+    /// Takes in a part of the log that is read from its beginning.
+    mutating func sawBeginning(_ entries: [SELEntry], _ status: SELStatus) {
+        if let firstLook, firstLook.ruleSet == nil, upgradeLook == nil { upgradeLook = SELFirstLook() }
+        if firstLook?.progress != .over { firstLook?.saw(entries, status) }
+        if upgradeLook?.progress != .over { upgradeLook?.saw(entries, status) }
+    }
+
+    mutating func endLooks() {
+        if firstLook?.progress == .begun { firstLook?.progress = .over }
+        if upgradeLook?.progress == .begun { upgradeLook?.progress = .over }
+    }
+
+    /// Nobody was asked to clear such an entry, so its fault may have been repaired long ago.
+    func predatesRule(_ entry: SELEntry, _ rule: Rule, lastErase: Int64) -> Bool {
+        !Self.latchedInFirstRelease.contains(rule.id) && upgradeLook?.covers(entry, lastErase: lastErase) == true
     }
 
     mutating func wasLatched(recordID: Int, timestamp: Int64?) {
@@ -65,6 +93,6 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
     /// record: if they come back they are history by their time, and switch no repaired node off.
     mutating func logWasErased(lastErase: Int64) {
         if let timestamp { firstLook?.reach(recordID, timestamp) }
-        self = SELAcknowledgement(lastErase: lastErase, firstLook: firstLook)
+        self = SELAcknowledgement(lastErase: lastErase, firstLook: firstLook, upgradeLook: upgradeLook)
     }
 }

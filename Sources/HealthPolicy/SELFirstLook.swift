@@ -21,6 +21,9 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
     /// The log's erase time then; nil once the log was seen to begin anew.
     package internal(set) var lastErase: Int64?
 
+    /// nil if version 0.1.0 took the look, whose rules latched fewer kinds of entry.
+    private(set) var ruleSet: Int? = 2
+
     /// What an ill BMC wrote later is history too.
     private var doubts: SELDoubt?
     /// Ids of the records that stood there and could not be read, as the probe told them; nil if it read all.

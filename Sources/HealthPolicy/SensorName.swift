@@ -14,7 +14,8 @@ package enum SensorName {
     /// "P1 Therm Margin": the distance to a limit, not a temperature.
     static func isMargin(_ name: String) -> Bool {
         let name = name.lowercased()
-        return ["margin", "mrgn", "mgn", "headroom"].contains { name.contains(substring: $0) }
+        return ["margin", "mrgn", "headroom"].contains { name.contains(substring: $0) }
+            || name.contains(substring: "mgn") && words(name).contains { $0.hasSuffix("mgn") }
     }
 
     /// "CPU 1 DTS": a margin on some boards and an absolute temperature on others.

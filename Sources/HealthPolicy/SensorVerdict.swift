@@ -66,7 +66,7 @@ struct SensorVerdict {
     private mutating func judgeThresholds(_ reading: SensorReading, _ subject: SensorSubject, wasPresent: Bool) {
         let direction = ThermalMargin(reading)
         let limits = BelievableThresholds(
-            reading.thresholds, unit: reading.unit, isMargin: direction != nil && !reading.hasPlaceholderThresholds,
+            reading.thresholds, unit: reading.unit, isMargin: direction != nil && reading.hasMarginThresholds,
             hasTurned: wasPresent)
         let bits = reading.eventBits & ~limits.disbelievedBits
         for (ruleLevel, rule) in RuleBook.thresholdRules(for: subject) {
@@ -108,7 +108,9 @@ struct SensorVerdict {
             }
             return
         }
-        if reading.isJudgedByBits, reading.isCalledCritical {
+        if reading.isCalledCritical, reading.isAmbiguousMargin {
+            bad[SensorRules.implausibleCritical.id] = "\(reads); its BMC calls that critical"
+        } else if reading.isJudgedByBits, reading.isCalledCritical {
             bad[SensorRules.discountedAlarm.id] =
                 "\(reads); its BMC calls that critical, by a threshold that is unset or harmless"
         } else if subject == .temperature, value == 0 || (wasPresent && value > 0),

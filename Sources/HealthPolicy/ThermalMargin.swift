@@ -19,7 +19,9 @@ enum ThermalMargin {
             else { return nil }
         }
         let watchesLow = reading.eventBits & 0b111 != 0 || reading.limits(upper: false).contains { $0 > 0 }
-        self = watchesLow && value > -Self.overshoot && !reading.hasPlaceholderThresholds ? .falling : .rising
+        // A negative value that the BMC accepts is on the cool side.
+        let isInRange = value >= 0 || value > -Self.overshoot && reading.isAlarming
+        self = watchesLow && isInRange && !reading.hasPlaceholderThresholds ? .falling : .rising
     }
 
     /// The threshold that triggers the temperature rule of `level`; nil for the rules about cold.
@@ -31,6 +33,17 @@ enum ThermalMargin {
 
 extension SensorReading {
     var isMargin: Bool { ThermalMargin(self) != nil }
+
+    fileprivate var isAlarming: Bool { eventBits & 0b111_111 != 0 || state == .warning || state == .critical }
+
+    /// For a margin, 0 and -1 can be real thresholds. They are unset if the value has reached them and the BMC is content.
+    var hasMarginThresholds: Bool {
+        guard isMargin, !hasPlaceholderThresholds, let value else { return false }
+        return isAlarming || !limits(upper: true).contains { [0, -1].contains($0) && value >= $0 }
+    }
+
+    /// A margin far below a lower threshold that was set: either used up, or cool with the wrong thresholds.
+    var isAmbiguousMargin: Bool { hasMarginThresholds && limits(upper: false).contains { $0 > 0 } }
 
     /// The BMC filled both sides with one number.
     var hasPlaceholderThresholds: Bool {

@@ -19,7 +19,7 @@ struct ThresholdOverride {
     func applied(to reading: SensorReading) -> SensorReading {
         guard let value = reading.value, reading.quality != .unreadable else { return reading }
         let own = BelievableThresholds(
-            reading.thresholds, unit: reading.unit, isMargin: reading.isMargin && !reading.hasPlaceholderThresholds)
+            reading.thresholds, unit: reading.unit, isMargin: reading.hasMarginThresholds)
         let limits = merged(with: Self.levels.map { own[$0] })
         var result = reading
         result.thresholds = SensorThresholds(

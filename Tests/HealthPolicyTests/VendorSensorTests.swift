@@ -42,12 +42,24 @@ import Testing
         ("P0 Margin", -2, falling, ["temperature.upper-critical"]),
         ("P0 Margin", -128, falling, ["sensor.implausible-critical"]),
         ("P0 Margin", -50, SensorThresholds(lowerCritical: 0), ["sensor.alarm-discounted"]),
+        ("P0 Margin", -20, falling, ["sensor.implausible-critical"]),
+        ("MGNT Temp", 85, SensorThresholds(lowerCritical: 5, upperCritical: 80), ["temperature.upper-critical"]),
         ("P0 Margin", 0, nil, ["temperature.margin-zero"]),
     ]
 
     @Test(arguments: margins) func margin(name: String, value: Double, limits: SensorThresholds?, rules: [String]) {
         var bench = AssessorBench()
         #expect(bench.passes(3, .temperature(name, value, number: 60, thresholds: limits)).rules == rules)
+    }
+
+    @Test(arguments: [
+        (55.0, SensorThresholds(upperCritical: 0)), (-1.0, SensorThresholds(upperCritical: -1)), (-10.0, falling),
+    ])
+    func aMarginThatTheBMCAcceptsIsHealthy(value: Double, limits: SensorThresholds) {
+        var bench = AssessorBench()
+        var reading = SensorReading.temperature("P0 Margin", value, number: 60, thresholds: limits)
+        (reading.eventBits, reading.eventWords, reading.state) = (0, [], .nominal)
+        #expect(bench.passes(3, reading).health == .green)
     }
 
     @Test func aMarginWithoutThresholdsIsUsedUpAtZero() {

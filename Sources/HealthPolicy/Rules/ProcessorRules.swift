@@ -15,7 +15,7 @@ enum ProcessorRules {
             source: "IPMI 2.0 table 42-3 type 07h offset 01h", consequence: .corruptsData, latches: true,
             logSuffices: true, family: "processor.thermal-trip", rank: 1),
         event(0x02, "self-test-failed", .failing, advice: "Replace this processor."),
-        event(0x03, "hang-in-post", .failing, advice: "Check this processor and the board's firmware."),
+        event(0x03, "hang-in-post", .degraded, advice: "Check this processor and the board's firmware."),
         event(0x04, "did-not-start", .failing, advice: "Replace this processor."),
         event(0x05, "configuration-error", .degraded, advice: "Use processors that the board supports together."),
         event(0x06, "complex-error", .failing, advice: "Replace this processor."),
