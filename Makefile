@@ -74,7 +74,7 @@ else
 	$(RUN_CHECKS) --filter '^ScenarioTests'
 endif
 
-test: packages ## everything that must hold: tests, lint, each drill once without numbers
+test: packages ## everything that must hold: tests, lint, the short drills without numbers
 	@echo "== build with tests ($(TEST_BUILD))"
 	swift build --build-tests $(TEST_FLAGS)
 	@echo "== unit tests"
@@ -134,8 +134,10 @@ judge: build ## the rules against the labelled files of DATA=DIR: confusion matr
 backtest: build ## the disk predictor against the time series of DATA=DIR, beside two baselines
 	$(MEASURE) backtest --data "$(DATA)"
 
-bench: build ## planning 50 resources beside a bare crm_simulate
+bench: build ## planning 50 resources beside a bare crm_simulate, assess on large logs, SEL latency on a slow BMC
 	lab/bench_planning.py .build/release
+	lab/bench-assess.sh .build/release/forewarn
+	lab/bmc/check_profiles.py .build/release
 
 throughput: build ## readings assessed in a second
 	$(MEASURE) throughput

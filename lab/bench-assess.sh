@@ -32,7 +32,8 @@ for megabytes in ${MEGABYTES:-5 10 20}; do
         /usr/bin/time -q -f '%U %S %M' -o "$work/time" "$program" assess "$work/log" >/dev/null || status=$?
         [ "$status" = 2 ] || { echo "$program exited with $status; expected 2 (failing)" >&2; exit 1; }
         awk -v size="$megabytes" '{
-            printf "%3d MB  %5.2f s CPU  %5.2f s per 10 MB  %4d MB memory  ", size, $1 + $2, ($1 + $2) * 10 / size, $3 * 1024 / 1e6
+            printf "%3d MB  %5.2f s CPU  %5.2f s per 10 MB  %4d MB memory  ",
+                size, $1 + $2, ($1 + $2) * 10 / size, $3 * 1024 / 1e6
         }' "$work/time"
         printf '%s\n' "$program"
     done
