@@ -49,7 +49,7 @@ import Testing
         Platform Security Violation Attempt | healthy | Other pre-boot Password Violation
         Platform Security Violation Attempt | healthy | Out-of-band Access Password Violation
         Processor | failing | IERR | Thermal Trip | FRB1/BIST failure
-        Processor | failing | FRB2/Hang in POST failure (used hang is believed to be due or related to a processor fai
+        Processor | warning | FRB2/Hang in POST failure (used hang is believed to be due or related to a processor fai
         Processor | failing | FRB3/Processor Startup/Initialization failure (CPU didn't start)
         Processor | failing | SM BIOS `Uncorrectable CPU-complex Error'
         Processor | failing | Machine Check Exception (Uncorrectable)

@@ -75,7 +75,8 @@ import Testing
         Platform Security | healthy | Front Panel Lockout violation attempted
         Platform Security | healthy | Pre-boot password violation - user password
         Platform Security | healthy | Out-of-band access password violation
-        Processor | failing | IERR | Thermal Trip | FRB1/BIST failure | FRB2/Hang in POST failure
+        Processor | failing | IERR | Thermal Trip | FRB1/BIST failure
+        Processor | warning | FRB2/Hang in POST failure
         Processor | failing | FRB3/Processor startup/init failure | SM BIOS Uncorrectable CPU-complex Error
         Processor | failing | Uncorrectable machine check exception
         Processor | warning | Configuration Error | Disabled | Throttled | Correctable machine check error

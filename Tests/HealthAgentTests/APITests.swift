@@ -67,7 +67,10 @@ import Testing
             let dry = try await client.lines("/v1/drain", OperatorRequest(node: "a", dryRun: true))
             #expect(dry.map(\.event) == [.plan, .done])
             #expect(dry.last?.result == .ok)
-            #expect(dry.first?.moves == [MoveDocument(resource: "svc", role: "Started", from: "a", to: "b")])
+            #expect(
+                dry.first?.moves == [
+                    MoveDocument(resource: "svc", role: "Started", from: "a", to: "b", method: "restart")
+                ])
             #expect(stage.cluster.service == "a")
             // A person's order is carried out in any mode.
             let live = try await client.lines("/v1/drain", OperatorRequest(node: "a", reason: "new fan"))
