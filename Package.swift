@@ -1,18 +1,8 @@
 // swift-tools-version: 6.2
+import FoundationEssentials
 import PackageDescription
 
-// One room a concern; the arrows are checked by Tests/ArchitectureTests.
-//
-//     forewarnd   forewarn      forewarn-probe                forewarn-actuator   fence_forewarn
-//         |        |     |            |                              |                  |
-//         |        |  Assessing   BMCProbe DiskProbe SensorProbe  Cluster          PowerControl <-- Operations (forewarn)
-//         |        |     |        NICProbe MemoryProbe SystemProbe   |                  |
-//     HealthAgent  AgentAPI           |                             CXML            CFreeIPMI
-//         |                       ProbeRuntime, DeviceEvents, DriveData
-//     HealthPolicy, HealthStore, History
-//         |   (Replay, of forewarn: History through the policy; PolicyConfiguration: the file's values for both)
-//         |                       CIPMIMonitoring CFreeIPMIRead CUdev CSensors CSQLite
-//     HealthModel
+// docs/architecture.md describes the targets; the architecture tests check which may import which.
 
 let strict: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
@@ -41,8 +31,8 @@ let package = Package(
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
-        .package(url: "https://github.com/apple/swift-system", from: "1.5.0"),
-        .package(url: "https://github.com/LebJe/TOMLKit", from: "0.6.0"),
+        .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
+        .package(url: "https://github.com/LebJe/TOMLKit", .upToNextMinor(from: "0.6.0")),
     ],
     targets: [
         // C: each module has exactly one Swift importer.
@@ -302,4 +292,14 @@ if Context.environment["FOREWARN_FUZZ"] != nil {
     package.targets.removeAll { !(decoders + libraries).contains($0.name) }
     package.targets.append(
         .target(name: "Fuzzing", dependencies: decoders.map { .byName(name: $0) }, swiftSettings: strict))
+}
+
+// Targets are grouped by role: Sources/ROLE/TARGET and Tests/ROLE/TARGET.
+let roles: [String] = [
+    "Core", "Probes", "Agent", "Configuration", "Actuation", "Commands", "Monitoring", "Platform", "Executables",
+    "Development",
+]
+for target in package.targets {
+    target.path = roles.map { "\(target.type == .test ? "Tests" : "Sources")/\($0)/\(target.name)" }
+        .first { FileManager.default.fileExists(atPath: "\(Context.packageDirectory)/\($0)") }
 }
