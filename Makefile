@@ -122,7 +122,7 @@ test-deb: deb ## autopkgtest in an empty Debian, and a second build that has to 
 test-metal: deb ## the packages on an emulated server: Debian's kernel, systemd as process 1, a BMC on KCS
 	lab/metal deb smoke
 
-metal: deb ## two emulated servers by docs/install.md, and DRILLS=install|senses|replica|upkeep|faults on them (all by default)
+metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults on them (all by default)
 	lab/metal deb $(DRILLS)
 
 chaos: build ## MINUTES=30 of random faults on the pair by SEED=n: one writer, and back after each
@@ -157,7 +157,7 @@ fuzz: packages ## fuzz every decoder, each for SECONDS=60 (the findings: .build-
 model: ## the pair's protocol checked exhaustively with SPIN, and each protection taken away once (docs/model)
 	docs/model/check
 
-oracle: packages ## the placement matrix asked of crm_simulate anew, written to docs/placement.md
+oracle: packages ## the placement matrix asked of crm_simulate anew, written to docs/design/placement.md
 	FOREWARN_WRITE_PLACEMENT=1 swift test $(TEST_FLAGS) --filter OracleTests
 
 lint: packages ## formatting and style, without changing anything

@@ -2,7 +2,7 @@
 import FoundationEssentials
 import PackageDescription
 
-// docs/architecture.md describes the targets; the architecture tests check which may import which.
+// docs/design/architecture.md describes the targets; the architecture tests check which may import which.
 
 let strict: [SwiftSetting] = [
     .swiftLanguageMode(.v6),

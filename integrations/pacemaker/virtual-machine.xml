@@ -1,4 +1,4 @@
-<!-- A virtual machine that keeps running when its live migration fails. See docs/virtual-machines.md. -->
+<!-- A virtual machine that keeps running when its live migration fails. See docs/guide/virtual-machines.md. -->
 <configuration>
   <resources>
     <primitive id="vm1" class="ocf" provider="heartbeat" type="VirtualDomain">

@@ -61,7 +61,7 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
         bmc.prepare(name)
         bmc.start(name)
     compile_tools()
-    # docs/install.md has a minute.
+    # docs/guide/install.md has a minute.
     document = cib.document(fence, "60s" if schedules == "shipped" else "10s")
     for name in profile.NODES:
         if for_chaos:

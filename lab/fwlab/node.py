@@ -167,7 +167,7 @@ def prepare(node, build, binaries, cib, schedules="lab"):
 
 
 def postgresql_agents(agents: pathlib.Path) -> None:
-    """Forewarn's lag agent, and the node's copy of the pgsql agent with the correction of docs/postgresql.md."""
+    """Forewarn's lag agent, and the node's copy of the pgsql agent with the correction of docs/guide/postgresql.md."""
     install(profile.EXAMPLES / "pgsql-lag", agents / "forewarn/pgsql-lag")
     install(pathlib.Path("/usr/lib/ocf/resource.d/heartbeat/pgsql"), agents / "heartbeat/pgsql")
     run(["sed", "-i", "/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/", agents / "heartbeat/pgsql"])

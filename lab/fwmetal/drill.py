@@ -10,7 +10,7 @@ from . import secrets
 from .rack import PATIENCE
 from .workload import Client
 
-# docs/design.md: a health value below this one evacuates.
+# docs/design/failover.md: a health value below this one evacuates.
 AVOID = -500
 # DRBD waits 15 s for a peer that is gone, and then for Pacemaker.
 LONGEST_STALL_MS = 60_000

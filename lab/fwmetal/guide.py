@@ -1,4 +1,4 @@
-"""Reads docs/install.md and does what it says.
+"""Reads docs/guide/install.md and does what it says.
 
 Before each block of the document stands a comment for this reader, `<!-- lab: WHERE[, into FILE][; then STEP] -->`.
 WHERE is `both` or a node, and a line that ends with `# on NODE` goes there; `into` makes the block a file, and `onto`
@@ -13,7 +13,7 @@ from fwlab.shell import LabError, say
 
 from .profile import TOKEN_MS
 
-GUIDE = ROOT / "docs/install.md"
+GUIDE = ROOT / "docs/guide/install.md"
 PASSWORDS = {"node-a": "Kq7-metal-alpha", "node-b": "Zr4-metal-bravo"}
 # What ipmi_sim needs, given as the document says under "If it needs another option".
 BMC_OPTIONS = {"cipher": "3", "workaround_flags": "opensesspriv"}
@@ -39,7 +39,7 @@ def blocks(text):
             found.append(Block(*comment.groups(), [line[4:] for line in lines]))
             comment = None
         else:
-            raise LabError(f"docs/install.md does not say where `{lines[0].strip()}` is run; see lab/fwmetal/guide.py")
+            raise LabError(f"docs/guide/install.md does not say where `{lines[0].strip()}` is run; see lab/fwmetal/guide.py")
     return found
 
 

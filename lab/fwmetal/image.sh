@@ -117,7 +117,7 @@ RemainAfterExit=yes
 ExecStart=/usr/local/sbin/metal-network
 UNIT
 ln -s ../metal-network.service "$tree/etc/systemd/system/multi-user.target.wants/"
-# Root may go from one server to the other, as docs/install.md asks.
+# Root may go from one server to the other, as docs/guide/install.md asks.
 install -d -m 700 "$tree/root/.ssh"
 chroot "$tree" ssh-keygen -q -t ed25519 -N '' -C metal -f /root/.ssh/id_ed25519
 cp "$tree/root/.ssh/id_ed25519.pub" "$tree/root/.ssh/authorized_keys"

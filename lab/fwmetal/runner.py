@@ -92,7 +92,7 @@ class Runner:
         if stage is Stage.SERVER or not self.pair.exists():
             self.set_up(stage, makers[0])
             return self.stage is stage
-        say("== the pair boots as docs/install.md has left it")
+        say("== the pair boots as docs/guide/install.md has left it")
         began = time.monotonic()
         self.boot(self.rack.servers, self.pair)
         self.stage = stage

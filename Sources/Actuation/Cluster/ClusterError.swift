@@ -1,6 +1,6 @@
 /// Why the cluster could not be asked or told: a stable code for programs and one sentence for a person.
 package struct ClusterError: Error, Equatable, CustomStringConvertible {
-    /// Extensible; docs/actuator.md lists them.
+    /// Extensible; docs/reference/actuator.md lists them.
     package struct Code: RawRepresentable, Hashable, Sendable {
         package let rawValue: String
 

@@ -1,6 +1,6 @@
 internal import HealthModel
 
-/// How `forewarn` ends; docs/cli.md lists the codes.
+/// How `forewarn` ends; docs/reference/cli.md lists the codes.
 package enum CommandOutcome: Int32, Sendable {
     case ok = 0
     /// Refused, or begun and not finished.

@@ -32,7 +32,7 @@ package struct JournalDocument: Codable, Equatable, Sendable {
     package var node: String
     /// One sentence.
     package var message: String
-    /// A JSON object with the keys that docs/journal.md lists for the kind.
+    /// A JSON object with the keys that docs/reference/journal.md lists for the kind.
     package var detail: JSONValue
 
     package init(

@@ -120,7 +120,7 @@ enum BMCAccess: Equatable {
 
     mutating func received(_ report: ProbeReport) {
         guard report.probe == "bmc", self != .reached else { return }
-        // The codes of docs/probe-protocol.md.
+        // The codes of docs/reference/probe-protocol.md.
         let codes: [String?] = ["no-device", "permission", "configuration"]
         if report.outcome.status == .failed, codes.contains(report.outcome.code) {
             self = .missing(Printable.clean(report.outcome.message ?? "The BMC cannot be opened", limit: 400))

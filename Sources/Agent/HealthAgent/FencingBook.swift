@@ -68,7 +68,8 @@ package struct FencingBook: Sendable {
         }
         let why =
             entry.test.ways.isEmpty
-            ? "the cluster has no fence device that names it in pcmk_host_list; docs/install.md has one" : failures
+            ? "the cluster has no fence device that names it in pcmk_host_list; docs/guide/install.md has one"
+            : failures
         return "\(local) could not switch \(node) off if it died now, and nothing would fail over from there: \(why)"
     }
 }

@@ -1,7 +1,7 @@
 package import AgentAPI
 package import HealthModel
 
-/// One transition that happened: what a person reads when asking why. docs/journal.md lists the kinds and their details.
+/// One transition that happened: what a person reads when asking why. docs/reference/journal.md lists the kinds and their details.
 package struct JournalEntry: Equatable, Sendable {
     package struct Kind: RawRepresentable, Hashable, Sendable {
         package let rawValue: String

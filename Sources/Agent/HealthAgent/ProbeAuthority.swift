@@ -22,7 +22,7 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
         }
     }
 
-    /// "x-" and the name of its file, as docs/probe-protocol.md has it: the name is kept, so that it has an end.
+    /// "x-" and the name of its file, as docs/reference/probe-protocol.md has it: the name is kept, so that it has an end.
     private static func isExtension(_ probe: String) -> Bool {
         guard probe.hasPrefix("x-") else { return false }
         let name = probe.utf8.dropFirst(2)

@@ -73,8 +73,8 @@ package enum FormatRegistry {
                 + "a link, a controller or the kernel."
         }
         if document.looksLikeJSON {
-            return "\(document.name) is JSON, but of no tool that is known: docs/assess.md lists the formats."
+            return "\(document.name) is JSON, but of no tool that is known: docs/reference/assess.md lists the formats."
         }
-        return "\(document.name) is none of the known formats: docs/assess.md lists them."
+        return "\(document.name) is none of the known formats: docs/reference/assess.md lists them."
     }
 }

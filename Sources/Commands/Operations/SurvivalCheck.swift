@@ -65,7 +65,9 @@ struct SurvivalCheck {
     /// fixed delay decides where both carry the same.
     private func split() -> [Row] {
         var rows = plan.nodes.filter { node in !countsOnWatchdog && !devices.contains { $0.switchesOff(node) } }.map {
-            Row(isGood: false, text: "No fence device that is enabled switches \($0) off: docs/install.md has one.")
+            Row(
+                isGood: false,
+                text: "No fence device that is enabled switches \($0) off: docs/guide/install.md has one.")
         }
         let delays = plan.nodes.map { node in
             firstDevices(for: node).map { $0.delay(for: node) }.min() ?? .zero
@@ -148,7 +150,7 @@ struct SurvivalCheck {
             isGood: false,
             text: "If \(node) loses its power, its BMC goes with it, and nobody can prove that it is off: its services "
                 + "start nowhere until a person comes. A switched power strip or sbd as a second level helps: "
-                + "docs/fence-agent.md.")
+                + "docs/reference/fence-agent.md.")
     }
 
     private enum Means: Hashable {

@@ -3,7 +3,7 @@ internal import HealthPolicy
 
 /// A value of the configuration that is not what it was when the history was recorded.
 struct PolicyChange: Codable, Equatable {
-    /// The key of docs/configuration.md.
+    /// The key of docs/reference/configuration.md.
     var key: String
     var then: String
     var now: String

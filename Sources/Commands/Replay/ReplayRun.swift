@@ -5,7 +5,7 @@ internal import History
 internal import LinuxAccess
 internal import PolicyConfiguration
 
-/// How `forewarn replay` ends (docs/cli.md).
+/// How `forewarn replay` ends (docs/reference/cli.md).
 package enum ReplayOutcome: Int32, Sendable {
     case same = 0
     case differs = 1

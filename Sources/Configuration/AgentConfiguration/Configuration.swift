@@ -1,7 +1,7 @@
 package import HealthModel
 
 /// The content of /etc/forewarn/forewarn.toml: complete, in range and free of contradictions, or not there at all.
-/// docs/configuration.md describes every key.
+/// docs/reference/configuration.md describes every key.
 package struct Configuration: Equatable, Sendable {
     package static let defaultPath = "/etc/forewarn/forewarn.toml"
 

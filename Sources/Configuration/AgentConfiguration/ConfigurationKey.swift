@@ -1,6 +1,6 @@
 import HealthModel
 
-/// A key for a person to read: docs/configuration.md has one line for each.
+/// A key for a person to read: docs/reference/configuration.md has one line for each.
 package struct KeyDescription: Equatable, Sendable {
     package let section: String
     package let name: String

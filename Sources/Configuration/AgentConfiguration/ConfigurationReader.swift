@@ -111,7 +111,7 @@ struct ConfigurationReader {
     private static func some(_ names: [String]) -> String {
         guard names.count > listLimit else { return names.joined(separator: ", ") }
         return names.prefix(listLimit - 1).joined(separator: ", ")
-            + " and \(names.count - listLimit + 1) more; see docs/configuration.md"
+            + " and \(names.count - listLimit + 1) more; see docs/reference/configuration.md"
     }
 
     private static let listLimit = 6

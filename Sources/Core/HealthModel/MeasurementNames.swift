@@ -1,5 +1,5 @@
 /// Names of quantities. A struct, so that a name that only a newer probe or an extension knows survives the way through.
-/// Every name that a rule looks at is a constant here; docs/probe-protocol.md lists them.
+/// Every name that a rule looks at is a constant here; docs/reference/probe-protocol.md lists them.
 package struct QuantityName: RawRepresentable, Hashable, Sendable {
     package let rawValue: String
 

@@ -1,6 +1,6 @@
 /// What one probe found in one pass over its devices: one line of JSON on the daemon's socket or on standard output.
 ///
-/// docs/probe-protocol.md is the contract. Field names are part of it; a reader ignores fields that it does not know
+/// docs/reference/probe-protocol.md is the contract. Field names are part of it; a reader ignores fields that it does not know
 /// and refuses a `schema` whose major number is not its own.
 package struct ProbeReport: Codable, Equatable, Sendable {
     package static let currentSchema = "forewarn.probe/1"

@@ -44,7 +44,7 @@ final class Simulation {
     var coverage = Coverage()
     var timeline: Timeline
 
-    /// Reading sides that agree with the product: `node-health-base`, `resource-stickiness` (docs/design.md).
+    /// Reading sides that agree with the product: `node-health-base`, `resource-stickiness` (docs/design/failover.md).
     static let healthBase = 100_000
     static let stickiness = 1000
     static let infinity = 1_000_000

@@ -7,7 +7,7 @@ struct Extensions: AsyncParsableCommand {
         commandName: "extensions", abstract: "Runs other people's probes.",
         discussion: """
             Every executable in the directory of extensions that belongs to root, and that nobody else may write to, is \
-            run by its own schedule. docs/probe-protocol.md says what it prints.
+            run by its own schedule. docs/reference/probe-protocol.md says what it prints.
 
             Exit codes: 0 read (or ended by SIGTERM), 64 usage, 69 an extension could not be read, 77 started as root, \
             78 configuration.

@@ -19,7 +19,7 @@ struct RAID: AsyncParsableCommand {
         try await options.run { configuration in
             let raid: AgentConfiguration.Configuration.RAID = configuration.senses.raid
             guard !raid.tools.isEmpty else {
-                StandardError.log("No RAID tool is configured; set raid.tools (docs/senses/raid.md).")
+                StandardError.log("No RAID tool is configured; set raid.tools (docs/reference/probes/raid.md).")
                 throw ExitCode(78)
             }
             let sense: RAIDSense = RAIDSense(

@@ -1,6 +1,6 @@
 /// Why a BMC could not be read: a stable code for machines and one sentence for a person.
 package struct BMCError: Error, Hashable, Sendable {
-    /// Stable words; they are part of docs/probe-protocol.md.
+    /// Stable words; they are part of docs/reference/probe-protocol.md.
     package struct Code: RawRepresentable, Hashable, Sendable {
         package let rawValue: String
 

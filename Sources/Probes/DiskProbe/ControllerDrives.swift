@@ -175,7 +175,7 @@ extension ControllerDrives {
         if measurement.condition == .refused {
             measurement.message =
                 "smartctl may not open the node of \(component.name): behind a RAID controller it needs more than the disk"
-                + " service is given; add the drop-in of docs/senses/disk.md."
+                + " service is given; add the drop-in of docs/reference/probes/disk.md."
         }
         return measurement
     }

@@ -102,18 +102,21 @@ struct StorageController: Hashable, Sendable {
     /// Where smartctl answers and names none.
     private var remedy: String {
         if driver == "mpi3mr" {
-            return "smartctl cannot reach them; name storcli2 or perccli2 in raid.tools (docs/senses/raid.md)."
+            return
+                "smartctl cannot reach them; name storcli2 or perccli2 in raid.tools (docs/reference/probes/raid.md)."
         }
-        if family.isEmpty { return "no probe supports this controller; use an extension (docs/probe-protocol.md)." }
+        if family.isEmpty {
+            return "no probe supports this controller; use an extension (docs/reference/probe-protocol.md)."
+        }
         if family == "megaraid" {
             return "smartctl finds none, and needs /dev/megaraid_sas_ioctl_node for that; give it to the disk service"
-                + " by the drop-in of docs/senses/disk.md."
+                + " by the drop-in of docs/reference/probes/disk.md."
         }
         if family == StorageController.integrated {
             return "smartctl reaches them by their /dev/sg nodes only; watch them by an extension"
-                + " (docs/probe-protocol.md)."
+                + " (docs/reference/probe-protocol.md)."
         }
         return "smartctl does not find them by itself; name them in disk.controller_drives (\"/dev/sg0 \(family),0\")"
-            + " and give their node to the disk service by the drop-in of docs/senses/disk.md."
+            + " and give their node to the disk service by the drop-in of docs/reference/probes/disk.md."
     }
 }

@@ -2,7 +2,7 @@ import HealthTestKit
 import LinuxAccess
 import Testing
 
-/// The built agent against every way in which a BMC misbehaves: each has a result and an exit code (docs/fence-agent.md). What
+/// The built agent against every way in which a BMC misbehaves: each has a result and an exit code (docs/reference/fence-agent.md). What
 /// ipmi_sim can be made to do is in FenceAgentTests; here a BMC of our own does the rest, with the default cipher suite.
 @Suite struct FenceAgentMisbehaviourTests {
     private func run(_ bmc: WireBMC, _ action: String, _ more: String = "") async throws -> AgentProcess.Result {

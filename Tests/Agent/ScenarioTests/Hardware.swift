@@ -18,7 +18,7 @@ struct Hardware: Sendable {
         var sequence: UInt64 = 0
     }
 
-    /// The BMC's sensors by the short names of docs/scenarios.md, in order.
+    /// The BMC's sensors by the short names of docs/development/scenarios.md, in order.
     var sensors: [(alias: String, reading: SensorReading)] = Hardware.standing
     /// Sensors that the next passes leave out.
     var missing: Set<String> = []

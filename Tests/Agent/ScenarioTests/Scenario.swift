@@ -1,4 +1,4 @@
-/// A case as its text says it: docs/scenarios.md has the format.
+/// A case as its text says it: docs/development/scenarios.md has the format.
 struct Scenario: Sendable {
     struct Line: Sendable {
         var number: Int

@@ -4,7 +4,7 @@ import HealthAgent
 import HealthModel
 
 extension World {
-    /// What a line says happens. docs/scenarios.md lists all.
+    /// What a line says happens. docs/development/scenarios.md lists all.
     mutating func perform(_ line: Scenario.Line) async throws {
         var words = line.words[...]
         func fail(_ message: String) -> Scenario.Problem { Scenario.Problem(line: line.number, message: message) }

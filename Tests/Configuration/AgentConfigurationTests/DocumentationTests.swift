@@ -4,12 +4,12 @@ import Testing
 
 @testable import AgentConfiguration
 
-/// docs/configuration.md holds one table a section, between marks, made from the table of keys.
+/// docs/reference/configuration.md holds one table a section, between marks, made from the table of keys.
 /// FOREWARN_REFRESH_DOCS=1 writes it anew.
 @Suite struct DocumentationTests {
     private static let path =
         String(#filePath.dropLast("Tests/Configuration/AgentConfigurationTests/DocumentationTests.swift".count))
-        + "docs/configuration.md"
+        + "docs/reference/configuration.md"
 
     @Test func theDocumentAndTheKeysAgree() throws {
         var document = String(decoding: try TextFile.read(Self.path), as: UTF8.self)

@@ -3,10 +3,11 @@ import HealthModel
 import HealthPolicy
 import Testing
 
-/// The ladder is data: docs/design.md shows the same table that the engine goes by.
+/// The ladder is data: docs/design/failover.md shows the same table that the engine goes by.
 @Suite struct LadderStepTests {
     private static let path =
-        String(#filePath.dropLast("Tests/Core/HealthPolicyTests/LadderStepTests.swift".count)) + "docs/design.md"
+        String(#filePath.dropLast("Tests/Core/HealthPolicyTests/LadderStepTests.swift".count))
+        + "docs/design/failover.md"
 
     @Test func eachRungHasItsRow() {
         #expect(LadderStep.all.map(\.rung) == Rung.allCases)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import HealthPolicy
 
-/// A node that is to be switched off is still a node: found by the simulation (docs/simulation.md), told here alone.
+/// A node that is to be switched off is still a node: found by the simulation (docs/development/simulation.md), told here alone.
 @Suite struct LastNodeTests {
     private var pair = SimulatedPair()
     private var sick: SimulatedAgent

@@ -130,7 +130,7 @@ import Testing
         #expect(bench.assessment.senses.map(\.freshness) == [.fresh, .fresh])
     }
 
-    /// A RAID controller as the package finds it (docs/install.md), and a DRBD that cannot be asked (docs/senses/disk.md).
+    /// A RAID controller as the package finds it (docs/guide/install.md), and a DRBD that cannot be asked (docs/reference/probes/disk.md).
     @Test(arguments: [(ComponentKind.storageController, NodeHealth.yellow), (.replica, .green)])
     func whatIsNoDriveAndRefusesHasItsFindingAndEndsTheWait(kind: ComponentKind, health: NodeHealth) {
         var bench = start()

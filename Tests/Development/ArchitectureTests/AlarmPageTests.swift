@@ -1,13 +1,13 @@
 import FoundationEssentials
 import Testing
 
-/// docs/alarms.md against what is really said.
+/// docs/reference/alarms.md against what is really said.
 @Suite struct AlarmPageTests {
     /// What stands in quotes in the first column.
     private let phrases: [String]
 
     init() throws {
-        phrases = try SourceTree.text("docs/alarms.md").split(separator: "\n").filter { $0.hasPrefix("| \"") }
+        phrases = try SourceTree.text("docs/reference/alarms.md").split(separator: "\n").filter { $0.hasPrefix("| \"") }
             .flatMap { $0.split(separator: "|")[0].split(separator: "\"").filter { $0 != " " && $0 != ", " } }
             .map(String.init)
     }

@@ -111,16 +111,17 @@ import Testing
     }
 
     @Test func theArchitecturePageNamesEveryTarget() throws {
-        let page = try Data(contentsOf: URL(filePath: "\(SourceTree.root)/docs/architecture.md"))
+        let page = try Data(contentsOf: URL(filePath: "\(SourceTree.root)/docs/design/architecture.md"))
         let text = String(decoding: page, as: UTF8.self)
         for target in Set(Self.allowed.keys).union(Self.system).sorted() {
-            #expect(text.contains("`\(target)`"), "docs/architecture.md does not name \(target)")
+            #expect(text.contains("`\(target)`"), "docs/design/architecture.md does not name \(target)")
         }
     }
 
     /// The C shim for reading must not be able to spell a power change.
     @Test func theReadingShimHasNoNameForPower() throws {
-        for path in ["Sources/Platform/CFreeIPMIRead/shim.c", "Sources/Platform/CFreeIPMIRead/include/CFreeIPMIRead.h"] {
+        for path in ["Sources/Platform/CFreeIPMIRead/shim.c", "Sources/Platform/CFreeIPMIRead/include/CFreeIPMIRead.h"]
+        {
             let url = URL(filePath: "\(SourceTree.root)/\(path)")
             let text = String(decoding: try Data(contentsOf: url), as: UTF8.self).lowercased()
             for word in ["chassis_control", "power_down", "hard_reset", "clear_sel", "cmd_raw", "watchdog"] {

@@ -1,6 +1,6 @@
 import Testing
 
-/// docs/probe-protocol.md lists every name that the code knows.
+/// docs/reference/probe-protocol.md lists every name that the code knows.
 @Suite struct WireNameTests {
     /// What a table of the document is made from.
     private static let tables: [(mark: String, literals: [String])] = [
@@ -61,7 +61,7 @@ import Testing
     }
 
     private static func rows(of mark: String) throws -> [(name: String, second: String)] {
-        let document = try SourceTree.text("docs/probe-protocol.md")
+        let document = try SourceTree.text("docs/reference/probe-protocol.md")
         let begin = try #require(document.firstRange(of: "<!-- \(mark) -->"))
         let end = try #require(document[begin.upperBound...].firstRange(of: "<!-- end -->"))
         return document[begin.upperBound..<end.lowerBound].split(separator: "\n").compactMap { line in

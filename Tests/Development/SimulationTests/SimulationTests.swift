@@ -3,7 +3,7 @@ import Testing
 
 @testable import Simulation
 
-/// The real policy on a simulated cluster: `docs/simulation.md`. `make simulate` runs more of it.
+/// The real policy on a simulated cluster: `docs/development/simulation.md`. `make simulate` runs more of it.
 @Suite struct SimulationTests {
     private static let options = SimulationRunner.Options(seeds: 500)
 
@@ -31,7 +31,7 @@ import Testing
         }
     }
 
-    /// Found by `make simulate`: docs/simulation.md says what each showed.
+    /// Found by `make simulate`: docs/development/simulation.md says what each showed.
     @Test(
         arguments: [
             998, 1072, 2045, 2737, 4328, 7488, 17794, 26040, 26635, 40689, 40861, 43135, 46749, 48860, 50210, 60415,

@@ -5,12 +5,13 @@ internal import Testing
 
 @testable internal import BMCProbe
 
-@Suite("docs/probe-protocol.md")
+@Suite("docs/reference/probe-protocol.md")
 struct ProtocolDocumentTests {
     private func document() throws -> String {
         var path = #filePath[...]
         for _ in 0..<4 { path = path[..<(path.lastIndex(of: "/") ?? path.startIndex)] }
-        return String(decoding: try Data(contentsOf: URL(filePath: "\(path)/docs/probe-protocol.md")), as: UTF8.self)
+        return String(
+            decoding: try Data(contentsOf: URL(filePath: "\(path)/docs/reference/probe-protocol.md")), as: UTF8.self)
     }
 
     private func example() throws -> ProbeReport {

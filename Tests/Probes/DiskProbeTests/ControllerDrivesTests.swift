@@ -205,7 +205,7 @@ import Testing
             """
         let read = ControllerDrives.measurement(
             Array(text.utf8), of: Component(kind: .drive, id: "slot-bus/0-megaraid,8", name: "megaraid,8"))
-        #expect(read.condition == .refused && read.message?.contains("docs/senses/disk.md") == true)
+        #expect(read.condition == .refused && read.message?.contains("docs/reference/probes/disk.md") == true)
     }
 
     @Test func aScanIsMadeAgainLaterHoweverItEnded() {

@@ -140,7 +140,7 @@ def undrain(drill, source, target):
     drill.check(cluster.active() == target, "the service moved back by itself")
 
 
-# How a refusal ends for each cause, and what it must say: 1 is no, 3 is that it cannot be told (docs/cli.md).
+# How a refusal ends for each cause, and what it must say: 1 is no, 3 is that it cannot be told (docs/reference/cli.md).
 REASONS = {
     "standby": (1, ("is in standby",)),
     "red": (1, ("is red", "itself evacuated")),

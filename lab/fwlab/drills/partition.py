@@ -6,7 +6,7 @@ from .. import agent, bmc, cluster, health, network, profile
 from .. import node as nodes
 from ..shell import LabError, Violation, boottime, say
 
-UNKNOWN = 3  # exit code of forewarn (docs/cli.md)
+UNKNOWN = 3  # exit code of forewarn (docs/reference/cli.md)
 
 
 def partition(drill):

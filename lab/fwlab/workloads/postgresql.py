@@ -93,7 +93,7 @@ def wait_synchronous(standby: str) -> None:
 
 
 def rejoin(node: str) -> None:
-    """Makes a former primary the standby, by the commands of docs/postgresql.md."""
+    """Makes a former primary the standby, by the commands of docs/guide/postgresql.md."""
     data = f"/var/lib/postgresql/{version()}/main"
     nodes.enter(node, ["mv", data, f"{data}.old"])
     as_postgres(node, "pg_basebackup", "--host", ADDRESS, "--pgdata", data, "--checkpoint", "fast")

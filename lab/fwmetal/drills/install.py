@@ -1,4 +1,4 @@
-"""From two empty servers to a protected pair by docs/install.md; and the package on one server, there and away."""
+"""From two empty servers to a protected pair by docs/guide/install.md; and the package on one server, there and away."""
 
 import re
 

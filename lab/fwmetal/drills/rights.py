@@ -72,7 +72,7 @@ def allowed(server, service, tries):
 
 
 def privileges(drill):
-    """Each service has exactly what docs/design.md says: by /proc, and tried in its place."""
+    """Each service has exactly what docs/design/failover.md says: by /proc, and tried in its place."""
     server = drill.rack.a
     tries = TRIES | (CLUSTER_TRIES if drill.rack.b.is_on() else {})
     users, groups = (

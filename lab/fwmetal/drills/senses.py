@@ -88,15 +88,15 @@ def link(drill):
     server = drill.rack.a
     cut = lambda: server.link(CLUSTER, False)  # noqa: E731
     found = becomes(drill, "the service's cable is pulled", cut, "link.carrier-lost", "failing", "link")
-    drill.check(drill.seconds() > 30, "a switch that starts has 30 s (docs/judging-live.md)")
+    drill.check(drill.seconds() > 30, "a switch that starts has 30 s (docs/reference/rules-live.md)")
     ends(drill, found, lambda: server.link(CLUSTER, True))
 
 
 def machine_check(drill):
-    """Without EDAC only rasdaemon counts a corrected one; docs/senses/memory.md has the lines that it needs."""
+    """Without EDAC only rasdaemon counts a corrected one; docs/reference/probes/memory.md has the lines that it needs."""
     server = drill.rack.a
     server.run("echo 1 >/sys/devices/system/machinecheck/machinecheck0/check_interval")
-    lines = (ROOT / "docs/senses/memory.md").read_text().partition("    [Service]")[2].partition("\n\n")[0]
+    lines = (ROOT / "docs/reference/probes/memory.md").read_text().partition("    [Service]")[2].partition("\n\n")[0]
     server.drop_in("rasdaemon", "[Service]" + lines)
     server.run("systemctl restart rasdaemon")
     drill.wait("rasdaemon", lambda: "Listening to events" in server.run("journalctl -u rasdaemon"))

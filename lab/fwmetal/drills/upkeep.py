@@ -5,7 +5,7 @@ from ..rack import SERVICES
 
 
 def maintenance(drill):
-    """As docs/operations.md has it."""
+    """As docs/guide/maintenance.md has it."""
     active, standby = drill.serve()
     drill.inject(f"{active.name} is drained")
     active.run(f"forewarn drain {active.name} --reason firmware", 480)

@@ -108,7 +108,7 @@ private struct RedfishWalk {
 /// What the supplies of one document are together.
 enum RedfishSupplies {
     /// A supply that its BMC calls critical is redundancy lost, and no more, while another one is well; so is a redundancy
-    /// group that is critical (docs/judging.md: loss of redundancy is degraded, loss of function is failing).
+    /// group that is critical (docs/reference/rules.md: loss of redundancy is degraded, loss of function is failing).
     static func judged(_ parts: [Reading]) -> [Reading] {
         let supplies = parts.compactMap { reading -> Measurement? in
             guard case .measurement(let part) = reading, part.component.kind == .powerSupply else { return nil }

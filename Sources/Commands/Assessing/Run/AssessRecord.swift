@@ -2,7 +2,7 @@ internal import FoundationEssentials
 package import HealthModel
 package import HealthPolicy
 
-/// One line of `forewarn assess -o json`: one component of one file, or a file without any. docs/assess.md is the
+/// One line of `forewarn assess -o json`: one component of one file, or a file without any. docs/reference/assess.md is the
 /// contract; fields are added, never changed or removed.
 package struct AssessRecord: Codable, Equatable, Sendable {
     package static let currentSchema = "forewarn.assess/1"

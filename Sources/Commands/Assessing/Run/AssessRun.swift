@@ -1,7 +1,7 @@
 package import HealthPolicy
 internal import LinuxAccess
 
-/// How `forewarn assess` ends (docs/assess.md).
+/// How `forewarn assess` ends (docs/reference/assess.md).
 package enum AssessOutcome: Int32, Sendable {
     case healthy = 0
     case warning = 1

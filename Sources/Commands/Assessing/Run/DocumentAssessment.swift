@@ -36,7 +36,7 @@ package struct DocumentAssessment: Equatable, Sendable {
         if !formats.isEmpty, let first = input.unread.first(where: \.isHardware) {
             messages.append(
                 "Possible hardware information was not read: \(first.description). Check it yourself, or supply it in "
-                    + "a format that docs/assess.md lists.")
+                    + "a format that docs/reference/assess.md lists.")
         }
         self.init(
             name: document.name, format: formats.isEmpty ? nil : formats.joined(separator: " and "),

@@ -1,7 +1,7 @@
 package import HealthModel
 
 /// One rung of the automatic ladder as data: what has to be answered yes before it, how long it may take and what ends it. The
-/// engine goes by it, and docs/design.md shows it. Every change is said to the peer, and read back with its word, before it is made.
+/// engine goes by it, and docs/design/failover.md shows it. Every change is said to the peer, and read back with its word, before it is made.
 package struct LadderStep: Equatable, Sendable {
     package var rung: Rung
     /// Asked in this order; the answer of `crm_simulate` comes last, once all others are yes.

@@ -2,7 +2,7 @@
 package struct DrivePrediction: Equatable, Sendable {
     /// Log-odds above a drive of which everything is known and nothing is wrong.
     package var logOdds: Double
-    /// Chance of failing within 30 days, 0...1, as calibrated on the populations of docs/prediction.md.
+    /// Chance of failing within 30 days, 0...1, as calibrated on the populations of docs/design/prediction.md.
     package var chance: Double
     /// What made the log-odds, strongest first; empty for a clean drive.
     package var reasons: [Reason]

@@ -7,7 +7,7 @@
 /// (2013 less, because it has most of them and the oldest drives); five-fold cross-validation by drive. Then rounded, and
 /// damped where few failures speak (end-to-end 1, seek 1, spin 0, interface 7 failed drives). The curves of reallocated
 /// and pending sectors, reported uncorrectable and interface errors were set by hand afterwards, see their rows.
-/// docs/prediction.md says how well it does.
+/// docs/design/prediction.md says how well it does.
 struct PredictionTable: Sendable {
     struct Row: Sendable {
         var sign: PredictionSign

@@ -5,7 +5,8 @@ internal import HealthModel
 /// A handful of remapped sectors says little (twice the failure rate of a clean disk), a hundred says much; a sector that
 /// waits for a decision says more than a remapped one, because its data is already lost.
 enum DriveMediaRules {
-    private static let backblaze = "Backblaze Drive Stats: 30-day failure rate by value (docs/judging-drives.md)"
+    private static let backblaze =
+        "Backblaze Drive Stats: 30-day failure rate by value (docs/reference/rules-drives.md)"
     private static let pinheiro = "Pinheiro et al., FAST 2007: 14 to 39 times the failure rate after the first one"
 
     static let rows: [MeasurementRule] = [

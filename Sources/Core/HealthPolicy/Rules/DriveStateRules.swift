@@ -14,7 +14,8 @@ enum DriveStateRules {
         DriveRules.row(
             "drive.path-lost", .degraded, .says(.pathLost), family: "drive.paths", rank: 1,
             advice: "Restore the lost path (cable, port, adapter); restart the disk service if it was taken out.",
-            source: "multipath(8), multipath.conf(5): failed paths of a map; docs/judging.md: loss of redundancy"),
+            source:
+                "multipath(8), multipath.conf(5): failed paths of a map; docs/reference/rules.md: loss of redundancy"),
         DriveRules.row(
             "drive.kernel-medium-error", .failing, .says(.kernelMediumError), family: "drive.kernel", rank: 2,
             advice: "Replace this drive; the kernel could not read or write a sector of it.",

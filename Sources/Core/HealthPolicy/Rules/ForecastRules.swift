@@ -10,7 +10,7 @@ enum ForecastRules {
     static let drive = Rule(
         id: "drive.forecast", trigger: .derived, severity: .advisory,
         advice: "Keep a replacement for this drive ready, and check its mirror and backup.",
-        source: "docs/prediction.md; Backblaze Drive Stats 2013 and 2019",
+        source: "docs/design/prediction.md; Backblaze Drive Stats 2013 and 2019",
         family: "drive.forecast", rank: 1)
 
     static let derivedRows = [drive]

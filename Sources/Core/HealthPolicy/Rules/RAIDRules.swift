@@ -2,7 +2,7 @@ internal import HealthModel
 
 /// Drives behind RAID controllers, and storage that is not monitored. Volumes and batteries are in `ArrayRules`.
 enum RAIDRules {
-    private static let source: String = "docs/senses/raid.md"
+    private static let source: String = "docs/reference/probes/raid.md"
     private static let notReporting: String = "raid.not-reporting"
 
     static let rows: [MeasurementRule] = [
@@ -19,7 +19,8 @@ enum RAIDRules {
         ArrayRules.row(
             "raid.unmonitored", .advisory, [.storageController, .drive], .says(.volumesUnmonitored),
             family: "raid.coverage", rank: 2,
-            advice: "Set raid.tools (docs/senses/raid.md), or monitor these volumes with the vendor's software.",
+            advice:
+                "Set raid.tools (docs/reference/probes/raid.md), or monitor these volumes with the vendor's software.",
             source: source),
         ArrayRules.row(
             "drive.unmonitored", .advisory, [.drive], .says(.healthUnmonitored), family: "raid.coverage", rank: 1,

@@ -16,28 +16,28 @@ enum ReadRules {
         row(
             "controller.refused", .refused, .degraded, kinds: [.storageController],
             advice:
-                "Enable the RAID probe (docs/senses/raid.md) or let smartctl read these drives (docs/senses/disk.md), or, if "
+                "Enable the RAID probe (docs/reference/probes/raid.md) or let smartctl read these drives (docs/reference/probes/disk.md), or, if "
                 + "they are watched otherwise, name it in disk.ignore.",
-            source: "docs/probe-protocol.md: condition refused"),
+            source: "docs/reference/probe-protocol.md: condition refused"),
         row(
             "read.silent", .silent, .advisory,
             advice: "Read the kernel's log for this device and its driver.",
-            source: "docs/probe-protocol.md: condition silent"),
+            source: "docs/reference/probe-protocol.md: condition silent"),
         row(
             garbled, .garbled, .advisory,
             advice: "Read the device again with its vendor's tool; nothing of what it answered is believed.",
-            source: "docs/probe-protocol.md: condition garbled"),
+            source: "docs/reference/probe-protocol.md: condition garbled"),
         MeasurementRule(
             Rule(
                 id: "read.partly-garbled", trigger: .derived, severity: .advisory,
                 advice:
                     "See with forewarn-probe disk (or sensors) --once --pretty which part it is, and ask the vendor's tool.",
-                source: "docs/probe-protocol.md: state partly-garbled", family: family, rank: 1),
+                source: "docs/reference/probe-protocol.md: state partly-garbled", family: family, rank: 1),
             kinds: [.drive, .temperature, .fan, .voltage, .current, .power, .humidity], when: .says(.partlyGarbled)),
         row(
             refused, .refused, .advisory,
             advice: "Give the probe the right that its message names, or leave this device out in the configuration.",
-            source: "docs/probe-protocol.md: condition refused"),
+            source: "docs/reference/probe-protocol.md: condition refused"),
     ]
 
     /// A part that the node worked with and that is not there any more. By the kinds of which a node has no spare ones
@@ -69,7 +69,7 @@ enum ReadRules {
     private static func derived(_ id: String, _ severity: Severity, rank: Int, _ advice: String) -> Rule {
         Rule(
             id: id, trigger: .derived, severity: severity, advice: advice,
-            source: "docs/probe-protocol.md: sweep", family: family, rank: rank)
+            source: "docs/reference/probe-protocol.md: sweep", family: family, rank: rank)
     }
 
     private static func row(

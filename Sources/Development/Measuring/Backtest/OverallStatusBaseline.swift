@@ -51,7 +51,7 @@ struct OverallStatusResult: Codable, Equatable, Sendable {
         var notPredicted = 0
     }
 
-    /// From this chance on the daemon speaks (docs/prediction.md, In the daemon).
+    /// From this chance on the daemon speaks (docs/design/prediction.md, In the daemon).
     private static let forecastChance: Double = DrivePredictor.reportedChance
     /// smartctl says FAILED for each bit of the critical warning; our readings keep the bits instead of that word.
     private static let failedStates: [StateName] = [

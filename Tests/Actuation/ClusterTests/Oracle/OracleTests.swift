@@ -107,7 +107,7 @@ struct OracleTests {
     // MARK: - The document
 
     private func compare(_ table: String) throws {
-        let file = Self.root().appending(path: "docs/placement.md")
+        let file = Self.root().appending(path: "docs/design/placement.md")
         let text = String(decoding: try Data(contentsOf: file), as: UTF8.self)
         let start = try #require(text.firstRange(of: OracleTable.begin))
         let end = try #require(text.firstRange(of: OracleTable.end))
@@ -115,7 +115,8 @@ struct OracleTests {
         if ProcessInfo.processInfo.environment["FOREWARN_WRITE_PLACEMENT"] != nil {
             try Data(fresh.utf8).write(to: file)
         } else {
-            #expect(text == String(fresh), "docs/placement.md is not what the engine says now: run `make oracle`")
+            #expect(
+                text == String(fresh), "docs/design/placement.md is not what the engine says now: run `make oracle`")
         }
     }
 }
