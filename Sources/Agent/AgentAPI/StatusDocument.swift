@@ -30,6 +30,10 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var notices: [String]?
     /// In the order of the configuration. nil without any.
     package var overrides: [OverrideDocument]?
+    /// `alarms` with code, subject and severity, in the same order. nil from an older agent.
+    package var alarmDetails: [Alarm]?
+    /// The server is configured to run without a cluster. nil from an older agent.
+    package var standalone: Bool?
 
     package init(
         node: String, mode: String, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],

@@ -1,0 +1,41 @@
+/// A condition that an operator has to know about. Its code and subject identify it for as long as it lasts; the message
+/// may change meanwhile, and nothing is decided on it.
+package struct Alarm: Codable, Equatable, Sendable {
+    /// A stable name in lower case with hyphens, listed in docs/reference/alarms.md. Each module declares the codes that
+    /// it raises, and a code from a newer version is kept as it is.
+    package struct Code: RawRepresentable, Codable, Hashable, Sendable {
+        package let rawValue: String
+
+        package init(rawValue: String) {
+            self.rawValue = rawValue
+        }
+    }
+
+    package enum Severity: String, Codable, Sendable {
+        /// Needs attention; failover still works.
+        case warning
+        /// A service or its data is at risk, or failover or fencing would not work now.
+        case critical
+    }
+
+    package struct ID: Hashable, Sendable {
+        package let code: Code
+        package let subject: String
+    }
+
+    package var code: Code
+    /// The node, resource, device, probe or file concerned; empty for the reporting node as a whole.
+    package var subject: String
+    package var severity: Severity
+    /// What is wrong and what to do about it.
+    package var message: String
+
+    package var id: ID { ID(code: code, subject: subject) }
+
+    package init(_ code: Code, subject: String = "", _ severity: Severity, _ message: String) {
+        self.code = code
+        self.subject = subject
+        self.severity = severity
+        self.message = message
+    }
+}
