@@ -4,8 +4,10 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var localNode: String
     package var dc: String?
     package var quorate: Bool
-    /// Corosync is configured with one. Whether it votes at present only root can ask. nil in what earlier versions wrote.
+    /// Corosync is configured with one. nil in what earlier versions wrote.
     package var hasQuorumDevice: Bool?
+    /// The quorum device is alive and votes for every member. nil if there is none, or Corosync could not be queried.
+    package var quorumDeviceVotes: Bool?
     /// The cluster option maintenance-mode, or stop-all-resources.
     package var maintenanceMode: Bool
     package var transition: TransitionState
@@ -84,7 +86,7 @@ package struct ClusterView: Codable, Equatable, Sendable {
     /// Why the quorum may go with this node, and with those that may be switched off at the same time; nil if it stays.
     ///
     /// A pair has `two_node` or a quorum device (votequorum(5)). A device that is down shows nowhere in Pacemaker while all
-    /// nodes are there, so its vote is expected and not counted on.
+    /// nodes are there, so its vote counts only when Corosync confirms it.
     package func quorumRisk(without name: String) -> String? {
         let staying = nodes.count {
             $0.name != name && $0.online && !$0.unclean
@@ -93,10 +95,15 @@ package struct ClusterView: Codable, Equatable, Sendable {
         let device = hasQuorumDevice == true ? 1 : 0
         let votes = nodes.count + device
         guard votes > 2, staying * 2 <= votes else { return nil }
-        return (staying + device) * 2 > votes
-            ? "without \(name) everything would stop unless the quorum device votes, which only root can see (without such a "
-                + "device, let everybody read /etc/corosync/corosync.conf)"
-            : "without \(name) no majority of the nodes would be left, and everything would stop"
+        guard (staying + device) * 2 > votes else {
+            return "without \(name) no majority of the nodes would be left, and everything would stop"
+        }
+        guard quorumDeviceVotes != true else { return nil }
+        return "without \(name) everything would stop unless the quorum device votes, and "
+            + (quorumDeviceVotes == false
+                ? "it does not (check corosync-qdevice on each node, and corosync-qnetd)"
+                : "the actuator cannot run corosync-quorumtool -s (without such a device, make /etc/corosync/corosync.conf "
+                    + "world-readable)")
     }
 
     /// A cluster on a quiet machine is read in some 100 ms.
