@@ -29,6 +29,25 @@ package struct Decision: Codable, Equatable, Sendable {
     package var alarms: [String]
     /// When to look again even if nothing happens; nil for the ordinary period.
     package var recheckAt: MonotonicInstant?
+    /// What `reason` and `gate` are about.
+    package var basis: DecisionReason = .ownHealth
+
+    package var alarmDetails: [Alarm] {
+        alarms.map { Alarm(Alarm.Code(rawValue: "policy"), subject: $0, .warning, $0) }
+    }
+
+    /// An alarm already reports this node's fault and what blocks the response to it.
+    package var reportsFault: Bool {
+        causes.first.map { id in alarms.contains { $0.contains(substring: id) } } ?? false
+    }
+}
+
+/// What a decision is about. Code branches on this, never on the text of a reason.
+package enum DecisionReason: Codable, Equatable, Sendable {
+    case ownHealth
+    /// A peer's request to be powered off.
+    case powerOffRequest(node: String)
+    case failedMigration(resource: String)
 }
 
 /// One answered question of the gate.

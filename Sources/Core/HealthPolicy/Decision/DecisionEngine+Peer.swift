@@ -116,6 +116,7 @@ extension DecisionEngine {
                 let sentence =
                     "\(node.name) asks to be switched off (\(request.reason)); refused: \(gate.closedInWords)"
                 (decision.gate, decision.reason) = (gate, sentence)
+                decision.basis = .powerOffRequest(node: node.name)
                 if refusalIsAnAlarm(gate, node.name, input.now) { decision.alarms.append(sentence) }
                 continue
             }

@@ -161,6 +161,12 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         return statement
     }
 
+    package func statement(
+        _ input: DecisionInput, mode: AgentMode, sequence: UInt64, announcing: PeerStatement.Intent? = nil
+    ) -> PeerStatement {
+        statement(input, mode: mode.rawValue, sequence: sequence, announcing: announcing)
+    }
+
     private func lastOwnMove(_ input: DecisionInput) -> PeerStatement.Move? {
         guard case .view(let view) = input.cluster,
             let move = state.moves.last(where: { $0.node == view.localNode }), let nonce = move.nonce
@@ -211,12 +217,12 @@ package struct DecisionEngine: Codable, Equatable, Sendable {
         decision.alarms += blocked?.alarms ?? []
         decision.alarms += fencePathAlarm(input, view) + stalledAlarms(choice, input, view, local)
         if serve(input, view, &decision) { return decision }
-        let owed = (reason: decision.reason, gate: decision.gate)
-        (decision.reason, decision.gate) = ("", [])
+        let owed = (reason: decision.reason, gate: decision.gate, basis: decision.basis)
+        (decision.reason, decision.gate, decision.basis) = ("", [], .ownHealth)
         decideOwn(choice, input, view, local, &decision)
         // Why a peer that asks for it is still on is told where nothing of our own is to be told.
         if !owed.reason.isEmpty, case .wait = decision.step, !decision.wanted.isEvacuation, decision.gate.isEmpty {
-            (decision.reason, decision.gate) = owed
+            (decision.reason, decision.gate, decision.basis) = owed
         }
         inquire(input, view, &decision)
         if case .wait = decision.step, let guest = blocked?.retry {
