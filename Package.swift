@@ -57,6 +57,7 @@ let package = Package(
         .target(name: "Simulation", dependencies: ["HealthModel", "HealthPolicy"], swiftSettings: strict),
 
         // Hands and eyes.
+        .target(name: "TerminalText", swiftSettings: strict),
         .target(name: "LinuxAccess", dependencies: ["CLinuxHardware", "HealthModel"], swiftSettings: strict),
         .target(
             name: "AgentConfiguration",
@@ -80,7 +81,12 @@ let package = Package(
             name: "PowerControl", dependencies: ["CFreeIPMI", "HealthModel", "LinuxAccess"], swiftSettings: strict),
         // What a person does with BMCs and fence devices.
         .target(
-            name: "Operations", dependencies: ["HealthModel", "LinuxAccess", "PowerControl"], swiftSettings: strict),
+            name: "Operations",
+            dependencies: [
+                "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "LinuxAccess",
+                "PowerControl",
+            ],
+            swiftSettings: strict),
         .target(
             name: "HealthStore", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
 
@@ -88,7 +94,8 @@ let package = Package(
         .target(name: "DriveData", dependencies: ["HealthModel"], swiftSettings: strict),
         .target(
             name: "DeviceEvents", dependencies: ["HealthModel", "LinuxAccess", "CUdev"], swiftSettings: strict),
-        .target(name: "ProbeRuntime", dependencies: ["HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(
+            name: "ProbeRuntime", dependencies: ["HealthModel", "LinuxAccess", "TerminalText"], swiftSettings: strict),
         .target(
             name: "DiskProbe",
             dependencies: ["DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "ProbeRuntime"],
@@ -113,7 +120,8 @@ let package = Package(
 
         // What somebody sent: foreign formats, and the rules measured against labelled files.
         .target(
-            name: "Assessing", dependencies: ["CArchive", "DriveData", "HealthModel", "HealthPolicy", "LinuxAccess"],
+            name: "Assessing",
+            dependencies: ["CArchive", "DriveData", "HealthModel", "HealthPolicy", "LinuxAccess", "TerminalText"],
             swiftSettings: strict),
         .target(
             name: "Replay",
@@ -121,13 +129,15 @@ let package = Package(
                 "AgentConfiguration", "HealthModel", "HealthPolicy", "History", "LinuxAccess", "PolicyConfiguration",
             ],
             swiftSettings: strict),
-        .target(name: "Measuring", dependencies: ["Assessing", "HealthModel", "HealthPolicy"], swiftSettings: strict),
+        .target(
+            name: "Measuring", dependencies: ["Assessing", "HealthModel", "HealthPolicy", "TerminalText"],
+            swiftSettings: strict),
 
         // Tell.
         .target(
             name: "AgentAPI",
             dependencies: [
-                "HealthModel", .product(name: "NIOCore", package: "swift-nio"),
+                "HealthModel", "TerminalText", .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"), .product(name: "NIOHTTP1", package: "swift-nio"),
             ],
             swiftSettings: strict),
@@ -170,6 +180,9 @@ let package = Package(
         .target(
             name: "HealthTestKit", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
         .testTarget(name: "ArchitectureTests", swiftSettings: strict),
+        .testTarget(
+            name: "CommandLineTests", dependencies: ["AgentAPI", "Assessing", "HealthModel", "TerminalText"],
+            swiftSettings: strict),
         .testTarget(name: "HealthModelTests", dependencies: ["HealthModel"], swiftSettings: strict),
         .testTarget(
             name: "HealthPolicyTests", dependencies: ["HealthModel", "HealthPolicy", "HealthTestKit"],
@@ -284,7 +297,7 @@ if let names: String = Context.environment["FOREWARN_TARGETS"], !names.isEmpty {
 if Context.environment["FOREWARN_FUZZ"] != nil {
     let decoders = [
         "Assessing", "BMCProbe", "DeviceEvents", "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "History",
-        "LinuxAccess", "NICProbe", "ProbeRuntime", "SystemProbe",
+        "LinuxAccess", "NICProbe", "ProbeRuntime", "SystemProbe", "TerminalText",
     ]
     let libraries = ["CArchive", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CUdev"]
     package.products = []

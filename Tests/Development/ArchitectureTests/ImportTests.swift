@@ -18,6 +18,8 @@ import Testing
     /// Our own modules that each target may import.
     static let allowed: [String: Set<String>] = [
         "HealthModel": [],
+        // Not among `own`: every target that prints may import it.
+        "TerminalText": [],
         "HealthPolicy": ["HealthModel"],
         "LinuxAccess": ["HealthModel", "CLinuxHardware"],
         "AgentConfiguration": ["HealthModel", "LinuxAccess"],
@@ -38,7 +40,9 @@ import Testing
         "Measuring": ["Assessing", "HealthModel", "HealthPolicy"],
         "Cluster": ["HealthModel", "LinuxAccess", "CXML"],
         "PowerControl": ["HealthModel", "LinuxAccess", "CFreeIPMI"],
-        "Operations": ["HealthModel", "LinuxAccess", "PowerControl"],
+        "Operations": [
+            "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "LinuxAccess", "PowerControl",
+        ],
         "HealthStore": ["HealthModel", "HealthPolicy", "LinuxAccess"],
         "AgentAPI": ["HealthModel"],
         "HealthAgent": [
