@@ -45,6 +45,7 @@ let package = Package(
         .target(name: "CFreeIPMIRead", cSettings: strictC, linkerSettings: [.linkedLibrary("freeipmi")]),
         .target(name: "CFreeIPMI", cSettings: strictC, linkerSettings: [.linkedLibrary("freeipmi")]),
         .target(name: "CArchive", cSettings: strictC),
+        .target(name: "CCurl", cSettings: strictC),
         .target(name: "CLinuxHardware", cSettings: strictC),
 
         // Pure: the standard library only.
@@ -59,6 +60,7 @@ let package = Package(
         // Hands and eyes.
         .target(name: "TerminalText", swiftSettings: strict),
         .target(name: "LinuxAccess", dependencies: ["CLinuxHardware", "HealthModel"], swiftSettings: strict),
+        .target(name: "Curl", dependencies: ["CCurl", "HealthModel", "LinuxAccess"], swiftSettings: strict),
         .target(
             name: "AgentConfiguration",
             dependencies: ["HealthModel", "LinuxAccess", .product(name: "TOMLKit", package: "TOMLKit")],
