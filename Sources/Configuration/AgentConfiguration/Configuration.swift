@@ -13,10 +13,15 @@ package struct Configuration: Equatable, Sendable {
     package var paths: Paths
     package var access: Access
     package var overrides: [HealthOverride] = []
+    package var monitor: Monitor = Monitor()
+    package var notify: Notify = Notify()
+    package var channels: [Channel] = []
 
     package struct Node: Equatable, Sendable {
         /// nil: ask the cluster.
         package var name: String?
+        /// The server has no cluster: it is monitored, and nothing is moved or fenced.
+        package var isStandalone: Bool = false
     }
 
     /// How this node's own BMC is reached and read.
@@ -133,6 +138,9 @@ package struct Configuration: Equatable, Sendable {
         package var probeSocket: String
         package var apiSocket: String
         package var actuatorSocket: String
+
+        /// The socket beside `apiSocket` on which the daemon accepts no commands.
+        package static func readOnlySocket(beside apiSocket: String) -> String { apiSocket + ".ro" }
     }
 
     package struct Access: Equatable, Sendable {

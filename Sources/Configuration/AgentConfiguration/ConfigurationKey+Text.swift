@@ -20,6 +20,11 @@ enum TextForm: Sendable {
     case stacking
     /// `PartGroup`.
     case group
+    /// Empty, or a numeric address with a port.
+    case listenAddress
+    /// `Endpoint`.
+    case url
+    case mailAddress
 
     var words: String {
         switch self {
@@ -32,11 +37,15 @@ enum TextForm: Sendable {
         case .controllerDrive: "a device node and smartctl's device type (\"/dev/sda megaraid,8\")"
         case .stacking: "two kernel names (\"drbd0=sdb1\")"
         case .group: "\"power-supplies=2\", \"fans=4\" or \"uplinks=1:eth0,eth1\""
+        case .listenAddress: "\"IP:PORT\", \"[IPv6]:PORT\" or \"\""
+        case .url: "a URL without a user or password"
+        case .mailAddress: "a bare mail address"
         }
     }
 
     func accepts(_ text: String) -> Bool {
-        guard !text.isEmpty, Printable.clean(text, limit: 4096) == text else { return false }
+        if text.isEmpty { return self == .listenAddress }
+        guard Printable.clean(text, limit: 4096) == text else { return false }
         switch self {
         case .name:
             return text.utf8.count <= 255 && !text.contains(" ")
@@ -54,6 +63,15 @@ enum TextForm: Sendable {
             return ControllerDrive(text) != nil
         case .group:
             return PartGroup(text) != nil
+        case .listenAddress:
+            guard let endpoint: Endpoint = Endpoint("http://" + text) else { return false }
+            return endpoint.port != nil && endpoint.path.isEmpty && InternetAddress.parse(endpoint.host) != nil
+        case .url:
+            return Endpoint(text) != nil
+        case .mailAddress:
+            let parts: [Substring] = text.split(separator: "@", omittingEmptySubsequences: false)
+            return parts.count == 2 && (1...64).contains(parts[0].count) && InternetAddress.isHost(String(parts[1]))
+                && parts[0].allSatisfy { $0.isASCII && !" \"(),:;<>[\\]".contains($0) }
         case .stacking:
             let names = text.split(separator: "=", omittingEmptySubsequences: false)
             return names.count == 2 && names[0] != names[1]

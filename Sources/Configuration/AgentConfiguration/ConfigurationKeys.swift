@@ -3,18 +3,21 @@ package enum ConfigurationKeys {
     /// In the order of the documentation.
     package static let all: [KeyDescription] =
         NodeKeys.all + BMCKeys.all + SenseKeys.all + PolicyKeys.all + ClusterKeys.all + PathKeys.all + AccessKeys.all
+        + MonitorKeys.all + NotifyKeys.all
 
     static let sections: [String] = [
         "node", "bmc", "disk", "sensors", "nic", "memory", "system", "extensions", "raid", "policy", "cluster", "paths",
-        "access",
+        "access", "monitor", "notify",
     ]
 }
 
 enum NodeKeys {
     static let name = Key<String?>.optionalText(
         "node", "name", absent: "asked from the cluster", .name, "Name of this node in the cluster.")
+    static let standalone: Key<Bool> = .boolean(
+        "node", "standalone", false, "The server has no cluster: monitor and notify only.")
 
-    static let all = [name.description]
+    static let all = [name.description, standalone.description]
 }
 
 enum BMCKeys {

@@ -68,12 +68,15 @@ extension Configuration {
             throw ConfigurationError(file: file, problems: [problem])
         }
         let overrides = document.removeValue(forKey: OverrideReader.section)
+        let channels = document.removeValue(forKey: ChannelKeys.section)
         var reader = ConfigurationReader(document: document, sources: sources)
         let configuration = Configuration(
-            node: Node(name: reader.value(NodeKeys.name)), bmc: BMC(&reader), senses: Senses(&reader),
+            node: Node(name: reader.value(NodeKeys.name), isStandalone: reader.value(NodeKeys.standalone)),
+            bmc: BMC(&reader), senses: Senses(&reader),
             policy: Policy(&reader),
             cluster: Cluster(&reader), paths: Paths(&reader), access: Access(&reader),
-            overrides: OverrideReader.read(overrides, reportingTo: &reader))
+            overrides: OverrideReader.read(overrides, reportingTo: &reader),
+            monitor: Monitor(&reader), notify: Notify(&reader), channels: Channel.read(channels, reportingTo: &reader))
         configuration.checkAcrossSections(&reader)
         guard reader.problems.isEmpty else { throw ConfigurationError(file: file, problems: reader.problems) }
         return configuration

@@ -2,16 +2,32 @@ import LinuxAccess
 
 /// Takes values out of a parsed document and collects everything that is wrong with them.
 struct ConfigurationReader {
-    private let document: [String: ConfigurationValue]
+    private var document: [String: ConfigurationValue]
     private let sources: SourceMap
     private(set) var problems: [ConfigurationProblem] = []
     /// Keys whose value is a default because what stands there was refused.
     private var refused: Set<[String]> = []
+    /// Which table of an array of tables is read; nil for the whole file.
+    private var index: Int?
 
     init(document: [String: ConfigurationValue], sources: SourceMap) {
         self.document = document
         self.sources = sources
         checkNames()
+    }
+
+    /// Reads one table of `[[section]]` as if it were a section, and takes over its problems.
+    mutating func table<Value>(
+        _ table: [String: ConfigurationValue], at index: Int, of section: String, keys: [String],
+        _ body: (inout ConfigurationReader) -> Value
+    ) -> Value {
+        var inner: ConfigurationReader = ConfigurationReader(document: [:], sources: sources)
+        (inner.document, inner.index) = ([section: .table(table)], index)
+        for key in table.keys where !keys.contains(key) {
+            inner.report([section, key], Self.unknown(key, in: "[\(section)]", known: keys))
+        }
+        defer { problems += inner.problems }
+        return body(&inner)
     }
 
     /// The value of a key, or its default if it is left out or was refused.
@@ -38,6 +54,8 @@ struct ConfigurationReader {
     }
 
     mutating func report(_ path: [String], _ message: String) {
+        var path: [String] = path
+        if let index { path.insert("\(index)", at: 1) }
         problems.append(ConfigurationProblem(position: sources.position(of: path), message: message))
     }
 
@@ -67,8 +85,8 @@ struct ConfigurationReader {
 
     private static func unknownAtTop(_ name: String, _ value: ConfigurationValue) -> String {
         let shown = Printable.clean(name)
-        if NearestName.distance(name, OverrideReader.section) <= 2 {
-            return "Unknown section `\(shown)`: did you mean [[override]]?"
+        for array in [OverrideReader.section, ChannelKeys.section] where NearestName.distance(name, array) <= 2 {
+            return "Unknown section `\(shown)`: did you mean [[\(array)]]?"
         }
         if case .table = value {
             let hint = NearestName.of(name, among: ConfigurationKeys.sections).map { "did you mean [\($0)]?" }
@@ -86,9 +104,9 @@ struct ConfigurationReader {
 
     private static func unknown(_ key: String, in section: String, known: [String]) -> String {
         let shown = Printable.clean(key)
-        if section == "bmc", ["password", "passwd", "k_g"].contains(key) {
-            return "A secret has no place in this file: write it into a file of mode 600 and name that one with"
-                + " `\(key == "k_g" ? "k_g_file" : "password_file")`."
+        let file: String = "\(key == "passwd" ? "password" : key)_file"
+        if ["password_file", "k_g_file", "token_file"].contains(file), known.contains(file) {
+            return "Secrets do not belong in this file: put it in a file of mode 600 and set `\(file)`."
         }
         if key == "version" { return "`version` belongs above the first section: move it there." }
         let homes = homes(of: key)

@@ -29,7 +29,7 @@ import Testing
         ("mood = \"act\"", "1:1: Unknown key `mood` outside of every section: did you mean `mode` below [policy]?"),
         ("policy = 1", "1:1: `policy` must be a section"),
         ("[[policy]]\nmode = \"act\"", "1:3: `policy` must be a section"),
-        ("[bmc]\npassword = \"hunter2\"", "2:1: A secret has no place in this file"),
+        ("[bmc]\npassword = \"hunter2\"", "2:1: Secrets do not belong in this file"),
         // The format.
         ("version = 0", "1:1: `version` is the number of this file's format"),
         ("version = \"0.1.0\"", "1:1: `version` is the number of this file's format"),
