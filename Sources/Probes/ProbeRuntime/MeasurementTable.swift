@@ -1,5 +1,6 @@
 internal import HealthModel
 internal import LinuxAccess
+internal import TerminalText
 
 /// What a sense measured, and what depends on it, for a person.
 struct MeasurementTable {

@@ -1,5 +1,6 @@
 package import HealthModel
 internal import LinuxAccess
+internal import TerminalText
 
 extension ProbeReport {
     /// The report as tables for a person: sensors by kind, the end of the SEL, what else was measured, what depends on it,

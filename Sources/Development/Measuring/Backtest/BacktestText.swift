@@ -1,3 +1,5 @@
+internal import TerminalText
+
 /// A backtest as a person reads it.
 enum BacktestText {
     static func lines(_ result: FileResult) -> [String] {
@@ -11,7 +13,7 @@ enum BacktestText {
                 + "\(result.skippedRows) of \(result.rows) rows skipped")
         lines += result.complaints.map { "  \($0)" }
         lines += result.limits.map { "note: \($0)" }
-        lines += table(result).lines.map { "  \($0)" }
+        lines += table(result).lines().map { "  \($0)" }
         if !result.calibration.isEmpty { lines += calibration(result.calibration) }
         return lines + [""]
     }
@@ -19,13 +21,14 @@ enum BacktestText {
     /// All files with living drives, with one threshold.
     static func together(_ comparisons: [BaselineComparison]) -> [String] {
         guard !comparisons.isEmpty else { return [] }
-        var table = TableText(["", "recall", "a day ahead", "false alarms / 1,000 d", "median lead"])
+        var table = TextTable(
+            header: ["", "recall", "a day ahead", "false alarms / 1,000 d", "median lead"], alignment: .numeric)
         rows(comparisons, hasLead: true, &table)
-        return ["== all spinning drives of the files with living ones, one threshold"] + table.lines.map { "  \($0)" }
+        return ["== all spinning drives of the files with living ones, one threshold"] + table.lines().map { "  \($0)" }
             + [""]
     }
 
-    private static func rows(_ comparisons: [BaselineComparison], hasLead: Bool, _ table: inout TableText) {
+    private static func rows(_ comparisons: [BaselineComparison], hasLead: Bool, _ table: inout TextTable) {
         for comparison in comparisons {
             table.row(cells("baseline: \(comparison.baseline)", comparison.theirs, lead: hasLead))
             guard let ours = comparison.ours else { continue }
@@ -35,8 +38,9 @@ enum BacktestText {
         }
     }
 
-    private static func table(_ result: FileResult) -> TableText {
-        var table = TableText(["", "recall", "a day ahead", "false alarms / 1,000 d", "median lead"])
+    private static func table(_ result: FileResult) -> TextTable {
+        var table = TextTable(
+            header: ["", "recall", "a day ahead", "false alarms / 1,000 d", "median lead"], alignment: .numeric)
         let hasLead = result.failedWithHistory > 0
         for entry in result.operatingPoints {
             table.row(cells("chance >= \(NumberText.percent(entry.chance, 2))", entry.point, lead: hasLead))
@@ -55,13 +59,14 @@ enum BacktestText {
     }
 
     static func calibration(_ bands: [CalibrationBand]) -> [String] {
-        var table = TableText(["chance of failing within 30 days", "drive-days", "predicted", "observed"])
+        var table = TextTable(
+            header: ["chance of failing within 30 days", "drive-days", "predicted", "observed"], alignment: .numeric)
         for band in bands {
             table.row([
                 "from \(NumberText.percent(band.from, 2))", NumberText.fixed(band.driveDays, 0),
                 NumberText.percent(band.meanChance, 2), NumberText.percent(band.observed, 2),
             ])
         }
-        return table.lines.map { "  \($0)" }
+        return table.lines().map { "  \($0)" }
     }
 }

@@ -1,6 +1,7 @@
 internal import Assessing
 internal import HealthModel
 internal import HealthPolicy
+internal import TerminalText
 
 /// SMART's own overall verdict on the labelled smartctl reports, beside rules and predictor on the same single report.
 ///
@@ -85,9 +86,12 @@ struct OverallStatusResult: Codable, Equatable, Sendable {
     }
 
     var lines: [String] {
-        var table = TableText(
-            ["smartctl reports, labelled", "reports", "SMART failed", "SMART passed", "rules", "rules or forecast"]
-                + OperatingPoint.chances.map { ">= \(NumberText.percent($0, 2))" } + ["no counters"])
+        var table = TextTable(
+            header: [
+                "smartctl reports, labelled", "reports", "SMART failed", "SMART passed", "rules", "rules or forecast",
+            ]
+                + OperatingPoint.chances.map { ">= \(NumberText.percent($0, 2))" } + ["no counters"],
+            alignment: .numeric)
         for row in rows.sorted(by: { ($0.medium, $0.label.rawValue) < ($1.medium, $1.label.rawValue) }) {
             let called = [row.reports, row.saysFailed, row.saysPassed, row.judgedFailing, row.judgedOrForecast]
             let counts: [Int] = called + row.predicted + [row.notPredicted]
@@ -97,6 +101,6 @@ struct OverallStatusResult: Codable, Equatable, Sendable {
             "== SMART overall status (labels are readings of the same reports, not what became of the drives; columns with "
                 + "a percentage: reports that we give at least this chance of failing within 30 days; "
                 + "rules: called failing)"
-        ] + table.lines + [""]
+        ] + table.lines() + [""]
     }
 }

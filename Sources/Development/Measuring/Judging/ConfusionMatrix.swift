@@ -1,4 +1,5 @@
 internal import HealthPolicy
+internal import TerminalText
 
 /// Expected and judged verdicts, counted.
 struct ConfusionMatrix: Codable, Equatable, Sendable {
@@ -16,10 +17,10 @@ struct ConfusionMatrix: Codable, Equatable, Sendable {
     var agreement: Double? { total > 0 ? Double(agreeing) / Double(total) : nil }
 
     func lines(title: String) -> [String] {
-        var table = TableText([title] + Verdict.allCases.map { "judged \($0.rawValue)" })
+        var table = TextTable(header: [title] + Verdict.allCases.map { "judged \($0.rawValue)" }, alignment: .numeric)
         for expected in Verdict.allCases where counts[expected.rawValue] != nil {
             table.row([expected.rawValue] + Verdict.allCases.map { "\(self[expected, $0])" })
         }
-        return table.lines + ["agreement \(agreeing) of \(total): \(NumberText.percent(agreement))"]
+        return table.lines() + ["agreement \(agreeing) of \(total): \(NumberText.percent(agreement))"]
     }
 }

@@ -1,23 +1,3 @@
-/// A table for a person: first column left, the others right.
-struct TableText {
-    private var rows: [[String]]
-
-    init(_ header: [String]) { rows = [header] }
-
-    mutating func row(_ cells: [String]) { rows.append(cells) }
-
-    var lines: [String] {
-        let columns = rows.map(\.count).max() ?? 0
-        let widths = (0..<columns).map { column in rows.map { $0.count > column ? $0[column].count : 0 }.max() ?? 0 }
-        return rows.map { row in
-            row.enumerated().map { column, cell in
-                let blank = String(repeating: " ", count: max(0, widths[column] - cell.count))
-                return column == 0 ? cell + blank : blank + cell
-            }.joined(separator: "  ")
-        }
-    }
-}
-
 /// Numbers for a person; no locale, no C formatting.
 enum NumberText {
     static func fixed(_ value: Double?, _ digits: Int) -> String {
