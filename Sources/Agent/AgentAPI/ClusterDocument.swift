@@ -39,7 +39,11 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
         maintenance = view.maintenanceMode
         transition = view.transition
         dc = view.dc
-        nodes = view.nodes.map(NodeDocument.init)
+        nodes = view.nodes.map { node in
+            var document: NodeDocument = NodeDocument(node)
+            document.quorumRisk = view.quorumRisk(without: node.name)
+            return document
+        }
         resources = view.resources.map(ResourceDocument.init)
     }
 }
@@ -53,6 +57,10 @@ package struct NodeDocument: Codable, Equatable, Sendable {
     /// Who set the standby through forewarn, `agent` or `user.` and a login name; nil for a standby of somebody else's.
     package var standbyOwner: String?
     package var standbyReason: String?
+    /// When a drain is expected to end (`drain --for`), in seconds since 1970.
+    package var standbyUntil: Int64?
+    /// Why the cluster could lose quorum without this node; nil if it would not.
+    package var quorumRisk: String?
     /// `#health-forewarn` in the status section and in the nodes section: a number, "absent" or "malformed".
     package var transientHealth: String
     package var permanentHealth: String
@@ -65,6 +73,7 @@ package struct NodeDocument: Codable, Equatable, Sendable {
         maintenance = node.maintenance
         standbyOwner = node.standbyMark?.owner
         standbyReason = node.standbyMark?.reason
+        standbyUntil = node.standbyMark?.until
         transientHealth = NodeDocument.words(node.transientHealth)
         permanentHealth = NodeDocument.words(node.permanentHealth)
     }
@@ -86,6 +95,8 @@ package struct ResourceDocument: Codable, Equatable, Sendable {
     package var managed: Bool
     package var failed: Bool
     package var workload: Bool
+    /// Its target-role is Stopped. nil is no.
+    package var disabled: Bool?
 
     package init(_ resource: ResourceView) {
         id = resource.id
@@ -95,5 +106,6 @@ package struct ResourceDocument: Codable, Equatable, Sendable {
         managed = resource.managed
         failed = resource.failed
         workload = resource.isWorkload
+        disabled = resource.isOff
     }
 }

@@ -8,7 +8,7 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
     package var node: String
     /// For a drain or a hold: why.
     package var reason: String?
-    /// For a hold, how long: "30m", "2h"; nil until it is lifted.
+    /// For a hold, how long: "30m", "2h"; nil until it is lifted. For a drain, when to remind of it.
     package var duration: String?
     /// The plan is made and nothing is done.
     package var dryRun: Bool?
@@ -16,6 +16,8 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
     package var allowStop: Bool?
     /// For a drain: gate questions to pass over.
     package var skipChecks: [String]?
+    /// For a drain or undrain: how long to wait in all ("10m"), instead of `cluster.vacate_deadline`.
+    package var timeout: String?
 
     package init(node: String, reason: String? = nil, duration: String? = nil, dryRun: Bool? = nil) {
         self.node = node
@@ -25,7 +27,7 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
     }
 
     private enum CodingKeys: String, CodingKey, CaseIterable {
-        case node, reason, duration, dryRun, allowStop, skipChecks
+        case node, reason, duration, dryRun, allowStop, skipChecks, timeout
     }
 
     private struct AnyKey: CodingKey {
@@ -51,6 +53,7 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
         dryRun = container.contains(.dryRun) ? try container.decode(Bool.self, forKey: .dryRun) : nil
         allowStop = try container.decodeIfPresent(Bool.self, forKey: .allowStop)
         skipChecks = try container.decodeIfPresent([String].self, forKey: .skipChecks)
+        timeout = try container.decodeIfPresent(String.self, forKey: .timeout)
     }
 }
 
@@ -66,9 +69,9 @@ extension OperatorRequest {
         if (reason?.count ?? 0) > Self.longestReason {
             return "The reason is longer than \(Self.longestReason) characters; say it in fewer"
         }
-        if let duration, (DurationText.parse(duration) ?? .zero) <= .zero {
-            return "--for takes a whole number above zero with s, m or h, such as 30m or 2h, not "
-                + Self.quoted(duration)
+        for case (let flag, let text?) in [("--for", duration), ("--timeout", timeout)]
+        where (DurationText.parse(text) ?? .zero) <= .zero {
+            return "\(flag) takes a whole number above zero with s, m or h, such as 30m or 2h, not " + Self.quoted(text)
         }
         return nil
     }

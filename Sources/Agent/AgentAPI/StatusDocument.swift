@@ -34,6 +34,11 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var alarmDetails: [Alarm]?
     /// The server is configured to run without a cluster. nil from an older agent.
     package var standalone: Bool?
+    /// By node: the checks that its evacuation would have to pass now, as far as they need no simulation. nil from an
+    /// older agent, and while the cluster is unreachable.
+    package var readiness: [String: [GateDocument]]?
+    /// The replicated devices of this node. nil from an older agent.
+    package var replicas: [ReplicaState]?
 
     package init(
         node: String, mode: String, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],
@@ -99,6 +104,10 @@ package struct PeerDocument: Codable, Equatable, Sendable {
     package var message: String?
     /// It says that a person holds it, or last said so.
     package var held: Bool?
+    /// What it last reported as wrong with its hardware, kept while it is absent; nil if nothing.
+    package var reason: String?
+    /// The version of its agent.
+    package var release: String?
 
     package init(
         node: String, freshness: Freshness, health: NodeHealth, score: Int?, mode: String?, rung: Rung?,
