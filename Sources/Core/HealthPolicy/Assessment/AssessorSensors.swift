@@ -115,7 +115,7 @@ extension Assessor {
                 record.contradictedUpTo = sensor.isAlone ? SecondSource.ceiling(for: first) : nil
             }
             apply(verdict, to: &record, key: key, at: instant, patience: patience)
-            record.trackedReading = record.tracks.tracks.isEmpty ? nil : sensor.raw
+            record.latest = sensor.raw
         case .suspect(let sentence):
             record.wasSuspect(sentence, isCritical: first.isCalledCritical, at: instant)
             record.tracks.update { $0.wasUnreadable() }

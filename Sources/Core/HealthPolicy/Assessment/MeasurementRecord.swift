@@ -21,7 +21,10 @@ struct MeasurementRecord: Sendable {
     private(set) var isShut = false
     /// "serial model" of a drive, by which two readers know that they speak of one and the same; nil if it gives none.
     private(set) var serial: String?
-    /// Of a replicated device: what it said last.
+    /// From its newest answer, after overrides.
+private(set) var quantities: [Quantity] = []
+private(set) var states: [StateName] = []
+/// Of a replicated device: what it said last.
     private(set) var replicaWords: [String] = []
     /// Of a drive: what its own tests said last.
     private(set) var tests: DriveTests?
@@ -63,7 +66,8 @@ struct MeasurementRecord: Sendable {
         if condition == .answered {
             component.name = measurement.component.name
             readAt = instant
-            former = nil
+            (quantities, states) = (measurement.quantities, measurement.states)
+former = nil
             if component.kind == .drive, let number = measurement.identity["serial"], !number.isEmpty,
                 serial?.hasPrefix("\(number) ") == false
             {

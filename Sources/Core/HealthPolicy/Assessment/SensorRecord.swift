@@ -34,8 +34,8 @@ struct SensorRecord: Sendable {
     /// It tells of mirrored or spare memory, and has said that there is some: without any, such a sensor sets no bit.
     var tellsMemoryRedundancy = false
     var tracks = TrackSet()
-    /// The newest plausible reading, before overrides; nil while there are no tracks.
-    var trackedReading: SensorReading?
+    /// The newest plausible reading, before overrides.
+    var latest: SensorReading?
     var trends = TrendSet()
     private var name: String?
     private var entity: String?
