@@ -6,7 +6,7 @@ package protocol AssessorPort: Sendable {
     mutating func received(_ report: ProbeReport, at now: MonotonicInstant)
     func assess(at now: MonotonicInstant) -> Assessment
     func readings(at now: MonotonicInstant) -> [ComponentReading]
-mutating func clear(at now: MonotonicInstant) -> ClearResult
+    mutating func clear(at now: MonotonicInstant) -> ClearResult
     /// Findings of these rules only advise.
     mutating func demote(_ rules: [String])
     mutating func setOverrides(_ entries: [HealthOverride])
@@ -35,7 +35,7 @@ extension AssessorPort {
 
 extension AssessorPort {
     package func readings(at now: MonotonicInstant) -> [ComponentReading] { [] }
-package mutating func setOverrides(_ entries: [HealthOverride]) {}
+    package mutating func setOverrides(_ entries: [HealthOverride]) {}
     package mutating func demote(_ rules: [String]) {}
     package mutating func workloadUses(_ paths: WorkloadPaths?) {}
     package var paths: WorkloadPaths? { nil }

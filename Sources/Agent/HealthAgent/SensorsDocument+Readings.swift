@@ -11,7 +11,8 @@ extension SensorsDocument {
                 fresh: reading.isFresh, ageMilliseconds: reading.readAt?.age(at: now).wholeMilliseconds,
                 values: reading.values.map {
                     Value(
-                        name: $0.name.rawValue, value: $0.value, unit: $0.unit, kind: $0.kind, thresholds: $0.thresholds)
+                        name: $0.name.rawValue, value: $0.value, unit: $0.unit, kind: $0.kind, thresholds: $0.thresholds
+                    )
                 }, states: reading.states, findings: reading.findings.map(\.id))
         }
         self.init(node: node, components: components)

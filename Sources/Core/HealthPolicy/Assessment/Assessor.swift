@@ -95,24 +95,31 @@ package struct Assessor: Sendable {
     }
 
     /// Every component's newest reading, sorted by kind, id and probe. Sensors that never gave anything are left out.
-package func readings(at now: MonotonicInstant) -> [ComponentReading] {
-let fresh = freshSenses(at: now)
-var all: [ComponentReading] = []
-for (key, record) in sensors where record.readAt != nil || record.suspects > 0 {
-all.append(ComponentReading(record, probe: key.probe, isRecent: fresh.contains(key.probe) && sicknesses[key.probe] == nil, overrides: overrides))
-}
-for (probe, sense) in measured where probe != FencingTest.probe {
-all += sense.records.map { ComponentReading($0, probe: probe, isRecent: fresh.contains(probe) && !$0.isOverdue(at: now, limit: configuration.longestTimeToLive)) }
-}
-let findings = Dictionary(grouping: assess(at: now).findings) { ComponentKey($0.component) }
-for index in all.indices {
-all[index].findings = findings[ComponentKey(all[index].component)] ?? []
-all[index].isIgnored = overrides.ignoresEntirely(all[index].component)
-}
-return all.sorted { (ComponentKey($0.component), $0.probe) < (ComponentKey($1.component), $1.probe) }
-}
+    package func readings(at now: MonotonicInstant) -> [ComponentReading] {
+        let fresh = freshSenses(at: now)
+        var all: [ComponentReading] = []
+        for (key, record) in sensors where record.readAt != nil || record.suspects > 0 {
+            all.append(
+                ComponentReading(
+                    record, probe: key.probe, isRecent: fresh.contains(key.probe) && sicknesses[key.probe] == nil,
+                    overrides: overrides))
+        }
+        for (probe, sense) in measured where probe != FencingTest.probe {
+            all += sense.records.map {
+                ComponentReading(
+                    $0, probe: probe,
+                    isRecent: fresh.contains(probe) && !$0.isOverdue(at: now, limit: configuration.longestTimeToLive))
+            }
+        }
+        let findings = Dictionary(grouping: assess(at: now).findings) { ComponentKey($0.component) }
+        for index in all.indices {
+            all[index].findings = findings[ComponentKey(all[index].component)] ?? []
+            all[index].isIgnored = overrides.ignoresEntirely(all[index].component)
+        }
+        return all.sorted { (ComponentKey($0.component), $0.probe) < (ComponentKey($1.component), $1.probe) }
+    }
 
-/// The cluster was read.
+    /// The cluster was read.
     package mutating func workloadUses(_ paths: WorkloadPaths?) { self.paths = paths }
 
     /// Takes in one report. A report that is not newer than the one before is no second reading: only its log entries

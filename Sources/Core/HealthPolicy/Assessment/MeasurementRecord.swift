@@ -22,9 +22,9 @@ struct MeasurementRecord: Sendable {
     /// "serial model" of a drive, by which two readers know that they speak of one and the same; nil if it gives none.
     private(set) var serial: String?
     /// From its newest answer, after overrides.
-private(set) var quantities: [Quantity] = []
-private(set) var states: [StateName] = []
-/// Of a replicated device: what it said last.
+    private(set) var quantities: [Quantity] = []
+    private(set) var states: [StateName] = []
+    /// Of a replicated device: what it said last.
     private(set) var replicaWords: [String] = []
     /// Of a drive: what its own tests said last.
     private(set) var tests: DriveTests?
@@ -67,7 +67,7 @@ private(set) var states: [StateName] = []
             component.name = measurement.component.name
             readAt = instant
             (quantities, states) = (measurement.quantities, measurement.states)
-former = nil
+            former = nil
             if component.kind == .drive, let number = measurement.identity["serial"], !number.isEmpty,
                 serial?.hasPrefix("\(number) ") == false
             {

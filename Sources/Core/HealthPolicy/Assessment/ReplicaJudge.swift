@@ -209,8 +209,8 @@ struct ReplicaQuestion: Sendable {
 }
 
 extension ReplicatedResource {
-    var isPromotable: Bool { why == "promotable clone" }
+    var isPromotable: Bool { kind == .promotableClone }
     var isDRBD: Bool { agent?.lowercased().hasSuffix(":drbd") == true }
     /// It lies on a device whose own resource is judged.
-    var liesOnAnother: Bool { why == "file system on a replicated device" }
+    var liesOnAnother: Bool { kind == .fileSystem }
 }
