@@ -123,6 +123,21 @@ package enum TransitionState: String, Codable, Sendable {
     case unknown
 }
 
+/// The newest completed fencing of a node in Pacemaker's history, whoever requested it.
+package struct FencingRecord: Codable, Equatable, Sendable {
+    /// "off" or "reboot".
+    package var action: String
+    package var succeeded: Bool
+    /// Seconds since 1970.
+    package var completed: Int64
+
+    package init(action: String, succeeded: Bool, completed: Int64) {
+        self.action = action
+        self.succeeded = succeeded
+        self.completed = completed
+    }
+}
+
 /// One cluster node.
 package struct NodeView: Codable, Equatable, Sendable {
     package var name: String
@@ -147,6 +162,8 @@ package struct NodeView: Codable, Equatable, Sendable {
     package var statement: String?
     /// What resource agents say of it in transient attributes: promotion scores, and the status of replicas.
     package var attributes: [String: String]
+    /// For notifications only: no decision reads it. nil if Pacemaker remembers none.
+    package var lastFencing: FencingRecord?
 
     package init(
         name: String, id: String, online: Bool, unclean: Bool, standby: Bool, maintenance: Bool, pending: Bool,
