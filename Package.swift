@@ -237,7 +237,7 @@ let package = Package(
             swiftSettings: strict),
         .testTarget(
             name: "AssessingTests",
-            dependencies: ["Assessing", "DriveData", "HealthModel", "HealthPolicy", "LinuxAccess"],
+            dependencies: ["Assessing", "DriveData", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess"],
             swiftSettings: strict),
         .testTarget(
             name: "MeasuringTests", dependencies: ["HealthModel", "HealthPolicy", "Measuring"], swiftSettings: strict),

@@ -55,19 +55,14 @@ struct FenceHistory: Equatable {
     static func seconds(of text: String) -> Int64? {
         let words = text.split(separator: " ", maxSplits: 1)
         guard words.count == 2 else { return nil }
-        let date = words[0].split(separator: "-").compactMap { Int64($0) }
+        let date = words[0].split(separator: "-").compactMap { Int($0) }
         let clock = words[1].prefix(8).split(separator: ":").compactMap { Int64($0) }
-        guard date.count == 3, clock.count == 3, (1...12).contains(date[1]), (1...31).contains(date[2]) else {
+        guard date.count == 3, clock.count == 3, let days = CivilDate.days(year: date[0], month: date[1], day: date[2])
+        else {
             return nil
         }
         guard let offset = offset(of: words[1].dropFirst(8).drop { $0 == "." || $0.isNumber }) else { return nil }
-        // Days from civil, by years that begin in March (Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms").
-        let year = date[1] <= 2 ? date[0] - 1 : date[0]
-        let era = (year >= 0 ? year : year - 399) / 400
-        let yearOfEra = year - era * 400
-        let dayOfYear = (153 * (date[1] + (date[1] > 2 ? -3 : 9)) + 2) / 5 + date[2] - 1
-        let days = era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
-        return days * 86_400 + clock[0] * 3_600 + clock[1] * 60 + clock[2] - offset
+        return Int64(days) * 86_400 + clock[0] * 3_600 + clock[1] * 60 + clock[2] - offset
     }
 
     private static func offset(of text: Substring) -> Int64? {

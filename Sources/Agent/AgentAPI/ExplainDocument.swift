@@ -1,3 +1,5 @@
+package import HealthModel
+
 /// What `GET /v1/explain` answers: the state as in status, and how it came to it.
 package struct ExplainDocument: Codable, Equatable, Sendable {
     package static let currentSchema = "forewarn.explain/1"

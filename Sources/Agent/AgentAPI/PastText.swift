@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// What stood at a time that is over, for a person.
 package enum PastText {
     package static func lines(_ past: PastDocument) -> [String] {

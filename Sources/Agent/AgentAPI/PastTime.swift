@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import HealthModel
 
 /// A time as a person writes it, always UTC: "2026-01-31 12:00:05", with T, a fraction or Z; "12:00" of today; "-2h".
 package enum PastTime {
@@ -55,13 +56,7 @@ package enum PastTime {
             let month = number(parts[1], digits: 1...2), (1...12).contains(month),
             let day = number(parts[2], digits: 1...2)
         else { return nil }
-        let isLeap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0)
-        let lengths = [31, isLeap ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
-        guard (1...lengths[month - 1]).contains(day) else { return nil }
-        let before = year - 1
-        let leaps = { (year: Int) in year / 4 - year / 100 + year / 400 }
-        let years = (year - 1970) * 365 + leaps(before) - leaps(1969)
-        return years + lengths.prefix(month - 1).reduce(0, +) + day - 1
+        return CivilDate.days(year: year, month: month, day: day)
     }
 
     private static func number(_ text: Substring, digits: ClosedRange<Int>) -> Int? {

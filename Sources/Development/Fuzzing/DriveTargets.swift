@@ -58,7 +58,7 @@ extension FuzzTarget {
         ) { bytes in
             Invariants.check(ChildAnswer.measurement(bytes, of: drive))
             _ = ControllerDrives.found(scanJSON: bytes)
-            _ = DiskProbe.MountTable(mountinfo: bytes, swaps: bytes)
+            _ = BlockUsers(mountinfo: bytes, swaps: bytes)
         },
         FuzzTarget(
             "replicas",

@@ -25,7 +25,7 @@ extension FuzzTarget {
             merge($0)
         },
         FuzzTarget("proc", seeds: [Array("27 1 254:0 / / rw - ext4 /dev/vda rw\n".utf8)]) { bytes in
-            _ = SystemProbe.MountTable(bytes)
+            _ = MountTable(bytes)
             _ = (FileSystemTable(bytes), PressureStall(bytes))
             _ = (KernelText.count(bytes), KernelText.number(bytes), KernelText.fields(bytes))
             var lines = LineBuffer(limit: 100)

@@ -1,4 +1,6 @@
+internal import FoundationEssentials
 internal import Glibc
+internal import LinuxAccess
 
 /// A program that a test started, with its standard input and its output (both streams in one).
 package final class ChildProgram {
@@ -16,28 +18,17 @@ package final class ChildProgram {
         guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
             throw Failure(description: "no socket pair")
         }
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        for descriptor: Int32 in 0...2 { posix_spawn_file_actions_adddup2(&actions, ends[1], descriptor) }
-        var argv: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) } + [nil]
-        var envp: [UnsafeMutablePointer<CChar>?] = []
-        var place = environ
-        while let entry = place.pointee {
-            envp.append(strdup(entry))
-            place += 1
-        }
-        for (name, value) in environment { envp.append(strdup("\(name)=\(value)")) }
-        envp.append(nil)
-        defer { for text in argv + envp { free(text) } }
-        var process: pid_t = 0
-        let code = posix_spawnp(&process, arguments[0], &actions, nil, &argv, &envp)
-        close(ends[1])
-        guard code == 0 else {
+        defer { close(ends[1]) }
+        let settings = ProcessInfo.processInfo.environment.merging(environment) { _, new in new }
+        let onPath = (settings["PATH"] ?? "").split(separator: ":").map { "\($0)/\(arguments[0])" }
+        do {
+            processID = try Spawn.start(
+                onPath.first { !arguments[0].contains("/") && access($0, X_OK) == 0 } ?? arguments[0],
+                Array(arguments.dropFirst()), environment: settings, input: ends[1], output: ends[1], errors: ends[1])
+        } catch {
             close(ends[0])
-            throw Failure(description: "\(arguments[0]) cannot be started (error \(code))")
+            throw error
         }
-        processID = process
         end = ends[0]
     }
 

@@ -7,13 +7,16 @@
 #include <sys/pidfd.h>
 #include <unistd.h>
 
-static int clinux_prepare(posix_spawn_file_actions_t *actions, posix_spawnattr_t *attributes, int output, int errors) {
+static int clinux_prepare(
+    posix_spawn_file_actions_t *actions, posix_spawnattr_t *attributes, int input, int output, int errors) {
     sigset_t none, all;
     int code;
 
     sigemptyset(&none);
     sigfillset(&all);
-    if ((code = posix_spawn_file_actions_addopen(actions, 0, "/dev/null", O_RDONLY, 0)) != 0) return code;
+    code = input < 0 ? posix_spawn_file_actions_addopen(actions, 0, "/dev/null", O_RDONLY, 0)
+                     : posix_spawn_file_actions_adddup2(actions, input, 0);
+    if (code != 0) return code;
     if ((code = posix_spawn_file_actions_adddup2(actions, output, 1)) != 0) return code;
     if ((code = posix_spawn_file_actions_adddup2(actions, errors, 2)) != 0) return code;
     if ((code = posix_spawn_file_actions_addclosefrom_np(actions, 3)) != 0) return code;
@@ -25,8 +28,8 @@ static int clinux_prepare(posix_spawn_file_actions_t *actions, posix_spawnattr_t
 }
 
 int clinux_spawn(
-    const char *path, char *_Nullable const *arguments, char *_Nullable const *environment, int output, int errors,
-    int32_t *process) {
+    const char *path, char *_Nullable const *arguments, char *_Nullable const *environment, int input, int output,
+    int errors, int32_t *process) {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     int code;
@@ -36,7 +39,7 @@ int clinux_spawn(
         posix_spawn_file_actions_destroy(&actions);
         return code;
     }
-    code = clinux_prepare(&actions, &attributes, output, errors);
+    code = clinux_prepare(&actions, &attributes, input, output, errors);
     if (code == 0) code = posix_spawn(process, path, &actions, &attributes, arguments, environment);
     posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&actions);

@@ -84,15 +84,8 @@ struct ChildProgram: Sendable {
     func start() throws(SystemCallError) -> RunningChild {
         let (output, outputEnd) = try Self.pipe()
         let (errors, errorsEnd) = try Self.pipe()
-        var process: Int32 = 0
-        let words = ([path] + arguments).map { strdup($0) } + [nil]
-        let settings = environment.sorted { $0.key < $1.key }.map { strdup("\($0.key)=\($0.value)") } + [nil]
-        defer {
-            for word in words + settings { free(word) }
-        }
-        try SystemCall.runReturningNumber("start", path) {
-            clinux_spawn(path, words, settings, outputEnd.raw, errorsEnd.raw, &process)
-        }
+        let process = try Spawn.start(
+            path, arguments, environment: environment, output: outputEnd.raw, errors: errorsEnd.raw)
         withExtendedLifetime((outputEnd, errorsEnd)) {}
         do {
             let raw = try SystemCall.run("watch", path) { clinux_process_descriptor(process) }

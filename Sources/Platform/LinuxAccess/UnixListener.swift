@@ -1,7 +1,6 @@
 import CLinuxHardware
 import Glibc
 import HealthModel
-import Synchronization
 
 /// A listening Unix stream socket. `accept` from one task; `close` from anywhere ends it with nil.
 package final class UnixListener: Sendable {
@@ -10,10 +9,6 @@ package final class UnixListener: Sendable {
     private let lineLimit: Int
     /// The socket file that this object made and therefore removes; nil for an inherited one.
     private let ownFile: FileIdentity?
-    private let shortageCount = Atomic<Int>(0)
-
-    /// How often accepting had to pause because the process or the machine was out of descriptors or memory.
-    package var shortages: Int { shortageCount.load(ordering: .relaxed) }
 
     init(_ descriptor: Descriptor, path: String, ownFile: FileIdentity?, lineLimit: Int) {
         // No shutdown(2): an inherited socket belongs to systemd as well, which goes on listening.
@@ -50,7 +45,6 @@ package final class UnixListener: Sendable {
                 case ECONNABORTED: continue
                 case EMFILE, ENFILE, ENOBUFS, ENOMEM:
                     // The connection stays in the queue, so waiting for readiness would spin (accept(2)).
-                    shortageCount.add(1, ordering: .relaxed)
                     try await Task.sleep(for: .milliseconds(100))
                     continue
                 default: throw UnixSocketError(error)

@@ -44,10 +44,6 @@ struct SDRSensor: Hashable {
 
     var owner: SensorOwner { SensorOwner(id: ownerID, lun: lun) }
 
-    func includes(number: UInt8) -> Bool {
-        number >= sensorNumber && Int(number) < Int(sensorNumber) + Int(shareCount)
-    }
-
     private static func thresholds(_ record: fwbr_sdr_record) -> SensorThresholds? {
         let mask = record.threshold_mask
         let values = record.thresholds

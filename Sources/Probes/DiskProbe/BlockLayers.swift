@@ -17,7 +17,7 @@ package struct BlockLayers: Sendable {
 
     package private(set) var arrays: [MDArray] = []
     /// Every mount and swap that some block device carries.
-    package let mounts: MountTable
+    package let mounts: BlockUsers
     private var nodes: [String: Node] = [:]
 
     /// - Parameters:
@@ -28,7 +28,7 @@ package struct BlockLayers: Sendable {
         tree: KernelTree, arrayIDs: [String: String] = [:], replication: [String: String] = [:],
         isUsablePath: (String) -> Bool = { _ in true }
     ) {
-        mounts = MountTable(
+        mounts = BlockUsers(
             mountinfo: tree.bytes("/proc/self/mountinfo", limit: 4 << 20) ?? [],
             swaps: tree.bytes("/proc/swaps", limit: 1 << 16) ?? [])
         let names = tree.names("/sys/class/block").filter { !KernelName.isHiddenNamespace($0) }

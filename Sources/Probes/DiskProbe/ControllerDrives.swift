@@ -123,7 +123,7 @@ struct ControllerDrives {
 
     /// smartctl names itself; where it finds nothing there is no list of devices.
     private static func isScan(_ bytes: [UInt8]) -> Bool {
-        guard let tree = try? JSONTree(bytes) else { return false }
+        guard let tree = try? JSONValue(bytes) else { return false }
         return tree["smartctl"] != nil || tree["devices"] != nil
     }
 
@@ -166,7 +166,7 @@ extension ControllerDrive {
 extension ControllerDrives {
     /// What smartctl's document says of one drive.
     static func measurement(_ json: [UInt8], of component: Component) -> Measurement {
-        guard let tree = try? JSONTree(json), SmartctlJSON.recognises(tree) else {
+        guard let tree = try? JSONValue(json), SmartctlJSON.recognises(tree) else {
             return Measurement(
                 component: component, condition: .garbled,
                 message: "smartctl answered about \(component.name) with something else than its document.")

@@ -1,4 +1,5 @@
 package import HealthModel
+internal import LinuxAccess
 
 /// Drives that went away while something stood on them. Such a drive is said to be removed until it is back, or until
 /// nothing misses it any more: its arrays are whole and its mounts are gone or stand on something else.

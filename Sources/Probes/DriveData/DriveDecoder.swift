@@ -19,7 +19,7 @@ package enum DriveDecoder {
     /// What `smartctl --json` printed of one drive.
     package static func measurement(smartctlJSON bytes: [UInt8], of component: Component) -> Measurement {
         do {
-            return SmartctlJSON(try JSONTree(bytes)).measurement(of: component)
+            return SmartctlJSON(try JSONValue(bytes)).measurement(of: component)
         } catch {
             return Measurement(
                 component: component, condition: .garbled,

@@ -1,16 +1,18 @@
+package import HealthModel
+
 /// The health log as JSON: smartctl's names and nvme-cli's, of all versions.
 package struct NVMeHealthMembers: Sendable {
-    private let log: JSONTree
+    private let log: JSONValue
     private let kelvin: Bool
 
     /// - Parameter kelvin: nvme-cli gives kelvin, smartctl celsius.
-    package init(_ log: JSONTree, kelvin: Bool) {
+    package init(_ log: JSONValue, kelvin: Bool) {
         self.log = log
         self.kelvin = kelvin
     }
 
     /// nvme-cli smart-log, as a file: at least its critical warning and one name that only this log has.
-    package static func recognises(_ tree: JSONTree) -> Bool {
+    package static func recognises(_ tree: JSONValue) -> Bool {
         tree["critical_warning"] != nil
             && ["avail_spare", "available_spare", "percent_used", "percentage_used"].contains { tree[$0] != nil }
     }

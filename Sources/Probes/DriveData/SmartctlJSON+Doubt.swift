@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// What a report holds that is not what smartctl writes there (its ataprint.cpp); such a row is not left out unsaid.
 extension SmartctlJSON {
     /// What smartctl says beside the report.
@@ -20,7 +22,7 @@ extension SmartctlJSON {
     }
 
     /// smartctl leaves a number out that the drive does not give.
-    private static func isWhole(_ row: JSONTree) -> Bool {
+    private static func isWhole(_ row: JSONValue) -> Bool {
         guard let id = row["id"]?.integer, (1...255).contains(id) else { return false }
         let areNumbers = ["value", "worst", "thresh"].allSatisfy { key in
             isAbsent(row[key]) { $0.integer.map { (0...255).contains($0) } ?? false }
@@ -30,7 +32,7 @@ extension SmartctlJSON {
             && isAbsent(row["flags", "prefailure"]) { $0.bool != nil }
     }
 
-    private static func isAbsent(_ member: JSONTree?, or isSound: (JSONTree) -> Bool) -> Bool {
+    private static func isAbsent(_ member: JSONValue?, or isSound: (JSONValue) -> Bool) -> Bool {
         member.map(isSound) ?? true
     }
 }

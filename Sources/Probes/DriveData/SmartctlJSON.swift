@@ -2,14 +2,14 @@ package import HealthModel
 
 /// `smartctl --json` of one drive, of every version since 6.7 (smartctl(8), option -j).
 package struct SmartctlJSON: Sendable {
-    let tree: JSONTree
+    let tree: JSONValue
 
-    package init(_ tree: JSONTree) {
+    package init(_ tree: JSONValue) {
         self.tree = tree
     }
 
     /// Whether a JSON value is smartctl's: its own member, or the tables that only it makes.
-    package static func recognises(_ tree: JSONTree) -> Bool {
+    package static func recognises(_ tree: JSONValue) -> Bool {
         distinctiveMembers.contains { tree[$0] != nil }
     }
 
@@ -121,7 +121,7 @@ extension SmartctlJSON {
         return report
     }
 
-    private static func attribute(_ row: JSONTree) -> SMARTAttribute? {
+    private static func attribute(_ row: JSONValue) -> SMARTAttribute? {
         guard let id = row["id"]?.integer.flatMap({ UInt8(exactly: $0) }), id != 0 else { return nil }
         func small(_ key: String) -> UInt8? { row[key]?.integer.flatMap { UInt8(exactly: $0) } }
         return SMARTAttribute(
@@ -133,7 +133,7 @@ extension SmartctlJSON {
     }
 
     /// ATA entries name their type and status; SCSI entries code and result.
-    private static func selfTest(_ row: JSONTree) -> SelfTestEntry? {
+    private static func selfTest(_ row: JSONValue) -> SelfTestEntry? {
         guard let words = (row["status", "string"] ?? row["result", "string"])?.string else { return nil }
         let kind = (row["type", "string"] ?? row["code", "string"])?.string?.lowercased() ?? ""
         let hours = (row["lifetime_hours"] ?? row["power_on_time", "hours"])?.number.flatMap { UInt64(exactly: $0) }
@@ -201,7 +201,7 @@ extension SmartctlJSON {
         report.uncorrectedReads = log?["read", "total_uncorrected_errors"]?.number
         report.uncorrectedWrites = log?["write", "total_uncorrected_errors"]?.number
         report.uncorrectedVerifies = log?["verify", "total_uncorrected_errors"]?.number
-        let counters: [(String, JSONTree?)] = [
+        let counters: [(String, JSONValue?)] = [
             ("grown defects", tree["scsi_grown_defect_list"]),
             ("pending defects", tree["scsi_pending_defects", "count"]),
             ("uncorrected reads", log?["read", "total_uncorrected_errors"]),

@@ -1,20 +1,14 @@
+internal import HealthModel
 internal import LinuxAccess
 
 /// Times and numbers as a person reads them.
 package enum DisplayText {
     /// "2026-01-31 23:59:59", by the proleptic Gregorian calendar.
     package static func utc(_ seconds: Int64) -> String {
-        let (days, clock) = (seconds / 86400, seconds % 86400)
-        // Days from 1 March of the year 0, so that a leap day is the last day of its year.
-        let shifted = days + 719_468
-        let (era, dayOfEra) = (shifted / 146_097, shifted % 146_097)
-        let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36524 - dayOfEra / 146_096) / 365
-        let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let month = (5 * dayOfYear + 2) / 153
-        let day = dayOfYear - (153 * month + 2) / 5 + 1
-        let year = yearOfEra + era * 400 + (month < 10 ? 0 : 1)
-        func two(_ number: Int64) -> String { number < 10 ? "0\(number)" : "\(number)" }
-        return "\(year)-\(two(month < 10 ? month + 3 : month - 9))-\(two(day))"
+        let (year, month, day) = CivilDate.date(days: Int(seconds / 86400))
+        let clock = Int(seconds % 86400)
+        func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
+        return "\(year)-\(two(month))-\(two(day))"
             + " \(two(clock / 3600)):\(two(clock / 60 % 60)):\(two(clock % 60))"
     }
 

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import HealthModel
 import HealthPolicy
+import HealthTestKit
 import Testing
 
 @testable import Assessing
@@ -11,11 +12,6 @@ import Testing
     static let formats: [any ForeignFormat.Type] = [
         SmartctlJSONDocument.self, NVMeCLIDocument.self, SMARTBlob.self, SmartctlText.self,
     ]
-
-    static let root: String = {
-        let here = URL(filePath: #filePath).deletingLastPathComponent().path()
-        return ProcessInfo.processInfo.environment["FOREWARN_DATA"] ?? "\(here)/../../../../shared/data"
-    }()
 
     static func verdict(_ document: ForeignDocument) -> (String, [ComponentJudgement]) {
         guard let format = formats.first(where: { $0.recognises(document) }) else { return ("unrecognised", []) }
@@ -29,13 +25,10 @@ import Testing
         }
     }
 
-    @Test func labelledDrivesAreJudgedAsLabelled() throws {
-        let root = Self.root
-        guard let table = try? String(decoding: Data(contentsOf: URL(filePath: "\(root)/labels.csv")), as: UTF8.self)
-        else {
-            print("labelled drives: no data at \(root); nothing was compared")
-            return
-        }
+    @Test(.enabled(if: RecordedData.isExpected, "needs recorded data: set FOREWARN_DATA"))
+    func labelledDrivesAreJudgedAsLabelled() throws {
+        let root = RecordedData.folder
+        let table = try String(decoding: Data(contentsOf: URL(filePath: "\(root)/labels.csv")), as: UTF8.self)
         var total = 0
         var exact = 0
         for line in table.split(separator: "\n").dropFirst() {

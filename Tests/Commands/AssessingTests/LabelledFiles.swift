@@ -1,6 +1,7 @@
 import FoundationEssentials
 import HealthModel
 import HealthPolicy
+import HealthTestKit
 
 @testable import Assessing
 
@@ -12,14 +13,7 @@ enum LabelledFiles {
         var verdict: String
     }
 
-    static let data: String = {
-        let tests = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        let root = tests.deletingLastPathComponent().deletingLastPathComponent().path
-        let beside = "\(root)/../shared/data"
-        return FileManager.default.fileExists(atPath: "\(beside)/labels.csv") ? beside : ""
-    }()
-
-    static var isMissing: Bool { data.isEmpty }
+    static let data = RecordedData.folder
 
     static func labels(in folders: Set<String>) -> [Label] {
         guard let text = try? String(contentsOf: URL(filePath: "\(data)/labels.csv"), encoding: .utf8) else {

@@ -1,5 +1,6 @@
 import HealthModel
 import HealthPolicy
+import HealthTestKit
 import Testing
 
 @testable import Assessing
@@ -8,12 +9,10 @@ import Testing
 @Suite struct LabelledFilesTests {
     static let folders: Set<String> = ["ipmi", "redfish", "raid", "hwmon", "nic", "kernel-log", "nvme-cli"]
 
-    @Test func theRulesAgreeWithTheLabels() {
-        guard !LabelledFiles.isMissing else {
-            print("The labelled files are not beside the checkout (../shared/data): nothing was measured.")
-            return
-        }
+    @Test(.enabled(if: RecordedData.isExpected, "needs recorded data: set FOREWARN_DATA"))
+    func theRulesAgreeWithTheLabels() {
         let labels = LabelledFiles.labels(in: Self.folders)
+        #expect(!labels.isEmpty)
         #expect(labels.count >= 40)
         var disagreements: [String] = []
         for label in labels {

@@ -1,4 +1,5 @@
 import HealthModel
+import LinuxAccess
 import Testing
 
 @testable import DiskProbe
@@ -117,9 +118,9 @@ import Testing
     }
 }
 
-@Suite struct MountTableTests {
+@Suite struct BlockUsersTests {
     @Test func escapedNamesAreReadAndMadePrintable() {
-        let table = MountTable(
+        let table = BlockUsers(
             mountinfo: Array("25 1 8:1 / /a\\040b\\011c rw - ext4 /dev/sda1 rw\n".utf8), swaps: [])
         #expect(table.mounts.map(\.point) == ["/a b\u{FFFD}c"])
     }
@@ -128,12 +129,12 @@ import Testing
         "", "\n\n", "a b c", "25 1 8:1 / /x rw", "25 1 8:1 / /x rw -", "25 1 8:1 / /x rw - ext4", "\\", "\\04",
     ])
     func whatIsNoMountIsLeftOut(text: String) {
-        #expect(MountTable(mountinfo: Array(text.utf8), swaps: Array(text.utf8)).mounts.isEmpty)
+        #expect(BlockUsers(mountinfo: Array(text.utf8), swaps: Array(text.utf8)).mounts.isEmpty)
     }
 
     @Test func anUnboundedTableIsBounded() {
         let line = Array("25 1 8:1 / /x rw - ext4 /dev/sda1 rw\n".utf8)
         let many = [UInt8]((0..<12_000).map { _ in line }.joined())
-        #expect(MountTable(mountinfo: many, swaps: []).mounts.count == 10_000)
+        #expect(BlockUsers(mountinfo: many, swaps: []).mounts.count == 10_000)
     }
 }

@@ -17,7 +17,7 @@ import Testing
             #"{"smartctl":{"exit_status":\#(exit),"messages":[\#(said)]},"device":{"protocol":"ATA"},"#
             + #""model_name":"ST14000NM001G-2KJ103","smart_status":\#(status),"#
             + #""ata_smart_attributes":{"table":[\#(rows)]}}"#
-        return (try? JSONTree(Array(text.utf8))).map { SmartctlJSON($0) }
+        return (try? JSONValue(Array(text.utf8))).map { SmartctlJSON($0) }
     }
 
     private func read(_ report: SmartctlJSON?) throws -> (first: Measurement, others: [Measurement]) {

@@ -43,7 +43,7 @@ import Testing
         #expect(made[.prefailMargin] == 89)
         #expect(made[.loggedErrors] == 7)
         #expect(made[.failedSelfTests] == 1)
-        let named = try? SmartctlJSON(JSONTree(Array(ata.utf8))).component(fallback: "x")
+        let named = try? SmartctlJSON(JSONValue(Array(ata.utf8))).component(fallback: "x")
         #expect(named == Component(kind: .drive, id: "ZL2A0001", name: "ST14000NM001G-2KJ103 ZL2A0001"))
     }
 

@@ -65,13 +65,10 @@ import Testing
     }
 
     /// The tree of a real machine's kernel (its counts were set by hand), in `../shared/data` beside the checkout.
-    @Test func aTreeOfARealMachine() throws {
-        let here = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
-        let path = "/\(here)/../shared/data/hwmon/edac_mc"
-        guard FileName.exists("\(path)/mc0/ce_count") else {
-            print("\(path) is missing; going on without it")
-            return
-        }
+    @Test(.enabled(if: RecordedData.isExpected, "needs recorded data: set FOREWARN_DATA"))
+    func aTreeOfARealMachine() throws {
+        let path = "\(RecordedData.folder)/hwmon/edac_mc"
+        try #require(FileName.exists("\(path)/mc0/ce_count"))
         let tree = try MemoryTree()
         try tree.tree.link("sys/devices/system/edac/mc", to: path)
         let found = read(tree)

@@ -1,5 +1,6 @@
 import DriveData
 import Glibc
+import HealthModel
 import HealthTestKit
 import Testing
 
@@ -33,7 +34,7 @@ struct RAIDEndToEndTests {
             text = try ChildProgram([
                 BuiltProgram.path("forewarn"), "status", "-o", "json", "--socket", "\(tool.tree.root)/api.sock",
             ]).finish().text
-            let status = try? JSONTree(Array(text.utf8))
+            let status = try? JSONValue(Array(text.utf8))
             let found = Set((status?["assessment", "findings"]?.array ?? []).compactMap { $0["rule"]?.string })
             if status?["health"]?.string == health, found == rules { return }
             try await Task.sleep(for: .milliseconds(300))

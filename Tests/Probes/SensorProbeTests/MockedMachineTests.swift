@@ -59,17 +59,15 @@ import Testing
 
     /// The chips of real machines that are healthy, in `../shared/data` beside the checkout: their Super-I/O chip raises
     /// alarms about limits that nobody set.
-    @Test(.enabled(if: isPossible, "umockdev is not installed"))
+    @Test(
+        .enabled(if: isPossible, "umockdev is not installed"),
+        .enabled(if: RecordedData.isExpected, "needs recorded data: set FOREWARN_DATA"))
     func theChipsOfHealthyMachinesRaiseNoAlarm() throws {
-        let here = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
-        let path = "/\(here)/../shared/data/hwmon"
+        let path = "\(RecordedData.folder)/hwmon"
         let tree = try FixtureTree()
         var description = ""
         for (number, chip) in ["coretemp.0", "nct6775"].enumerated() {
-            guard let files = try? FileManager.default.contentsOfDirectory(atPath: "\(path)/\(chip)") else {
-                print("\(path)/\(chip) is missing; going on without it")
-                return
-            }
+            let files = try FileManager.default.contentsOfDirectory(atPath: "\(path)/\(chip)")
             description += "P: /devices/platform/chip.\(number)\nE: SUBSYSTEM=platform\n\n"
             description += "P: /devices/platform/chip.\(number)/hwmon/hwmon\(number)\nE: SUBSYSTEM=hwmon\n"
             description += "L: device=../../../chip.\(number)\n"

@@ -13,9 +13,9 @@ package enum NVMeCLIDocument: ForeignFormat {
 
     package static func readings(_ document: ForeignDocument) throws(ForeignFormatError) -> [Reading] {
         let component = Component(kind: .drive, id: document.name, name: document.name)
-        let tree: JSONTree
+        let tree: JSONValue
         do {
-            tree = try JSONTree(document.bytes)
+            tree = try JSONValue(document.bytes)
         } catch {
             let sentence =
                 "It looks like \(name) but is cut or damaged: \(error.description); save all of what nvme prints."

@@ -11,11 +11,11 @@ package enum SmartctlJSONDocument: ForeignFormat {
     }
 
     package static func readings(_ document: ForeignDocument) throws(ForeignFormatError) -> [Reading] {
-        var drives: [JSONTree] = []
+        var drives: [JSONValue] = []
         var broken: [String] = []
         for piece in DriveJSONText.documents(document.bytes) {
             do {
-                let tree = try JSONTree(piece)
+                let tree = try JSONValue(piece)
                 drives += (tree.array.isEmpty ? [tree] : tree.array).filter { SmartctlJSON.recognises($0) }
             } catch {
                 broken.append(

@@ -1,8 +1,7 @@
-package import DriveData
 package import HealthModel
 
 /// A foreign document in JSON. Names that the document repeats keep their last value.
-package typealias JSON = JSONTree
+package typealias JSON = JSONValue
 
 /// A format that is one JSON document.
 package protocol JSONFormat: ForeignFormat {
@@ -22,7 +21,7 @@ extension JSONFormat {
     }
 }
 
-extension JSONTree {
+extension JSONValue {
     /// The first of these members that is there and not null.
     func first(_ names: String...) -> JSON? {
         for name in names {

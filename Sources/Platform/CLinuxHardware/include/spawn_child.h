@@ -12,13 +12,13 @@
 #endif
 
 /*
- * posix_spawn(3): standard input from /dev/null, standard output and error to the two descriptors, everything else
+ * posix_spawn(3): standard input (/dev/null if negative), output and error on the three descriptors, everything else
  * closed, a new session and process group, every signal unblocked and at its default, working directory "/".
  * Returns an error number, not errno. `arguments` and `environment` end with NULL.
  */
 int clinux_spawn(
-    const char *path, char *_Nullable const *_Nonnull arguments, char *_Nullable const *_Nonnull environment, int output,
-    int errors, int32_t *process);
+    const char *path, char *_Nullable const *_Nonnull arguments, char *_Nullable const *_Nonnull environment, int input,
+    int output, int errors, int32_t *process);
 
 /* pipe2(2): both ends close-on-exec from birth; `ends` has room for two, the reading one first. */
 int clinux_pipe(int *ends);

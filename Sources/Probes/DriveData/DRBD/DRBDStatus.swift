@@ -1,8 +1,10 @@
+internal import HealthModel
+
 /// `drbdsetup status --json` (drbd-utils 9, drbdsetup_status.c): an array of resources.
 package enum DRBDStatus {
     /// - Returns: the resources in order of name; nil if the text is no such document.
     package static func resources(_ bytes: [UInt8]) -> [DRBDResource]? {
-        guard let tree = try? JSONTree(bytes), case .array(let entries) = tree else { return nil }
+        guard let tree = try? JSONValue(bytes), case .array(let entries) = tree else { return nil }
         var all: [DRBDResource] = []
         for entry in entries {
             guard let resource = resource(entry) else { return nil }
@@ -11,7 +13,7 @@ package enum DRBDStatus {
         return all.sorted { $0.name < $1.name }
     }
 
-    private static func resource(_ entry: JSONTree) -> DRBDResource? {
+    private static func resource(_ entry: JSONValue) -> DRBDResource? {
         guard let name = entry["name"]?.string else { return nil }
         var resource = DRBDResource(name: name)
         resource.role = entry["role"]?.string

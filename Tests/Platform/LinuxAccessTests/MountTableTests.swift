@@ -1,6 +1,6 @@
 import Testing
 
-@testable import SystemProbe
+@testable import LinuxAccess
 
 @Suite struct MountTableTests {
     private func mount(_ line: String) -> Mount? { Mount(Array(line.utf8)) }

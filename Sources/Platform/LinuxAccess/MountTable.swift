@@ -1,31 +1,29 @@
-internal import LinuxAccess
-
 /// One line of /proc/PID/mountinfo.
 ///
 /// Source: proc(5), Documentation/filesystems/proc.rst section 3.5.
-struct Mount: Equatable {
-    var id: UInt64
+package struct Mount: Equatable, Sendable {
+    package var id: UInt64
     /// "254:0".
-    var device: String
+    package var device: String
     /// What of the file system is mounted there; "/" unless it is a bind mount or a subvolume.
-    var root: String
-    var point: String
+    package var root: String
+    package var point: String
     /// Of this mount only.
-    var options: [String]
-    var type: String
+    package var options: [String]
+    package var type: String
     /// "/dev/sda1", "server:/export"; nil if empty.
-    var source: String
+    package var source: String
     /// Of the file system itself, whatever this mount says.
-    var superOptions: [String]
+    package var superOptions: [String]
 
     /// Whether the file system itself is read-only. The mount's own flag says less: a sandboxed service sees read-only
     /// mounts of file systems that others write to.
-    var isReadOnly: Bool { superOptions.contains("ro") || isShutDown }
-    var isMountedReadOnly: Bool { options.contains("ro") }
+    package var isReadOnly: Bool { superOptions.contains("ro") || isShutDown }
+    package var isMountedReadOnly: Bool { options.contains("ro") }
     /// The file system stopped itself after errors; not every kernel says so (ext4 does with Linux 6.18).
-    var isShutDown: Bool { superOptions.contains("emergency_ro") || superOptions.contains("shutdown") }
+    package var isShutDown: Bool { superOptions.contains("emergency_ro") || superOptions.contains("shutdown") }
 
-    init?(_ line: some Collection<UInt8>) {
+    package init?(_ line: some Collection<UInt8>) {
         // One blank between two fields: that of the source may be empty (mount -t tmpfs "" /mnt).
         let fields = Array(line).split(separator: UInt8(ascii: " "), maxSplits: 64, omittingEmptySubsequences: false)
         guard fields.count >= 10, let id = KernelText.digits(fields[0]), KernelText.digits(fields[1]) != nil,
@@ -50,7 +48,7 @@ struct Mount: Equatable {
     }
 
     /// Space, tab, newline and backslash are written as three octal digits.
-    static func unescaped(_ field: ArraySlice<UInt8>) -> String {
+    package static func unescaped(_ field: ArraySlice<UInt8>) -> String {
         var result: [UInt8] = []
         var rest = field
         while let byte = rest.popFirst() {
@@ -67,12 +65,12 @@ struct Mount: Equatable {
 }
 
 /// All mounts, in the order in which they were made.
-struct MountTable: Equatable {
-    static let limit = 16 << 20
-    var mounts: [Mount]
+package struct MountTable: Equatable, Sendable {
+    package static let limit = 16 << 20
+    package var mounts: [Mount]
 
     /// nil if there is a line that is none: then nothing of the table can be trusted to be whole.
-    init?(_ bytes: [UInt8]) {
+    package init?(_ bytes: [UInt8]) {
         var mounts: [Mount] = []
         for line in KernelText.lines(bytes) {
             guard let mount = Mount(line) else { return nil }
@@ -84,7 +82,7 @@ struct MountTable: Equatable {
 
     /// The mount that a path is on: the longest mount point above it, and of those the last one made, which hides the
     /// others.
-    func mount(of path: String) -> Mount? {
+    package func mount(of path: String) -> Mount? {
         var best: Mount?
         for mount in mounts where MountTable.contains(mount.point, path) {
             if mount.point.utf8.count >= best?.point.utf8.count ?? 0 { best = mount }
@@ -93,7 +91,7 @@ struct MountTable: Equatable {
     }
 
     /// Mounts that nothing hides and that are no second sight of the same file system, by mount point.
-    func distinct(where isWanted: (Mount) -> Bool) -> [Mount] {
+    package func distinct(where isWanted: (Mount) -> Bool) -> [Mount] {
         var last: [String: Mount] = [:]
         for mount in mounts { last[mount.point] = mount }
         var byDevice: [String: Mount] = [:]
@@ -108,7 +106,7 @@ struct MountTable: Equatable {
     }
 
     /// Whether a path is at or below a mount point.
-    static func contains(_ point: String, _ path: String) -> Bool {
+    package static func contains(_ point: String, _ path: String) -> Bool {
         point == "/" || path == point || path.hasPrefix(point + "/")
     }
 }

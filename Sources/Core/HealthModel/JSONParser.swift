@@ -1,69 +1,7 @@
-/// A JSON value, read without ever trapping: depth and size are bounded, counters beyond 64 bits become large numbers, and
-/// an error says where it is.
-package enum JSONTree: Equatable, Sendable {
-    case null
-    case bool(Bool)
-    case number(Double)
-    case string(String)
-    case array([JSONTree])
-    case object([String: JSONTree])
-
-    /// What is wrong, and at which byte.
-    package struct SyntaxError: Error, Equatable, CustomStringConvertible {
-        package var offset: Int
-        package var description: String
-    }
-
-    package init(_ bytes: [UInt8]) throws(SyntaxError) {
-        var parser = JSONTreeParser(bytes)
-        self = try parser.document()
-    }
-
-    package subscript(_ key: String) -> JSONTree? {
-        if case .object(let members) = self { return members[key] }
-        return nil
-    }
-
-    /// Member of a member: `tree["a", "b"]`.
-    package subscript(_ first: String, _ second: String) -> JSONTree? { self[first]?[second] }
-
-    package var array: [JSONTree] {
-        if case .array(let items) = self { return items }
-        return []
-    }
-
-    package var string: String? {
-        if case .string(let text) = self { return text }
-        return nil
-    }
-
-    package var bool: Bool? {
-        if case .bool(let value) = self { return value }
-        return nil
-    }
-
-    /// A number, or a string that holds nothing but one (nvme-cli quotes large counters, with or without separators).
-    /// A separator stands before groups of three digits: "1,5" is none of these numbers.
-    package var number: Double? {
-        switch self {
-        case .number(let value): return value
-        case .string(let text):
-            let groups = text.split(omittingEmptySubsequences: false) { $0 == "," || $0 == " " || $0 == "'" }
-                .drop { $0.isEmpty }
-            let tail = groups.dropFirst().filter { !$0.isEmpty }
-            guard tail.allSatisfy({ $0.utf8.count == 3 && $0.utf8.allSatisfy { (0x30...0x39).contains($0) } })
-            else { return nil }
-            return Double(groups.joined()).flatMap { $0.isFinite ? $0 : nil }
-        default: return nil
-        }
-    }
-
-    /// A whole number that fits.
-    package var integer: Int? { number.flatMap { Int(exactly: $0) } }
-}
-
-/// Recursive descent over the bytes (RFC 8259).
-private struct JSONTreeParser {
+/// Reads JSON (RFC 8259) from devices and their tools. Unlike JSONDecoder it accepts the invalid UTF-8 and control
+/// characters that firmware puts into names, and needs no Foundation, which the fence agent does not link. Depth is bounded,
+/// and every number becomes `.number`, also a counter beyond 64 bits.
+struct JSONParser {
     private static let deepest = 64
     private let bytes: [UInt8]
     private var offset = 0
@@ -73,16 +11,16 @@ private struct JSONTreeParser {
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { offset = 3 }
     }
 
-    mutating func document() throws(JSONTree.SyntaxError) -> JSONTree {
+    mutating func document() throws(JSONValue.SyntaxError) -> JSONValue {
         let value = try value(depth: 0)
         skipBlanks()
         if offset < bytes.count { throw error("unexpected text after the value") }
         return value
     }
 
-    private func error(_ words: String) -> JSONTree.SyntaxError {
+    private func error(_ words: String) -> JSONValue.SyntaxError {
         let line = bytes.prefix(offset).count { $0 == 0x0A } + 1
-        return JSONTree.SyntaxError(offset: offset, description: "line \(line), byte \(offset): \(words)")
+        return JSONValue.SyntaxError(offset: offset, description: "line \(line), byte \(offset): \(words)")
     }
 
     private var next: UInt8? { offset < bytes.count ? bytes[offset] : nil }
@@ -91,8 +29,8 @@ private struct JSONTreeParser {
         while let byte = next, byte == 0x20 || byte == 0x09 || byte == 0x0A || byte == 0x0D { offset += 1 }
     }
 
-    private mutating func value(depth: Int) throws(JSONTree.SyntaxError) -> JSONTree {
-        guard depth < JSONTreeParser.deepest else { throw error("nested too deeply") }
+    private mutating func value(depth: Int) throws(JSONValue.SyntaxError) -> JSONValue {
+        guard depth < JSONParser.deepest else { throw error("nested too deeply") }
         skipBlanks()
         switch next {
         case UInt8(ascii: "{"): return try object(depth: depth)
@@ -106,7 +44,7 @@ private struct JSONTreeParser {
         }
     }
 
-    private mutating func word(_ word: StaticString, _ value: JSONTree) throws(JSONTree.SyntaxError) -> JSONTree {
+    private mutating func word(_ word: StaticString, _ value: JSONValue) throws(JSONValue.SyntaxError) -> JSONValue {
         let expected = Array("\(word)".utf8)
         guard bytes.count - offset >= expected.count, bytes[offset..<(offset + expected.count)].elementsEqual(expected)
         else { throw error("a word that is no value") }
@@ -114,7 +52,7 @@ private struct JSONTreeParser {
         return value
     }
 
-    private mutating func number() throws(JSONTree.SyntaxError) -> JSONTree {
+    private mutating func number() throws(JSONValue.SyntaxError) -> JSONValue {
         let start = offset
         while let byte = next, (0x30...0x39).contains(byte) || [0x2B, 0x2D, 0x2E, 0x45, 0x65].contains(byte) {
             offset += 1
@@ -127,8 +65,8 @@ private struct JSONTreeParser {
         return .number(value)
     }
 
-    private mutating func object(depth: Int) throws(JSONTree.SyntaxError) -> JSONTree {
-        var members: [String: JSONTree] = [:]
+    private mutating func object(depth: Int) throws(JSONValue.SyntaxError) -> JSONValue {
+        var members: [String: JSONValue] = [:]
         offset += 1
         skipBlanks()
         if next == UInt8(ascii: "}") {
@@ -155,8 +93,8 @@ private struct JSONTreeParser {
         }
     }
 
-    private mutating func array(depth: Int) throws(JSONTree.SyntaxError) -> JSONTree {
-        var items: [JSONTree] = []
+    private mutating func array(depth: Int) throws(JSONValue.SyntaxError) -> JSONValue {
+        var items: [JSONValue] = []
         offset += 1
         skipBlanks()
         if next == UInt8(ascii: "]") {
@@ -177,7 +115,7 @@ private struct JSONTreeParser {
         }
     }
 
-    private mutating func string() throws(JSONTree.SyntaxError) -> String {
+    private mutating func string() throws(JSONValue.SyntaxError) -> String {
         offset += 1
         var unescaped: [UInt8] = []
         while let byte = next {
@@ -191,7 +129,7 @@ private struct JSONTreeParser {
         throw error("a string without an end")
     }
 
-    private mutating func escape(into text: inout [UInt8]) throws(JSONTree.SyntaxError) {
+    private mutating func escape(into text: inout [UInt8]) throws(JSONValue.SyntaxError) {
         guard let byte = next else { throw error("a string without an end") }
         offset += 1
         switch byte {

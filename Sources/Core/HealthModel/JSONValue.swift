@@ -1,4 +1,4 @@
-/// Any JSON, for details whose keys depend on the kind of what they belong to.
+/// Any JSON: a tool's output, or details whose keys depend on what they belong to.
 package enum JSONValue: Equatable, Sendable {
     case null
     case bool(Bool)
@@ -8,10 +8,59 @@ package enum JSONValue: Equatable, Sendable {
     case array([JSONValue])
     case object([String: JSONValue])
 
-    package var string: String? {
-        guard case .string(let text) = self else { return nil }
-        return text
+    /// What is wrong, and at which byte.
+    package struct SyntaxError: Error, Equatable, CustomStringConvertible {
+        package var offset: Int
+        package var description: String
     }
+
+    package init(_ bytes: [UInt8]) throws(SyntaxError) {
+        var parser = JSONParser(bytes)
+        self = try parser.document()
+    }
+
+    package subscript(_ key: String) -> JSONValue? {
+        if case .object(let members) = self { return members[key] }
+        return nil
+    }
+
+    /// Member of a member: `tree["a", "b"]`.
+    package subscript(_ first: String, _ second: String) -> JSONValue? { self[first]?[second] }
+
+    package var array: [JSONValue] {
+        if case .array(let items) = self { return items }
+        return []
+    }
+
+    package var string: String? {
+        if case .string(let text) = self { return text }
+        return nil
+    }
+
+    package var bool: Bool? {
+        if case .bool(let value) = self { return value }
+        return nil
+    }
+
+    /// A number, or a string that holds nothing but one (nvme-cli quotes large counters, with or without separators).
+    /// A separator stands before groups of three digits: "1,5" is none of these numbers.
+    package var number: Double? {
+        switch self {
+        case .integer(let value): return Double(value)
+        case .number(let value): return value
+        case .string(let text):
+            let groups = text.split(omittingEmptySubsequences: false) { $0 == "," || $0 == " " || $0 == "'" }
+                .drop { $0.isEmpty }
+            let tail = groups.dropFirst().filter { !$0.isEmpty }
+            guard tail.allSatisfy({ $0.utf8.count == 3 && $0.utf8.allSatisfy { (0x30...0x39).contains($0) } })
+            else { return nil }
+            return Double(groups.joined()).flatMap { $0.isFinite ? $0 : nil }
+        default: return nil
+        }
+    }
+
+    /// A whole number that fits.
+    package var integer: Int? { number.flatMap { Int(exactly: $0) } }
 
     /// Also of the words that the journal keeps in place of the two values.
     package var truth: Bool? {
@@ -25,11 +74,6 @@ package enum JSONValue: Equatable, Sendable {
     package var strings: [String]? {
         guard case .array(let elements) = self else { return nil }
         return elements.compactMap(\.string)
-    }
-
-    package subscript(key: String) -> JSONValue? {
-        guard case .object(let members) = self else { return nil }
-        return members[key]
     }
 }
 

@@ -1,9 +1,8 @@
+import HealthModel
 import Testing
 
-@testable import DriveData
-
-@Suite struct JSONTreeTests {
-    private func tree(_ text: String) -> JSONTree? { try? JSONTree(Array(text.utf8)) }
+@Suite struct JSONValueTests {
+    private func tree(_ text: String) -> JSONValue? { try? JSONValue(Array(text.utf8)) }
 
     @Test func valuesOfEveryKindAreRead() {
         let read = tree(#" {"a": [1, -2.5e3, true, false, null, "x\"\n\u0041"], "b": {"c": {}}, "d": []} "#)
@@ -20,12 +19,12 @@ import Testing
         "\"x", "\"\\", "\"\\u12", "\"\\q\"", "1 2", "--1", "1e999", "{\"a\":1}x", "{\"a\":1,hahaha \"b\":2}", "+",
     ])
     func brokenTextIsAnErrorThatSaysWhere(text: String) {
-        #expect(throws: JSONTree.SyntaxError.self) { try JSONTree(Array(text.utf8)) }
+        #expect(throws: JSONValue.SyntaxError.self) { try JSONValue(Array(text.utf8)) }
     }
 
     @Test func depthIsBounded() {
         let deep = String(repeating: "[", count: 100_000)
-        #expect(throws: JSONTree.SyntaxError.self) { try JSONTree(Array(deep.utf8)) }
+        #expect(throws: JSONValue.SyntaxError.self) { try JSONValue(Array(deep.utf8)) }
     }
 
     @Test func largeCountersStayNumbersAndQuotedOnesAreRead() {
@@ -41,7 +40,7 @@ import Testing
 
     @Test func theErrorNamesTheLine() {
         do {
-            _ = try JSONTree(Array("{\n\"a\": 1,\nhahaha\n}".utf8))
+            _ = try JSONValue(Array("{\n\"a\": 1,\nhahaha\n}".utf8))
             Issue.record("it was read")
         } catch {
             #expect(error.description.hasPrefix("line 3"))
@@ -51,7 +50,7 @@ import Testing
     @Test func cutAtEveryLengthItIsAnError() {
         let text = Array(#"{"smartctl": {"version": [7, 3], "messages": [{"string": "a\u00e9b"}]}, "x": -1.5e3}"#.utf8)
         for length in 0..<text.count {
-            #expect(throws: JSONTree.SyntaxError.self) { try JSONTree(Array(text.prefix(length))) }
+            #expect(throws: JSONValue.SyntaxError.self) { try JSONValue(Array(text.prefix(length))) }
         }
     }
 }
