@@ -22,6 +22,9 @@ PROGRAMS = {
     "ipmitool": "ipmitool",
     "gcc": "gcc",
     "fence_ipmilan": "fence-agents",
+}
+# For the VM and PostgreSQL drills only; FOREWARN_LAB_WITHOUT_WORKLOADS=1 runs the lab without them.
+WORKLOAD_PROGRAMS: dict[str, str] = {
     "qemu-system-x86_64": "qemu-system-x86",
     "qemu-nbd": "qemu-utils",
     "libvirtd": "libvirt-daemon",
@@ -39,7 +42,8 @@ FILES = {
 
 def missing_packages():
     path = "/usr/sbin:/usr/bin:/sbin:/bin"
-    lacks = {package for program, package in PROGRAMS.items() if not shutil.which(program, path=path)}
+    programs = PROGRAMS if os.environ.get("FOREWARN_LAB_WITHOUT_WORKLOADS") else PROGRAMS | WORKLOAD_PROGRAMS
+    lacks = {package for program, package in programs.items() if not shutil.which(program, path=path)}
     return sorted(lacks | {package for file, package in FILES.items() if not os.path.exists(file)})
 
 

@@ -2,7 +2,7 @@
 
 import enum
 
-from . import daemon, faults, install, replica, rights, senses, upkeep
+from . import daemon, faults, install, release, replica, rights, senses, upkeep
 
 
 class Stage(enum.Enum):
@@ -23,6 +23,7 @@ GROUPS = {
     "replica": (Stage.PAIR, replica.DRILLS),
     "upkeep": (Stage.PAIR, upkeep.DRILLS),
     "faults": (Stage.PAIR, [*faults.DRILLS, replica.fatal_check]),
+    "release": (Stage.SERVER, [release.from_release]),
     "smoke": (Stage.SERVER, [install.package, rights.privileges, senses.temperature, install.boot, install.purge]),
 }
 # The last drill of `replica` leaves sbd on a node.

@@ -1,0 +1,49 @@
+#!/usr/bin/python3
+"""mixed_pair.py OLD NEW: a pair with the programs of NEW on node-a and of OLD on node-b evacuates in both directions,
+and each node powers off the other on request."""
+
+import pathlib
+import shutil
+import sys
+
+sys.dont_write_bytecode = True
+
+from fwlab import bmc, cluster, health, lab, profile, runner  # noqa: E402
+from fwlab import node as nodes  # noqa: E402
+from fwlab.shell import say  # noqa: E402
+
+
+def replace_programs(node: str, build: pathlib.Path) -> None:
+    bmc.set_power(node, "off")
+    for program in nodes.directory(node).glob("layer/usr/*bin/*forewarn*"):
+        program.unlink()
+        if (build / program.name).exists():
+            shutil.copy(build / program.name, program)
+    health.bring_about(True, 120)
+
+
+def main(old: pathlib.Path, new: pathlib.Path) -> int:
+    lab.up(new)
+    try:
+        replace_programs("node-b", old)
+        for node in profile.NODES:
+            say(f"{node} runs {nodes.enter(node, ['forewarn', '--version']).stdout.strip()}")
+        for name in ("heat", "poison"):
+            sources: set[str] = set()
+            for _ in profile.NODES:
+                sources.add(cluster.active())
+                if runner.attempt(name, False)[0].failure:
+                    return 1
+            if sources != set(profile.NODES):
+                say(f"{name} ran only from {sources}")
+                return 1
+    finally:
+        lab.down()
+    say("The mixed pair evacuated and fenced in both directions.")
+    return 0
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    sys.exit(main(*(pathlib.Path(word).absolute() for word in sys.argv[1:])))
