@@ -5,11 +5,11 @@ SHELL := /bin/bash
 # What is built needs the packages that are installed before it.
 .NOTPARALLEL:
 .PHONY: help packages build programs deb check test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate latency footprint fuzz model oracle \
-	lint format clean
+	lint format clean release demo test-debian13 test-upgrade
 
-TEST_BUILD := .build-test
-# Of `make programs`; the packages have another one.
+# One optimised build serves tests, drills and packages. `make release` has its own, without this machine's paths.
 BUILD := .build
+BUILD_FLAGS := -c release -debug-info-format none --scratch-path $(BUILD)
 # Of `make fuzz`, for each target.
 SECONDS ?= 60
 # Of `make chaos`; without SEED=n one is drawn and printed.
@@ -20,17 +20,10 @@ FEW_AT_A_TIME := --experimental-maximum-parallelization-width 8
 # These compute and never suspend, so they hold every thread of Swift's pool: beside them a test that waits for a child or a
 # socket gets no turn until its deadline has passed.
 COMPUTING := ^(AgentConfiguration|Architecture|Assessing|DriveData|HealthModel|HealthPolicy|Measuring)Tests
-TEST_FLAGS := -c release -Xswiftc -enable-testing -debug-info-format none --scratch-path $(TEST_BUILD)
 # Each run takes a few minutes; one that hangs is ended, and says where.
-RUN_TESTS := lab/swift-test 1200 --skip-build $(TEST_FLAGS)
+RUN_TESTS := lab/swift-test 1200 --skip-build $(BUILD_FLAGS)
 CHECK_FLAGS := -debug-info-format none --scratch-path .build-check
 RUN_CHECKS := FOREWARN_TARGETS='$(TARGETS)' lab/swift-test 1200 --skip-build $(CHECK_FLAGS) $(FEW_AT_A_TIME)
-# No path of the machine that builds ends up in a program, so that two builds are the same bytes; and what the linker can do
-# against a program that is made to write where it should not. Equal functions are one: every page of code counts as memory.
-# The static runtime has every symbol exported, 6 MB of names that nothing looks up.
-RELEASE_FLAGS := -c release --static-swift-stdlib -Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn \
-	-Xcc -ffile-prefix-map=$(CURDIR)=/forewarn -Xlinker -z -Xlinker relro -Xlinker -z -Xlinker now -Xlinker --icf=safe \
-	-Xlinker --no-export-dynamic
 # Labelled files and time series of real machines, for judge and backtest.
 DATA ?= ../shared/data
 MEASURE := .build/release/forewarn-measure
@@ -50,11 +43,11 @@ build: packages programs ## release build into .build
 
 programs:
 	@echo "== release build"
-	swift build $(RELEASE_FLAGS) --scratch-path $(BUILD)
+	swift build $(BUILD_FLAGS) $(if $(REPRODUCIBLE),-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn -Xcc -ffile-prefix-map=$(CURDIR)=/forewarn)
 
 deb: ## Debian packages into deb/ (as root: installs what that needs)
 	@lab/install-packages packaging
-	@mkdir -p deb
+	@mkdir -p deb && rm -f deb/*.deb
 	@echo "== packages"
 	DEB_OUT=$(CURDIR)/deb dpkg-buildpackage --build=binary --no-sign --no-check-builddeps \
 		--buildinfo-file=deb/forewarn.buildinfo --buildinfo-option=-u$(CURDIR)/deb \
@@ -63,6 +56,9 @@ deb: ## Debian packages into deb/ (as root: installs what that needs)
 	@echo "== lintian"
 	lintian --fail-on error,warning deb/*.deb
 	@ls -l deb/*.deb
+
+release: ## as deb, from a separate build that gives the same bytes on every machine
+	@REPRODUCIBLE=1 $(MAKE) --no-print-directory deb
 
 check: packages ## debug build, unit tests and scenarios, no lab; FILTER=regex picks tests, TARGETS=ATests,BTests what is built
 	FOREWARN_TARGETS='$(TARGETS)' swift build --build-tests $(CHECK_FLAGS)
@@ -75,8 +71,8 @@ else
 endif
 
 test: packages ## everything that must hold: tests, lint, the short drills without numbers
-	@echo "== build with tests ($(TEST_BUILD))"
-	swift build --build-tests $(TEST_FLAGS)
+	@echo "== build with tests ($(BUILD))"
+	swift build --build-tests $(BUILD_FLAGS)
 	@echo "== unit tests"
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(COMPUTING)'
 	@echo "== unit tests with processes, sockets and BMCs"
@@ -87,13 +83,13 @@ test: packages ## everything that must hold: tests, lint, the short drills witho
 	$(RUN_TESTS) --filter '^(Simulation|Scenario)Tests'
 	@$(MAKE) --no-print-directory lint
 	@echo "== fence agent under Pacemaker's own fencer"
-	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(TEST_BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
+	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
 	@echo "== a simulated BMC starts again while its chassis is busy"
 	@if lab/possible "the restart check"; then lab/bmc-restart-check; else [ $$? -eq 2 ]; fi
 	@echo "== vendor BMC profiles through probe and daemon"
-	@if lab/possible "the profile check"; then lab/bmc/check_profiles.py $(TEST_BUILD)/release; else [ $$? -eq 2 ]; fi
+	@if lab/possible "the profile check"; then lab/bmc/check_profiles.py $(BUILD)/release; else [ $$? -eq 2 ]; fi
 	@echo "== drills and chaos"
-	@if lab/possible; then lab/side-by-side $(TEST_BUILD)/release; else [ $$? -eq 2 ]; fi
+	@if lab/possible; then lab/side-by-side $(BUILD)/release; else [ $$? -eq 2 ]; fi
 
 drill: build ## release build, each drill once, with the paired numbers
 	@if lab/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers drill; else [ $$? -eq 2 ]; fi
@@ -116,11 +112,20 @@ endurance: build ## 1,000 times off and on, then 1,000 times at a BMC that loses
 	lab/fence-endurance --cycles 1000
 	lab/fence-endurance --cycles 1000 --loss 20 --lanes 24
 
-test-deb: deb ## autopkgtest in an empty Debian, and a second build that has to give the same bytes
+test-deb: release ## autopkgtest in an empty Debian, and a second build that has to give the same bytes
 	lab/deb-check deb
 
 test-metal: deb ## the packages on an emulated server: Debian's kernel, systemd as process 1, a BMC on KCS
 	lab/metal deb smoke
+
+test-debian13: deb ## the packages in a Debian 13 root: the core drills on Pacemaker 3
+	lab/debian13 deb
+
+test-upgrade: deb ## against release 0.1.0: a mixed pair in the lab, and the upgrade of the packages on an emulated server
+	@lab/install-packages
+	lab/released-packages deb/released
+	lab/mixed_pair.py deb/released/bin $(BUILD)/release
+	lab/metal deb release
 
 metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults on them (all by default)
 	lab/metal deb $(DRILLS)
@@ -158,7 +163,7 @@ model: ## the pair's protocol checked exhaustively with SPIN, and each protectio
 	docs/model/check
 
 oracle: packages ## the placement matrix asked of crm_simulate anew, written to docs/design/placement.md
-	FOREWARN_WRITE_PLACEMENT=1 swift test $(TEST_FLAGS) --filter OracleTests
+	FOREWARN_WRITE_PLACEMENT=1 swift test $(BUILD_FLAGS) --filter OracleTests
 
 lint: packages ## formatting and style, without changing anything
 	@echo "== lint"
@@ -172,4 +177,4 @@ format: ## format the Swift sources
 
 clean: ## remove the lab and everything that was built
 	lab/lab down
-	rm -rf .build .build-check .build-deb .build-fuzz $(TEST_BUILD) lab/run lab/run-? lab/run-metal lab/report.json
+	rm -rf .build .build-check .build-deb .build-fuzz lab/run lab/run-* lab/report.json

@@ -280,6 +280,18 @@ for target in package.targets where target.type == .test {
     target.swiftSettings = strict + [.unsafeFlags(["-Onone"])]
 }
 
+// One optimised build serves tests, drills and packages. `--static-swift-stdlib` cannot build tests, so only the programs
+// link the runtime statically. Equal functions are folded and no symbol is exported: every page counts as memory.
+for target in package.targets where target.swiftSettings != nil {
+    let release: BuildSettingCondition = .when(configuration: .release)
+    if target.type == .regular { target.swiftSettings? += [.unsafeFlags(["-enable-testing"], release)] }
+    guard target.type == .executable else { continue }
+    let linker: [String] = ["-zrelro", "-znow", "--icf=safe", "--no-export-dynamic"].flatMap { ["-Xlinker", $0] }
+    target.linkerSettings =
+        [.unsafeFlags(["-static-stdlib"] + linker, release)]
+        + ["_FoundationCShims", "_FoundationCollections", "swiftSynchronization"].map { .linkedLibrary($0, release) }
+}
+
 // `make check TARGETS=...` only: the named targets and what they depend on, so that an edit rebuilds nothing else.
 if let names: String = Context.environment["FOREWARN_TARGETS"], !names.isEmpty {
     var wanted: Set<String> = []
