@@ -1,6 +1,5 @@
-package import AgentAPI
 package import AgentConfiguration
-internal import HealthModel
+package import HealthModel
 
 /// What a person wants to see of the configuration: values, and never a secret or the name of a file that holds one.
 package struct ConfigurationSummary: Sendable {
