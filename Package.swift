@@ -86,7 +86,7 @@ let package = Package(
             name: "Operations",
             dependencies: [
                 "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "LinuxAccess",
-                "PowerControl",
+                "PowerControl", "TerminalText",
             ],
             swiftSettings: strict),
         .target(

@@ -42,6 +42,7 @@ import Testing
         "PowerControl": ["HealthModel", "LinuxAccess", "CFreeIPMI"],
         "Operations": [
             "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "LinuxAccess", "PowerControl",
+            "TerminalText",
         ],
         "HealthStore": ["HealthModel", "HealthPolicy", "LinuxAccess"],
         "AgentAPI": ["HealthModel"],
