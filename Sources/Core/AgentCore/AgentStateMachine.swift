@@ -1,0 +1,679 @@
+package import HealthModel
+package import HealthPolicy
+
+/// One node's agent, without I/O or a clock. The daemon, the scenarios and the simulation all drive this type: they pass
+/// in events, run the effects, and return each request's result as another event.
+///
+/// `handle` applies the event and then advances whatever can proceed. These rules hold in any order of events:
+/// - an action is in the state file, or that write has failed, before it is requested;
+/// - at most one cluster mutation and one statement are in flight;
+/// - a reply that nothing waits for any more is ignored;
+/// - `hold`, `clear` and reloads take effect at once, and cancel an action that has not been requested yet;
+/// - heartbeats continue while an evaluation is stuck, and then report unknown health.
+package struct AgentStateMachine {
+    /// The calls into the engine, which the simulation replaces to plant bugs.
+    package struct Hooks {
+        package var step: (inout DecisionEngine, DecisionInput) -> Decision = { $0.step($1) }
+        package var planInput: (DecisionInput) -> DecisionInput = { $0 }
+
+        package init() {}
+    }
+
+    private enum Heartbeat: Equatable {
+        case idle
+        case due
+        case stating
+        case checkingRevision(RequestID, since: MonotonicInstant)
+    }
+
+    package private(set) var settings: AgentSettings
+    package private(set) var run: AgentRun
+    package private(set) var engine: DecisionEngine
+    package private(set) var assessor: any AssessorPort
+    package private(set) var assessment: Assessment
+    /// The last decision that needed no further read or preview.
+    package private(set) var decision: Decision?
+    package private(set) var ledger: DecisionLedger
+    package private(set) var cluster: ClusterTracker = ClusterTracker()
+    package private(set) var persistence: StatePersistence
+    package private(set) var fencing: FencingBook = FencingBook()
+
+    private let hooks: Hooks
+    private var modes: ModeControl
+    private var startup: StartupGuard
+    private var channel: StatementChannel = StatementChannel()
+    private var quiet: QuietPeriod = QuietPeriod()
+    private var powerOffs: PowerOffAlarms
+    private var memo: ShadowMemo?
+    private var commands: CommandQueue = CommandQueue()
+
+    /// At most one of `evaluation` and `command` is set.
+    private var evaluation: Evaluation?
+    private var command: ClusterCommandRun?
+    private var pending: PendingAction?
+    private var heartbeat: Heartbeat = .idle
+    /// When the last evaluation ended.
+    private var evaluatedAt: MonotonicInstant
+    private var isWakeQueued: Bool = false
+    private var isPreviewTooSlow: Bool = false
+
+    private var moment: Moment
+    private var out: Outbox = Outbox()
+
+    /// - Parameter assessor: made from `stored.state.assessor`.
+    package init(
+        settings: AgentSettings, run: AgentRun, stored: StoredState, assessor: any AssessorPort, at now: Moment,
+        hooks: Hooks = Hooks()
+    ) {
+        let state: AgentState = stored.state
+        self.settings = settings
+        self.run = run
+        self.hooks = hooks
+        self.assessor = assessor
+        engine = DecisionEngine(configuration: settings.decision, state: state.decision)
+        ledger = state.ledger ?? DecisionLedger()
+        self.assessor.demote(ledger.belowFloor)
+        assessment = self.assessor.assess(at: now.instant)
+        persistence = StatePersistence(stored)
+        modes = ModeControl(configured: settings.mode, recorded: state.mode)
+        startup = StartupGuard(state, release: run.release, at: now.instant)
+        powerOffs = PowerOffAlarms(state.decision.fenced)
+        evaluatedAt = now.instant
+        moment = now
+    }
+
+    package mutating func handle(_ event: AgentEvent, _ now: Moment) -> [Effect] {
+        moment = now
+        apply(event)
+        while advance() {}
+        if channel.isFree, heartbeat == .due || commands.needsStatement { sendHeartbeat() }
+        if persistence.isSettled { commands.stateSaved(&out) }
+        return out.flush()
+    }
+
+    // MARK: - Queries
+
+    package var node: String { cluster.lastView?.localNode ?? settings.node ?? "this node" }
+    package var mode: AgentMode { modes.current }
+    package var isEvaluating: Bool { evaluation != nil || isWakeQueued }
+    package var isHeartbeatRunning: Bool { heartbeat != .idle }
+    /// Our statement as it was last read back; nil if that failed.
+    package var confirmedStatement: PeerStatement? { channel.confirmed }
+
+    /// The cluster mutation of the agent's own that has been requested and cannot be recalled.
+    package var underWay: Action? { pending.flatMap { $0.isSent && !$0.action.kind.isStatement ? $0.action : nil } }
+
+    package var checkpoint: Checkpoint {
+        Checkpoint(
+            node: node, mode: mode, engine: engine, assessor: assessor, demoted: ledger.belowFloor, cluster: cluster)
+    }
+
+    package var alarms: [Alarm] {
+        let derived: NodeAlarms = NodeAlarms(
+            node: node, assessment: assessment, cluster: cluster, modes: modes, isStandalone: settings.isStandalone)
+        var all: [Alarm?] = decision?.alarmDetails ?? []
+        if isPreviewTooSlow { all.append(derived.slowPreview) }
+        if decision?.reportsFault != true { all.append(derived.unhealthy) }
+        all += [cluster.alarm, ledger.demotionAlarm]
+        all += derived.overdueDrains(wall: moment.wall) + powerOffs.alarms + fencing.alarms(of: node)
+        all += [startup.alarm, modes.installationAlarm, derived.leftoverEvacuation, modes.observeOnlyAlarm]
+        all += [derived.fullEventLog] + persistence.alarms(isObserveOnly: modes.observeOnlyAlarm != nil)
+        // An unreachable cluster already explains a failed statement.
+        if cluster.alarm == nil { all.append(channel.alarm) }
+        if isStalled { all.append(derived.stalled(for: evaluatedAt.age(at: now))) }
+        return all.compactMap(\.self)
+    }
+
+    /// No evaluation has ended for so long that the peer must not rely on this node.
+    package var isStalled: Bool { isEvaluating && isOverdue }
+
+    package func input(at now: Moment, nonce: String = "supposed") -> DecisionInput {
+        DecisionInput(
+            now: now.instant, boot: run.boot, wall: Int64(now.wall), assessment: assessment, cluster: cluster.knowledge,
+            statements: cluster.statements.all, previews: cluster.previews, nonce: nonce)
+    }
+
+    /// When to send `wake` if nothing happens before.
+    package func nextWake(at now: MonotonicInstant) -> MonotonicInstant {
+        if let remaining = quiet.remaining(at: now) { return now.advanced(by: remaining) }
+        let regular: MonotonicInstant = now.advanced(by: watchInterval ?? settings.heartbeatInterval)
+        guard let recheck = decision?.recheckAt, recheck < regular else { return regular }
+        // An instant in the past must not make the driver spin.
+        return max(recheck, now.advanced(by: .milliseconds(10)))
+    }
+
+    /// How much longer moving services are left alone; nil if none are.
+    package func quietTime(at now: MonotonicInstant) -> Duration? { quiet.remaining(at: now) }
+
+    /// What an operator's command is waiting for.
+    package func delay(at now: MonotonicInstant) -> String {
+        let action: ActuatorWait? = pending.flatMap {
+            $0.isSent ? ActuatorWait(task: "for: \($0.action.reason)", since: $0.input.now) : nil
+        }
+        return (cluster.wait ?? command?.wait ?? action ?? channel.wait)?.text(at: now)
+            ?? "forewarnd is busy with another step"
+    }
+
+    private var now: MonotonicInstant { moment.instant }
+    private var isQuiet: Bool { quiet.remaining(at: now) != nil }
+    private var isOverdue: Bool { evaluatedAt.age(at: now) > settings.decision.peerTimeToLive }
+
+    /// How often the cluster needs reading besides when the engine asks; nil while nothing is under way.
+    private var watchInterval: Duration? {
+        if settings.isStandalone { return nil }
+        if cluster.isReachable, pending == nil {
+            switch decision?.step {
+            case .wait where !engine.state.fenced.contains { $0.succeeded && !$0.standbyLifted }: return nil
+            case .act(let action) where !mode.allows(action): return nil
+            default: break
+            }
+        }
+        return assessment.health == .red ? settings.watchInterval : cluster.backedOffInterval(settings)
+    }
+
+    private var isAtRest: Bool {
+        guard watchInterval == nil, powerOffs.isEmpty, !isPreviewTooSlow, let decision else { return false }
+        return decision.alarmDetails.isEmpty && (decision.gate.isEmpty || memo != nil)
+    }
+
+    // MARK: - Events
+
+    private mutating func apply(_ event: AgentEvent) {
+        switch event {
+        case .started:
+            modes.record(underWay: nil, &out)
+            save()
+        case .wake: isWakeQueued = true
+        case .heartbeat: beginHeartbeat()
+        case .report(let report): received(report)
+        case .reply(let id, let reply): received(reply, to: id)
+        case .command(let id, let command): execute(command, id)
+        case .commandTimedOut(let id): timeOut(id)
+        case .reloaded(let next): reload(next)
+        case .modeLowered(let lower):
+            guard lower == .shadow || settings.mode == .act else { return }
+            settings.mode = lower
+            changeMode { $0.lower(to: lower) }
+        case .observeOnly(let reason, let lacksConfiguration):
+            modes.observeOnly(because: reason, lacksConfiguration: lacksConfiguration, persistence.damage)
+        case .installationChecked(let flaw): changeMode { $0.installationChecked(flaw) }
+        case .fencingTestsDue:
+            guard let view = cluster.view, fencing.keep(FencingBook.targets(in: view)) else { return }
+            received(FencingBook.report(fencing.tests, at: moment, isSweep: true))
+        case .fencingTested(let test):
+            guard fencing.took(test) else { return }
+            received(FencingBook.report([test], at: Moment(test.testedAt, wall: moment.wall), isSweep: false))
+        case .driveHistoryRestored(let drives): assessor.driveLedger = drives
+        }
+    }
+
+    private mutating func received(_ report: ProbeReport) {
+        assessor.dayIs(NodeDay(wall: moment.wall, boot: run.boot))
+        assessor.received(report, at: now)
+        out.record(.report(report))
+        out.add(.wakeSoon)
+    }
+
+    private mutating func received(_ reply: Reply, to id: RequestID) {
+        if id == cluster.pendingID {
+            cluster.received(reply, viewTimeToLive: settings.decision.viewTimeToLive, at: now, &out)
+            if case .view(let view, _) = reply { viewChanged(view) }
+        } else if id == channel.pendingID {
+            statementEnded(reply, id)
+        } else if id == persistence.pendingID {
+            persistence.received(reply, &out)
+        } else if id == command?.pendingID {
+            command?.received(reply, &cluster, at: moment.instant, &out)
+        } else if pending?.phase == .sent(id) {
+            finishAction(reply.outcome(at: now))
+        } else if case .checkingRevision(id, let since) = heartbeat {
+            cluster.revisionChecked(reply, askedAt: since)
+            endHeartbeat()
+        }
+    }
+
+    private mutating func viewChanged(_ view: ClusterView) {
+        assessor.workloadUses(view.paths)
+        persistence.clusterRead(hasStatementOfThisBoot: cluster.statements.statement(of: node)?.boot == run.boot)
+        if !powerOffs.isEmpty { powerOffs.review(view, cluster.statements, engine.state.fenced) }
+    }
+
+    /// Takes the next step of whatever is running, or starts what is queued.
+    /// - Returns: false when everything waits for an event.
+    private mutating func advance() -> Bool {
+        guard cluster.pendingID == nil else { return false }
+        if let pending, !pending.runsInBackground { return advance(pending) }
+        if let evaluation { return advance(evaluation) }
+        if command == nil { command = commands.next() }
+        if command != nil { return advanceCommand() }
+        guard isWakeQueued else { return false }
+        isWakeQueued = false
+        evaluation = Evaluation()
+        if isQuiet {
+            evaluation?.phase = .closing
+        } else if cluster.needsRead(every: watchInterval, at: now) {
+            cluster.read(at: now, &out)
+        }
+        return true
+    }
+
+    // MARK: - Evaluation
+
+    private mutating func advance(_ current: Evaluation) -> Bool {
+        switch current.phase {
+        case .deciding:
+            let next: Evaluation.Phase = decide()
+            evaluation?.phase = next
+            save()
+        case .acting: evaluation?.phase = isQuiet || pending != nil ? .stating : .deciding
+        case .advising(let steps, let hasPreviewed):
+            let next: Evaluation.Phase = advise(steps, hasPreviewed: hasPreviewed, isLate: current.isLate(at: now))
+            evaluation?.phase = next
+            save()
+        case .recording:
+            memo = mode == .act ? nil : ShadowMemo(assessment, engine, cluster, at: now)
+            evaluation?.phase = .stating
+        case .stating:
+            let statement: PeerStatement = statement(of: engine, input(at: moment))
+            if !isQuiet, cluster.isReachable, statement != channel.confirmed {
+                guard channel.isFree else { return false }
+                let id: RequestID = send(statement)
+                evaluation?.phase = .confirming(id)
+            } else {
+                evaluation?.phase = .closing
+            }
+        case .confirming(let id):
+            guard channel.pendingID != id else { return false }
+            evaluation?.phase = .closing
+        case .closing:
+            guard persistence.isSettled else { return false }
+            (evaluation, evaluatedAt) = (nil, now)
+            out.add(.evaluated)
+        }
+        return true
+    }
+
+    /// One step of the engine.
+    private mutating func decide() -> Evaluation.Phase {
+        guard evaluation?.countStep(cluster, at: moment.instant) == true, let limits = evaluation else {
+            out.record(.stepLimitReached)
+            return .stating
+        }
+        review()
+        let input: DecisionInput = nextInput()
+        var next: Decision = hooks.step(&engine, input)
+        if startup.blocks(next, input, mode: mode, node: node) || settings.isStandalone
+            || memo?.covers(ShadowMemo(assessment, engine, cluster, at: now)) == true
+        {
+            out.record(.step(next, input, .unchanged))
+            if settings.isStandalone {
+                (next.step, next.reason) = (
+                    .wait, "This server is standalone: its hardware is monitored and nothing is moved"
+                )
+                decision = next
+            }
+            return .stating
+        }
+        switch next.step {
+        case .refresh where limits.mayRead(cluster):
+            out.record(.step(next, input, .intermediate))
+            cluster.read(at: now, &out)
+            return .deciding
+        case .preview(let request) where limits.mayPreview(cluster, at: now):
+            out.record(.step(next, input, .intermediate))
+            cluster.preview(request, at: now, &out)
+            return .deciding
+        case .act(let action) where mode.allows(action) && pending == nil:
+            settle(on: next, input, carriedOut: true)
+            pending = PendingAction(action, input)
+            return .acting
+        case .act:
+            settle(on: next, input, carriedOut: false)
+            return mode == .advise ? .advising(steps: 0, hasPreviewed: false) : .recording
+        case .wait, .refresh, .preview:
+            settle(on: next, input, carriedOut: false)
+            return .stating
+        }
+    }
+
+    /// Brings up to date what a step is decided on.
+    private mutating func review() {
+        assess()
+        let (release, local, releases) = (run.release, node, cluster.statements.releases)
+        changeMode { $0.compare(release: release, of: local, with: releases) }
+        expireHold()
+        for (entry, verdict) in ledger.selfTestVerdicts(assessor, assessment) {
+            _ = judge(entry, verdict, owner: "self-test")
+        }
+        out.record(.reviewed(assessment, cluster.statements.all))
+    }
+
+    private mutating func settle(on next: Decision, _ input: DecisionInput, carriedOut: Bool) {
+        decision = next
+        isPreviewTooSlow = if case .preview = next.step { true } else { false }
+        if !next.wanted.isEvacuation { persistence.evacuationNotWanted() }
+        updateLedger(input) { $0.decided(next) }
+        out.record(.step(next, input, .settled(carriedOut: carriedOut)))
+    }
+
+    private mutating func advise(_ steps: Int, hasPreviewed: Bool, isLate: Bool) -> Evaluation.Phase {
+        let input: DecisionInput = nextInput()
+        let advice: Decision = engine.advice(input)
+        switch steps < Evaluation.adviceLimit ? advice.step : nil {
+        case .refresh:
+            cluster.read(at: now, &out)
+            return .advising(steps: steps + 1, hasPreviewed: hasPreviewed)
+        // The first preview is always made: that of the evacuation may have used up the time.
+        case .preview(let request) where !hasPreviewed || !isLate:
+            cluster.preview(request, at: now, &out)
+            return .advising(steps: steps + 1, hasPreviewed: true)
+        case .preview, nil:
+            isPreviewTooSlow = hasPreviewed
+            return hasPreviewed ? .stating : .recording
+        case .act(let action) where mode.allows(action) && pending == nil:
+            updateLedger(input) { $0.enterIfAvoided(advice) }
+            pending = PendingAction(action, input)
+            return .recording
+        case .act, .wait: return .recording
+        }
+    }
+
+    // MARK: - Actions
+
+    private mutating func advance(_ current: PendingAction) -> Bool {
+        switch current.phase {
+        case .unannounced:
+            guard channel.isFree else { return false }
+            let id: RequestID = send(statement(of: engine, current.input))
+            pending?.phase = .announcing(id)
+        case .rechecking: recheck(current)
+        case .saving:
+            guard persistence.isSettled || !current.needsSavedIntent, channel.isFree || !current.action.kind.isStatement
+            else { return false }
+            request(current)
+        case .announcing, .sent: return false
+        }
+        return true
+    }
+
+    /// Checks a change between observe and avoid after its announcement, and again after its second preview.
+    private mutating func recheck(_ current: PendingAction, failure: String? = nil) {
+        guard let value = current.nextValue else { return }
+        assess()
+        let input: DecisionInput = input(at: moment)
+        let isPreviewed: Bool = current.phase == .rechecking
+        let objection: String? =
+            failure ?? engine.objection(toAnnouncement: input, decided: current.input)
+            ?? (isPreviewed ? engine.objection(toPublishing: value, input) : nil)
+        if let objection { return refuseAction("\(value) is not published now: \(objection)") }
+        pending?.phase = isPreviewed ? .saving : .rechecking
+        if isPreviewed { save() } else { cluster.preview(.health(node: node, value: value), at: now, &out) }
+    }
+
+    private mutating func request(_ current: PendingAction) {
+        let action: Action = current.action
+        if action.movesWorkload,
+            let veto = persistence.vetoEvacuation(of: node, after: engine.state.moves, boot: run.boot)
+        {
+            return refuseAction(veto)
+        }
+        let id: RequestID
+        if action.kind.isStatement {
+            id = send(statement(of: current.applied(to: engine, as: .confirmed), current.input), for: action)
+        } else {
+            if action.countsAsMove { quiet.moveRequested(at: now) }
+            id = out.request(.perform(action, byOperator: false))
+        }
+        pending?.phase = .sent(id)
+    }
+
+    private mutating func refuseAction(_ reason: String) {
+        finishAction(ActionOutcome(status: .refused, message: reason, finishedAt: now))
+    }
+
+    private mutating func finishAction(_ outcome: ActionOutcome) {
+        guard let finished = pending else { return }
+        let action: Action = finished.action
+        pending = nil
+        engine.finished(action, outcome, finished.input)
+        updateLedger(finished.input) { $0.enter(outcome, of: action) }
+        out.record(.finished(action, outcome))
+        save()
+        // The mode changed while the announcement was in flight.
+        if case .announce = action.kind, !mode.allows(action) {
+            engine.forgetAnnouncement()
+            out.record(.checkpoint(checkpoint))
+        }
+        // A statement leaves view and previews valid, so publication follows an announcement without a read.
+        guard !action.kind.isStatement else { return }
+        cluster.invalidate(at: now, &out)
+        if action.countsAsMove { quiet.moveEnded(succeeded: outcome.succeeded, at: now) }
+        if case .fencePeer(let peer, _, _) = action.kind {
+            powerOffs.finished(peer, outcome)
+            out.add(.wakeSoon)
+        } else if !action.countsAsMove || !outcome.succeeded {
+            evaluation?.allowExtraRead()
+            cluster.read(at: now, &out)
+        }
+    }
+
+    /// The grounds of the last decision have changed: what has not been requested yet is decided again.
+    private mutating func reconsider() {
+        if let unsent = pending, !unsent.isSent {
+            pending = nil
+            out.record(.abandoned(unsent.action))
+        }
+        switch evaluation?.phase {
+        case .advising, .recording: evaluation?.phase = .deciding
+        default: break
+        }
+        save()
+        out.add(.wakeSoon)
+    }
+
+    // MARK: - Statements
+
+    private mutating func beginHeartbeat() {
+        guard heartbeat == .idle, !settings.isStandalone else { return }
+        if persistence.needsEarlierStatement {
+            cluster.markOutdated()
+            endHeartbeat()
+        } else {
+            heartbeat = .due
+        }
+    }
+
+    private mutating func sendHeartbeat() {
+        assess()
+        var input: DecisionInput = input(at: moment)
+        if isOverdue { (input.assessment.health, input.assessment.score) = (.unknown, nil) }
+        _ = send(statement(of: engine, input))
+    }
+
+    private mutating func statementEnded(_ reply: Reply, _ id: RequestID) {
+        let outcome: ActionOutcome = channel.received(reply, at: now)
+        if case .statements(let all) = reply { cluster.heard(all, at: now, &out) }
+        commands.statementEnded()
+        if heartbeat == .stating { checkClusterAfterHeartbeat() }
+        if let pending, pending.phase == .announcing(id) {
+            recheck(pending, failure: outcome.succeeded ? nil : "it could not be announced: \(outcome.message)")
+        } else if pending?.phase == .sent(id) {
+            finishAction(outcome)
+        }
+    }
+
+    private mutating func checkClusterAfterHeartbeat() {
+        var peerMoves: Bool = false
+        if assessment.health != .red, pending == nil, let move = cluster.statements.announcedMove(besides: node) {
+            peerMoves = quiet.peerAnnounced(move, at: now)
+        }
+        if !peerMoves, cluster.revisionSuffices(heartbeat: settings.heartbeatInterval, at: now), isAtRest {
+            heartbeat = .checkingRevision(out.request(.revision), since: now)
+        } else {
+            cluster.markOutdated()
+            endHeartbeat()
+        }
+    }
+
+    private mutating func endHeartbeat() {
+        heartbeat = .idle
+        out.add(.wakeSoon)
+    }
+
+    private func statement(of engine: DecisionEngine, _ input: DecisionInput) -> PeerStatement {
+        var statement: PeerStatement = engine.statement(input, mode: mode, sequence: 0)
+        statement.cannotFence = fencing.unable
+        statement.nextValue = pending?.nextValue
+        statement.release = run.release
+        return statement
+    }
+
+    /// Any statement also serves as the heartbeat that is due.
+    private mutating func send(_ statement: PeerStatement, for action: Action? = nil) -> RequestID {
+        if heartbeat == .due { heartbeat = .stating }
+        commands.statementSent()
+        return channel.send(statement, why: StatementReason.words(decision, assessment), for: action, at: now, &out)
+    }
+
+    // MARK: - Operator commands
+
+    private mutating func execute(_ request: OperatorCommand, _ id: CommandID) {
+        expireHold()
+        let previous: DecisionState.OperatorHold? = engine.state.hold
+        let answer: CommandAnswer
+        switch request {
+        case .cluster(let command): return commands.enqueue(ClusterCommandRun(id, command, at: now))
+        case .hold(let owner, let reason, let duration):
+            if let previous { return out.add(.answer(id, .alreadyHeld(previous))) }
+            let hold: DecisionState.OperatorHold = DecisionState.OperatorHold(
+                owner: owner, reason: reason, since: DecisionState.Stamp(boot: run.boot, at: now, node: node),
+                duration: duration)
+            setHold(hold)
+            answer = .holdSet(hold)
+        case .unhold:
+            setHold(nil)
+            answer = .holdLifted(previous)
+        case .clear: answer = .cleared(clear())
+        case .verdict(let entry, let verdict, let owner): answer = .judged(judge(entry, verdict, owner: owner))
+        }
+        commands.answerWhenSaved(id, answer, informsPeer: engine.state.hold != previous && cluster.isReachable)
+        reconsider()
+    }
+
+    private mutating func advanceCommand() -> Bool {
+        guard var current = command else { return false }
+        switch current.advance(&cluster, at: now, &out) {
+        case .waits: return false
+        case .continues: command = current
+        case .needsPlan:
+            assess()
+            // A step makes the engine take in the peers' statements. Its result is left to the next evaluation.
+            let input: DecisionInput = nextInput()
+            out.record(.step(engine.step(input), input, .command))
+            current.plan(engine, hooks.planInput(input), isFencing: pending != nil, &out)
+            command = current
+        case .ended(let answer):
+            out.add(.answer(current.id, answer))
+            command = nil
+        }
+        return true
+    }
+
+    private mutating func timeOut(_ id: CommandID) {
+        let reason: String = delay(at: now)
+        commands.timedOut(id, reason: reason, &out)
+        guard command?.id == id, let request = cluster.pendingID else { return }
+        out.add(.cancel(request))
+        received(.failed(RequestFailure(code: "timeout", message: reason)), to: request)
+    }
+
+    private mutating func setHold(_ hold: DecisionState.OperatorHold?) {
+        engine.setHold(hold)
+        out.record(.hold(hold))
+    }
+
+    private mutating func expireHold() {
+        guard let hold = engine.state.hold, hold.isOver(at: now, boot: run.boot) else { return }
+        setHold(nil)
+        out.record(.holdExpired(hold))
+    }
+
+    private mutating func clear() -> ClearResult {
+        let result: ClearResult = assessor.clear(at: now)
+        guard case .cleared(let lifted, _) = result else { return result }
+        let remaining: [Finding] = assessor.assess(at: now).findings
+        engine.cleared(keeping: remaining)
+        let isDangerous: Bool = remaining.contains { $0.consequence == .corruptsData && $0.confidence == .confirmed }
+        if !lifted.isEmpty, !isDangerous { ledger.cleared() }
+        out.record(.cleared(result))
+        return result
+    }
+
+    private mutating func judge(_ number: Int, _ verdict: DecisionLedger.Verdict, owner: String) -> DecisionLedger
+        .Entry?
+    {
+        let before: [String] = ledger.demoted
+        guard let entry = ledger.judge(number, verdict) else { return nil }
+        assessor.demote(ledger.belowFloor)
+        let demoted: [String] = ledger.demoted.filter { !before.contains($0) }
+        out.record(.verdict(entry, owner: owner, newlyDemoted: demoted, belowFloor: ledger.belowFloor))
+        return entry
+    }
+
+    // MARK: - Settings
+
+    private mutating func reload(_ next: AgentSettings) {
+        let previous: AgentMode = mode
+        settings = next
+        engine = DecisionEngine(configuration: next.decision, resuming: engine)
+        assessor.setOverrides(next.overrides)
+        persistence.acknowledgeLoss()
+        modes.configure(next.mode)
+        // The file is still there, perhaps with a hold in it.
+        if let damage = persistence.damage, !damage.isWrittenOver { modes.observeOnly(because: damage.reason, damage) }
+        settingsChanged(from: previous)
+    }
+
+    private mutating func changeMode(_ change: (inout ModeControl) -> Void) {
+        let previous: AgentMode = mode
+        change(&modes)
+        if mode != previous { settingsChanged(from: previous) }
+    }
+
+    private mutating func settingsChanged(from previous: AgentMode) {
+        if mode != previous {
+            // Nothing would follow it up or withdraw it, and the peer would wait for it.
+            engine.forgetAnnouncement()
+            modes.record(underWay: underWay, &out)
+        }
+        memo = nil
+        out.record(.checkpoint(checkpoint))
+        reconsider()
+    }
+
+    // MARK: - Shared steps
+
+    private mutating func assess() {
+        assessment = assessor.assess(at: now)
+        out.record(.assessed)
+    }
+
+    private mutating func nextInput() -> DecisionInput {
+        let nonce: String = run.nextNonce()
+        return input(at: moment, nonce: nonce)
+    }
+
+    private mutating func save() {
+        let state: AgentState = AgentState(
+            decision: pending?.stateToSave(engine) ?? engine.state, assessor: assessor.memory, mode: modes.recorded,
+            ledger: ledger, release: startup.provedRelease, loss: persistence.loss)
+        persistence.save(state, &out)
+    }
+
+    private mutating func updateLedger(_ input: DecisionInput, _ change: (inout LedgerUpdate) -> Void) {
+        var update: LedgerUpdate = LedgerUpdate(
+            ledger: ledger, engine: engine, assessor: assessor, input: input, lastView: cluster.lastView, mode: mode)
+        change(&update)
+        ledger = update.ledger
+    }
+}

@@ -1,0 +1,89 @@
+internal import HealthModel
+internal import HealthPolicy
+
+/// Alarms that follow from the present assessment, view and mode alone.
+struct NodeAlarms {
+    let node: String
+    let assessment: Assessment
+    let cluster: ClusterTracker
+    let modes: ModeControl
+    let isStandalone: Bool
+
+    /// Raised in every mode: where services stay on the node, and where it is empty and the pair has no spare.
+    var unhealthy: Alarm? {
+        guard let choice = LadderChoice.wanted(by: assessment), choice.rung.isEvacuation, !choice.causes.isEmpty,
+            let consequence
+        else { return nil }
+        let causes: String = choice.causes.map(\.id).joined(separator: ", ")
+        return Alarm(.nodeUnhealthy, .critical, "\(node) is sick (\(causes))\(consequence)")
+    }
+
+    /// nil while the evacuation is under way.
+    private var consequence: String? {
+        let mode: AgentMode = modes.current
+        if isStandalone { return ". This server is standalone, so nothing is moved. Run forewarn explain for advice." }
+        guard let view = cluster.view else {
+            return ", and nothing can be moved away from it while the cluster does not answer"
+        }
+        if DecisionEngine.workload(on: node, in: view).isEmpty {
+            return " and runs no service now; "
+                + (mode == .act
+                    ? "nothing is moved to it until it is repaired"
+                    : "Pacemaker may start some there all the same, because mode is \(mode)")
+        }
+        guard mode != .act else { return nil }
+        return
+            ", and its services stay on it, because mode is \(mode): move them with forewarn drain \(node), or \(wayToAct)"
+    }
+
+    var slowPreview: Alarm {
+        Alarm(
+            .previewTooSlow, .critical,
+            "\(node) is \(assessment.health.rawValue), and its next step waits: crm_simulate is too slow to say "
+                + "what would move while its answer still holds; look at the node's load, and at crm_mon")
+    }
+
+    /// An evacuation made in act mode outlives a change to shadow mode, where nothing ends it.
+    var leftoverEvacuation: Alarm? {
+        guard modes.current == .shadow, case .integer(...RungValue.evacuate)? = cluster.lastView?.local?.transientHealth
+        else { return nil }
+        return Alarm(
+            .evacuationLeftOver, .warning,
+            "\(node) stays evacuated, also when it is well, because mode is shadow: \(wayToAct), "
+                + "or, once it is well, end it with crm_attribute -N \(node) -n '#health-forewarn' -l reboot -v 0")
+    }
+
+    var fullEventLog: Alarm? {
+        let isFull: Bool = assessment.findings.contains {
+            $0.rule == "bmc.log-overflow" && $0.confidence == .confirmed && $0.severity > .advisory
+        }
+        guard isFull else { return nil }
+        return Alarm(
+            .eventLogFull, .warning,
+            "The BMC's event log (SEL) is full, so new hardware errors are not recorded; run forewarn bmc clear-sel on this "
+                + "node to archive and clear it")
+    }
+
+    func overdueDrains(wall: Double) -> [Alarm] {
+        (cluster.lastView?.nodes ?? []).compactMap { drained in
+            guard drained.standby, let mark = drained.standbyMark, mark.owner != StandbyMark.agentOwner,
+                let until = mark.until, Double(until) <= wall
+            else { return nil }
+            return Alarm(
+                .drainReminder, subject: drained.name, .warning,
+                "\(drained.name) is still drained (\(mark.displayName): \(mark.reason)) after its planned end. "
+                    + "Run forewarn undrain \(drained.name) when the work is done.")
+        }
+    }
+
+    func stalled(for duration: Duration) -> Alarm {
+        Alarm(
+            .agentStalled, .critical,
+            "The decision loop has not turned for \(duration.components.seconds) s, so this node tells its peer "
+                + "that its health is unknown; see `journalctl -u forewarnd`")
+    }
+
+    private var wayToAct: String {
+        modes.isForced ? "remove the reason for which this agent only observes" : "set policy.mode to \"act\""
+    }
+}

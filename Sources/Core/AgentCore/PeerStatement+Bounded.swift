@@ -1,0 +1,31 @@
+internal import HealthModel
+
+extension PeerStatement {
+    /// Longest reason of a power-off that is said, in characters.
+    private static let longestReason = 118
+    /// What is left for `why` beside it, in characters.
+    private static let longestWhyBesideReason = 88
+    /// Room for the names of nodes that this one cannot fence, in bytes: a node name has 255 at most.
+    private static let longestNames = 255
+
+    /// Within the 1,024 bytes of printable ASCII that the attribute holds, whatever nodes and parts are called: one byte more,
+    /// and nothing could be said at all.
+    var bounded: PeerStatement {
+        var word = self
+        if let reason = powerOff?.reason {
+            word.powerOff?.reason = StatementReason.plain(reason, limit: PeerStatement.longestReason)
+            // A node that asks for its power-off is no target anyway.
+            (word.critical, word.unaffected) = (nil, nil)
+            // There is room for two of the three.
+            word.why = nextValue == nil ? why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) } : nil
+        }
+        var room = PeerStatement.longestNames
+        let names = (cannotFence ?? []).filter { name in
+            guard name == StatementReason.plain(name, limit: max(0, room)) else { return false }
+            room -= name.utf8.count + 3
+            return true
+        }
+        word.cannotFence = names.isEmpty ? nil : names
+        return word
+    }
+}

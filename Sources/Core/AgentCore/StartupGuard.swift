@@ -1,0 +1,41 @@
+internal import HealthModel
+internal import HealthPolicy
+
+/// A latched finding makes the node red before any probe has reported. This delays a move until the first complete
+/// assessment. After an upgrade there is no timeout, because the upgrade may be why a probe is silent.
+package struct StartupGuard: Sendable {
+    package static let timeout: Duration = .seconds(120)
+
+    /// `AgentState.release`.
+    private(set) var provedRelease: String?
+    private(set) var alarm: Alarm?
+    private let release: String
+    /// nil after the first complete assessment.
+    private var deadline: MonotonicInstant?
+
+    init(_ state: AgentState, release: String, at now: MonotonicInstant) {
+        self.release = release
+        provedRelease = state == AgentState() ? release : state.release
+        deadline = now.advanced(by: Self.timeout)
+    }
+
+    mutating func blocks(_ decision: Decision, _ input: DecisionInput, mode: AgentMode, node: String) -> Bool {
+        if input.assessment.complete { (deadline, provedRelease) = (nil, release) }
+        let isUpgraded: Bool = provedRelease != release
+        alarm = nil
+        guard let deadline, isUpgraded || input.now < deadline, case .act(let action) = decision.step,
+            mode.allows(action)
+        else { return false }
+        switch action.kind {
+        case .standby, .requestPowerOff: break
+        default: guard action.movesWorkload else { return false }
+        }
+        alarm = Alarm(
+            .awaitingProbes, .critical,
+            "\(node) is sick, and nothing is begun before every sense has reported to this agent, which "
+                + (isUpgraded
+                    ? "was upgraded; forewarn status names the silent one, and forewarn drain \(node) does not wait"
+                    : "has just started; that takes \(Self.timeout.components.seconds) s at most"))
+        return true
+    }
+}

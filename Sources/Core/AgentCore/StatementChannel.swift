@@ -1,0 +1,42 @@
+internal import HealthModel
+internal import HealthPolicy
+
+/// Writes our statement, one at a time. There is no queue: each is composed when the channel is free, so an older
+/// statement can never overwrite an announcement.
+struct StatementChannel: Sendable {
+    /// What was last read back, without sequence number and reason; nil after a failure.
+    private(set) var confirmed: PeerStatement?
+    private(set) var alarm: Alarm?
+    private var pending: (id: RequestID, statement: PeerStatement, since: MonotonicInstant)?
+    private var sequence: UInt64 = 0
+
+    var pendingID: RequestID? { pending?.id }
+    var isFree: Bool { pending == nil }
+    var wait: ActuatorWait? { pending.map { ActuatorWait(task: "to tell the peer", since: $0.since) } }
+
+    mutating func send(
+        _ statement: PeerStatement, why: String?, for action: Action?, at now: MonotonicInstant, _ out: inout Outbox
+    ) -> RequestID {
+        // Based on the clock, so that it grows across restarts within a boot.
+        sequence = max(sequence + 1, UInt64(max(0, now.nanoseconds / 1_000_000)))
+        var numbered: PeerStatement = statement
+        (numbered.seq, numbered.why) = (sequence, why)
+        let id: RequestID = out.request(.state(numbered.bounded, action))
+        pending = (id, statement, now)
+        return id
+    }
+
+    /// The reply to `pendingID`.
+    mutating func received(_ reply: Reply, at now: MonotonicInstant) -> ActionOutcome {
+        defer { pending = nil }
+        guard case .statements(let all) = reply else {
+            let message: String = reply.failure.message
+            confirmed = nil
+            alarm = Alarm(.heartbeatFailed, .critical, "This node cannot tell its peer how it is: \(message)")
+            return ActionOutcome(status: .unconfirmed, message: message, finishedAt: now)
+        }
+        (confirmed, alarm) = (pending?.statement, nil)
+        return ActionOutcome(
+            status: .confirmed, message: "said and read back with those of \(all.count) node(s)", finishedAt: now)
+    }
+}
