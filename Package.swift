@@ -51,6 +51,7 @@ let package = Package(
         // Pure: the standard library only.
         .target(name: "HealthModel", swiftSettings: strict),
         .target(name: "HealthPolicy", dependencies: ["HealthModel"], swiftSettings: strict),
+        .target(name: "AgentCore", dependencies: ["HealthModel", "HealthPolicy"], swiftSettings: strict),
 
         // What entered a decision, kept to be run through the policy again.
         .target(name: "History", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
@@ -85,7 +86,7 @@ let package = Package(
         .target(
             name: "Operations",
             dependencies: [
-                "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "LinuxAccess",
+                "AgentAPI", "AgentConfiguration", "AgentCore", "Cluster", "HealthModel", "HealthPolicy", "LinuxAccess",
                 "PowerControl", "TerminalText",
             ],
             swiftSettings: strict),
@@ -146,7 +147,8 @@ let package = Package(
         .target(
             name: "HealthAgent",
             dependencies: [
-                "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "HealthStore", "History",
+                "AgentAPI", "AgentConfiguration", "AgentCore", "Cluster", "HealthModel", "HealthPolicy", "HealthStore",
+                "History",
                 "LinuxAccess", "PolicyConfiguration",
                 .product(name: "Hummingbird", package: "hummingbird"),
                 .product(name: "HummingbirdCore", package: "hummingbird"),
@@ -258,7 +260,8 @@ let package = Package(
         .testTarget(
             name: "HealthAgentTests",
             dependencies: [
-                "AgentAPI", "AgentConfiguration", "HealthAgent", "HealthModel", "HealthPolicy", "HealthStore",
+                "AgentAPI", "AgentConfiguration", "AgentCore", "HealthAgent", "HealthModel", "HealthPolicy",
+                "HealthStore",
                 "HealthTestKit", "History", "PolicyConfiguration", "Replay", "LinuxAccess",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "Logging", package: "swift-log"),
@@ -268,7 +271,8 @@ let package = Package(
         .testTarget(
             name: "ScenarioTests",
             dependencies: [
-                "AgentAPI", "AgentConfiguration", "HealthAgent", "HealthModel", "HealthPolicy", "HealthTestKit",
+                "AgentAPI", "AgentConfiguration", "AgentCore", "HealthAgent", "HealthModel", "HealthPolicy",
+                "HealthTestKit",
                 "History", "PolicyConfiguration", .product(name: "Logging", package: "swift-log"),
             ],
             exclude: ["Cases"], swiftSettings: strict),
