@@ -1,5 +1,5 @@
 /// Corosync's own times, as its configuration has them.
-package struct TotemTimes {
+package struct TotemTimes: Sendable {
     private var token = Duration.seconds(3)
     private var consensus: Duration?
     /// There is a configuration, and it is closed to this user.
@@ -10,24 +10,19 @@ package struct TotemTimes {
 
     /// - Parameter text: of corosync.conf(5). Of a pair the token's coefficient adds nothing.
     package init(_ text: String) {
-        var section: [String] = []
-        for line in text.split(separator: "\n").map({ $0.filter { !$0.isWhitespace } }) where !line.hasPrefix("#") {
-            if line.hasSuffix("{") { section.append(String(line.dropLast())) }
-            if line == "}" { _ = section.popLast() }
-            if section == ["quorum", "device"] { hasQuorumDevice = true }
-            let parts = line.split(separator: ":", maxSplits: 1)
-            guard parts.count == 2, let milliseconds = Int(parts[1]) else { continue }
-            if section == ["quorum", "device"], parts[0] == "sync_timeout" {
-                quorumDeviceSync = .milliseconds(milliseconds)
-            }
-            guard section == ["totem"] else { continue }
-            if parts[0] == "token" { token = .milliseconds(milliseconds) }
-            if parts[0] == "consensus" { consensus = .milliseconds(milliseconds) }
+        let file = CorosyncSection(text)
+        func time(_ key: String, in sections: [CorosyncSection]) -> Duration? {
+            sections.compactMap { $0[key].flatMap { Int($0) } }.last.map { .milliseconds($0) }
         }
+        let devices = file.sections("quorum", "device")
+        hasQuorumDevice = !devices.isEmpty
+        quorumDeviceSync = time("sync_timeout", in: devices) ?? quorumDeviceSync
+        token = time("token", in: file.sections("totem")) ?? token
+        consensus = time("consensus", in: file.sections("totem"))
     }
 
     /// Of this node; Corosync's defaults where its file cannot be read.
-    package static func read(_ path: String = "/etc/corosync/corosync.conf") -> TotemTimes {
+    package static func read(_ path: String = CorosyncSection.standardPath) -> TotemTimes {
         do {
             return TotemTimes(String(decoding: try TextFile.read(path), as: UTF8.self))
         } catch {
