@@ -2,18 +2,18 @@ internal import HealthModel
 
 /// The facts in the CIB that crm_mon hides or does not know: attributes whose name begins with '#', marks, fence
 /// device configuration and operation history.
-struct CIBReading {
+package struct CIBReading: Sendable {
     static let command = PacemakerCommand(.cibadmin, ["--query"])
     /// The outermost element alone.
     static let headCommand = PacemakerCommand(.cibadmin, ["--query", "--no-children", "--xpath", "/cib"])
 
     /// With templates and `id-ref` resolved.
-    let tree: XMLTree
+    package let tree: XMLTree
     /// As Pacemaker stores it, for edits.
-    let stored: XMLTree
-    let options: [String: String]
+    package let stored: XMLTree
+    package let options: [String: String]
 
-    init(_ tree: XMLTree) throws(ClusterError) {
+    package init(_ tree: XMLTree) throws(ClusterError) {
         guard tree.name == "cib", tree.child("configuration") != nil else {
             throw ClusterError(.unreadableAnswer, "cibadmin printed something that is not a CIB.")
         }
@@ -28,6 +28,19 @@ struct CIBReading {
     }
 
     var health: HealthOptions { HealthOptions(options: options) }
+
+    /// The elements of a section of the configuration.
+    package func section(_ name: String) -> [XMLTree] { tree.element(at: ["configuration", name])?.children ?? [] }
+
+    /// The value in `rsc_defaults` that applies to every resource.
+    package func resourceDefault(_ name: String) -> String? {
+        RuleContext().value(of: name, in: section("rsc_defaults"))
+    }
+
+    /// A resource's own meta attribute.
+    package static func meta(_ name: String, of resource: XMLTree) -> String? {
+        RuleContext(resource: resource).value(of: name, in: resource.children("meta_attributes"))
+    }
 
     /// Which state of the CIB this is: equal texts mean equal content. The three counters grow with every change of
     /// configuration and status (Pacemaker Explained, "CIB properties"); quorum and DC stand beside them. nil if a
@@ -52,7 +65,7 @@ struct CIBReading {
     }
 
     /// Every node that the configuration knows.
-    var nodeNames: [String] {
+    package var nodeNames: [String] {
         (tree.element(at: ["configuration", "nodes"])?.children("node") ?? []).compactMap { $0["uname"] }
     }
 
@@ -68,7 +81,7 @@ struct CIBReading {
     }
 
     /// All primitives, templates aside, wherever they stand.
-    var primitives: [XMLTree] {
+    package var primitives: [XMLTree] {
         tree.element(at: ["configuration", "resources"])?.descendants("primitive") ?? []
     }
 
@@ -90,8 +103,8 @@ struct CIBReading {
 }
 
 /// Pacemaker's words for true in node attributes and options (crm_is_true).
-enum PacemakerBoolean {
-    static func holds(_ text: String?) -> Bool {
+package enum PacemakerBoolean {
+    package static func holds(_ text: String?) -> Bool {
         guard let text else { return false }
         return ["true", "on", "yes", "y", "1"].contains(text.lowercased())
     }

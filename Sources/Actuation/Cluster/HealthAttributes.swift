@@ -22,7 +22,7 @@ extension AttributeReading {
 /// How this cluster counts health attributes: the `node-health-*` options.
 package struct HealthOptions: Equatable, Sendable {
     /// Pacemaker's INFINITY as a number.
-    static let infinity = 1_000_000
+    package static let infinity = 1_000_000
 
     package var strategy: String?
     package var base: Int?
@@ -50,7 +50,7 @@ package struct HealthOptions: Equatable, Sendable {
     }
 
     /// Pacemaker's own reading of a score (char2score): INFINITY words, else the leading integer, else 0; clamped.
-    static func score(_ text: String) -> Int {
+    package static func score(_ text: String) -> Int {
         switch text.lowercased() {
         case "infinity", "+infinity": return infinity
         case "-infinity": return -infinity

@@ -59,10 +59,10 @@ package struct PlacementSimulator: Sendable {
 
     /// More than half of crm_simulate's time goes into holding the CIB against its schema, which the cluster has done at every
     /// change. That is left out where it was tried and no upgrade of the schema hangs on it: Pacemaker 2.1.5, schema 3.
-    private func simulate(_ cib: XMLTree) async throws(ClusterError) -> XMLTree {
+    func simulate(_ cib: XMLTree, options: [String] = []) async throws(ClusterError) -> XMLTree {
         func command(_ cib: XMLTree) -> PacemakerCommand {
             PacemakerCommand(
-                .crmSimulate, ["--xml-pipe", "--simulate", "--output-as=xml"], input: Array(cib.serialised.utf8))
+                .crmSimulate, ["--xml-pipe", "--simulate", "--output-as=xml"] + options, input: cib.document)
         }
         if cib["crm_feature_set"]?.hasPrefix("3.16.") == true, cib["validate-with"]?.hasPrefix("pacemaker-3.") == true {
             var unchecked = cib
@@ -78,7 +78,7 @@ package struct PlacementSimulator: Sendable {
     }
 
     /// Every primitive instance with its role and node, in a stable order.
-    private static func placements(in status: XMLTree, of live: CIBReading) throws(ClusterError) -> [Placement] {
+    static func placements(in status: XMLTree, of live: CIBReading) throws(ClusterError) -> [Placement] {
         guard let resources = status.child("resources") else {
             // The section is left out where there is no resource at all.
             if live.primitives.isEmpty { return [] }

@@ -11,12 +11,26 @@ package struct XMLTree: CIBElement, Hashable, Sendable {
 
     package struct Attribute: Hashable, Sendable {
         package var name: String
-        package var value: String
+        /// UTF-8. Some values are passwords, so a value becomes a string only when it is asked for.
+        package var bytes: [UInt8]
+
+        package var value: String {
+            get { String(decoding: bytes, as: UTF8.self) }
+            set { bytes = Array(newValue.utf8) }
+        }
 
         package init(name: String, value: String) {
-            self.name = name
-            self.value = value
+            self.init(name: name, bytes: Array(value.utf8))
         }
+
+        init(name: String, bytes: [UInt8]) {
+            self.name = name
+            self.bytes = bytes
+        }
+    }
+
+    package init(_ name: String, _ attributes: KeyValuePairs<String, String>, _ children: [XMLTree] = []) {
+        self.init(name: name, attributes: attributes.map { Attribute(name: $0, value: $1) }, children: children)
     }
 
     package init(name: String, attributes: [Attribute] = [], children: [XMLTree] = [], text: String = "") {
@@ -41,6 +55,8 @@ package struct XMLTree: CIBElement, Hashable, Sendable {
             }
         }
     }
+
+    package func bytes(_ name: String) -> [UInt8]? { attributes.first { $0.name == name }?.bytes }
 
     package func child(_ name: String) -> XMLTree? { children.first { $0.name == name } }
     package func children(_ name: String) -> [XMLTree] { children.filter { $0.name == name } }
@@ -104,8 +120,8 @@ extension XMLTree {
         while let current = attribute {
             let value = xmlNodeListGetString(node.pointee.doc, current.pointee.children, 1)
             defer { cxml_free(value) }
-            attributes.append(
-                Attribute(name: XMLTree.string(current.pointee.name), value: XMLTree.string(value)))
+            let bytes = Array(UnsafeBufferPointer(start: value, count: Int(xmlStrlen(value))))
+            attributes.append(Attribute(name: XMLTree.string(current.pointee.name), bytes: bytes))
             attribute = current.pointee.next
         }
         var child = node.pointee.children
@@ -129,41 +145,40 @@ extension XMLTree {
 
 extension XMLTree {
     /// The document as text, UTF-8, with every character that XML would change or end a value with escaped.
-    package var serialised: String {
-        var result = ""
+    package var serialised: String { String(decoding: document, as: UTF8.self) }
+
+    /// The same as bytes, for a tree that may hold passwords.
+    package var document: [UInt8] {
+        var result: [UInt8] = []
         write(to: &result)
         return result
     }
 
-    private func write(to result: inout String) {
-        result += "<" + name
+    private func write(to result: inout [UInt8]) {
+        result += "<\(name)".utf8
         for attribute in attributes {
-            result += " " + attribute.name + "=\"" + XMLTree.escaped(attribute.value) + "\""
+            result += " \(attribute.name)=\"".utf8
+            XMLTree.escape(attribute.bytes, into: &result)
+            result.append(UInt8(ascii: "\""))
         }
-        if children.isEmpty && text.allSatisfy(\.isWhitespace) {
-            result += "/>"
-            return
-        }
-        result += ">"
-        if !text.allSatisfy(\.isWhitespace) { result += XMLTree.escaped(text) }
+        let hasText = !text.allSatisfy(\.isWhitespace)
+        guard hasText || !children.isEmpty else { return result += "/>".utf8 }
+        result += ">".utf8
+        if hasText { XMLTree.escape(Array(text.utf8), into: &result) }
         for child in children { child.write(to: &result) }
-        result += "</" + name + ">"
+        result += "</\(name)>".utf8
     }
 
-    private static func escaped(_ text: String) -> String {
-        guard text.utf8.contains(where: { $0 < 0x20 || $0 == 0x22 || $0 == 0x26 || $0 == 0x3C || $0 == 0x3E })
-        else { return text }
-        var result = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "&": result += "&amp;"
-            case "<": result += "&lt;"
-            case ">": result += "&gt;"
-            case "\"": result += "&quot;"
-            case "\n", "\r", "\t": result += "&#\(scalar.value);"
-            default: result.unicodeScalars.append(scalar)
+    private static func escape(_ bytes: [UInt8], into result: inout [UInt8]) {
+        for byte in bytes {
+            switch Unicode.Scalar(byte) {
+            case "&": result += "&amp;".utf8
+            case "<": result += "&lt;".utf8
+            case ">": result += "&gt;".utf8
+            case "\"": result += "&quot;".utf8
+            case "\n", "\r", "\t": result += "&#\(byte);".utf8
+            default: result.append(byte)
             }
         }
-        return result
     }
 }

@@ -1,3 +1,5 @@
+internal import Cluster
+internal import HealthModel
 internal import LinuxAccess
 internal import PowerControl
 
@@ -31,7 +33,7 @@ struct ConfiguredDevice {
     static func read(_ path: String) throws(OperationsError) -> [ConfiguredDevice] {
         let document: [UInt8]
         do {
-            document = try TextFile.read(path, limit: 64 << 20)
+            document = try TextFile.read(path, limit: XMLTree.sizeLimit)
         } catch {
             throw OperationsError("The cluster's configuration cannot be read: \(error) Run this as root on a node.")
         }
@@ -64,40 +66,24 @@ struct ConfiguredDevice {
         return device
     }
 
-    static func devices(in document: [UInt8]) throws(XMLTags.Malformed) -> [ConfiguredDevice] {
-        var path: [String] = []
-        var devices: [ConfiguredDevice] = []
-        var current: ConfiguredDevice?
-        var set: [String: [UInt8]] = [:]
-        var isConditional = false
-        for tag in try ResolvedCIB.tags(of: document) {
-            if tag.opens {
-                path.append(tag.name)
-                if tag.name == "primitive", tag.text("class") == "stonith", let type = tag.text("type") {
-                    current = tag.text("id").map { ConfiguredDevice(id: $0, type: type) }
-                }
-                switch path.suffix(3) {
-                case ["primitive", "instance_attributes", "nvpair"]:
-                    if let name = tag.text("name"), let value = tag.attributes["value"] { set[name] = value }
-                // Whether the set holds is not ours to say.
-                case ["primitive", "instance_attributes", "rule"]: isConditional = true
-                case ["primitive", "meta_attributes", "nvpair"] where tag.text("name") == "target-role":
-                    if current?.targetRole == nil { current?.targetRole = tag.text("value")?.lowercased() }
-                default: break
-                }
+    static func devices(in document: [UInt8]) throws -> [ConfiguredDevice] {
+        devices(in: XMLTree(name: "", children: [try XMLTree(parsing: document).resolvingReferences()]))
+    }
+
+    /// - Parameter tree: with templates and `id-ref` resolved.
+    static func devices(in tree: XMLTree) -> [ConfiguredDevice] {
+        tree.descendants("primitive").compactMap { primitive in
+            guard primitive["class"] == "stonith", let id = primitive["id"], let type = primitive["type"] else {
+                return nil
             }
-            guard tag.closes else { continue }
-            path.removeLast()
-            if tag.name == "instance_attributes", path.last == "primitive" {
-                if !isConditional { current?.add(set) }
-                set = [:]
-                isConditional = false
-            } else if tag.name == "primitive" {
-                if let current { devices.append(current) }
-                current = nil
+            var device = ConfiguredDevice(id: id, type: type)
+            device.targetRole = CIBReading.meta("target-role", of: primitive)?.lowercased()
+            // Only the scheduler knows whether a set with a rule applies.
+            for set in primitive.children("instance_attributes") where set.child("rule") == nil {
+                device.add(set.children("nvpair").reduce(into: [:]) { $0[$1["name"] ?? ""] = $1.bytes("value") })
             }
+            return device
         }
-        return devices
     }
 
     /// An option that has its older and its present name in one set has the value of the present one.
@@ -112,7 +98,7 @@ struct ConfiguredDevice {
 
     // MARK: - Nodes
 
-    private func text(_ name: String) -> String? {
+    func text(_ name: String) -> String? {
         options[name].map { String(decoding: $0, as: UTF8.self) }
     }
 
@@ -151,13 +137,19 @@ struct ConfiguredDevice {
     }
 
     /// From the order to fence a node until the device begins: Pacemaker's wait, and then the agent's own.
-    func delay(for node: String) -> Duration {
-        let own = text("delay").flatMap { Double($0) }.flatMap { (0...3600).contains($0) ? Duration.seconds($0) : nil }
-        return baseDelay(for: node) + (own ?? .zero)
+    func delay(for node: String) -> Duration { baseDelay(for: node) + agentDelay }
+
+    var agentDelay: Duration { seconds("delay") ?? .zero }
+
+    /// From login to a confirmed "off", as `forewarn test-fence --power-off` measured it.
+    var powerOffTime: Duration? { seconds("power_off_time") }
+
+    private func seconds(_ name: String) -> Duration? {
+        text(name).flatMap { Double($0) }.flatMap { (0...3600).contains($0) ? Duration.seconds($0) : nil }
     }
 
     /// How long Pacemaker waits before it uses the device for a node: `pcmk_delay_base` is "3s", or "node-a:3s;node-b:0".
-    private func baseDelay(for node: String) -> Duration {
+    func baseDelay(for node: String) -> Duration {
         for word in words("pcmk_delay_base", "; \t") {
             let parts = word.split(separator: ":", maxSplits: 1)
             if parts.count == 1 || parts[0] == node {

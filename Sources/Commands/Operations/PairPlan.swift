@@ -1,22 +1,20 @@
+internal import Cluster
 internal import HealthModel
 
 /// What the cluster's configuration says about who survives a split, and about ways to fence beside a BMC.
 struct PairPlan {
-    private(set) var nodes: [String] = []
-    /// `crm_config`, by name; the first set that has a name counts.
-    private(set) var options: [String: String] = [:]
+    /// Cluster members, without remote nodes.
+    let nodes: [String]
+    let options: [String: String]
     /// What runs on one node at a time and is no fence device.
-    var services: [Service] { top.filter(\.isOnOneNode) }
-    private(set) var levels: [Level] = []
-    private var top: [Service] = []
-    private var defaultPriority = 0
+    let services: [Service]
+    let levels: [Level]
+    let defaultPriority: Int
 
     struct Service {
         let id: String
-        /// nil: `rsc_defaults` say it.
-        var priority: Int?
-        /// False for a clone of which every instance does the same.
-        var isOnOneNode: Bool
+        /// The highest of the resource and its members; nil if `rsc_defaults` decide.
+        let priority: Int?
     }
 
     /// Of the fencing topology.
@@ -38,45 +36,26 @@ struct PairPlan {
 
     private static let kinds: Set<String> = ["primitive", "group", "clone", "master", "bundle"]
 
-    init(_ document: [UInt8]) throws(XMLTags.Malformed) {
-        var path: [String] = []
-        for tag in try ResolvedCIB.tags(of: document) {
-            if tag.opens {
-                path.append(tag.name)
-                take(tag, at: path)
-            }
-            if tag.closes { path.removeLast() }
-        }
+    init(_ document: [UInt8]) throws {
+        self.init(try CIBReading(XMLTree(parsing: document)))
     }
 
-    private mutating func take(_ tag: XMLTags.Tag, at path: [String]) {
-        if path.suffix(2).first == "resources", Self.kinds.contains(tag.name) {
-            let isService = tag.text("class") != "stonith"
-            top.append(Service(id: tag.text("id") ?? "?", isOnOneNode: isService && tag.name != "clone"))
-            return
+    init(_ cib: CIBReading) {
+        nodes = cib.section("nodes").filter { $0["type"] != "remote" }.compactMap { $0["uname"] ?? $0["id"] }
+        options = cib.options
+        defaultPriority = HealthOptions.score(cib.resourceDefault("priority") ?? "0")
+        services = cib.section("resources").compactMap { resource in
+            guard Self.kinds.contains(resource.name), resource["class"] != "stonith", let id = resource["id"],
+                resource.name != "clone" || PacemakerBoolean.holds(CIBReading.meta("promotable", of: resource))
+            else { return nil }
+            let members = [resource] + Self.kinds.flatMap(resource.descendants)
+            let priorities = members.compactMap { CIBReading.meta("priority", of: $0) }
+            return Service(id: id, priority: priorities.map(HealthOptions.score).max())
         }
-        switch path.suffix(2) {
-        case ["nodes", "node"]: nodes.append(tag.text("uname") ?? tag.text("id") ?? "?")
-        case ["cluster_property_set", "nvpair"]:
-            if let name = tag.text("name"), options[name] == nil { options[name] = tag.text("value") }
-        case ["fencing-topology", "fencing-level"]:
-            let devices = (tag.text("devices") ?? "").split { $0 == "," || $0 == " " }.map(String.init)
-            levels.append(
-                Level(
-                    target: tag.text("target"), pattern: tag.text("target-pattern"),
-                    index: tag.text("index").flatMap { Int($0) } ?? 1, devices: devices))
-        case ["meta_attributes", "nvpair"]:
-            // Of a group the priority of the group or of any member: a node's is the sum of all that run on it.
-            let name = tag.text("name")
-            if path.contains("rsc_defaults") {
-                if name == "priority" { defaultPriority = tag.text("value").flatMap { Int($0) } ?? 0 }
-                return
-            }
-            guard path.contains("resources"), let last = top.indices.last else { return }
-            if name == "promotable", tag.text("value")?.lowercased() == "true" { top[last].isOnOneNode = true }
-            guard name == "priority", let priority = tag.text("value").flatMap({ Int($0) }) else { return }
-            top[last].priority = max(top[last].priority ?? priority, priority)
-        default: break
+        levels = cib.section("fencing-topology").map { level in
+            Level(
+                target: level["target"], pattern: level["target-pattern"], index: Int(level["index"] ?? "") ?? 1,
+                devices: (level["devices"] ?? "").split { $0 == "," || $0 == " " }.map(String.init))
         }
     }
 
@@ -98,6 +77,9 @@ enum ClusterTime {
         "us": .microseconds(1), "usec": .microseconds(1), "m": .seconds(60), "min": .seconds(60), "h": .seconds(3600),
         "hr": .seconds(3600),
     ]
+
+    /// Rounded up to whole seconds.
+    static func text(_ duration: Duration) -> String { "\((duration.wholeMilliseconds + 999) / 1000)s" }
 
     /// nil for what is no time, or below zero.
     static func duration(_ text: String) -> Duration? {

@@ -2,8 +2,10 @@ internal import LinuxAccess
 
 /// How sbd is set up on this machine. Self-fencing is sbd's alone; here it is only looked at.
 struct SBDSettings {
-    static let standardPath = "/etc/default/sbd"
+    /// Debian's, then that of Red Hat and SUSE.
+    static let standardPaths: [String] = ["/etc/default/sbd", "/etc/sysconfig/sbd"]
 
+    let path: String
     /// Shared disks; none means that only the watchdog ends a node.
     var devices: [String]
     var watchdogTimeout: Duration
@@ -11,7 +13,8 @@ struct SBDSettings {
     var watchdogName: String
 
     /// - Parameter text: of a file of shell assignments (sbd(8), "Configuration via environment").
-    init(_ text: String) {
+    init(_ text: String, path: String = standardPaths[0]) {
+        self.path = path
         var values: [String: String] = [:]
         for line in text.split(separator: "\n") where !line.hasPrefix("#") {
             let parts = line.split(separator: "=", maxSplits: 1)
@@ -27,8 +30,10 @@ struct SBDSettings {
     }
 
     /// nil where sbd is not installed.
-    static func read(_ path: String = standardPath) -> SBDSettings? {
-        (try? TextFile.read(path)).map { SBDSettings(String(decoding: $0, as: UTF8.self)) }
+    static func read(_ paths: [String] = standardPaths) -> SBDSettings? {
+        paths.compactMap { path in
+            (try? TextFile.read(path)).map { SBDSettings(String(decoding: $0, as: UTF8.self), path: path) }
+        }.first
     }
 
     /// Asked of sysfs: whoever opens a watchdog's device starts it, and the machine ends when nobody feeds it.

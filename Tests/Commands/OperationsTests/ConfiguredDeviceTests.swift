@@ -1,3 +1,4 @@
+import Cluster
 import Testing
 
 @testable import Operations
@@ -72,7 +73,7 @@ import Testing
     /// Half a configuration could lack the identity that was enrolled.
     @Test func aCutDocumentIsNone() {
         for length in stride(from: 30, to: document.utf8.count - 1, by: 7) {
-            #expect(throws: XMLTags.Malformed.self) {
+            #expect(throws: XMLTreeError.self) {
                 try ConfiguredDevice.devices(in: Array(document.utf8.prefix(length)))
             }
         }
@@ -80,6 +81,6 @@ import Testing
 
     @Test(arguments: ["<a b=c/>", "<a b=\"&no;\"/>", "<a b=\"1\" b=\"2\"/>", "<a></b>", "<>", "</a>", "<a b=\"&lt\"/>"])
     func whatIsNoXMLIsRefused(text: String) {
-        #expect(throws: XMLTags.Malformed.self) { try ConfiguredDevice.devices(in: Array(text.utf8)) }
+        #expect(throws: XMLTreeError.self) { try ConfiguredDevice.devices(in: Array(text.utf8)) }
     }
 }

@@ -18,7 +18,7 @@ import Testing
             let nodes = shared ? "node-a node-b" : node
             let values = [
                 "pcmk_host_list": nodes, "pcmk_delay_base": delay, "ip": address, "pcmk_list_action": "monitor",
-                "bmc_identity": "none/4753/3842/35",
+                "bmc_identity": "none/4753/3842/35", "power_off_time": "0.124",
             ].compactMapValues { $0 }
             return """
                 <primitive id="fence-\(node)" class="stonith" type="fence_forewarn">
@@ -43,7 +43,9 @@ import Testing
         SurvivalCheck(plan: try PairPlan(document), devices: try ConfiguredDevice.devices(in: document))
     }
 
-    private func commands(_ rows: [SurvivalCheck.Row]) -> [String] { rows.flatMap(\.commands) }
+    private func commands(_ rows: [Diagnosis]) -> [String] {
+        rows.filter { $0.check != "second-level" }.flatMap(\.commands)
+    }
 
     @Test func theAdviceUsesTheOptionNameInEffect() throws {
         let renamed = try check(configuration(options: ["stonith-enabled": "true", "fencing-enabled": "false"]))
@@ -62,50 +64,64 @@ import Testing
         #expect(try PairPlan(document).services.map(\.id) == ["db", "svc"])
     }
 
-    /// What it recommends is what it then finds to be good.
-    @Test func aPairWithoutDelaysIsToldWhatToRun() throws {
-        let bare = try check(configuration())
-        #expect(
-            commands(bare.rows(for: "node-a")) == [
-                "crm_resource --resource fence-node-a --set-parameter pcmk_delay_base --parameter-value 3s",
-                "crm_attribute --name priority-fencing-delay --update 6s",
-                "crm_resource --resource svc --meta --set-parameter priority --parameter-value 10",
-            ])
-        let done = try check(configuration(options: ["priority-fencing-delay": "6s"], delay: "3s", priority: 10))
-        let rows = done.rows(for: "node-a")
-        #expect(rows.first?.isGood == true && commands(rows).isEmpty)
-        // The delay that counts by what runs where has to outdo the fixed one.
-        let long = try check(configuration(options: ["priority-fencing-delay": "6s"], delay: "node-a:5s", priority: 10))
-        #expect(commands(long.rows(for: "node-a")) == ["crm_attribute --name priority-fencing-delay --update 10s"])
+    private func advice(_ document: [UInt8], busiest: String? = nil, qdevice: Bool? = nil) throws -> [String] {
+        var check = try check(document)
+        check.busiest = busiest
+        check.usesQuorumDevice = qdevice
+        return check.rows(for: "node-a").filter { $0.check == "fencing-delays" }
+            .flatMap { [$0.status.rawValue] + $0.settings.map { "\($0.name)=\($0.value)" } }
+    }
+
+    @Test func theFixedDelayGoesToTheNodeThatRunsLess() throws {
+        for (busiest, idle) in [("node-a", "node-b"), ("node-b", "node-a")] {
+            var bare = try check(configuration(priority: 10))
+            bare.busiest = busiest
+            #expect(
+                commands(bare.rows(for: "node-a")) == [
+                    "crm_resource --resource fence-\(idle) --set-parameter pcmk_delay_base --parameter-value 3s",
+                    "crm_attribute --name priority-fencing-delay --update 6s",
+                ])
+            let done = configuration(options: ["priority-fencing-delay": "6s"], delay: "3s")
+            #expect(try advice(done, busiest: busiest) == ["ok"])
+        }
     }
 
     @Test func equalDelaysDecideNothing() throws {
-        let options = ["priority-fencing-delay": "12s"]
-        let equal = try check(configuration(options: options, delay: "3s", otherDelay: "3s", priority: 10))
-        let base = "--set-parameter pcmk_delay_base --parameter-value"
-        #expect(commands(equal.rows(for: "node-a")) == ["crm_resource --resource fence-node-a \(base) 6s"])
-        // One value of a device that is for both is the same for both.
-        let shared = try check(configuration(options: options, delay: "3s", priority: 10, shared: true))
+        let options = ["priority-fencing-delay": "6s"]
         #expect(
-            commands(shared.rows(for: "node-a")) == [
-                "crm_resource --resource fence-node-a \(base) 'node-a:3s;node-b:0s'"
+            try advice(configuration(options: options, delay: "3s", otherDelay: "3s")) == [
+                "fail", "pcmk_delay_base=0s",
             ])
-        let split = try check(configuration(options: options, delay: "node-a:3s;node-b:0s", priority: 10, shared: true))
-        #expect(commands(split.rows(for: "node-a")) == [])
+        let map = "node-a:0s;node-b:3s"
+        #expect(
+            try advice(configuration(options: options, delay: "3s", shared: true)) == [
+                "fail", "pcmk_delay_base=\(map)",
+            ])
+        #expect(try advice(configuration(options: options, delay: map, shared: true)) == ["ok"])
     }
 
-    /// Everything at once: the new delay counts in what is wanted of the other.
-    @Test func theAdviceForEqualDelaysNeedsNoSecondRound() throws {
-        let options = ["priority-fencing-delay": "6s"]
-        let equal = try check(configuration(options: options, delay: "3s", otherDelay: "3s", priority: 10))
-        #expect(
-            commands(equal.rows(for: "node-a")) == [
-                "crm_resource --resource fence-node-a --set-parameter pcmk_delay_base --parameter-value 6s",
-                "crm_attribute --name priority-fencing-delay --update 12s",
-            ])
-        let followed = ["priority-fencing-delay": "12s"]
-        let done = try check(configuration(options: followed, delay: "6s", otherDelay: "3s", priority: 10))
-        #expect(commands(done.rows(for: "node-a")) == [])
+    @Test func theDelaysFollowTheMeasuredPowerOffTime() throws {
+        let short = configuration(options: ["priority-fencing-delay": "6s"], otherDelay: "3s")
+        let longer = ["pcmk_delay_base=8s", "priority-fencing-delay=16s"]
+        #expect(try advice(short.replacing("0.124".utf8, with: "5.2".utf8)) == ["fail"] + longer)
+        #expect(try advice(short.replacing("0.124".utf8, with: "".utf8)) == ["warn"] + longer)
+        let long = configuration(options: ["priority-fencing-delay": "16s"], otherDelay: "8s")
+        #expect(try advice(long) == ["ok", "pcmk_delay_base=3s", "priority-fencing-delay=6s"])
+        #expect(try advice(long.replacing("pcmk_delay_base".utf8, with: "pcmk_delay_max".utf8)).first == "warn")
+    }
+
+    @Test func aQuorumDeviceNeedsNoDelayUnlessQuorumIsIgnored() throws {
+        #expect(try advice(configuration(), qdevice: true) == ["ok"])
+        #expect(try advice(configuration(delay: "3s"), qdevice: true) == ["ok", "pcmk_delay_base=0s"])
+        #expect(try advice(configuration(options: ["no-quorum-policy": "ignore"]), qdevice: true).first == "fail")
+    }
+
+    @Test func theSettingsOfSBDAreAlsoFoundInSysconfig() throws {
+        let path = "/tmp/forewarn-sbd-\(UInt64.random(in: 0...UInt64.max))"
+        try PrivateFile.replace(path, with: Array("SBD_DEVICE=/dev/sdz\n".utf8))
+        defer { try? FileName.remove(path) }
+        let found = SBDSettings.read(SBDSettings.standardPaths.map { $0 == "/etc/sysconfig/sbd" ? path : path + $0 })
+        #expect(found?.devices == ["/dev/sdz"] && found?.path == path)
     }
 
     /// A power strip for both nodes as the second level has no delay, and need not have one.
@@ -127,7 +143,7 @@ import Testing
     @Test func aBMCThatNobodyEnrolledIsNamed() throws {
         func isNamed(_ document: [UInt8]) throws -> Bool {
             try check(document).rows(for: "node-b").contains {
-                !$0.isGood && $0.text.contains("forewarn bmc enrol node-b")
+                !$0.isGood && $0.commands.contains("forewarn bmc enrol node-b")
             }
         }
         #expect(try !isNamed(configuration()))
@@ -153,7 +169,7 @@ import Testing
         let off = try check(
             configuration(
                 options: ["stonith-enabled": "false", "priority-fencing-delay": "6s"], delay: "3s", priority: 1))
-        #expect(off.rows(for: "node-a").first?.text == "Nothing is fenced at all: stonith-enabled is false.")
+        #expect(off.rows(for: "node-a").first?.text == "No node can be fenced: stonith-enabled is false.")
     }
 
     @Test func oneWayIsNotEnoughForALostSupply() throws {
@@ -182,7 +198,7 @@ import Testing
 
     private func watchdogRows(
         _ settings: String, options: [String: String] = [:], corosync: String = "", disk: [UInt8]? = nil
-    ) throws -> [SurvivalCheck.Row] {
+    ) throws -> [Diagnosis] {
         var check = try check(
             configuration(
                 options: options.merging(["have-watchdog": "true", "priority-fencing-delay": "6s"]) { $1 }, delay: "3s",
@@ -251,8 +267,8 @@ import Testing
     /// As it is usual with fence_ipmilan. The node of the services would shoot after 15 s, and the other after 6.
     @Test func theAgentsOwnDelayCounts() throws {
         let document = configuration(options: ["priority-fencing-delay": "6s"], delay: "15", priority: 10)
-        let own = try check(document.replacing("pcmk_delay_base".utf8, with: "delay".utf8))
-        #expect(commands(own.rows(for: "node-a")) == ["crm_attribute --name priority-fencing-delay --update 30s"])
+        let own = document.replacing("pcmk_delay_base".utf8, with: "delay".utf8)
+        #expect(try advice(own) == ["warn", "delay=0", "pcmk_delay_base=3s"])
     }
 
     @Test func aDelayOfADeviceThatIsNotAskedFirstDecidesNoSplit() throws {
@@ -261,7 +277,7 @@ import Testing
             <nvpair id="s1" name="pcmk_delay_max" value="3s"/></instance_attributes></primitive>
             """
         let rows = try check(configuration(more: strip)).rows(for: "node-a")
-        #expect(rows.contains { $0.text.contains("could switch each other off") })
+        #expect(rows.contains { $0.text.contains("could power each other off") })
     }
 
     @Test func aLevelWhoseDeviceIsForTheOtherNodeIsNoSecondWay() throws {
@@ -288,7 +304,7 @@ import Testing
     @Test func aNodeThatNobodyCanFenceWinsEverySplit() throws {
         let whole = try check(configuration(options: ["priority-fencing-delay": "6s"], delay: "3s", priority: 10))
         let rows = SurvivalCheck(plan: whole.plan, devices: whole.devices.dropLast()).rows(for: "node-a")
-        #expect(rows.first?.text.contains("switches node-b off") == true && !rows.contains { $0.isGood })
+        #expect(rows.first?.text.contains("node-b has no enabled") == true && !rows.contains { $0.isGood })
     }
 
     @Test(arguments: [("127.0.0.1", false), ("localhost", false), ("127.0.0.2", true)])
