@@ -1,4 +1,5 @@
 package import HealthModel
+internal import LinuxAccess
 
 /// The clocks of the actuator, as parameters.
 package struct ActuatorClock: Sendable {
@@ -16,6 +17,10 @@ package struct ActuatorClock: Sendable {
         self.wallSeconds = wallSeconds
         self.pause = pause
     }
+
+    static let system: ActuatorClock = ActuatorClock(
+        now: { MonotonicClock.now() }, wallSeconds: { Int64(WallClock.now()) },
+        pause: { try? await Task.sleep(for: $0) })
 
     func outcome(_ status: ActionOutcome.Status, _ message: String) -> ActionOutcome {
         ActionOutcome(status: status, message: message, finishedAt: now())

@@ -73,9 +73,7 @@ package struct ActuatorProgram: Sendable {
                 "The state directory cannot be used: \(error) Make it, mode 0700, owned by the actuator's user (the "
                     + "service's StateDirectory= does so), or name another one with --state-directory.")
         }
-        let clock = ActuatorClock(
-            now: { MonotonicClock.now() }, wallSeconds: { Int64(WallClock.now()) },
-            pause: { try? await Task.sleep(for: $0) })
+        let clock = ActuatorClock.system
         ledger = FencingLedger(
             path: settings.stateDirectory + "/power-offs.json", budget: settings.powerOffsPerDay, boot: boot,
             clock: clock)

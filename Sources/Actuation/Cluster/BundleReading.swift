@@ -1,5 +1,5 @@
 /// Bundles, whose primitives run on guest nodes that Pacemaker creates for them.
-enum BundleReading {
+package enum BundleReading {
     /// Guest node name to the host of its container, from the resource section of crm_mon or crm_simulate.
     static func hosts(in resources: XMLTree) -> [String: String] {
         var hosts: [String: String] = [:]
@@ -16,7 +16,7 @@ enum BundleReading {
 
     /// `node-health-base` allows every resource on every node, including a container on its own guest node.
     /// - Returns: the bundles that no rule protects from that; nil for none.
-    static func unguarded(in cib: CIBReading) -> [String]? {
+    package static func unguarded(in cib: CIBReading) -> [String]? {
         let bundles = (cib.tree.element(at: ["configuration", "resources"])?.children("bundle") ?? [])
             .filter { $0.child("primitive") != nil }.compactMap { $0["id"] }
         guard !bundles.isEmpty, cib.health.base ?? 0 != 0 else { return nil }
@@ -26,6 +26,15 @@ enum BundleReading {
             .flatMap(index.subjects).flatMap(index.members)
         let open = bundles.filter { !guarded.contains($0) }
         return open.isEmpty ? nil : open
+    }
+
+    /// The constraint that protects a bundle.
+    package static func rule(for bundle: String) -> XMLTree {
+        let id = "\(bundle)-on-hosts"
+        let kind = XMLTree(
+            "expression", ["id": "\(id)-kind", "attribute": "#kind", "operation": "eq", "value": "container"])
+        let rule = XMLTree("rule", ["id": "\(id)-rule", "score": "-INFINITY"], [kind])
+        return XMLTree("rsc_location", ["id": id, "rsc": bundle], [rule])
     }
 
     private static func hasNoRole(_ element: XMLTree) -> Bool { element["role"] ?? "Started" == "Started" }

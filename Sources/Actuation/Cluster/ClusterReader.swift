@@ -54,25 +54,10 @@ package actor ClusterReader {
         }
         let statements = try StatementReading.parse(answers.2)
         let local = try await localName()
-        let constraints = ConstraintReading.constraints(in: cib, at: wall())
         var view = ClusterView(
-            observedAt: observedAt, localNode: local, dc: monitor.dc, quorate: monitor.quorate,
-            maintenanceMode: monitor.maintenanceMode, transition: await transition(of: monitor.dc, since: observedAt),
-            stonithEnabled: monitor.stonithEnabled, stonithAction: FencingOption.action.value(in: cib.options),
-            symmetric: monitor.symmetric, healthStrategy: cib.health.strategy, healthBase: cib.health.base,
-            nodes: monitor.nodes.map {
-                NodeView($0, in: cib, statement: statements[$0.name], bundleHosts: monitor.bundleHosts)
-            },
-            resources: CloneReach(cib).marked(monitor.resources),
-            fencePaths: FencePathReading(cib: cib, monitor: monitor).paths(),
-            replicated: ReplicationReading.resources(in: cib),
-            paths: PathReading.paths(in: cib, for: local, under: constraints),
-            constraints: constraints,
-            revision: CIBReading.revision(of: cib.tree),
-            hasQuorumDevice: hasQuorumDevice())
-        let renamed = FencingOption.renamed(in: cib.options)
-        view.renamedFencingOptions = renamed.isEmpty ? nil : renamed
-        view.unguardedBundles = BundleReading.unguarded(in: cib)
+            cib: cib, monitor: monitor, statements: statements, local: local, observedAt: observedAt, wallTime: wall())
+        view.transition = await transition(of: monitor.dc, since: observedAt)
+        view.hasQuorumDevice = hasQuorumDevice()
         let layout = GuestLayout(cib: cib, view: view)
         view.guests = await guests?.observe(layout) ?? layout?.guests.map(\.view)
         let suffix = GuestWatch.revisionSuffix(of: view.guests)
@@ -120,6 +105,33 @@ package actor ClusterReader {
         } catch {
             return .unknown
         }
+    }
+}
+
+extension ClusterView {
+    /// Without guests, the transition and the quorum device.
+    init(
+        cib: CIBReading, monitor: MonitorReading, statements: [String: String], local: String,
+        observedAt: MonotonicInstant, wallTime: Date
+    ) {
+        let constraints = ConstraintReading.constraints(in: cib, at: wallTime)
+        self.init(
+            observedAt: observedAt, localNode: local, dc: monitor.dc, quorate: monitor.quorate,
+            maintenanceMode: monitor.maintenanceMode, transition: .unknown,
+            stonithEnabled: monitor.stonithEnabled, stonithAction: FencingOption.action.value(in: cib.options),
+            symmetric: monitor.symmetric, healthStrategy: cib.health.strategy, healthBase: cib.health.base,
+            nodes: monitor.nodes.map {
+                NodeView($0, in: cib, statement: statements[$0.name], bundleHosts: monitor.bundleHosts)
+            },
+            resources: CloneReach(cib).marked(monitor.resources),
+            fencePaths: FencePathReading(cib: cib, monitor: monitor).paths(),
+            replicated: ReplicationReading.resources(in: cib),
+            paths: PathReading.paths(in: cib, for: local, under: constraints),
+            constraints: constraints,
+            revision: CIBReading.revision(of: cib.tree))
+        let renamed = FencingOption.renamed(in: cib.options)
+        renamedFencingOptions = renamed.isEmpty ? nil : renamed
+        unguardedBundles = BundleReading.unguarded(in: cib)
     }
 }
 

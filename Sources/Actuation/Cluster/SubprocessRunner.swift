@@ -42,16 +42,24 @@ package final class SubprocessRunner: CommandRunner {
     package var abandonedChildren: Int { abandoned.withLock { $0 } }
 
     package func run(_ command: PacemakerCommand) async -> CommandResult {
+        await run(
+            directory + "/" + command.tool.rawValue, command.arguments, input: command.input, deadline: command.deadline
+        )
+    }
+
+    /// Runs any program, for `forewarn setup`. The actuator sees only `CommandRunner`.
+    package func run(_ path: String, _ arguments: [String], input: [UInt8]?, deadline: Duration?) async -> CommandResult
+    {
         let done = OneShot<CommandResult>()
         // Unstructured on purpose: a child that cannot be killed would hold a task group, and so the caller, for ever.
-        let child = Task { [directory, environment, outputLimit] in
-            let path = directory + "/" + command.tool.rawValue
-            let result = await Self.collect(path, command, environment: environment, outputLimit: outputLimit)
+        let child = Task { [environment, outputLimit] in
+            let result = await Self.collect(
+                path, arguments, bytes: input, environment: environment, outputLimit: outputLimit)
             done.fulfil(result)
         }
         let watch = Task { [self] in
             do {
-                try await Task.sleep(for: command.deadline ?? callDeadline)
+                try await Task.sleep(for: deadline ?? callDeadline)
                 child.cancel()
                 try await Task.sleep(for: Self.killGrace + abandonGrace)
                 if done.fulfil(CommandResult(.abandoned)) { abandoned.withLock { $0 += 1 } }
@@ -69,10 +77,10 @@ package final class SubprocessRunner: CommandRunner {
     }
 
     private static func collect(
-        _ path: String, _ command: PacemakerCommand, environment: Subprocess.Environment, outputLimit: Int
+        _ path: String, _ arguments: [String], bytes: [UInt8]?, environment: Subprocess.Environment, outputLimit: Int
     ) async -> CommandResult {
-        guard let bytes = command.input else {
-            return await collect(path, command.arguments, .none, environment: environment, outputLimit: outputLimit)
+        guard let bytes else {
+            return await collect(path, arguments, .none, environment: environment, outputLimit: outputLimit)
         }
         // A file in memory and not a pipe: swift-subprocess 1.0.2 traps when a child ends without having read its pipe.
         let file: MemoryFile
@@ -83,7 +91,7 @@ package final class SubprocessRunner: CommandRunner {
         }
         let input = FileDescriptorInput.fileDescriptor(
             FileDescriptor(rawValue: file.raw), closeAfterSpawningProcess: false)
-        let result = await collect(path, command.arguments, input, environment: environment, outputLimit: outputLimit)
+        let result = await collect(path, arguments, input, environment: environment, outputLimit: outputLimit)
         return withExtendedLifetime(file) { result }
     }
 

@@ -23,6 +23,8 @@ struct ConfiguredDevice {
     /// Its own target-role is Stopped, so that the fencer does not use it.
     private var isDisabled: Bool { targetRole == "stopped" }
     private var targetRole: String?
+    /// From login to a confirmed "off", as `forewarn test-fence --power-off` measured it. Not valid for other agents.
+    private(set) var powerOffTime: Duration?
 
     init(id: String, type: String) {
         self.id = id
@@ -78,6 +80,9 @@ struct ConfiguredDevice {
             }
             var device = ConfiguredDevice(id: id, type: type)
             device.targetRole = CIBReading.meta("target-role", of: primitive)?.lowercased()
+            if type == "fence_forewarn", let time = CIBReading.meta("forewarn-power-off-ms", of: primitive) {
+                device.powerOffTime = UInt32(time).map { .milliseconds($0) }
+            }
             // Only the scheduler knows whether a set with a rule applies.
             for set in primitive.children("instance_attributes") where set.child("rule") == nil {
                 device.add(set.children("nvpair").reduce(into: [:]) { $0[$1["name"] ?? ""] = $1.bytes("value") })
@@ -133,19 +138,14 @@ struct ConfiguredDevice {
         let options = options(for: node).mapValues { String(decoding: $0, as: UTF8.self) }
         let isPlug = ["1", "yes", "on", "true"].contains(options["port_as_ip"]?.lowercased())
         guard let host = options[isPlug ? "plug" : "ip"] else { return nil }
-        return BMCAddress(host: host, port: options["ipport"].flatMap { UInt16($0) })
+        return BMCAddress(host: host, options: options, agent: type)
     }
 
     /// From the order to fence a node until the device begins: Pacemaker's wait, and then the agent's own.
     func delay(for node: String) -> Duration { baseDelay(for: node) + agentDelay }
 
-    var agentDelay: Duration { seconds("delay") ?? .zero }
-
-    /// From login to a confirmed "off", as `forewarn test-fence --power-off` measured it.
-    var powerOffTime: Duration? { seconds("power_off_time") }
-
-    private func seconds(_ name: String) -> Duration? {
-        text(name).flatMap { Double($0) }.flatMap { (0...3600).contains($0) ? Duration.seconds($0) : nil }
+    var agentDelay: Duration {
+        text("delay").flatMap { Double($0) }.flatMap { (0...3600).contains($0) ? Duration.seconds($0) : nil } ?? .zero
     }
 
     /// How long Pacemaker waits before it uses the device for a node: `pcmk_delay_base` is "3s", or "node-a:3s;node-b:0".

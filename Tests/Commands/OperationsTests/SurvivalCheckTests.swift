@@ -18,11 +18,12 @@ import Testing
             let nodes = shared ? "node-a node-b" : node
             let values = [
                 "pcmk_host_list": nodes, "pcmk_delay_base": delay, "ip": address, "pcmk_list_action": "monitor",
-                "bmc_identity": "none/4753/3842/35", "power_off_time": "0.124",
+                "bmc_identity": "none/4753/3842/35",
             ].compactMapValues { $0 }
             return """
                 <primitive id="fence-\(node)" class="stonith" type="fence_forewarn">
-                <instance_attributes id="o-\(node)">\(pairs(values))</instance_attributes></primitive>
+                <instance_attributes id="o-\(node)">\(pairs(values))</instance_attributes>
+                <meta_attributes id="m-\(node)">\(pairs(["forewarn-power-off-ms": "124"]))</meta_attributes></primitive>
                 """
         }
         let meta = priority.map { "<meta_attributes id=\"m\">\(pairs(["priority": "\($0)"]))</meta_attributes>" } ?? ""
@@ -103,8 +104,8 @@ import Testing
     @Test func theDelaysFollowTheMeasuredPowerOffTime() throws {
         let short = configuration(options: ["priority-fencing-delay": "6s"], otherDelay: "3s")
         let longer = ["pcmk_delay_base=8s", "priority-fencing-delay=16s"]
-        #expect(try advice(short.replacing("0.124".utf8, with: "5.2".utf8)) == ["fail"] + longer)
-        #expect(try advice(short.replacing("0.124".utf8, with: "".utf8)) == ["warn"] + longer)
+        #expect(try advice(short.replacing("124".utf8, with: "5200".utf8)) == ["fail"] + longer)
+        #expect(try advice(short.replacing("124".utf8, with: "".utf8)) == ["warn"] + longer)
         let long = configuration(options: ["priority-fencing-delay": "16s"], otherDelay: "8s")
         #expect(try advice(long) == ["ok", "pcmk_delay_base=3s", "priority-fencing-delay=6s"])
         #expect(try advice(long.replacing("pcmk_delay_base".utf8, with: "pcmk_delay_max".utf8)).first == "warn")

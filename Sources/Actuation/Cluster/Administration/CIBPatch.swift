@@ -1,0 +1,45 @@
+/// The difference between two configurations in Pacemaker's patch format 2. Pacemaker applies a patch whole or not at
+/// all, and only to the version that it names. Unlike a replacement, it keeps comments and starts no election.
+struct CIBPatch {
+    private var changes: [XMLTree] = []
+
+    init(from old: XMLTree, to new: XMLTree) {
+        guard let old = old.child("configuration"), let new = new.child("configuration") else { return }
+        compare(old, new, at: "/cib/configuration")
+    }
+
+    /// - Parameter head: the `cib` element of the version to change.
+    func document(for head: XMLTree) -> XMLTree {
+        let admin = head["admin_epoch"] ?? "0"
+        let epoch = Int(head["epoch"] ?? "") ?? 0
+        let versions = [
+            XMLTree("source", ["admin_epoch": admin, "epoch": "\(epoch)", "num_updates": head["num_updates"] ?? "0"]),
+            XMLTree("target", ["admin_epoch": admin, "epoch": "\(epoch + 1)", "num_updates": "0"]),
+        ]
+        return XMLTree("diff", ["format": "2"], [XMLTree("version", [:], versions)] + changes)
+    }
+
+    private mutating func compare(_ old: XMLTree, _ new: XMLTree, at path: String) {
+        if old.attributes != new.attributes {
+            let result = XMLTree("change-result", [:], [XMLTree(name: new.name, attributes: new.attributes)])
+            changes.append(XMLTree("change", ["operation": "modify", "path": path], [result]))
+        }
+        var unmatched = old.children
+        for (position, child) in new.children.enumerated() {
+            let match = unmatched.firstIndex {
+                $0.name == child.name && $0["id"] == child["id"] && $0["id-ref"] == child["id-ref"]
+            }
+            if let match {
+                compare(unmatched.remove(at: match), child, at: path + Self.step(to: child))
+            } else {
+                changes.append(
+                    XMLTree("change", ["operation": "create", "path": path, "position": "\(position)"], [child]))
+            }
+        }
+        changes += unmatched.map { XMLTree("change", ["operation": "delete", "path": path + Self.step(to: $0)]) }
+    }
+
+    private static func step(to element: XMLTree) -> String {
+        "/" + element.name + (element["id"].map { "[@id='\($0)']" } ?? "")
+    }
+}

@@ -1,0 +1,48 @@
+internal import FoundationEssentials
+package import HealthModel
+internal import LinuxAccess
+
+/// Direct access to Pacemaker for commands that root runs. The daemon has no route to this.
+package struct ClusterAccess: Sendable {
+    package let runner: any CommandRunner
+
+    package init(runner: any CommandRunner) {
+        self.runner = runner
+    }
+
+    package func read() async throws(ClusterError) -> CIBReading {
+        try CIBReading(try await runner.document(CIBReading.command))
+    }
+
+    package func localName() async throws(ClusterError) -> String {
+        try await ClusterReader(runner: runner, now: MonotonicClock.now).localName()
+    }
+
+    /// The last status message of each node's agent.
+    package func statements() async throws(ClusterError) -> [String: PeerStatement] {
+        try await StatementReading.read(with: runner).compactMapValues {
+            try? JSONDecoder().decode(PeerStatement.self, from: Data($0.utf8))
+        }
+    }
+
+    /// Has this node's fencer test every device that can fence `node`.
+    package func testFencing(of node: String) async throws(ClusterError) -> FencingTest {
+        try await FencingTester(runner: runner, clock: .system, timeoutSeconds: 20).test(node)
+    }
+
+    /// Makes all changes in one step, or none if the configuration is no longer that of `old`.
+    package func change(from old: CIBReading, to new: XMLTree) async throws(ClusterError) {
+        let patch = CIBPatch(from: old.stored, to: new)
+        // A status update also changes the version, so a refused patch is offered again.
+        for remaining in (0..<5).reversed() {
+            let head = try await runner.document(CIBReading.headCommand)
+            guard head["epoch"] == old.stored["epoch"], head["admin_epoch"] == old.stored["admin_epoch"] else {
+                throw ClusterError(.busy, "The cluster's configuration changed after the plan was made.")
+            }
+            let command = PacemakerCommand(
+                .cibadmin, ["--patch", "--xml-pipe"], input: patch.document(for: head).document)
+            guard let error = ClusterError(await runner.run(command), of: command) else { return }
+            guard error.code == .commandFailed, remaining > 0 else { throw error }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+internal import FoundationEssentials
+package import HealthModel
+internal import LinuxAccess
+
+/// What Pacemaker's scheduler would do with a CIB after an event. Needs no running cluster.
+package struct Rehearsal: Sendable {
+    package enum Event: Hashable, Sendable {
+        case nothing
+        case crash(node: String)
+        case change(PreviewRequest)
+    }
+
+    package let before: [Placement]
+    package let after: [Placement]
+    /// Resources that would stop and start in place.
+    package let restarts: [String]
+    package let fenced: [String]
+    private let cib: CIBReading
+    private let status: XMLTree
+
+    package init(_ event: Event, on cib: CIBReading, runner: any CommandRunner) async throws(ClusterError) {
+        let simulator = PlacementSimulator(runner: runner, now: MonotonicClock.now)
+        let result: XMLTree =
+            switch event {
+            case .nothing: try await simulator.simulate(cib.stored)
+            case .crash(let node): try await simulator.simulate(cib.stored, options: ["--node-fail=\(node)"])
+            case .change(let request): try await simulator.simulate(PreviewEdit.apply(request, to: cib))
+            }
+        guard let status = result.child("cluster_status"), let revised = result.child("revised_cluster_status") else {
+            throw ClusterError(.simulationRefused, "crm_simulate printed no result.")
+        }
+        self.cib = cib
+        self.status = status
+        before = try PlacementSimulator.placements(in: status, of: cib)
+        after = try PlacementSimulator.placements(in: revised, of: cib)
+        let actions = result.child("actions")?.children ?? []
+        restarts = actions.filter { $0["action"] == "restart" }.compactMap { $0["resource"] }
+        fenced = actions.filter { $0["task"] != nil && $0["task"] != "Shutdown" }.compactMap { $0["node"] }
+    }
+
+    /// The cluster before the event, as the daemon on `node` would see it, but without the agents' status messages.
+    package func view(from node: String) throws(ClusterError) -> ClusterView {
+        func flag(_ value: String?, or standard: String) -> String { "\(PacemakerBoolean.holds(value ?? standard))" }
+        // crm_simulate prints nodes and resources as crm_mon does, but no summary.
+        let dc = XMLTree("current_dc", ["present": "true", "with_quorum": flag(cib.tree["have-quorum"], or: "false")])
+        let options = XMLTree(
+            "cluster_options",
+            [
+                "maintenance-mode": flag(cib.options["maintenance-mode"], or: "false"),
+                "stop-all-resources": flag(cib.options["stop-all-resources"], or: "false"),
+                "stonith-enabled": flag(FencingOption.enabled.value(in: cib.options), or: "true"),
+                "symmetric-cluster": flag(cib.options["symmetric-cluster"], or: "true"),
+            ])
+        let sections = status.children + [XMLTree("summary", [:], [dc, options]), XMLTree(name: "nodes")]
+        var view = ClusterView(
+            cib: cib, monitor: try MonitorReading(XMLTree(name: "", children: sections)), statements: [:], local: node,
+            observedAt: MonotonicClock.now(), wallTime: Date())
+        view.guests = GuestLayout(cib: cib, view: view)?.guests.map(\.view)
+        return view
+    }
+
+    /// The workload of `node` for which no other node takes over.
+    package func stranded(on node: String) -> [String] {
+        func elsewhere(_ placements: [Placement], _ like: Placement) -> Int {
+            placements.count {
+                $0.resource == like.resource && $0.role == like.role && $0.node != nil && $0.node != node
+            }
+        }
+        return before.filter { $0.isWorkload && $0.node == node && elsewhere(after, $0) <= elsewhere(before, $0) }
+            .map(\.resource)
+    }
+}
