@@ -15,36 +15,15 @@ struct CorosyncConfiguration: Equatable {
     init() {}
 
     init(_ text: String) {
-        var sections: [String] = []
-        var number = 0
-        var network: String?
-        for line in text.split(whereSeparator: \.isNewline) {
-            let line = Self.trimmed(line)
-            if line.isEmpty || line.hasPrefix("#") { continue }
-            if line.hasSuffix("{") {
-                guard sections.count < 8 else { return }
-                sections.append(String(Self.trimmed(line.dropLast())))
-                if sections == ["totem", "interface"] { (number, network) = (0, nil) }
-                continue
-            }
-            if line == "}" {
-                if sections == ["totem", "interface"], let network { add(network, to: number, of: \.networks) }
-                _ = sections.popLast()
-                continue
-            }
-            guard let colon = line.firstIndex(of: ":") else { continue }
-            let key = Self.trimmed(line[..<colon])
-            let value = String(Self.trimmed(line[line.index(after: colon)...]))
-            switch sections {
-            case ["nodelist", "node"]:
-                guard key.hasPrefix("ring"), key.hasSuffix("_addr"), let ring = Int(key.dropFirst(4).dropLast(5))
-                else { continue }
-                add(value, to: ring, of: \.addresses)
-            case ["totem", "interface"]:
-                if key == "linknumber" || key == "ringnumber" { number = Int(value) ?? -1 }
-                if key == "bindnetaddr" { network = value }
-            default: continue
-            }
+        let file = CorosyncSection(text)
+        for (ring, address) in file.sections("nodelist", "node").flatMap(\.ringAddresses) {
+            add(address, to: ring, of: \.addresses)
+        }
+        for interface in file.sections("totem", "interface") {
+            guard let network = interface["bindnetaddr"],
+                let ring = Int(interface["linknumber"] ?? interface["ringnumber"] ?? "0")
+            else { continue }
+            add(network, to: ring, of: \.networks)
         }
     }
 
@@ -66,12 +45,6 @@ struct CorosyncConfiguration: Equatable {
         guard (0..<Self.ringLimit).contains(ring), self[keyPath: list][ring, default: []].count < Self.addressLimit
         else { return }
         self[keyPath: list][ring, default: []].append(value)
-    }
-
-    private static func trimmed(_ text: Substring) -> Substring {
-        let start = text.drop { $0 == " " || $0 == "\t" }
-        guard let last = start.lastIndex(where: { $0 != " " && $0 != "\t" && $0 != "\r" }) else { return "" }
-        return start[...last]
     }
 }
 
