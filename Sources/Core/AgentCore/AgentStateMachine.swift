@@ -265,7 +265,9 @@ package struct AgentStateMachine {
             let next: Evaluation.Phase = decide()
             evaluation?.phase = next
             save()
-        case .acting: evaluation?.phase = isQuiet || pending != nil ? .stating : .deciding
+        case .acting:
+            let isUnderWay: Bool = isQuiet || pending != nil
+            evaluation?.phase = isUnderWay ? .stating : .deciding
         case .advising(let steps, let hasPreviewed):
             let next: Evaluation.Phase = advise(steps, hasPreviewed: hasPreviewed, isLate: current.isLate(at: now))
             evaluation?.phase = next
@@ -556,7 +558,8 @@ package struct AgentStateMachine {
         case .clear: answer = .cleared(clear())
         case .verdict(let entry, let verdict, let owner): answer = .judged(judge(entry, verdict, owner: owner))
         }
-        commands.answerWhenSaved(id, answer, informsPeer: engine.state.hold != previous && cluster.isReachable)
+        out.add(.answer(id, answer))
+        commands.finishWhenSaved(id, informsPeer: engine.state.hold != previous && cluster.isReachable)
         reconsider()
     }
 

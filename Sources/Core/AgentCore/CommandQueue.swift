@@ -1,8 +1,7 @@
-/// Operator commands that wait: cluster commands for their turn, and the answers to the others for the disk and the peer.
+/// Operator commands that wait: cluster commands for their turn, and the others for the disk and the peer.
 struct CommandQueue: Sendable {
     private struct Deferred {
         let id: CommandID
-        let answer: CommandAnswer
         var awaitsPeer: Bool
     }
 
@@ -15,8 +14,8 @@ struct CommandQueue: Sendable {
 
     mutating func next() -> ClusterCommandRun? { queued.isEmpty ? nil : queued.removeFirst() }
 
-    mutating func answerWhenSaved(_ id: CommandID, _ answer: CommandAnswer, informsPeer: Bool) {
-        deferred.append(Deferred(id: id, answer: answer, awaitsPeer: informsPeer))
+    mutating func finishWhenSaved(_ id: CommandID, informsPeer: Bool) {
+        deferred.append(Deferred(id: id, awaitsPeer: informsPeer))
         needsStatement = needsStatement || informsPeer
     }
 
@@ -34,7 +33,7 @@ struct CommandQueue: Sendable {
     }
 
     mutating func stateSaved(_ out: inout Outbox) {
-        for entry in deferred where !entry.awaitsPeer { out.add(.answer(entry.id, entry.answer)) }
+        for entry in deferred where !entry.awaitsPeer { out.add(.answer(entry.id, .finished(nil))) }
         deferred.removeAll { !$0.awaitsPeer }
     }
 }

@@ -20,10 +20,11 @@ package enum ClusterCommand: Sendable {
     case read
 }
 
+/// A command's last answer is `finished`, `unplanned` or `alreadyHeld`.
 package enum CommandAnswer: Sendable {
-    /// The command has begun another request, so its timeout starts again. More answers follow.
+    /// The command has begun another request, so its timeout starts again.
     case working
-    /// Comes before anything is changed. More answers follow.
+    /// Comes before anything is changed.
     case planned(DrainPlan)
 
     case holdSet(DecisionState.OperatorHold)
@@ -33,7 +34,7 @@ package enum CommandAnswer: Sendable {
     case cleared(ClearResult)
     /// nil if there is no such entry.
     case judged(DecisionLedger.Entry?)
-    /// The end of a cluster command; nil if it changed nothing.
+    /// The state has been saved, or that has failed. nil if the cluster was not changed.
     case finished(ActionOutcome?)
     /// No plan could be made, for this reason.
     case unplanned(String)

@@ -51,7 +51,7 @@ package struct StatePersistence: Sendable {
     }
 
     /// The newest state has been written, or that has failed.
-    var isSettled: Bool { pendingID == nil }
+    package var isSettled: Bool { pendingID == nil }
 
     /// The previous run's statement is the only evidence left of it, and must be read before it is overwritten.
     var needsEarlierStatement: Bool { readError != nil && hadEarlierRun == nil }
