@@ -28,12 +28,12 @@ package struct AcceptedConfiguration: Sendable {
             let refused = "\(path) is refused (\(error.inShort))"
             if let accepted = try? Configuration.load(path: "\(directory)/\(Self.copy)") {
                 configuration = accepted
-                refusal = "\(refused), so the configuration that was last accepted stands"
+                refusal = "\(refused), so the configuration that was last accepted is in use"
                 return
             }
             guard orDefaults else { throw error }
             configuration = try Configuration.defaults()
-            refusal = "\(refused) and no earlier one will do, so the daemon runs on its defaults"
+            refusal = "\(refused) and there is no usable earlier copy, so the daemon runs on its defaults"
             isDefault = true
         }
     }

@@ -23,6 +23,7 @@ extension Configuration {
         package var tokenFile: String?
         package var caFile: String?
         package var allowsPlaintext: Bool
+        package var proxy: String?
         package var command: String?
     }
 }
@@ -72,6 +73,7 @@ extension Configuration.Channel {
         tokenFile = reader.value(ChannelKeys.tokenFile)
         caFile = reader.value(ChannelKeys.caFile)
         allowsPlaintext = reader.value(ChannelKeys.allowPlaintext)
+        proxy = reader.value(ChannelKeys.proxy)
         command = reader.value(ChannelKeys.command)
     }
 
@@ -91,7 +93,7 @@ extension Configuration.Channel {
             require(from != nil, "from", "\(subject) needs a `from` address.")
             require(!to.isEmpty, "to", "\(subject) needs at least one address in `to`.")
         case .webhook, .slack, .ntfy, .alertmanager:
-            used += ["url_file", "token_file"]
+            used += ["url_file", "token_file", "proxy"]
             require(
                 given.contains("url") != given.contains("url_file"), "url",
                 "\(subject) needs either `url` or `url_file`.")
@@ -140,12 +142,13 @@ enum ChannelKeys {
     static let caFile: Key<String?> = file("ca_file", "PEM certificate of a private CA.")
     static let allowPlaintext: Key<Bool> = .boolean(
         section, "allow_plaintext", false, "Use `smtp://` without STARTTLS, or credentials with `http://`.")
+    static let proxy: Key<String?> = .optionalText(section, "proxy", absent: "none", .url, "HTTP proxy.")
     static let command: Key<String?> = file("command", "The hook's executable.")
 
     static let all: [KeyDescription] = [
         kind.description, name.description, minimumSeverity.description, url.description, urlFile.description,
         from.description, to.description, username.description, passwordFile.description, tokenFile.description,
-        caFile.description, allowPlaintext.description, command.description,
+        caFile.description, allowPlaintext.description, proxy.description, command.description,
     ]
 
     private static func file(_ name: String, _ meaning: String) -> Key<String?> {

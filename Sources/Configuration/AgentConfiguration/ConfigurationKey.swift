@@ -47,7 +47,7 @@ extension Key where Value == Duration {
         return Key(description: description, defaultValue: defaultValue) { value throws(Complaint) in
             guard case .text(let text) = value else { throw .type(example, value) }
             guard let duration = DurationText.parse(text) else { throw Complaint("must be \(example)") }
-            guard range.contains(duration) else { throw Complaint("must lie within \(rangeText)") }
+            guard range.contains(duration) else { throw Complaint("must be in the range \(rangeText)") }
             return duration
         }
     }
@@ -64,7 +64,7 @@ extension Key where Value == Int {
             meaning: meaning)
         return Key(description: description, defaultValue: defaultValue) { value throws(Complaint) in
             guard case .integer(let number) = value else { throw .type("an integer", value) }
-            guard range.contains(number) else { throw Complaint("must lie within \(rangeText)") }
+            guard range.contains(number) else { throw Complaint("must be in the range \(rangeText)") }
             return number
         }
     }
@@ -86,7 +86,7 @@ extension Key where Value == Int? {
             case .integer, .text: break
             default: throw .type("an integer or \"unlimited\"", value)
             }
-            guard value == .text("unlimited") else { throw Complaint("must lie within \(rangeText)") }
+            guard value == .text("unlimited") else { throw Complaint("must be in the range \(rangeText)") }
             return nil
         }
     }

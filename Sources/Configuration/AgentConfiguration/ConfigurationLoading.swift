@@ -120,7 +120,7 @@ extension Configuration {
     private static func advice(_ error: SystemCallError, _ path: String) -> String {
         if error.operation == "trust" {
             return
-                "Others than root and this service may write to the file: run chown root \(path) and chmod go-w \(path)"
+                "The file is writable by users other than root and this service: run chown root \(path) and chmod go-w \(path)"
         }
         if error.isNotFound { return "\(error) Write the file; an empty one means all defaults." }
         if error.isPermissionDenied {
@@ -129,9 +129,9 @@ extension Configuration {
         switch error.name {
         case "EISDIR": return "\(path) is a directory: name the configuration file in it."
         case "EINVAL", "ENXIO":
-            return "\(path) is no regular file but a pipe, a socket or a device: name a file with the configuration."
+            return "\(path) is a pipe, socket or device, not a regular file: name a file with the configuration."
         case "EFBIG":
-            return "\(path) is larger than \(sizeLimit >> 20) MiB, so it is no configuration: name the right file."
+            return "\(path) is larger than \(sizeLimit >> 20) MiB, the limit for a configuration: name the right file."
         default: return "\(error) Name another file, or look at the disk that it is on."
         }
     }

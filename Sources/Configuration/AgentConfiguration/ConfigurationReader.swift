@@ -113,7 +113,7 @@ struct ConfigurationReader {
         // "interval" in [bmc] is a wrong name for `poll_interval`, and no key of another section in the wrong place.
         let meant = known.filter { $0.hasSuffix("_\(key)") }
         if homes.count == 1, meant.isEmpty {
-            return "`\(shown)` is a key of \(homes[0]), not of [\(section)]: move it if that is meant."
+            return "`\(shown)` is a key of \(homes[0]), not of [\(section)]: move it there."
         }
         let nearest = meant.count == 1 ? meant[0] : NearestName.of(key, among: known)
         let hint = nearest.map { "did you mean `\($0)`?" }

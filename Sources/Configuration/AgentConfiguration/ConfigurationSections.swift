@@ -23,7 +23,7 @@ extension Configuration.BMC {
         for flag in workaroundFlags where !allowed.contains(flag) {
             reader.require(
                 false, [BMCKeys.workaroundFlags.path, BMCKeys.driver.path],
-                "The workaround \"\(flag)\" means nothing with driver \"\(driver.rawValue)\": remove it.")
+                "The workaround \"\(flag)\" does not apply to driver \"\(driver.rawValue)\": remove it.")
         }
     }
 }
@@ -51,7 +51,7 @@ extension Configuration.Connection {
                 "A `username` needs a `password_file`: add it below [bmc].")
             reader.require(
                 !reader.isSet(BMCKeys.device), [BMCKeys.device.path, BMCKeys.driver.path],
-                "`device` means nothing with driver \"lan\": remove it, or set driver = \"openipmi\".")
+                "`device` does not apply to driver \"lan\": remove it, or set driver = \"openipmi\".")
         }
     }
 
@@ -68,7 +68,7 @@ extension Configuration.Connection {
         for (isSet, path) in set where isSet {
             reader.require(
                 false, [path, BMCKeys.driver.path],
-                "`\(path[1])` means nothing with driver \"openipmi\": remove it, or set driver = \"lan\".")
+                "`\(path[1])` does not apply to driver \"openipmi\": remove it, or set driver = \"lan\".")
         }
     }
 }
@@ -106,24 +106,24 @@ extension Configuration.Policy {
     private func refuseAUselessGate(_ reader: inout ConfigurationReader) {
         reader.require(
             scoreMargin > 0 || acknowledged.contains(.noMargin), [PolicyKeys.scoreMargin.path],
-            "`score_margin` = 0 moves a service to a node that is no better, and back: use 1 or more, or say"
+            "`score_margin` = 0 moves a service to a node that is no better, and back: use 1 or more, or set"
                 + " acknowledge = [\"no-margin\"].")
         // A failing part takes 50 points, and no peer has more than 100.
         reader.require(
             scoreMargin <= 50 || acknowledged.contains(.wideMargin), [PolicyKeys.scoreMargin.path],
-            "`score_margin` above 50 keeps a service on a node with a failing part: use 50 or less, or say"
+            "`score_margin` above 50 keeps a service on a node with a failing part: use 50 or less, or set"
                 + " acknowledge = [\"wide-margin\"].")
         reader.require(
             movesPerDay != nil || acknowledged.contains(.noBudget), [PolicyKeys.movesPerDay.path],
             "`moves_per_day` = \"unlimited\" lets a fault that comes and goes move a service all day: use a number, or"
-                + " say acknowledge = [\"no-budget\"].")
+                + " set acknowledge = [\"no-budget\"].")
         reader.require(
             moveInterval >= .seconds(60) || acknowledged.contains(.noBudget), [PolicyKeys.moveInterval.path],
-            "`move_interval` below a minute moves a service again before it has come up: use \"1m\" or more, or say"
+            "`move_interval` below a minute moves a service again before it has come up: use \"1m\" or more, or set"
                 + " acknowledge = [\"no-budget\"].")
         reader.require(
             confirmReadings > 1 || acknowledged.contains(.noConfirmation), [PolicyKeys.confirmReadings.path],
-            "`confirm_readings` = 1 moves a service for one wrong reading: use 2 or more, or say"
+            "`confirm_readings` = 1 moves a service for one wrong reading: use 2 or more, or set"
                 + " acknowledge = [\"no-confirmation\"].")
     }
 }
@@ -189,7 +189,7 @@ extension Configuration.Access {
         adminGroup = reader.value(AccessKeys.adminGroup)
         reader.require(
             ![agentUser, bmcUser, diskUser, hostUser].contains(extensionUser), [AccessKeys.extensionUser.path],
-            "`extension_user` must be a user of its own: other people's programs run as it.")
+            "`extension_user` must be a user of its own: third-party programs run as it.")
     }
 }
 
@@ -203,7 +203,7 @@ extension Configuration {
             reader.require(
                 silence <= .seconds(900) || policy.acknowledged.contains(.longSilence), [path],
                 "`\(path[1])` above 15 minutes moves a service to a node that nobody has watched for that long: use less,"
-                    + " or say acknowledge = [\"long-silence\"] in [policy].")
+                    + " or set acknowledge = [\"long-silence\"] in [policy].")
         }
         reader.require(
             policy.readingTimeToLive > bmc.pollInterval,
@@ -223,7 +223,7 @@ extension Configuration {
             reader.require(
                 interval <= policy.longestReadingTimeToLive, [path, PolicyKeys.longestReadingTimeToLive.path],
                 "`interval` in [\(path[0])] must not be longer than `longest_reading_time_to_live` in [policy], or the"
-                    + " sense is stale between its readings.")
+                    + " probe is stale between its readings.")
         }
     }
 }

@@ -26,8 +26,8 @@ enum RAIDKeys {
         "raid", "tools", [], .absolutePath, "The installed storcli, perccli, storcli2, perccli2, ssacli or arcconf.")
     static let interval: Key<Duration> = .duration(
         "raid", "interval", Configuration.RAID().schedule.interval, .seconds(1)...(.seconds(300)),
-        "Time between two readings.")
+        "Polling interval.")
     static let deadline: Key<Duration> = .duration(
         "raid", "deadline", Configuration.RAID().schedule.deadline, .seconds(1)...(.seconds(120)),
-        "Longest time for all commands of one tool.")
+        "Timeout for one tool.")
 }

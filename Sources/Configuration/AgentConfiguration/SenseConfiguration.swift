@@ -105,7 +105,7 @@ extension Configuration.Senses {
             let names = entry.split(separator: "=").map(String.init)
             reader.require(
                 below[names[0]] == nil, [SenseKeys.diskReplication.path],
-                "`replication` says twice what \"\(names[0])\" stands on: remove one.")
+                "`replication` gives two backing devices for \"\(names[0])\": remove one.")
             below[names[0]] = names[1]
         }
         return below

@@ -4,28 +4,28 @@ enum SenseKeys {
 
     static let diskInterval = Key<Duration>.duration(
         "disk", "interval", .seconds(300), .seconds(10)...(.seconds(86_400)),
-        "Between two readings of a quiet drive. What devices tell by themselves is read at once, in every section.")
+        "Polling interval of a quiet drive.")
     static let diskCloseInterval = Key<Duration>.duration(
         "disk", "close_interval", .seconds(60), .seconds(5)...(.seconds(86_400)),
-        "Between two readings of a drive whose counters move, that is near a limit, or that does not answer.")
+        "Interval for a drive that is changing, near a limit or silent.")
     static let diskDeadline = Key<Duration>.duration(
-        "disk", "deadline", .seconds(20), .seconds(1)...(.seconds(120)), "Longest time for one drive.")
+        "disk", "deadline", .seconds(20), .seconds(1)...(.seconds(120)), "Timeout for one drive.")
     static let diskIgnored = Key<[String]>.names(
-        "disk", "ignore", [], .name, "Drives that are left alone, by kernel name, id or serial number.")
+        "disk", "ignore", [], .name, "Drives to skip: kernel name, id or serial number.")
     static let diskAlso = Key<[String]>.names(
-        "disk", "also", [], .name, "Virtual block devices that are taken for drives all the same, by kernel name.")
+        "disk", "also", [], .name, "Virtual block devices to treat as drives.")
     static let diskReplication = Key<[String]>.names(
         "disk", "replication", [], .stacking,
-        "What a replicated device stands on, where the kernel has no link between the two: \"drbd0=sdb1\".")
+        "Backing devices that the kernel does not show.")
     static let diskControllerDrives = Key<[String]>.names(
         "disk", "controller_drives", [], .controllerDrive,
-        "Drives behind a RAID controller that `smartctl --scan` does not find. Only where smartctl is installed.")
+        "Drives that `smartctl --scan` misses.")
     static let diskNeededMounts = Key<[String]>.names(
         "disk", "needed_mounts", [], .absolutePath,
-        "Mounts that the workload uses though no resource of the cluster names them.")
+        "Workload mounts that no cluster resource names.")
     static let diskUnneededMounts = Key<[String]>.names(
         "disk", "unneeded_mounts", [], .absolutePath,
-        "Mounts that are not needed even beside a resource that does not say where its data is.")
+        "Mounts that the workload never needs.")
 
     // MARK: - sensors, memory
 
@@ -40,12 +40,12 @@ enum SenseKeys {
     static let nicDeadline = deadline("nic")
     static let nicReplication = Key<[String]>.names(
         "nic", "replication", [], .link,
-        "Links that carry replicated data, by interface, address of this machine, or network (\"10.0.0.0/24\").")
+        "Replication links.")
     static let nicService = Key<[String]>.names(
-        "nic", "service", [], .link, "Links that the cluster's services are reached on, named likewise.")
+        "nic", "service", [], .link, "Client-facing links.")
     static let nicCorosync = Key<String?>.optionalText(
         "nic", "corosync", absent: "`/etc/corosync/corosync.conf`", .absolutePath,
-        "Corosync's configuration: which links carry its rings.")
+        "Identifies the ring links.")
 
     // MARK: - system
 
@@ -54,19 +54,19 @@ enum SenseKeys {
     static let systemDeadline = deadline("system")
     static let systemWrites = Key<[String]>.names(
         "system", "writes", [], .absolutePath,
-        "Paths that the workload writes to: space and inodes of their file systems. Empty: every local file system.")
+        "Paths checked for space and inodes; empty for all local file systems.")
 
     // MARK: - extensions
 
     static let extensionsDirectory = Key<String>.text(
         "extensions", "directory", "/etc/forewarn/probes.d", .absolutePath,
-        "Every executable in it is a probe, if it belongs to root and nobody else may write to it.")
+        "Executables to run; only root may own or write them.")
     static let extensionsInterval = Key<Duration>.duration(
         "extensions", "interval", .seconds(60), .seconds(1)...(.seconds(86_400)),
-        "Between two runs of an extension that does not say otherwise.")
+        "Default interval.")
     static let extensionsDeadline = Key<Duration>.duration(
         "extensions", "deadline", .seconds(10), .seconds(1)...(.seconds(300)),
-        "Longest time for one run of an extension that does not say otherwise.")
+        "Default timeout.")
 
     static let all = [
         diskInterval.description, diskCloseInterval.description, diskDeadline.description, diskIgnored.description,
@@ -83,12 +83,12 @@ enum SenseKeys {
     private static func interval(_ section: String, _ seconds: Int, most: Int) -> Key<Duration> {
         .duration(
             section, "interval", .seconds(seconds), .seconds(1)...(.seconds(most)),
-            "Longest time between two readings; less while something moves or is near a limit.")
+            "Maximum polling interval.")
     }
 
     private static func deadline(_ section: String) -> Key<Duration> {
         .duration(
             section, "deadline", .seconds(10), .seconds(1)...(.seconds(120)),
-            "Longest time for one reading. Other senses go on meanwhile.")
+            "Timeout of one reading.")
     }
 }

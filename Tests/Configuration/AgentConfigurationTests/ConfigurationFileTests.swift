@@ -74,8 +74,8 @@ import Testing
         let fifo = "/tmp/forewarn-fifo-\(getpid())"
         try #require(mkfifo(fifo, 0o600) == 0)
         defer { unlink(fifo) }
-        #expect(try problem(fifo).contains("is no regular file but a pipe, a socket or a device"))
-        #expect(try problem("/dev/zero").contains("is no regular file but a pipe, a socket or a device"))
+        #expect(try problem(fifo).contains("is a pipe, socket or device, not a regular file"))
+        #expect(try problem("/dev/zero").contains("is a pipe, socket or device, not a regular file"))
         let nowhere = try problem("/nonexistent/forewarn.toml")
         #expect(nowhere.hasSuffix("Write the file; an empty one means all defaults."), "\(nowhere)")
     }

@@ -13,7 +13,7 @@ import Testing
             "[policy]\n  confirm_raedings = 2",
             "2:3: Unknown key `confirm_raedings` in [policy]: did you mean `confirm_readings`?"
         ),
-        ("[bmc]\nmode = \"act\"", "2:1: `mode` is a key of [policy], not of [bmc]: move it if that is meant."),
+        ("[bmc]\nmode = \"act\"", "2:1: `mode` is a key of [policy], not of [bmc]: move it there."),
         ("[bmc]\ninterval = \"30s\"", "2:1: Unknown key `interval` in [bmc]: did you mean `poll_interval`?"),
         (
             "[access]\nxyzzyplugh = 1",
@@ -79,14 +79,14 @@ import Testing
             "[policy]\nrecovery_dwell = \"7h\"",
             "2:1: `recovery_dwell` must not be longer than `recovery_dwell_limit`."
         ),
-        ("[policy]\nmoves_per_day = 0", "2:1: `moves_per_day` must lie within 1 to 24, or \"unlimited\"."),
-        ("[policy]\nmoves_per_day = \"many\"", "2:1: `moves_per_day` must lie within 1 to 24, or \"unlimited\"."),
+        ("[policy]\nmoves_per_day = 0", "2:1: `moves_per_day` must be in the range 1 to 24, or \"unlimited\"."),
+        ("[policy]\nmoves_per_day = \"many\"", "2:1: `moves_per_day` must be in the range 1 to 24, or \"unlimited\"."),
         ("[bmc]\npoll_interval = \"10\"", "2:1: `poll_interval` must be a string such as"),
-        ("[bmc]\npoll_interval = \"500ms\"", "2:1: `poll_interval` must lie within 1s to 10m."),
-        ("[policy]\nconfirm_readings = 9223372036854775807", "2:1: `confirm_readings` must lie within 1 to 10."),
+        ("[bmc]\npoll_interval = \"500ms\"", "2:1: `poll_interval` must be in the range 1s to 10m."),
+        ("[policy]\nconfirm_readings = 9223372036854775807", "2:1: `confirm_readings` must be in the range 1 to 10."),
         (
             "[access]\nextension_user = \"forewarn-host\"",
-            "2:1: `extension_user` must be a user of its own: other people's programs run as it."
+            "2:1: `extension_user` must be a user of its own: third-party programs run as it."
         ),
         ("[node]\nname = \"\"", "2:1: `name` must be a name without blanks."),
         ("[node]\nname = \"a\\u001b[31m\"", "2:1: `name` must be a name without blanks."),
@@ -97,7 +97,7 @@ import Testing
         ("[nic]\nreplication = [\"a/b\"]", "2:1: `replication` must be an interface, an address or a network."),
         ("[disk]\nreplication = [\"drbd0\"]", "2:1: `replication` must be two kernel names"),
         ("[disk]\nreplication = [\"drbd0=/dev/sdb1\"]", "2:1: `replication` must be two kernel names"),
-        ("[disk]\nreplication = [\"a=b\", \"a=c\"]", "2:1: `replication` says twice what \"a\" stands on"),
+        ("[disk]\nreplication = [\"a=b\", \"a=c\"]", "2:1: `replication` gives two backing devices for \"a\""),
         ("[disk]\ncontroller_drives = [\"megaraid,8\"]", "2:1: `controller_drives` must be a device node and"),
         (
             "[disk]\ncontroller_drives = [\"/dev/sda megaraid,8 --smart=off\"]",
@@ -153,22 +153,22 @@ import Testing
             "2:1: `probe_socket` and `api_socket` must be different"
         ),
         ("[bmc]\ndriver = \"lan\"", "2:1: Driver \"lan\" needs the `address` of the BMC"),
-        ("[bmc]\naddress = \"10.0.0.1\"", "2:1: `address` means nothing with driver \"openipmi\""),
-        ("[bmc]\ncipher_suite = 3", "2:1: `cipher_suite` means nothing with driver \"openipmi\""),
+        ("[bmc]\naddress = \"10.0.0.1\"", "2:1: `address` does not apply to driver \"openipmi\""),
+        ("[bmc]\ncipher_suite = 3", "2:1: `cipher_suite` does not apply to driver \"openipmi\""),
         (
             "[bmc]\ndriver = \"lan\"\naddress = \"b\"\nusername = \"u\"", "4:1: A `username` needs a `password_file`"
         ),
         (
             "[bmc]\ndriver = \"lan\"\naddress = \"b\"\ndevice = \"/dev/ipmi1\"",
-            "4:1: `device` means nothing with driver \"lan\""
+            "4:1: `device` does not apply to driver \"lan\""
         ),
         (
             "[bmc]\nworkaround_flags = [\"intel20\"]",
-            "2:1: The workaround \"intel20\" means nothing with driver \"openipmi\""
+            "2:1: The workaround \"intel20\" does not apply to driver \"openipmi\""
         ),
         (
             "[bmc]\ndriver = \"lan\"\naddress = \"b\"\nworkaround_flags = [\"spinpoll\"]",
-            "4:1: The workaround \"spinpoll\" means nothing with driver \"lan\""
+            "4:1: The workaround \"spinpoll\" does not apply to driver \"lan\""
         ),
         (
             "[bmc]\ndriver = \"lan\"\naddress = \"b\"\ncipher_suite = 0",
@@ -232,12 +232,13 @@ import Testing
             func value(_ text: String) -> String { isText ? "\"\(text)\"" : text }
             for edge in [low, high] {
                 let found = problems("[\(key.section)]\n\(key.name) = \(value(edge))")
-                #expect(!found.contains { $0.contains("must lie within") }, "\(key.name) = \(edge): \(found)")
+                #expect(!found.contains { $0.contains("must be in the range") }, "\(key.name) = \(edge): \(found)")
             }
             let outside = isText ? ["0ms", "876000h"] : ["-1", "1000000"]
             for edge in outside {
                 let found = problems("[\(key.section)]\n\(key.name) = \(value(edge))")
-                #expect(found.first?.hasPrefix("2:1: `\(key.name)` must lie within \(key.range)") == true, "\(found)")
+                #expect(
+                    found.first?.hasPrefix("2:1: `\(key.name)` must be in the range \(key.range)") == true, "\(found)")
             }
         }
     }

@@ -14,7 +14,7 @@ import Testing
     @Test func theDocumentAndTheKeysAgree() throws {
         var document = String(decoding: try TextFile.read(Self.path), as: UTF8.self)
         var refreshed = document
-        for section in ConfigurationKeys.sections {
+        for section in ConfigurationKeys.sections + [ChannelKeys.section] {
             let (begin, end) = ("<!-- keys of [\(section)] -->\n", "<!-- end -->")
             let start = try #require(refreshed.firstRange(of: begin), "no table of [\(section)]").upperBound
             let stop = try #require(refreshed[start...].firstRange(of: end)).lowerBound
@@ -31,8 +31,9 @@ import Testing
         #expect(document == refreshed, "run the test with FOREWARN_REFRESH_DOCS=1")
     }
 
-    @Test func theExamplesInTheDocumentAreValid() throws {
-        let document = String(decoding: try TextFile.read(Self.path), as: UTF8.self)
+    @Test(arguments: [path, path.replacing("reference/configuration", with: "guide/notifications")])
+    func theExamplesInTheDocumentAreValid(path: String) throws {
+        let document = String(decoding: try TextFile.read(path), as: UTF8.self)
         var rest = document[...]
         var count = 0
         while let begin = rest.firstRange(of: "```toml\n") {
@@ -46,11 +47,14 @@ import Testing
     }
 
     private static func table(_ section: String) -> String {
-        var lines = ["", "| key | type | default | range | meaning |", "|---|---|---|---|---|"]
-        for key in ConfigurationKeys.all where key.section == section {
+        var lines = ["", "| key | default | meaning and values |", "|---|---|---|"]
+        for key in ConfigurationKeys.all + ChannelKeys.all where key.section == section {
             let isWords = key.defaultText.hasPrefix("(")
             let value = isWords ? String(key.defaultText.dropFirst().dropLast()) : "`\(key.defaultText)`"
-            let cells = ["`\(key.name)`", key.type, value, key.range, key.meaning]
+            // The page describes these once.
+            let common = [TextForm.name, .absolutePath, .socketPath, .networkAddress, .url, .mailAddress].map(\.words)
+            let isCommon = key.type == "boolean" || common.contains(where: key.range.hasSuffix)
+            let cells = ["`\(key.name)`", value, key.meaning + (isCommon ? "" : " (\(key.range))")]
             lines.append("| " + cells.joined(separator: " | ") + " |")
         }
         return lines.joined(separator: "\n") + "\n\n"
