@@ -64,9 +64,12 @@ package struct NodeDocument: Codable, Equatable, Sendable {
     /// `#health-forewarn` in the status section and in the nodes section: a number, "absent" or "malformed".
     package var transientHealth: String
     package var permanentHealth: String
+    /// nil if Pacemaker remembers none, and from an older agent.
+    package var lastFencing: FencingRecord?
 
     package init(_ node: NodeView) {
         name = node.name
+        lastFencing = node.lastFencing
         online = node.online
         unclean = node.unclean
         standby = node.standby

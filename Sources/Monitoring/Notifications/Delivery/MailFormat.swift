@@ -1,0 +1,47 @@
+internal import FoundationEssentials
+internal import Glibc
+
+/// A message as plain-text mail (RFC 5322, RFC 2045).
+enum MailFormat {
+    static func bytes(_ message: Message, from: String, to: [String], at time: Int64) -> [UInt8] {
+        let body: Data = Data((message.text + "\n").replacing("\n", with: "\r\n").utf8)
+        let lines: [String] = [
+            "Date: \(date(time))",
+            "From: Forewarn <\(from)>",
+            "To: \(to.joined(separator: ",\r\n "))",
+            "Subject: \(headerWords(message.title).joined(separator: "\r\n "))",
+            "Message-ID: <\(UUID().uuidString)\(from.drop { $0 != "@" })>",
+            "Auto-Submitted: auto-generated",
+            "MIME-Version: 1.0",
+            "Content-Type: text/plain; charset=utf-8",
+            "Content-Transfer-Encoding: base64",
+            "",
+            body.base64EncodedString(options: [
+                .lineLength76Characters, .endLineWithCarriageReturn, .endLineWithLineFeed,
+            ]),
+            "",
+        ]
+        return Array(lines.joined(separator: "\r\n").utf8)
+    }
+
+    /// The text itself where a header can carry it, or else its RFC 2047 encoded words.
+    static func headerWords(_ text: String) -> [String] {
+        if text.utf8.allSatisfy({ (0x20...0x7E).contains($0) }), !text.contains("=?") { return [text] }
+        var chunks: [[UInt8]] = [[]]
+        for scalar in text.unicodeScalars {
+            // 39 bytes keep "Subject: " and one word within 76 characters.
+            if chunks[chunks.count - 1].count + scalar.utf8.count > 39 { chunks.append([]) }
+            chunks[chunks.count - 1] += scalar.utf8
+        }
+        return chunks.map { "=?UTF-8?B?\(Data($0).base64EncodedString())?=" }
+    }
+
+    private static func date(_ time: Int64) -> String {
+        var seconds: time_t = time_t(time)
+        var parts: tm = tm()
+        gmtime_r(&seconds, &parts)
+        var buffer: [UInt8] = [UInt8](repeating: 0, count: 64)
+        let count: Int = strftime(&buffer, buffer.count, "%a, %d %b %Y %H:%M:%S +0000", &parts)
+        return String(decoding: buffer.prefix(count), as: UTF8.self)
+    }
+}

@@ -1,0 +1,160 @@
+internal import AgentConfiguration
+internal import Curl
+internal import FoundationEssentials
+internal import LinuxAccess
+
+/// Delivers messages on one channel. libcurl blocks, so each sender has its own queue. Secrets are read for each attempt.
+actor Sender {
+    private struct Failure: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    private struct SlackMessage: Encodable {
+        let text: String
+        let mrkdwn: Bool = false
+    }
+
+    private static let timeout: Duration = .seconds(30)
+
+    nonisolated let channel: Configuration.Channel
+    private let executor: QueueExecutor = QueueExecutor(label: "forewarn.notify")
+
+    nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+    private var trust: TLSTrust { channel.caFile.map(TLSTrust.caFile) ?? .system }
+
+    init(_ channel: Configuration.Channel) {
+        self.channel = channel
+    }
+
+    /// - Returns: why it failed, without any secret; nil if the receiver accepted it.
+    func send(_ message: Message) async -> String? {
+        do {
+            switch channel.kind {
+            case .mail: try mail(message)
+            case .hook: try await runHook(message)
+            case .webhook: try post(Self.json(message))
+            case .alertmanager: try post(Self.json(AlertmanagerAlert.all(in: message, at: Moment.now.wall)))
+            case .slack:
+                let text: String = message.text.replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(
+                    ">", with: "&gt;")
+                try post(Self.json(SlackMessage(text: text)))
+            case .ntfy:
+                let headers: [String] = [
+                    "Content-Type: text/plain; charset=utf-8",
+                    "Title: \(MailFormat.headerWords(message.title).joined(separator: " "))",
+                    "Priority: \(message.severity == "critical" ? "high" : "default")",
+                ]
+                try post(String(decoding: message.text.utf8.prefix(4000), as: UTF8.self), headers: headers)
+            }
+            return nil
+        } catch let error as TransferError where error.kind == .untrustedCertificate {
+            return "\(error). Use the name in the server's certificate, and set ca_file for a private CA."
+        } catch {
+            return "\(error)"
+        }
+    }
+
+    private func mail(_ message: Message) throws {
+        let endpoint: Endpoint = try endpoint()
+        let from: String = channel.from ?? ""
+        var client: SMTPClient = SMTPClient(url: endpoint.origin + endpoint.path, trust: trust)
+        // A local relay rarely has a certificate that can be verified.
+        client.requiresTLS = !channel.allowsPlaintext && (!endpoint.isLoopback || channel.caFile != nil)
+        // One deleted mailbox must not silence the others, but a test has to reveal it.
+        client.requiresEveryRecipient = message.notifications.first?.kind == .test
+        client.credentials = try credentials()
+        try client.send(
+            MailFormat.bytes(message, from: from, to: channel.to, at: Moment.now.wall), from: from, to: channel.to,
+            timeout: Self.timeout)
+    }
+
+    private func post(_ body: String, headers: [String] = ["Content-Type: application/json"]) throws {
+        let endpoint: Endpoint = try endpoint()
+        var url: String = endpoint.origin + endpoint.path
+        if channel.kind == .alertmanager, !url.contains("/api/v2/alerts") {
+            url += (url.hasSuffix("/") ? "" : "/") + "api/v2/alerts"
+        }
+        var request: HTTPClient.Request = HTTPClient.Request("POST", url, headers: headers, body: Array(body.utf8))
+        request.credentials = try credentials()
+        request.proxy = channel.proxy
+        if let path: String = channel.tokenFile {
+            request.headers.append("Authorization: Bearer \(try Self.word(in: path, key: "token_file"))")
+        }
+        let status: Int = try HTTPClient(trust: trust).send(request, timeout: Self.timeout).status
+        // The response is not quoted: error pages repeat the URL, which may be a secret.
+        let remedy: String
+        switch status {
+        case 200..<300: return
+        case 300..<400: remedy = "redirects are not followed, so configure the final URL"
+        case 401, 403: remedy = "check the credentials"
+        case 429, 500...: remedy = "check the receiver's log"
+        default: remedy = "check the URL and the channel's type"
+        }
+        throw Failure(description: "\(endpoint.origin) answered HTTP \(status): \(remedy).")
+    }
+
+    private func runHook(_ message: Message) async throws {
+        let command: String = channel.command ?? ""
+        if let objection: String = TrustedProgram.objection(to: command) {
+            throw Failure(description: "The hook was not run: \(objection).")
+        }
+        let variables: [String: String] = [
+            "FOREWARN_TITLE": message.title, "FOREWARN_TEXT": message.text, "FOREWARN_SEVERITY": message.severity,
+            "FOREWARN_JSON": try Self.json(message),
+        ]
+        let (end, complaint): (ChildEnd, String) = await ChildProcess.runWithComplaint(
+            command, [], deadline: Self.timeout, environment: ChildProcess.environment.merging(variables) { $1 })
+        let cause: String
+        switch end {
+        case .exited(0, _): return
+        case .exited(let code, _): cause = "exited with \(code)"
+        case .signalled(let signal): cause = "was killed by signal \(signal)"
+        case .overlong: cause = "wrote more than 1 MiB"
+        case .notStarted(let reason): cause = "did not start: \(reason)"
+        case .silent: cause = "did not finish within \(Self.timeout.components.seconds) s"
+        }
+        throw Failure(description: "\(command) \(cause)\(complaint.isEmpty ? "" : ": " + complaint)")
+    }
+
+    private func endpoint() throws -> Endpoint {
+        let url: String? = try channel.urlFile.map { try Self.word(in: $0, key: "url_file") } ?? channel.url
+        guard let endpoint: Endpoint = url.flatMap(Endpoint.init) else {
+            throw Failure(description: "The first line of url_file must be a URL without a user or password.")
+        }
+        if let problem: String = channel.problem(with: endpoint) { throw Failure(description: problem) }
+        return endpoint
+    }
+
+    private func credentials() throws -> (username: String, password: Secret)? {
+        guard let username: String = channel.username, let path: String = channel.passwordFile else { return nil }
+        return (username, try Self.secret(in: path, key: "password_file"))
+    }
+
+    /// A URL or token, without the blanks or byte order mark that pasting leaves.
+    private static func word(in path: String, key: String) throws -> String {
+        try secret(in: path, key: key).withUnsafeBytes { String(decoding: $0, as: UTF8.self) }
+            .filter { !$0.isWhitespace && $0 != "\u{FEFF}" }
+    }
+
+    private static func secret(in path: String, key: String) throws -> Secret {
+        do throws(SecretFileError) {
+            return try SecretFile.read(path)
+        } catch {
+            if error.underlying?.isPermissionDenied == true {
+                throw Failure(
+                    description:
+                        "The service cannot read \(key): run chown forewarn-monitor \(path), and check the directories above it."
+                )
+            }
+            var named: SecretFileError = error
+            named.option = key
+            throw named
+        }
+    }
+
+    private static func json(_ value: some Encodable) throws -> String {
+        let encoder: JSONEncoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        return String(decoding: try encoder.encode(value), as: UTF8.self)
+    }
+}

@@ -1,0 +1,101 @@
+internal import AgentAPI
+internal import HealthModel
+
+/// Finds new evacuations and fencings in the daemon's ledger and Pacemaker's history. Both are records rather than states,
+/// so an event between two polls, or while this service was stopped, is still found.
+struct EventTracker: Codable, Equatable, Sendable {
+    private enum Phase: String {
+        case blocked, recorded, failed, started, done
+    }
+
+    /// Seconds of the past that a first start notifies.
+    private static let lookBack: Int64 = 60
+    /// Seconds that a decision in mode act may take to be carried out.
+    private static let actionTime: Int64 = 120
+
+    /// What was last notified, by ledger entry and by fenced node.
+    private var entries: [Int: String] = [:]
+    private var fencings: [String: String] = [:]
+    /// Older events are history.
+    private var horizon: Int64
+
+    init(startingAt time: Int64) {
+        horizon = time - Self.lookBack
+    }
+
+    mutating func update(_ ledger: LedgerDocument, _ status: StatusDocument, peers: PeerMemory) -> [Notice] {
+        horizon = min(horizon, ledger.wall)
+        var events: [Notice] = []
+        let requests: [LedgerDocument.Entry] = (ledger.withoutMove ?? []).filter { $0.rung == Rung.powerOff.rawValue }
+        let all: [LedgerDocument.Entry] = ledger.entries + requests
+        entries = entries.filter { number, _ in all.contains { $0.number == number } }
+        for entry in all where status.standalone != true {
+            guard let phase: Phase = Self.phase(of: entry, in: ledger) else { continue }
+            let mark: String = "\(entry.wall) \(phase.rawValue)"
+            guard entries.updateValue(mark, forKey: entry.number) != mark else { continue }
+            events.append(Self.notice(entry, phase, isRequestOfPeer: requests.contains(entry), status))
+        }
+        for node in status.cluster.nodes where node.name != status.node {
+            guard let record: FencingRecord = node.lastFencing else { continue }
+            // Pacemaker retries a failed fencing every few seconds: one notification an hour.
+            let mark: String = record.succeeded ? "\(record.completed)" : "failed \(record.completed / 3600)"
+            guard fencings.updateValue(mark, forKey: node.name) != mark else { continue }
+            events.append(Self.notice(record, of: node.name, status, peers))
+        }
+        return events.filter { $0.startedAt >= horizon }
+    }
+
+    /// nil while the outcome is open.
+    private static func phase(of entry: LedgerDocument.Entry, in ledger: LedgerDocument) -> Phase? {
+        guard entry.carriedOut else {
+            if entry.stoppedBy != nil { return .blocked }
+            return AgentMode(rawValue: ledger.mode) == .act && ledger.wall - entry.wall < actionTime ? nil : .recorded
+        }
+        guard ["confirmed", "already"].contains(entry.outcome) else { return .failed }
+        return entry.unfinished == true ? .started : .done
+    }
+
+    private static func notice(
+        _ entry: LedgerDocument.Entry, _ phase: Phase, isRequestOfPeer: Bool, _ status: StatusDocument
+    ) -> Notice {
+        let isEvacuation: Bool = !isRequestOfPeer && entry.follows == nil
+        let subject: String =
+            isEvacuation ? "evacuation" : isRequestOfPeer ? "power-off of its peer" : "power-off request"
+        let blockers: [String] = (entry.stoppedBy ?? [:]).map { "\($0.key): \($0.value)" }.sorted()
+        let (outcome, action): (String, String) =
+            switch phase {
+            case .blocked: ("is blocked", "Blocked by \(blockers.joined(separator: "; ")).")
+            case .recorded:
+                (
+                    "was decided but not carried out",
+                    "Would have carried out the \(subject); the mode is \(status.mode)."
+                )
+            case .failed: ("is not confirmed", "Attempted the \(subject); result: \(entry.outcome ?? "unknown").")
+            case .started: ("has started", "Asked Pacemaker to move the workload.")
+            case .done: ("is complete", "Carried out the \(subject).")
+            }
+        let cause: FindingDocument? = status.assessment.findings.first { entry.causes.contains($0.id) }
+        let explain: String = "Details: forewarn explain --at \(Notice.timestamp(entry.wall + 1)) on \(status.node)."
+        return Notice(
+            isEvacuation ? .evacuation : .fencing, key: "\(entry.number)", .critical, node: status.node,
+            component: cause?.component ?? "", summary: "\(subject) \(outcome)",
+            evidence: entry.evidence ?? entry.causes,
+            action: "\(action) \(status.placement)", advice: (cause.map { "\($0.advice) " } ?? "") + explain,
+            at: entry.wall)
+    }
+
+    private static func notice(
+        _ record: FencingRecord, of node: String, _ status: StatusDocument, _ peers: PeerMemory
+    ) -> Notice {
+        Notice(
+            .fencing, key: "\(node)/\(record.completed)", .critical, node: node,
+            summary: record.succeeded ? "the node was fenced (\(record.action))" : "fencing failed (\(record.action))",
+            evidence: [peers.lastKnown(of: node, in: status)],
+            action:
+                "Pacemaker \(record.succeeded ? "confirmed" : "could not confirm") the fencing. \(status.placement)",
+            advice: record.succeeded
+                ? "Find the cause before the node rejoins: run forewarn explain \(node) on \(status.node)."
+                : "Its resources cannot be recovered until it is fenced: run forewarn test-fence \(node) on \(status.node).",
+            at: record.completed)
+    }
+}

@@ -1,0 +1,72 @@
+internal import AgentConfiguration
+internal import HealthModel
+
+/// The bounded queue of one channel, and when it is due: grouping, rate limit, reminders and retries.
+struct Outbox: Codable, Sendable {
+    private enum CodingKeys: CodingKey {
+        case pending, dropped, failures, lastError, remindedAt
+    }
+
+    static let capacity: Int = 200
+
+    /// Oldest first.
+    private(set) var pending: [Notice] = []
+    /// Lost to the capacity since the last delivery.
+    private(set) var dropped: Int = 0
+    /// Consecutive failed attempts.
+    private(set) var failures: Int = 0
+    private(set) var lastError: String?
+    /// nil for a new channel, which is sent the active problems at once.
+    private var remindedAt: Int64?
+    private var notBefore: MonotonicInstant?
+
+    /// - Returns: whether anything was queued.
+    mutating func update(changes: [Notice], active: [Notice], timing: Configuration.Notify, at now: Moment) -> Bool {
+        var additions: [Notice] = changes
+        if active.isEmpty || remindedAt.map({ .seconds(abs(now.wall - $0)) >= timing.repeatInterval }) ?? true {
+            remindedAt = now.wall
+            let queued: Set<String> = Set((pending + changes).map(\.id))
+            for var problem in active where !queued.contains(problem.id) {
+                problem.state = .reminder
+                additions.append(problem)
+            }
+        }
+        guard !additions.isEmpty else { return false }
+        if pending.isEmpty { notBefore = max(notBefore ?? now.instant, now.instant.advanced(by: timing.groupWait)) }
+        for notice in additions {
+            pending.removeAll { $0.id == notice.id && ($0.state == notice.state || $0.state == .reminder) }
+            pending.append(notice)
+            guard pending.count > Self.capacity else { continue }
+            // A problem is repeated by a reminder; an event is not.
+            pending.remove(at: pending.firstIndex { $0.state != .event } ?? 0)
+            dropped += 1
+        }
+        return true
+    }
+
+    /// The oldest notices whose text fits into `bytes`, and at least one; empty if nothing is due.
+    func due(bytes: Int, at now: Moment) -> [Notice] {
+        guard now.instant >= notBefore ?? now.instant else { return [] }
+        var room: Int = bytes
+        let fitting: ArraySlice<Notice> = pending.prefix { notice in
+            // As long as when it fired: the JSON of a resolved problem still has its evidence.
+            var whole: Notice = notice
+            whole.endedAt = nil
+            room -= whole.text.utf8.count + 2
+            return room >= 0
+        }
+        return Array(pending.prefix(max(1, fitting.count)))
+    }
+
+    mutating func delivered(_ message: Message, timing: Configuration.Notify, at now: Moment) {
+        pending.removeAll(where: message.notifications.contains)
+        dropped -= message.dropped
+        (failures, lastError) = (0, nil)
+        notBefore = now.instant.advanced(by: timing.minimumInterval)
+    }
+
+    mutating func failed(_ error: String, at now: Moment) {
+        (failures, lastError) = (failures + 1, error)
+        notBefore = now.instant.advanced(by: .seconds(min(120, 1 << min(failures, 7))))
+    }
+}

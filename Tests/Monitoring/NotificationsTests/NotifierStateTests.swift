@@ -1,0 +1,190 @@
+import AgentAPI
+import AgentConfiguration
+import HealthModel
+import Testing
+
+@testable import Notifications
+
+@Suite struct NotifierStateTests {
+    @Test func aFindingBeginsEscalatesOnceAndEnds() throws {
+        var stage = try Stage()
+        stage.find(.advisory)
+        #expect(stage.headlines() == [])
+        stage.find(.failing, ["CPU"], .suspected)
+        #expect(stage.headlines() == [])
+        stage.find(.degraded)
+        #expect(
+            stage.run().map(\.text) == [
+                """
+                WARNING a: CPU is degraded (rule.degraded)
+                  Since: 2027-01-15T08:03:22Z
+                  Evidence: CPU reads 93
+                  Forewarn: the decision
+                  What to do: Check the fans.
+
+                Sent by Forewarn on a.
+                """
+            ])
+        stage.find(.failing)
+        #expect(stage.headlines() == ["CRITICAL a: CPU is failing (rule.failing)"])
+        for severity in [Finding.Severity.degraded, .failing] {
+            stage.find(severity)
+            try stage.restart()
+            #expect(stage.headlines() == [])
+        }
+        stage.find(.advisory)
+        #expect(stage.headlines() == ["RESOLVED a: CPU is failing (rule.failing)"])
+    }
+
+    @Test func aStoppedOrStartingDaemonResolvesNothing() throws {
+        var stage = try Stage()
+        stage.find(.failing)
+        stage.run()
+        stage.isDaemonUp = false
+        #expect(stage.headlines(20) == [])
+        #expect(stage.headlines() == ["CRITICAL a: forewarnd does not answer"])
+        (stage.isDaemonUp, stage.status.health, stage.status.assessment.findings) = (true, .unknown, [])
+        #expect(stage.headlines() == ["RESOLVED a: forewarnd does not answer"])
+        stage.status.health = .green
+        stage.find(.failing, ["CPU"], .suspected)
+        #expect(stage.headlines() == [])
+    }
+
+    @Test func anAlarmMustLastAndIsNotIdentifiedByItsText() throws {
+        var stage = try Stage()
+        let alarm = Alarm(Alarm.Code(rawValue: "code"), subject: "vm", .warning, "text")
+        stage.status.alarmDetails = [alarm]
+        #expect(stage.headlines(20) == [])
+        stage.status.alarmDetails = []
+        #expect(stage.headlines() == [])
+        stage.status.alarmDetails = [alarm]
+        #expect(stage.headlines() == ["WARNING a: alarm code (vm)"])
+        stage.status.alarmDetails?[0].message = "newer text"
+        let reminders = stage.run(25 * 3600, step: 600).flatMap(\.notifications)
+        #expect(reminders.map(\.state) == [.reminder, .reminder] && reminders.last?.evidence == ["newer text"])
+    }
+
+    @Test func changesAreGroupedAndRateLimited() throws {
+        var stage = try Stage()
+        var sizes: [Int] = []
+        for count in 1...40 {
+            stage.find(.degraded, (1...count).map { "FAN\($0)" })
+            sizes += stage.run(2).map(\.notifications.count)
+        }
+        sizes += stage.run().map(\.notifications.count)
+        #expect(sizes == [4, 30, 6])
+    }
+
+    @Test func theSurvivorReportsItsPeerWithTheLastKnownReason() throws {
+        var stage = try Stage()
+        (stage.status.peer[0].health, stage.status.peer[0].reason) = (.red, "DIMM 3 failed")
+        stage.run()
+        try stage.restart()
+        (stage.status.peer[0].freshness, stage.status.peer[0].reason) = (.absent, nil)
+        stage.status.cluster.nodes[1].online = false
+        stage.status.cluster.nodes[1].lastFencing = FencingRecord(
+            action: "off", succeeded: true, completed: stage.now.wall)
+        let notices = stage.run().flatMap(\.notifications)
+        #expect(
+            notices.map(\.headline) == ["CRITICAL b: the node was fenced (off)", "CRITICAL b: the node is offline"])
+        #expect(notices.allSatisfy { $0.evidence == ["Last known state: red, DIMM 3 failed"] })
+        stage.status.cluster = ClusterDocument(unreachable: "stopped")
+        #expect(stage.headlines() == [])
+    }
+
+    @Test func aSilentPeerIsOneProblem() throws {
+        var stage = try Stage()
+        stage.status.peer[0].freshness = .stale
+        stage.status.alarmDetails = [Alarm(Alarm.Code(rawValue: "peer-silent"), subject: "b", .critical, "silent")]
+        #expect(stage.headlines() == ["CRITICAL b: its Forewarn agent is silent"])
+    }
+
+    @Test func retriesOfAFailedFencingAreOneEvent() throws {
+        var stage = try Stage()
+        var headlines: [String] = []
+        for succeeded in [false, false, false, true] {
+            stage.status.cluster.nodes[1].lastFencing = FencingRecord(
+                action: "off", succeeded: succeeded, completed: stage.now.wall)
+            headlines += stage.headlines()
+        }
+        #expect(headlines == ["CRITICAL b: fencing failed (off)", "CRITICAL b: the node was fenced (off)"])
+    }
+
+    @Test func eventsWhileStoppedAreSentOnceAndThoseBeforeTheFirstStartNever() throws {
+        var stage = try Stage()
+        stage.entries.append(stage.entry(outcome: "confirmed", age: 3600))
+        #expect(stage.headlines() == [])
+        stage.entries.append(stage.entry(outcome: "confirmed"))
+        stage.withoutMove.append(stage.entry(outcome: "confirmed", rung: "avoid"))
+        stage.withoutMove.append(stage.entry(outcome: "unconfirmed", rung: "power-off"))
+        stage.seconds += 86_400
+        try stage.restart()
+        #expect(
+            stage.headlines() == [
+                "CRITICAL a: evacuation is complete", "CRITICAL a: power-off of its peer is not confirmed",
+            ])
+        try stage.restart()
+        #expect(stage.headlines() == [])
+    }
+
+    @Test func anEvacuationIsFollowedThroughItsPhases() throws {
+        var stage = try Stage()
+        stage.entries = [stage.entry(outcome: nil)]
+        #expect(stage.headlines(20) == [])
+        stage.entries[0].stoppedBy = ["peer-better": "b is red"]
+        #expect(stage.run().first?.text.contains("Blocked by peer-better: b is red") == true)
+        (stage.entries[0].stoppedBy, stage.status.mode) = (nil, "shadow")
+        #expect(stage.run().first?.text.contains("Would have carried out the evacuation; the mode is shadow") == true)
+        stage.entries[0].carriedOut = true
+        (stage.entries[0].outcome, stage.entries[0].unfinished) = ("confirmed", true)
+        #expect(stage.headlines() == ["CRITICAL a: evacuation has started"])
+    }
+
+    @Test func aStandaloneServerHasNoEvacuations() throws {
+        var stage = try Stage()
+        (stage.status.standalone, stage.status.cluster, stage.status.mode) = (
+            true, ClusterDocument(unreachable: ""), "shadow"
+        )
+        stage.entries = [stage.entry(outcome: nil)]
+        stage.find(.failing)
+        #expect(
+            stage.run().flatMap(\.notifications).map(\.action) == ["This server is standalone, so nothing is moved."])
+    }
+
+    @Test func aBrokenChannelIsReportedAndCatchesUp() throws {
+        var stage = try Stage(
+            "[[channel]]\nurl = 'http://localhost'\n[[channel]]\nname = 'pager'\nurl = 'http://localhost'\nmin_severity = 'critical'"
+        )
+        stage.broken = ["pager"]
+        stage.find(.failing)
+        #expect(stage.headlines(600).last == "WARNING a: notification channel pager is failing")
+        stage.find(.advisory)
+        stage.run()
+        stage.broken = []
+        try stage.restart()
+        let late = stage.run(2)
+        #expect(late.flatMap(\.notifications).map(\.state) == [.firing, .resolved])
+        #expect(late.map(\.severity) == ["resolved"])
+        #expect(stage.headlines() == ["RESOLVED a: notification channel pager is failing"])
+    }
+
+    @Test func aFullQueueKeepsEventsAndCountsItsLoss() throws {
+        var stage = try Stage()
+        stage.entries = [stage.entry(outcome: "confirmed")]
+        stage.run(2)
+        stage.find(.degraded, (1...249).map { "FAN\($0)" })
+        let messages = stage.run(240, step: 60)
+        #expect(messages.map(\.dropped) == [50, 0])
+        #expect(messages.flatMap(\.notifications).count == Outbox.capacity)
+        #expect(messages.first?.notifications.first?.kind == .evacuation)
+    }
+
+    @Test func aNewChannelLearnsOfActiveProblemsAndAlertmanagerIsRefreshed() throws {
+        var stage = try Stage()
+        stage.find(.failing)
+        stage.run()
+        stage.configuration = try Stage("[[channel]]\ntype = 'alertmanager'\nurl = 'http://localhost'").configuration
+        let alerts = stage.run(150).flatMap { AlertmanagerAlert.all(in: $0, at: Stage.epoch) }
+        #expect(alerts.count == 3 && Set(alerts.map(\.labels)).count == 1)
+    }
+}
