@@ -8,6 +8,7 @@ import pwd
 from . import profile
 from .shell import LabError
 
+MONITOR_IDS = {"forewarn-monitor": 64120, "forewarn-read": 64121}
 CONFIGURATION = """# {node}: written by the lab.
 [bmc]
 driver = "lan"
@@ -67,7 +68,8 @@ peer_time_to_live = "6s"
 def users(layer):
     """The node's own /etc/passwd and /etc/group: the machine's, and the product's users and groups."""
     taken = {entry.pw_uid for entry in pwd.getpwall()} | {entry.gr_gid for entry in grp.getgrall()}
-    if clash := taken & set(profile.IDS.values()):
+    ids = profile.IDS | MONITOR_IDS
+    if clash := taken & set(ids.values()):
         raise LabError(f"the lab's user ids {sorted(clash)} are in use on this machine; change IDS in fwlab/profile.py")
     people = pathlib.Path("/etc/passwd").read_text()
     groups = []
@@ -75,9 +77,9 @@ def users(layer):
         if line.startswith("haclient:"):
             line += ("," if not line.endswith(":") else "") + "forewarn-actuator"
         groups.append(line)
-    for name, number in profile.IDS.items():
+    for name, number in ids.items():
         groups.append(f"{name}:x:{number}:")
-        if name != "forewarn-admin":
+        if name not in ("forewarn-admin", "forewarn-read"):
             people += f"{name}:x:{number}:{number}::/var/lib/{name}:/usr/sbin/nologin\n"
     (layer / "passwd").write_text(people)
     (layer / "group").write_text("\n".join(groups) + "\n")
@@ -98,6 +100,9 @@ def configure(node, disk, mode="act", schedules="lab"):
         place.chmod(0o750)
         os.chown(place, profile.IDS[name], profile.IDS[name])
     (disk / "log/forewarn").chmod(0o755)
+    state = disk.parent / "layer/var/lib/forewarn-monitor"
+    if not state.is_symlink():
+        state.symlink_to("/var/cache/forewarn-monitor")
 
 
 # Somebody else's probe: the humidity of the room that both nodes stand in.

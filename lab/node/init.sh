@@ -83,7 +83,7 @@ if [ -x /usr/sbin/forewarnd ]; then
     config=/etc/forewarn/forewarn.toml
     supervise forewarn-actuator forewarn-actuator "--groups haclient" "" \
         /usr/sbin/forewarn-actuator --config $config &
-    supervise forewarnd forewarn "--groups forewarn-admin" "" /usr/sbin/forewarnd --config $config &
+    supervise forewarnd forewarn "--groups forewarn-admin,forewarn-read" "" /usr/sbin/forewarnd --config $config &
     probe=/usr/sbin/forewarn-probe
     supervise forewarn-probe forewarn-probe "--clear-groups" "" $probe bmc --config $config &
     supervise forewarn-probe-disk forewarn-disk "--groups disk" "+sys_rawio,+sys_admin" $probe disk --config $config &
