@@ -215,14 +215,15 @@ package struct AgentStateMachine {
     }
 
     private mutating func received(_ reply: Reply, to id: RequestID) {
-        if id == cluster.pendingID {
+        // Swift 6.3's optimiser crashes on comparing these optionals directly.
+        if let awaited = cluster.pendingID, awaited == id {
             cluster.received(reply, viewTimeToLive: settings.decision.viewTimeToLive, at: now, &out)
             if case .view(let view, _) = reply { viewChanged(view) }
-        } else if id == channel.pendingID {
+        } else if let awaited = channel.pendingID, awaited == id {
             statementEnded(reply, id)
-        } else if id == persistence.pendingID {
+        } else if let awaited = persistence.pendingID, awaited == id {
             persistence.received(reply, &out)
-        } else if id == command?.pendingID {
+        } else if let awaited = command?.pendingID, awaited == id {
             command?.received(reply, &cluster, at: moment.instant, &out)
         } else if pending?.phase == .sent(id) {
             finishAction(reply.outcome(at: now))
