@@ -22,6 +22,7 @@ let package = Package(
         .executable(name: "forewarn", targets: ["forewarn"]),
         .executable(name: "forewarn-probe", targets: ["forewarn-probe"]),
         .executable(name: "forewarn-actuator", targets: ["forewarn-actuator"]),
+        .executable(name: "forewarn-monitor", targets: ["forewarn-monitor"]),
         .executable(name: "fence_forewarn", targets: ["fence_forewarn"]),
     ],
     dependencies: [
@@ -161,10 +162,21 @@ let package = Package(
             ],
             swiftSettings: strict),
 
+        .target(
+            name: "Notifications",
+            dependencies: ["AgentAPI", "AgentConfiguration", "Curl", "HealthModel", "LinuxAccess"],
+            swiftSettings: strict),
+        .target(
+            name: "MonitorService", dependencies: ["AgentAPI", "AgentConfiguration", "LinuxAccess", "Notifications"],
+            swiftSettings: strict),
+
         // Executables: no logic.
+        .executableTarget(
+            name: "forewarn-monitor", dependencies: ["MonitorService", argumentParser], swiftSettings: strict),
         .executableTarget(name: "forewarnd", dependencies: ["HealthAgent", argumentParser], swiftSettings: strict),
         .executableTarget(
-            name: "forewarn", dependencies: ["AgentAPI", "Assessing", "Operations", "Replay", argumentParser],
+            name: "forewarn",
+            dependencies: ["AgentAPI", "Assessing", "Notifications", "Operations", "Replay", argumentParser],
             swiftSettings: strict),
         .executableTarget(
             name: "forewarn-probe",
@@ -201,6 +213,10 @@ let package = Package(
         .testTarget(
             name: "BMCProbeTests",
             dependencies: ["BMCProbe", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime"],
+            swiftSettings: strict),
+        .testTarget(
+            name: "NotificationsTests",
+            dependencies: ["AgentAPI", "AgentConfiguration", "HealthModel", "LinuxAccess", "Notifications"],
             swiftSettings: strict),
         .testTarget(name: "DriveDataTests", dependencies: ["DriveData", "HealthModel"], swiftSettings: strict),
         .testTarget(

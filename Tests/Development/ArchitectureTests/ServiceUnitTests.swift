@@ -25,7 +25,7 @@ import Testing
 
     /// Every worker thread of libdispatch calls setpriority(2) as it starts (seen with strace(1) in each service). The call is
     /// in the group @resources, and one that a filter refuses kills the process (systemd.exec(5), SystemCallFilter=).
-    @Test(arguments: ["forewarnd", "forewarn-actuator"] + probes)
+    @Test(arguments: ["forewarnd", "forewarn-actuator", "forewarn-monitor"] + probes)
     func threadsMayStart(_ unit: String) throws {
         let lines = try lines(of: unit)
         var isAllowed = false
@@ -41,7 +41,7 @@ import Testing
     }
 
     /// The probes' units have a test of their own.
-    @Test(arguments: ["forewarnd", "forewarn-actuator"])
+    @Test(arguments: ["forewarnd", "forewarn-actuator", "forewarn-monitor"])
     func isStartedAgainHoweverItEnds(_ unit: String) throws {
         let lines = try SourceTree.text("systemd/\(unit).service").split(separator: "\n")
         #expect(lines.contains("Restart=always") && lines.contains("StartLimitIntervalSec=0"))

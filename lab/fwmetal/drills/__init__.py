@@ -2,7 +2,7 @@
 
 import enum
 
-from . import daemon, faults, install, release, replica, rights, senses, upkeep
+from . import daemon, faults, install, notify, release, replica, rights, senses, upkeep
 
 
 class Stage(enum.Enum):
@@ -24,7 +24,10 @@ GROUPS = {
     "upkeep": (Stage.PAIR, upkeep.DRILLS),
     "faults": (Stage.PAIR, [*faults.DRILLS, replica.fatal_check]),
     "release": (Stage.SERVER, [release.from_release]),
-    "smoke": (Stage.SERVER, [install.package, rights.privileges, senses.temperature, install.boot, install.purge]),
+    "smoke": (
+        Stage.SERVER,
+        [install.package, rights.privileges, senses.temperature, notify.notification, install.boot, install.purge],
+    ),
 }
 # The last drill of `replica` leaves sbd on a node.
 EVERYTHING = ["senses", "install", "upkeep", "faults", "replica"]
