@@ -19,6 +19,10 @@ struct APIRoutes: Sendable {
         let router = Router(context: AgentRequestContext.self)
         router.get("/v1/status") { _, _ in APIRoutes.answer(await loop.status()) }
         router.get("/v1/explain") { request, _ in await explain(request) }
+        router.get("/v1/sensors") { _, _ in APIRoutes.answer(await loop.sensors()) }
+        router.get("/v1/journal") { _, _ in APIRoutes.answer(RecentJournalDocument(entries: await loop.recentJournal()))
+        }
+        router.get("/metrics") { _, _ in await metrics() }
         router.get("/v1/config-summary") { _, _ in APIRoutes.answer(await summary().document) }
         router.get("/v1/ledger") { _, _ in APIRoutes.answer(await loop.ledgerDocument()) }
         router.post("/v1/verdict") { request, context in
@@ -43,6 +47,13 @@ struct APIRoutes: Sendable {
     }
 
     // MARK: - Questions
+
+    private func metrics() async -> Response {
+        let text: String = await Metrics(status: loop.status(), sensors: loop.sensors()).text
+        return Response(
+            status: .ok, headers: [.contentType: Metrics.contentType],
+            body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
+    }
 
     private func explain(_ request: Request) async -> Response {
         var time: Double?

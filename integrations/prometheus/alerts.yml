@@ -1,0 +1,72 @@
+# Alert rules for Forewarn. ForewarnDown expects the scrape job to be named "forewarn".
+groups:
+  - name: forewarn
+    rules:
+      - alert: ForewarnDown
+        expr: up{job="forewarn"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Forewarn on {{ $labels.instance }} does not answer"
+          description: "Check the node, then systemctl status forewarnd forewarn-monitor."
+      - alert: ForewarnNodeUnhealthy
+        expr: forewarn_health{state="red"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The hardware of {{ $labels.node }} is failing"
+          description: "Run forewarn explain on the node."
+      - alert: ForewarnHealthUnknown
+        expr: forewarn_health{state="unknown"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The health of {{ $labels.node }} is unknown"
+          description: "Run forewarn status to see which probe is missing."
+      - alert: ForewarnComponentFault
+        expr: max without (severity) (forewarn_finding{confidence="confirmed", severity!="advisory"})
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.component }} on {{ $labels.node }}: {{ $labels.rule }}"
+          description: "Run forewarn status for the evidence and the repair."
+      - alert: ForewarnNotProtected
+        expr: forewarn_protection_faults > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} reports that failover would not work"
+          description: "Run forewarn status for the reasons."
+      - alert: ForewarnMaintenanceOverdue
+        expr: forewarn_protection{state="not-protected"} == 1 and ignoring (state) forewarn_protection_faults == 0
+        for: 12h
+        labels: {severity: warning}
+        annotations:
+          summary: "Failover has been suspended for 12 hours on {{ $labels.node }}"
+          description: "Run forewarn status and look for a forgotten drain or hold."
+      - alert: ForewarnPeerLost
+        expr: forewarn_peer_up == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.peer }} is not reporting to {{ $labels.node }}"
+          description: "Check the peer's power, network and forewarnd."
+      - alert: ForewarnFencingNotReady
+        expr: forewarn_fencing_ready == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} cannot fence {{ $labels.target }}"
+          description: "Run forewarn test-fence {{ $labels.target }}."
+      - alert: ForewarnProbeDown
+        expr: forewarn_probe_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.probe }} probe on {{ $labels.node }} is not reporting"
+          description: "Run forewarn status for the probe's error."
+      - alert: ForewarnAlarm
+        expr: forewarn_alarm == 1
+        for: 1m
+        # The alarm has its own severity label.
+        annotations:
+          summary: "Alarm {{ $labels.code }} on {{ $labels.node }}"
+          description: "Run forewarn status for the cause and the remedy."
