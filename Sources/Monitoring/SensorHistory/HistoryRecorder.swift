@@ -1,0 +1,75 @@
+package import AgentAPI
+internal import Glibc
+internal import HealthModel
+internal import LinuxAccess
+
+/// Collects readings and writes them once a minute. A failure of the file is logged and costs history only.
+package actor HistoryRecorder {
+    /// A stuck disk blocks this queue, not the threads that send notifications.
+    private let executor: QueueExecutor = QueueExecutor(label: "forewarn.history")
+    package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+
+    private let path: String
+    private let log: @Sendable (String) -> Void
+    private var pending: [String: Summary] = [:]
+    private var pendingTime: Int = 0
+    private var lastScore: Int?
+    private var problem: String? {
+        didSet { if problem != oldValue { log(problem ?? "Sensor history is being recorded again.") } }
+    }
+
+    package init(path: String, log: @escaping @Sendable (String) -> Void) {
+        self.path = path
+        self.log = log
+    }
+
+    /// - Parameter time: seconds since 1970.
+    package func record(_ sensors: SensorsDocument, score: Int?, at time: Int) {
+        if time / 60 != pendingTime / 60 { flush() }
+        pendingTime = time
+        for entry in sensors.components where entry.fresh {
+            for value in entry.values {
+                let series: Series = Series(
+                    probe: entry.probe, kind: entry.kind.rawValue, id: entry.id, quantity: value.name,
+                    component: entry.name, unit: value.unit.rawValue, thresholds: value.thresholds)
+                add(value.value, to: series)
+            }
+        }
+        if let score { add(Double(score), to: .score) }
+        // The node may lose power before the minute is over, and these readings would explain why.
+        if score != lastScore { flush() }
+        lastScore = score
+    }
+
+    private func add(_ value: Double, to series: Series) {
+        pending[series.key, default: Summary(series: series)].add(value)
+    }
+
+    package func flush() {
+        guard !pending.isEmpty else { return }
+        let summaries: [Summary] = pending.sorted { $0.key < $1.key }.map(\.value)
+        pending = [:]
+        do {
+            // Opened each time, so that deleting or restoring the file needs no restart.
+            let skipped: Int = try HistoryFile(path: path, writable: true).add(summaries, at: pendingTime)
+            chmod(path, 0o644)
+            problem =
+                skipped == 0
+                ? nil : "Sensor history is limited to \(HistoryFile.seriesLimit) series; \(skipped) are not recorded."
+        } catch {
+            if error.isCorruption, rename(path, path + ".corrupt") == 0 {
+                problem = "Sensor history is damaged (\(error)) and starts again. The old file is \(path).corrupt."
+            } else {
+                problem = "Sensor history cannot be written to \(path): \(error). Check free space and permissions."
+            }
+        }
+    }
+
+    /// - Returns: nil if the series was never recorded.
+    package func history(key: String, _ period: Period, until now: Int) throws(HistoryError) -> HistoryDocument? {
+        guard !Task.isCancelled, access(path, F_OK) == 0 else { return nil }
+        let file: HistoryFile = try HistoryFile(path: path, writable: false)
+        guard let series: Series = try file.series(key: key) else { return nil }
+        return try file.history(of: series, period, until: now)
+    }
+}

@@ -1,0 +1,69 @@
+internal import AgentAPI
+internal import Glibc
+internal import SensorHistory
+
+package struct ObservationSettings: Sendable {
+    let apiSocket: String
+    /// "IP:PORT" or "[IPv6]:PORT"; empty for no web server.
+    let listen: String
+    let allowedHosts: [String]
+    /// nil for no history.
+    let historyPath: String?
+
+    package init(apiSocket: String, listen: String, allowedHosts: [String], historyPath: String?) {
+        self.apiSocket = apiSocket
+        self.listen = listen
+        self.allowedHosts = allowedHosts
+        self.historyPath = historyPath
+    }
+}
+
+/// The web server and the history recorder of `forewarn-monitor`.
+package enum Observation {
+    private static let interval: Duration = .seconds(10)
+
+    /// Runs until cancelled. Failures are logged and retried, because the same process sends the notifications.
+    package static func run(_ settings: ObservationSettings, log: @escaping @Sendable (String) -> Void) async {
+        let daemon: DaemonCache = DaemonCache(fetch: APIClient(socket: settings.apiSocket).get)
+        let recorder: HistoryRecorder? = settings.historyPath.map { HistoryRecorder(path: $0, log: log) }
+        let routes: WebRoutes = WebRoutes(daemon: daemon, recorder: recorder, allowedHosts: settings.allowedHosts)
+        await withDiscardingTaskGroup { group in
+            if let recorder { group.addTask { await record(from: daemon, to: recorder) } }
+            if !settings.listen.isEmpty { group.addTask { await serve(routes, on: settings.listen, log: log) } }
+        }
+    }
+
+    private static func record(from daemon: DaemonCache, to recorder: HistoryRecorder) async {
+        while !Task.isCancelled {
+            // A daemon that does not answer leaves a gap; the notifier reports it.
+            if let status = try? await daemon.document(StatusDocument.self, "/v1/status"),
+                let sensors = try? await daemon.document(SensorsDocument.self, "/v1/sensors")
+            {
+                await recorder.record(sensors, score: status.score, at: time(nil))
+            } else {
+                await recorder.flush()
+            }
+            try? await Task.sleep(for: interval)
+        }
+        await recorder.flush()
+    }
+
+    private static func serve(_ routes: WebRoutes, on address: String, log: @Sendable (String) -> Void) async {
+        var reported: Bool = false
+        while !Task.isCancelled {
+            do {
+                try await WebServer(respond: routes.respond).run(on: address) { _ in
+                    log("The status page is at http://\(address)/")
+                }
+            } catch {
+                if !reported {
+                    log(
+                        "The status page cannot listen on \(address): \(error). Free the port or change monitor.listen."
+                    )
+                }
+                reported = true
+            }
+            try? await Task.sleep(for: interval)
+        }
+    }
+}

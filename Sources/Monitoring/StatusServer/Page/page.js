@@ -1,0 +1,167 @@
+// Polls the node and draws everything but the plots.
+import { badge, date, duration, get, html, icon, show, svg } from "./common.js";
+import { updatePlots } from "./plots.js";
+
+const POLL_MILLISECONDS = 2000;
+const STALE_MILLISECONDS = 10000;
+const PROTECTION = {
+  protected: ["good", "Protected"],
+  "monitoring-only": ["info", "Monitoring only"],
+  "not-protected": ["bad", "Not protected"],
+  standalone: ["info", "Standalone"],
+};
+const HEALTH = {
+  green: ["good", "Healthy"], yellow: ["warn", "Degraded"], red: ["bad", "Unhealthy"], unknown: ["unknown", "Unknown"],
+};
+const TONES = {
+  advisory: "info", degraded: "warn", failing: "bad", failed: "bad", warning: "warn", critical: "bad",
+  yes: "good", no: "bad", fresh: "good", "nothing-to-say": "info", stale: "warn",
+};
+const MODES = { shadow: "Shadow: only warns", advise: "Advise: only steers new resources", act: "Act: moves workloads" };
+const LEVELS = { avoid: "avoided", evacuate: "evacuated", standby: "evacuated", "power-off": "power-off requested" };
+const EVENTS = ["decision", "health", "fence", "power-off.requested", "refused", "drain", "hold", "clear"];
+
+/** When the last answer arrived, by the browser's clock.
+ * @type {number} */
+let updated = 0;
+
+/** @type {(tone: string, title: string, summary: string, reasons: string[]) => void} */
+function showVerdict(tone, title, summary, reasons) {
+  document.title = `${title} · Forewarn`;
+  show("verdict", html(`div.card.verdict.${tone}`, icon(tone), html("div",
+    html("h1", title), html("p", summary), reasons.length && html("ul", reasons.map((text) => html("li", text))))));
+}
+
+/** @type {(overview: any) => void} */
+function showProtection({ protection: { state, summary, reasons }, status }) {
+  let [tone, title] = PROTECTION[state];
+  if (reasons.length && reasons.every((reason) => reason.isPlanned)) tone = "warn";
+  if (status.standalone) [tone] = HEALTH[status.health];
+  const [first, ...rest] = reasons.map((reason) => reason.message);
+  const sentence = first ?? `${summary}.`;
+  const startsWithName = [status, ...status.peer, ...status.cluster.resources]
+    .some((item) => sentence.startsWith(`${item.node ?? item.id} `));
+  showVerdict(tone, title, startsWithName ? sentence : sentence[0].toUpperCase() + sentence.slice(1), rest);
+}
+
+/** @type {(member: any, agent: any) => string} */
+function membership(member, agent) {
+  if (!member) return "Unknown";
+  return [
+    member.unclean ? "Lost, not fenced yet" : member.online ? "Online" : "Offline",
+    LEVELS[agent.rung],
+    member.standby && (member.standbyOwner?.startsWith("user.")
+      ? `drained by ${member.standbyOwner.slice(5)} (${member.standbyReason})` : "standby"),
+    member.maintenance && "in maintenance",
+    (agent.hold || agent.held) && "on hold",
+  ].filter(Boolean).join(", ");
+}
+
+/** @type {(resource: any) => Element} */
+function resourceChip({ id, role, failed, managed }) {
+  const label = [id, role !== "Started" && role, failed && "failed", !managed && "unmanaged"].filter(Boolean).join(" · ");
+  return failed ? badge("bad", label) : html("span.resource", label);
+}
+
+/** `agent` is the status itself or one of its peers.
+ * @type {(agent: any, overview: any) => Element} */
+function nodeCard(agent, { status, fencingProblems }) {
+  const { cluster } = status;
+  const member = cluster.nodes.find((node) => node.name === agent.node);
+  // A node that was just fenced still has a recent heartbeat.
+  const isKnown = agent === status || (agent.freshness === "fresh" && member?.online !== false);
+  const [tone, label] = HEALTH[isKnown ? agent.health : "unknown"];
+  const score = isKnown ? agent.score : null;
+  const running = cluster.resources.filter((resource) => resource.workload && resource.nodes.includes(agent.node));
+  const problem = fencingProblems[agent.node];
+  const rows = status.standalone ? [] : [
+    ["Running", running.length
+      ? html("div.chips", running.map(resourceChip)) : html("span.muted", cluster.reachable ? "Nothing" : "Unknown")],
+    ["Cluster", membership(member, agent)],
+    ["Fencing", problem ? [html("b", "Not ready: "), problem] : "Ready"],
+    isKnown ? ["Mode", MODES[agent.mode] ?? agent.mode] : ["Agent", agent.message ?? "Not reporting"],
+    [isKnown ? "Reports" : "Last report", agent.reason],
+  ];
+  return html(`article.card.node.${tone}`,
+    html("div.bar", html("h2", agent.node), badge(tone, label),
+      html("span.value.end", `${score ?? "–"}`, html("small", " / 100"))),
+    svg("svg", { class: "meter", "aria-hidden": true }, svg("rect", { width: `${score ?? 0}%`, height: 6 })),
+    html("dl", rows.filter(([, value]) => value).map(([name, value]) => [html("dt", name), html("dd", value)])));
+}
+
+/** @type {(status: any) => Element[]} */
+function problems(status) {
+  const alarms = status.alarmDetails ?? status.alarms.map((message) => ({ message, severity: "critical" }));
+  const rows = [
+    ...status.assessment.findings.map((finding) => html("article",
+      html("div.bar", badge(TONES[finding.severity], finding.severity), html("b", finding.component),
+        html("small", `${status.node} · ${finding.rule} · ${finding.latched ? "latched" : finding.confidence}`),
+        html("small.end", `for ${duration(finding.firstSeenMilliseconds / 1000)}`)),
+      [...finding.evidence, finding.trend].map((line) => line && html("p", line)),
+      html("p", html("b", "What to do: "), finding.advice))),
+    ...alarms.map((alarm) => html("article",
+      html("div.bar", badge(TONES[alarm.severity], `${alarm.severity} alarm`), html("b", alarm.code)),
+      html("p", alarm.message))),
+    ...(status.notices ?? []).map((notice) => html("article", badge("info", "note"), html("p", notice))),
+  ];
+  return rows.length ? rows : [html("div.muted", `No findings or alarms on ${status.node}.`)];
+}
+
+/** @type {(id: string, when: string, message: string, detail: any) => Element} */
+function event(id, when, message, detail) {
+  const gate = Array.isArray(detail.gate) ? detail.gate : [];
+  const passed = gate.filter((answer) => answer.verdict === "yes").length;
+  const checks = html("details", html("summary", `${passed} of ${gate.length} safety checks passed`),
+    gate.map((answer) =>
+      html("p", badge(TONES[answer.verdict] ?? "unknown", `${answer.question}: ${answer.verdict}`), answer.evidence)));
+  checks.id = `event-${id}`;
+  const wasSkipped = `${detail.carried_out}` === "false" && !["wait", "refresh", "preview"].includes(detail.step);
+  return html("div.event", html("time", when),
+    html("div", message, wasSkipped && html("b", " (not carried out in this mode)"), gate.length && checks));
+}
+
+/** @type {(overview: any, journal: any[]) => void} */
+function render(overview, journal) {
+  const { status } = overview;
+  showProtection(overview);
+  show("origin", `on ${status.node}`);
+  show("nodes",
+    [status, ...status.peer].sort((a, b) => a.node.localeCompare(b.node)).map((agent) => nodeCard(agent, overview)));
+  show("findings", problems(status));
+  show("decisions", event("now", "Now", status.decision.underWay ?? status.decision.reason, status.decision),
+    journal.filter(({ kind, detail }) => EVENTS.includes(kind) && !["refresh", "preview"].includes(detail.step))
+      .slice(-12).reverse()
+      .map((entry) => event(`${entry.wallTime}`, date(entry.wallTime), entry.message, entry.detail)));
+  show("probes", status.assessment.senses.map(({ probe, freshness, message }) => badge(
+    TONES[freshness] ?? "unknown", `${probe}: ${freshness === "nothing-to-say" ? "no data" : message ?? freshness}`)));
+}
+
+/** @type {(reason: string) => void} */
+function markStale(reason) {
+  document.body.classList.add("stale");
+  show("updated", badge("warn", updated ? `Stale since ${date(updated / 1000)}` : "No data"));
+  showVerdict("unknown", "Status unknown", reason,
+    updated ? [`Everything below is stale: it dates from ${date(updated / 1000)}.`] : []);
+}
+
+/** @type {() => Promise<void>} */
+async function poll() {
+  try {
+    const [overview, sensors, journal] = await Promise.all(["v1/overview", "v1/sensors", "v1/journal"].map(get));
+    render(overview, journal.entries);
+    updatePlots(overview, sensors);
+    updated = Date.now();
+    show("updated", `Live · ${date(updated / 1000)}`);
+    document.body.classList.remove("stale");
+    document.querySelector("main").hidden = false;
+  } catch (error) {
+    markStale(error.message);
+  }
+  setTimeout(poll, POLL_MILLISECONDS);
+}
+
+// Browsers suspend the timers of a hidden tab or a locked phone.
+document.addEventListener("visibilitychange", () => {
+  if (updated && Date.now() - updated > STALE_MILLISECONDS) markStale("Reconnecting…");
+});
+poll();
