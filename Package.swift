@@ -167,7 +167,20 @@ let package = Package(
             dependencies: ["AgentAPI", "AgentConfiguration", "Curl", "HealthModel", "LinuxAccess"],
             swiftSettings: strict),
         .target(
-            name: "MonitorService", dependencies: ["AgentAPI", "AgentConfiguration", "LinuxAccess", "Notifications"],
+            name: "MonitorService",
+            dependencies: ["AgentAPI", "AgentConfiguration", "LinuxAccess", "Notifications", "StatusServer"],
+            swiftSettings: strict),
+        .target(
+            name: "SensorHistory", dependencies: ["AgentAPI", "CSQLite", "HealthModel", "LinuxAccess"],
+            swiftSettings: strict),
+        .target(
+            name: "StatusServer",
+            dependencies: [
+                "AgentAPI", "LinuxAccess", "SensorHistory", .product(name: "NIOCore", package: "swift-nio"),
+                .product(name: "NIOHTTP1", package: "swift-nio"), .product(name: "NIOPosix", package: "swift-nio"),
+            ],
+            resources: ["index.html", "icon.svg", "page.css", "common.js", "page.js", "plots.js"]
+                .map { .embedInCode("Page/\($0)") },
             swiftSettings: strict),
 
         // Executables: no logic.
@@ -176,7 +189,9 @@ let package = Package(
         .executableTarget(name: "forewarnd", dependencies: ["HealthAgent", argumentParser], swiftSettings: strict),
         .executableTarget(
             name: "forewarn",
-            dependencies: ["AgentAPI", "Assessing", "Notifications", "Operations", "Replay", argumentParser],
+            dependencies: [
+                "AgentAPI", "Assessing", "Notifications", "Operations", "Replay", "SensorHistory", argumentParser,
+            ],
             swiftSettings: strict),
         .executableTarget(
             name: "forewarn-probe",
@@ -259,6 +274,10 @@ let package = Package(
             swiftSettings: strict),
         .testTarget(
             name: "MeasuringTests", dependencies: ["HealthModel", "HealthPolicy", "Measuring"], swiftSettings: strict),
+        .testTarget(
+            name: "ObservationTests",
+            dependencies: ["AgentAPI", "HealthModel", "HealthTestKit", "SensorHistory", "StatusServer"],
+            swiftSettings: strict),
         .testTarget(name: "SimulationTests", dependencies: ["Simulation"], swiftSettings: strict),
         .testTarget(
             name: "PowerControlTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "PowerControl"],
