@@ -57,7 +57,7 @@ let package = Package(
         // What entered a decision, kept to be run through the policy again.
         .target(name: "History", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
 
-        .target(name: "Simulation", dependencies: ["HealthModel", "HealthPolicy"], swiftSettings: strict),
+        .target(name: "Simulation", dependencies: ["AgentCore", "HealthModel", "HealthPolicy"], swiftSettings: strict),
 
         // Hands and eyes.
         .target(name: "TerminalText", swiftSettings: strict),
@@ -278,6 +278,10 @@ let package = Package(
             name: "ObservationTests",
             dependencies: ["AgentAPI", "HealthModel", "HealthTestKit", "SensorHistory", "StatusServer"],
             swiftSettings: strict),
+        .testTarget(
+            name: "CompatibilityTests",
+            dependencies: ["AgentAPI", "AgentConfiguration", "AgentCore", "Cluster", "HealthStore", "Replay"],
+            exclude: ["Fixtures"], swiftSettings: strict),
         .testTarget(name: "SimulationTests", dependencies: ["Simulation"], swiftSettings: strict),
         .testTarget(
             name: "PowerControlTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "PowerControl"],
