@@ -5,7 +5,10 @@ internal import HealthPolicy
 extension Checker {
     mutating func requested(_ action: Action, _ agent: NodeAgent, _ world: Simulation) {
         guard violation == nil else { return }
-        if agent.shadow { fail("I9", "\(agent.name) acts in shadow mode: \(Simulation.words(action))", world) }
+        let isAdvice: Bool = if case .publishHealth(let value) = action.kind { value >= RungValue.avoid } else { false }
+        require(
+            agent.mode == .act || agent.mode == .advise && isAdvice, "I9",
+            "\(agent.name) acts in mode \(agent.mode): \(Simulation.words(action))", world)
         switch action.kind {
         case .announce, .withdraw, .withdrawPowerOffRequest: break
         case .publishHealth(let value):
@@ -218,15 +221,17 @@ extension Checker {
 
     // MARK: - Conditions
 
-    /// What it read of the cluster, which must be young.
+    /// What it read of the cluster, which must be fresh when it decides.
     mutating func facts(_ agent: NodeAgent, _ world: Simulation) -> ClusterFacts? {
         guard let facts = nodes[agent.node].facts else {
             fail("I2", "\(agent.name) acts and has never read the cluster", world)
             return nil
         }
-        let age = world.now - facts.at
+        let age = agent.decidedAt - facts.at
+        // A read that took over half a second is valid for four times its length, rounded up, and 10 s at most.
+        let slowRead: SimulatedTime = facts.took < .second / 2 ? 0 : min(4 * facts.took + 2 * .second, 10 * .second)
         require(
-            age <= scenario.profile.decision.viewTimeToLive.wholeNanoseconds, "I2",
+            age <= max(slowRead, scenario.profile.decision.viewTimeToLive.wholeNanoseconds), "I2",
             "\(agent.name) acts on what it read of the cluster \(age / .millisecond) ms ago", world)
         return facts
     }

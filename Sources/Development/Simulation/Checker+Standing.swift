@@ -1,3 +1,4 @@
+internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 
@@ -15,7 +16,7 @@ extension Checker {
             isFree(agent, world),
             !nodes[node].held, !world.machines[node].previewFails,
             nodes[node].senses[Hardware.Probe.bmc.rawValue].readAt > world.now - 30 * .second,
-            agent.assessment.health == .green, !agent.engine.state.held.isEvacuation,
+            agent.assessment.health == .green, !agent.machine.engine.state.held.isEvacuation,
             side.cib.permanent[node] == .integer(RungValue.permanentAtRest), side.cib.standby[node] == nil,
             world.placement(asSeenBy: node)
                 == world.placement(asSeenBy: node, change: .health(node: agent.name, value: 0))
@@ -53,7 +54,7 @@ extension Checker {
     private func isFree(_ agent: NodeAgent, _ world: Simulation) -> Bool {
         let machine = world.machines[agent.node]
         let side = world.sides[agent.node]
-        return !agent.shadow && agent.hungUntil <= world.now && machine.isUp && machine.clusterAnswers
+        return agent.mode == .act && agent.hungUntil <= world.now && machine.isUp && machine.clusterAnswers
             && !machine.clusterIsSlow && side.quorate && !side.cib.maintenance
             && world.transition(asSeenBy: agent.node) == .idle
     }

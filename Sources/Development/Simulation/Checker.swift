@@ -1,3 +1,4 @@
+internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 
@@ -135,13 +136,13 @@ struct Checker {
         }
         // What its disk says, which may be older than what it did.
         nodes[node].evacuated = world.disks[node]?.decision.held.isEvacuation == true
-        if let kept = world.disks[node]?.memory.acknowledged {
+        if let kept = world.disks[node]?.assessor.acknowledged {
             // What a person answered for, and what was history at the agent's first look.
             let answered = max(kept.recordID, kept.firstLook?.recordID ?? 0)
             nodes[node].answeredError = min(nodes[node].answeredError, answered)
         }
         // Cleared while the disk was full: the agent remembers the finding, and not that a person lifted it.
-        if world.disks[node]?.memory.latches.contains(where: { $0.finding.consequence == .corruptsData }) == true {
+        if world.disks[node]?.assessor.latches.contains(where: { $0.finding.consequence == .corruptsData }) == true {
             nodes[node].danger = true
         }
     }
@@ -231,8 +232,6 @@ struct Checker {
 
     mutating func hold(_ node: Int, _ stands: Bool) { nodes[node].held = stands }
 
-    func dangerIsKnown(_ node: Int) -> Bool { nodes[node].danger }
-
     mutating func cleared(_ node: Int) {
         nodes[node].danger = false
         nodes[node].answeredError = nodes[node].newestError
@@ -268,13 +267,8 @@ struct Checker {
             "the death of the agent on \(Scenario.name(node)) changed the cluster", world)
     }
 
-    mutating func compare(
-        _ dry: Decision, _ live: Decision, _ agent: NodeAgent, _ world: Simulation
-    ) {
-        require(dry == live, "I9", "the same input gave \(agent.name) two decisions: \(dry) and \(live)", world)
-    }
-
-    mutating func compare(_ same: Bool, _ agent: NodeAgent, _ world: Simulation) {
-        require(same, "I9", "the same input gave two plans on \(agent.name)", world)
+    mutating func compare(_ dry: Decision, _ live: Decision, _ node: Int, _ world: Simulation) {
+        require(
+            dry == live, "I9", "the same input gave \(Scenario.name(node)) two decisions: \(dry) and \(live)", world)
     }
 }

@@ -6,12 +6,7 @@ enum Event: Sendable {
     case logEntry(node: Int)
     /// A report that was delayed, repeated or overtaken arrives.
     case deliver(slot: Int)
-    case wake(node: Int, token: Int)
-    case beat(node: Int, life: Int)
-    /// A request of the agent's loop to the cluster is answered.
-    case answered(node: Int, life: Int)
-    /// The statement that is being said has been read back, or not.
-    case spoken(node: Int, life: Int)
+    indirect case agent(node: Int, life: Int, NodeAgent.Input)
     /// A power-off that the agent asked the fencer for has ended.
     case fenced(node: Int, life: Int, slot: Int)
     /// An attribute manager's message comes back in the cluster's one order.

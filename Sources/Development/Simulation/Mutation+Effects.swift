@@ -1,3 +1,4 @@
+internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 
@@ -19,15 +20,18 @@ extension Mutation {
         }
     }
 
-    func remembered(_ saved: SavedState?) -> SavedState? {
-        guard var saved else { return nil }
+    func remembered(_ saved: AgentState) -> AgentState {
+        var saved = saved
         switch self {
         case .forgetsMovesAtRestart: saved.decision.moves = []
         case .forgetsHoldAtRestart: saved.decision.hold = nil
-        case .forgetsLatchAtRestart: (saved.memory.latches, saved.decision.powerOff) = ([], nil)
+        case .forgetsLatchAtRestart: (saved.assessor.latches, saved.decision.powerOff) = ([], nil)
         case .latchLiftedByRestart:
-            (saved.memory.latches, saved.decision.powerOff) = ([], nil)
-            saved.memory.acknowledged = SELAcknowledgement(lastErase: 1_600_000_000, recordID: 1000)
+            (saved.assessor.latches, saved.decision.powerOff) = ([], nil)
+            saved.assessor.acknowledged = SELAcknowledgement(lastErase: 1_600_000_000, recordID: 1000)
+            var engine = DecisionEngine(configuration: DecisionConfiguration(), state: saved.decision)
+            engine.cleared()
+            saved.decision = engine.state
         default: break
         }
         return saved
@@ -51,9 +55,8 @@ extension Mutation {
     }
 
     func reading(
-        _ other: Int, _ agent: NodeAgent, _ world: Simulation, _ found: StatementReading? = nil
+        _ other: Int, _ agent: NodeAgent, _ world: Simulation, _ found: StatementReading
     ) -> StatementReading {
-        let found = found ?? world.reading(other, on: agent.node)
         guard other != agent.node else { return found }
         switch self {
         case .ignoresPeerHealth:
@@ -69,9 +72,34 @@ extension Mutation {
                     boot: "\(Scenario.name(other))-\(world.machines[other].boot)",
                     seq: UInt64(max(0, world.now)), health: .green, score: 100, mode: "act", rung: .observe,
                     intent: nil, powerOff: nil))
-        case .fencesBeforeVacated: return found
+        case .announcesToNobody:
+            guard case .statement(var word) = found else { return found }
+            word.intent = nil
+            return .statement(word)
         default: return found
         }
+    }
+
+    func statement(_ statement: PeerStatement) -> PeerStatement {
+        var statement = statement
+        switch self {
+        case .tellsTheSecret: statement.powerOff?.reason = Checker.secret
+        case .saysGreen: (statement.health, statement.score) = (.green, 100)
+        // Nobody would ask it otherwise.
+        case .fencesWhileSick: statement.fences = true
+        default: break
+        }
+        return statement
+    }
+
+    /// In place of a read that failed.
+    func oldView(of agent: NodeAgent) -> Reply? {
+        guard self == .keepsOldView, let view = agent.machine.cluster.lastView else { return nil }
+        return .view(view, Self.knownStatements(agent))
+    }
+
+    static func knownStatements(_ agent: NodeAgent) -> [ReceivedStatement] {
+        agent.machine.cluster.statements.all.map { ReceivedStatement(node: $0.node, reading: $0.reading) }
     }
 
     func view(_ view: ClusterView, _ agent: NodeAgent, _ world: Simulation) -> ClusterView {
@@ -154,11 +182,11 @@ extension Mutation {
         return preview
     }
 
-    func decide(_ agent: NodeAgent, _ input: DecisionInput, _ world: Simulation) -> Decision {
+    func decide(_ engine: inout DecisionEngine, _ input: DecisionInput) -> Decision {
         switch self {
         case .ignoresHold:
-            agent.engine.setHold(nil)
-            return agent.engine.step(input)
+            engine.setHold(nil)
+            return engine.step(input)
         case .ignoresPeerHold:
             var input = input
             for index in input.statements.indices {
@@ -166,38 +194,38 @@ extension Mutation {
                 word.hold = nil
                 input.statements[index].reading = .statement(word)
             }
-            return agent.engine.step(input)
+            return engine.step(input)
         case .fencesWhileSick:
             var well = input
             well.assessment.health = .green
             well.assessment.complete = true
-            var twin = agent.engine
+            var twin = engine
             let decision = twin.step(well)
             if case .act(let action) = decision.step, case .fencePeer = action.kind {
-                agent.engine = twin
+                engine = twin
                 return decision
             }
-            return agent.engine.step(input)
+            return engine.step(input)
         case .takesResyncForSync:
             var input = input
             for index in input.assessment.replicas.indices where input.assessment.replicas[index].sync == .outOfSync {
                 input.assessment.replicas[index].sync = .inSync
             }
-            return agent.engine.step(input)
+            return engine.step(input)
         case .startsWithoutFullPass:
-            guard input.assessment.health == .unknown else { return agent.engine.step(input) }
+            guard input.assessment.health == .unknown else { return engine.step(input) }
             var well = input
             (well.assessment.health, well.assessment.complete) = (.green, true)
-            return agent.engine.step(well)
+            return engine.step(well)
         case .forgetsPowerOffs:
-            var state = agent.engine.state
+            var state = engine.state
             if !state.fenced.isEmpty || !state.answeredCauses.isEmpty {
                 state.fenced = []
                 state.answeredCauses = []
-                agent.engine = DecisionEngine(configuration: agent.engine.configuration, state: state)
+                engine = DecisionEngine(configuration: engine.configuration, state: state)
             }
-            return agent.engine.step(input)
-        default: return agent.engine.step(input)
+            return engine.step(input)
+        default: return engine.step(input)
         }
     }
 

@@ -1,125 +1,123 @@
+internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 
-/// What an agent leaves on its disk.
-struct SavedState {
-    var decision: DecisionState
-    var memory: AssessorMemory
-}
-
-/// One node's agent: the real assessor and decision engine, and what `DecisionLoop` keeps beside them. Its loop is in
-/// `Simulation+Loop`; it does with each step what the daemon does, each request to the cluster an event of its own.
+/// One run of a node's daemon: the shipped `AgentStateMachine`, with its timers and requests in simulated time.
 final class NodeAgent {
+    /// What reaches the process later.
+    enum Input: Sendable {
+        case wake(token: Int)
+        case heartbeat
+        case command(OperatorCommand)
+        case reply(RequestID, Reply)
+        /// A view, with the facts that the checker judges by from then on.
+        case view(RequestID, ClusterView, ClusterFacts)
+        /// The end of a write, whose result depends on the world at that time.
+        case completed(RequestID, Request)
+    }
+
     let node: Int
     let name: String
     let life: Int
     let boot: String
-    var engine: DecisionEngine
-    var assessor: Assessor
-    let shadow: Bool
-    let startedAt: MonotonicInstant
-
-    var cluster = ClusterKnowledge.never
-    var lastView: ClusterView?
-    var triedAt: MonotonicInstant?
-    var needsView = false
-    var turnedAt: MonotonicInstant
-    var quietUntil: MonotonicInstant?
-    var statements: [NodeStatement] = []
-    var previews: [PreviewKnowledge] = []
-    var assessment: Assessment
-    var decision: Decision?
-    var recordedFor: Grounds?
-    var underWay: (action: Action, input: DecisionInput)?
-    var said: PeerStatement?
-    var lastSequence: UInt64 = 0
-    /// The state cannot be written, or could not be read at the start.
-    var stateIsInTrouble = false
-    var stateWasUnreadable = false
+    let mode: AgentMode
+    /// SIGSTOP until then.
+    var hungUntil: SimulatedTime = .never
+    /// The power-off that the fencer has yet to answer.
+    var fencing: (id: RequestID, action: Action)?
     /// The health value that was last read back; only a planted bug looks at it.
     var publishedValue: Int?
+    private(set) var decidedAt: SimulatedTime = 0
+    private(set) var machine: AgentStateMachine
 
-    /// The loop's outstanding request, and what follows it.
-    var request: Request?
-    var stepsLeft = 0
-    var refreshes = 0
-    /// Fired while the loop was busy.
-    var signalled = false
-    var wakeToken = 0
-    var speaking: Speech?
-    var speeches: [Speech] = []
-    var orders: [Order] = []
-    /// SIGSTOP until then.
-    var hungUntil = SimulatedTime.never
+    private unowned let world: Simulation
+    private var wakeToken: Int = 0
+    private var cancelled: RequestID?
+    private var lastCommand: CommandID = 0
 
-    struct Grounds: Equatable {
-        var health: NodeHealth
-        var complete: Bool
-        var findings: Int
-        var viewedAt: MonotonicInstant?
-    }
+    var assessment: Assessment { machine.assessment }
 
-    indirect enum Request {
-        case observe(ClusterView?, facts: ClusterFacts?, order: Order?)
-        case preview(PreviewRequest, PlacementPreview?, order: Order?)
-        case act(Action, DecisionInput, order: Order?)
-        /// The loop waits for its turn to speak.
-        case speak
-    }
-
-    /// Our statement on its way.
-    struct Speech {
-        var action: Action?
-        var input: DecisionInput
-        /// The loop goes on when it is said.
-        var ofLoop: Bool
-        var statement: PeerStatement?
-    }
-
-    /// A person's wish.
-    enum Order {
-        case drain(node: Int, mark: StandbyMark)
-        case undrain(node: Int)
-        case clear
-    }
-
-    init(
-        node: Int, life: Int, boot: String, now: MonotonicInstant, saved: SavedState?, shadow: Bool,
-        decision: DecisionConfiguration, assessor configuration: AssessorConfiguration
-    ) {
+    init(node: Int, life: Int, machine: AgentStateMachine, in world: Simulation) {
         self.node = node
-        name = Scenario.name(node)
         self.life = life
-        self.boot = boot
-        self.shadow = shadow
-        startedAt = now
-        engine = DecisionEngine(configuration: decision, state: saved?.decision ?? DecisionState())
-        assessor = Assessor(configuration: configuration, memory: saved?.memory ?? AssessorMemory())
-        assessment = assessor.assess(at: now)
-        turnedAt = now
+        self.machine = machine
+        self.world = world
+        name = Scenario.name(node)
+        boot = machine.run.boot
+        mode = machine.mode
     }
 
-    var grounds: Grounds {
-        Grounds(
-            health: assessment.health, complete: assessment.complete, findings: assessment.findings.count,
-            viewedAt: lastView?.observedAt)
+    func schedule(_ input: Input, after delay: SimulatedTime) {
+        world.queue.add(.agent(node: node, life: life, input), at: world.now + delay)
     }
 
-    var saved: SavedState {
-        SavedState(decision: engine.state, memory: assessor.memory)
-    }
-
-    /// The newest statement of each node, in order of name; an older reading is passed over.
-    func take(_ reading: StatementReading, of node: Int, at instant: MonotonicInstant) {
-        let name = Scenario.name(node)
-        guard let place = statements.firstIndex(where: { $0.node >= name }) else {
-            statements.append(NodeStatement(node: name, reading: reading, readAt: instant))
-            return
+    /// - Returns: whether anything happened.
+    func take(_ input: Input) -> Bool {
+        switch input {
+        case .wake(let token):
+            guard token == wakeToken else { return false }
+            send(.wake)
+        case .heartbeat:
+            if let quiet = machine.quietTime(at: world.instant(node)) {
+                schedule(.heartbeat, after: max(1, quiet.wholeNanoseconds))
+                return false
+            }
+            schedule(.heartbeat, after: world.scenario.profile.heartbeat + world.random.milliseconds(20...120))
+            send(.heartbeat)
+        case .command(let command):
+            lastCommand += 1
+            send(.command(lastCommand, command))
+        case .reply(let id, let reply): send(.reply(id, reply))
+        case .view(let id, let view, var facts):
+            facts.took = world.now - facts.at
+            if id != cancelled { world.checker.observed(facts, node) }
+            let shown: ClusterView = world.mutation?.view(view, self, world) ?? view
+            send(.reply(id, .view(shown, world.received(facts.statements, by: self))))
+        case .completed(let id, let request): send(.reply(id, world.result(of: request, self)))
         }
-        if statements[place].node != name {
-            statements.insert(NodeStatement(node: name, reading: reading, readAt: instant), at: place)
-        } else if statements[place].readAt <= instant {
-            statements[place] = NodeStatement(node: name, reading: reading, readAt: instant)
+        return true
+    }
+
+    func send(_ event: AgentEvent, at instant: MonotonicInstant? = nil) {
+        let now: MonotonicInstant = world.instant(node)
+        var wakes: Bool = false
+        for effect in machine.handle(event, Moment(instant ?? now, wall: Double(world.wall(node)))) {
+            switch effect {
+            case .request(let id, let request): world.begin(request, id, self)
+            case .wakeSoon: wakes = true
+            case .evaluated:
+                wakeToken += 1
+                let delay: SimulatedTime = machine.nextWake(at: now).nanoseconds - now.nanoseconds
+                schedule(.wake(token: wakeToken), after: max(1000, delay))
+            case .answer(_, .planned(let plan)):
+                world.coverage.planned(plan)
+                world.note("\(name) plans for an operator: \(plan.verdict)")
+            case .record(let record): observe(record)
+            case .cancel(let id): cancelled = id
+            case .answer: break
+            }
+        }
+        if wakes { send(.wake) }
+    }
+
+    private func observe(_ record: Record) {
+        switch record {
+        case .step(let decision, _, _):
+            decidedAt = world.now
+            world.coverage.decided(decision)
+            world.digest(UInt64(decision.gate.count))
+            guard case .act(let action) = decision.step else { return }
+            world.digest(action.kind.value)
+            world.digest(UInt64(bitPattern: world.now))
+            world.note("\(name) decides: \(Simulation.words(action)): \(decision.reason)")
+        case .finished(let action, let outcome), .operatorActed(let action, let outcome):
+            world.coverage.acted(action, outcome)
+            world.note("\(name): \(Simulation.words(action)): \(outcome.status.rawValue) \(outcome.message)")
+        case .hold(let hold): world.checker.hold(node, hold != nil)
+        case .cleared:
+            world.checker.cleared(node)
+            world.note("an operator clears \(name)")
+        default: break
         }
     }
 }

@@ -1,3 +1,4 @@
+internal import HealthModel
 internal import HealthPolicy
 
 /// Everything that one seed decides before the first step: the cluster, its configuration and what goes wrong when.
@@ -14,8 +15,7 @@ struct Scenario: Sendable {
     var readsReplica = false
     /// Resource 0 has stickiness INFINITY: no health value moves it. Not drawn: the seeds stay what they were.
     var sticks: Bool { seed % 5 == 2 }
-    /// What is decided is only recorded.
-    var shadow: Bool
+    var mode: AgentMode
     var faults: [Fault]
 
     /// A set of intervals: the shipped defaults, the same shortened, and the lab's.
@@ -63,7 +63,7 @@ struct Scenario: Sendable {
         }
         resources = nodes == 2 ? random.int(1...2) : nodes > 3 ? 4 : 2
         replicated = random.chance(focus.contains(.resync) ? 60 : 30)
-        shadow = focus.isEmpty && random.chance(4)
+        mode = focus.isEmpty && random.chance(8) ? (seed % 2 == 0 ? .shadow : .advise) : .act
         faults = []
         // A run of this many steps takes about this long.
         let share = max(1, 2 * steps / 2000 / nodes)

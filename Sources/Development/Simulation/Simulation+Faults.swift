@@ -1,3 +1,4 @@
+internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 
@@ -81,12 +82,7 @@ extension Simulation {
         case .maintenance: changeCIB(on: node) { $0.maintenance = true }
         case .foreignStandby:
             if sides[node].cib.standby[node] == nil { changeCIB(on: node) { $0.standby[node] = .foreign } }
-        case .hold:
-            // Without an end, so that it does not matter since when it stands.
-            let since = DecisionState.Stamp(boot: "any", at: MonotonicInstant(nanoseconds: 0), node: "any")
-            agents[node]?.engine.setHold(.init(owner: "operator", reason: "work on the rack", since: since))
-            if mutation == .ignoresHold { agents[node]?.engine.setHold(nil) }
-            checker.hold(node, true)
+        case .hold: command(.hold(owner: "operator", reason: "work on the rack", duration: nil), on: node)
         case .ban:
             // `crm_resource --move` instead: bound to the node, until somebody clears it.
             let binds = salt.chance(40)
@@ -141,13 +137,11 @@ extension Simulation {
         case .foreignHealth: changeCIB(on: node) { $0.otherHealth[node] = 0 }
         case .fenceFails, .fenceHangs, .fenceLies, .fenceFlickers, .fenceDeviceDeleted: setDevice(nil, node)
         case .previewFails: for other in 0..<nodeCount { machines[other].previewFails = false }
-        case .drain: order(.undrain(node: node), node)
+        case .drain: undrain(node)
         case .maintenance: changeCIB(on: node) { $0.maintenance = false }
         case .foreignStandby:
             if sides[node].cib.standby[node] == .foreign { changeCIB(on: node) { $0.standby[node] = nil } }
-        case .hold:
-            agents[node]?.engine.setHold(nil)
-            checker.hold(node, false)
+        case .hold: command(.unhold, on: node)
         case .ban:
             changeCIB(on: node) { cib in
                 cib.bans.removeAll { $0.node == node }
@@ -197,12 +191,12 @@ extension Simulation {
             id: "drain.\(nonces)")
         // On the node itself or on another one.
         let other = (node + 1) % nodeCount
-        order(.drain(node: node, mark: mark), salt.chance(60) ? node : other)
+        drain(node, mark, on: salt.chance(60) ? node : other)
         // Two people at the same time.
         guard salt.chance(25) else { return }
         var second = mark
         second.id += ".2"
-        order(.drain(node: other, mark: second), other)
+        drain(other, second, on: other)
         queue.add(.undrain(node: other), at: now + salt.seconds(30...120))
     }
 
@@ -213,6 +207,6 @@ extension Simulation {
 
     /// The module is replaced and the log cleared, as far as the agent is concerned; then a person says so.
     private func repairAndClear(_ node: Int) {
-        order(.clear, node)
+        command(.clear, on: node)
     }
 }

@@ -1,3 +1,4 @@
+internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 
@@ -66,12 +67,7 @@ extension Simulation {
         guard let agent = agents[node], agent.hungUntil <= now else { return }
         let instant = instant(node)
         checker.delivered(pass, probe, node, at: now, instant)
-        if let mutation {
-            let (report, moment) = mutation.report(pass.report, at: instant)
-            agent.assessor.received(report, at: moment)
-        } else {
-            agent.assessor.received(pass.report, at: instant)
-        }
-        signal(agent)
+        let (report, moment) = mutation?.report(pass.report, at: instant) ?? (pass.report, instant)
+        agent.send(.report(report), at: moment)
     }
 }

@@ -1,101 +1,91 @@
+internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 
 /// What the actuator does for an agent: read, preview, write and read back, and refuse what needs no judgement.
 extension Simulation {
-    func ask(_ request: NodeAgent.Request, _ agent: NodeAgent, takes range: ClosedRange<Int>) {
-        agent.request = request
-        let machine = machines[agent.node]
-        var delay = random.milliseconds(range)
-        if machine.clusterIsSlow { delay += random.milliseconds(500...3000) }
-        if !machine.clusterAnswers { delay = 5 * .second }
-        queue.add(.answered(node: agent.node, life: agent.life), at: now + delay)
-        // A health value is on its way to the attribute manager before its read-back.
-        guard case .act(let action, _, _) = request, case .publishHealth(let value) = action.kind,
-            machine.clusterAnswers, machine.attributeManagerRuns
-        else { return }
-        send(
-            AttributeMessage(node: agent.node, content: .health(value), saidAt: now, boot: machine.boot),
-            after: delay / 2)
-    }
+    private static let timeout: Reply = .failed(RequestFailure(code: "timeout", message: "no answer"))
 
-    func observe(_ agent: NodeAgent, order: NodeAgent.Order?) {
-        agent.needsView = false
-        guard machines[agent.node].clusterAnswers else {
-            ask(.observe(nil, facts: nil, order: order), agent, takes: 5000...5000)
-            return
-        }
-        let (view, facts) = look(from: agent.node)
-        ask(.observe(view, facts: facts, order: order), agent, takes: 20...90)
-    }
-
-    func preview(_ request: PreviewRequest, _ agent: NodeAgent, order: NodeAgent.Order?) {
-        let answers = machines[agent.node].clusterAnswers && !machines[agent.node].previewFails
-        let answer = answers ? simulate(request, on: agent.node) : nil
-        // Maintenance or a loss of quorum that began since the view hides every move, as a change after the preview does.
-        let isStill = sides[agent.node].cib.maintenance || !sides[agent.node].quorate
-        checker.nodes[agent.node].previewedAt = isStill ? -1 : changes
-        ask(.preview(request, answer, order: order), agent, takes: 60...140)
-    }
-
-    func answered(_ node: Int, _ life: Int) -> Bool {
-        guard let agent = agents[node], agent.life == life, let request = agent.request else { return false }
-        guard agent.hungUntil <= now else {
-            queue.add(.answered(node: node, life: life), at: agent.hungUntil)
-            return false
-        }
-        let instant = instant(node)
+    func begin(_ request: Request, _ id: RequestID, _ agent: NodeAgent) {
+        let node: Int = agent.node
+        let answers: Bool = machines[node].clusterAnswers
         switch request {
-        case .speak: return false
-        case .observe(let view, let facts, let order):
-            agent.request = nil
-            received(view, facts, agent, at: instant)
-            if let order { orderObserved(order, agent) } else { proceed(agent) }
-        case .preview(let wish, let answer, let order):
-            agent.request = nil
-            agent.previews.removeAll { $0.request == wish }
-            agent.previews.append(
-                answer.map { answer in .preview(mutation?.preview(answer, agent, self) ?? answer) }
-                    ?? .failed(wish, at: instant, message: "no answer"))
-            if let order { orderPreviewed(order, agent) } else { proceed(agent) }
-        case .act(let action, let input, let order):
-            agent.request = nil
-            let outcome = outcome(of: action, agent)
-            if let order {
-                note("\(agent.name): \(Self.words(action)) at a person's wish: \(outcome.status.rawValue)")
-                agent.previews = []
-                orderDone(order, agent)
-                return true
-            }
-            finish(action, outcome, input, agent)
-            if action.countsAsMove, outcome.succeeded {
-                agent.quietUntil = instant.advanced(by: Self.quietAfterMove)
-                finishWake(agent)
+        case .observe where answers:
+            let (view, facts) = look(from: node)
+            agent.schedule(.view(id, view, facts), after: delay(20...90, node))
+        case .revision where answers: agent.schedule(.reply(id, .revision(revision)), after: delay(5...20, node))
+        case .observe, .revision:
+            agent.schedule(.reply(id, mutation?.oldView(of: agent) ?? Self.timeout), after: 5 * .second)
+        case .preview(let wish):
+            let preview: PlacementPreview? = answers && !machines[node].previewFails ? simulate(wish, on: node) : nil
+            // Maintenance or a loss of quorum that began since the view hides every move, as a change after the preview does.
+            checker.nodes[node].previewedAt = sides[node].cib.maintenance || !sides[node].quorate ? -1 : changes
+            let reply: Reply = preview.map { .preview(mutation?.preview($0, agent, self) ?? $0) } ?? Self.timeout
+            agent.schedule(.reply(id, reply), after: delay(60...140, node))
+        case .save: agent.schedule(.completed(id, request), after: random.milliseconds(1...10))
+        case .state(let written, let action):
+            if let action { checker.requested(action, agent, self) }
+            let statement: PeerStatement = mutation?.statement(written) ?? written
+            checker.said(statement, agent, self)
+            let takes: SimulatedTime = random.milliseconds(machines[node].clusterIsSlow ? 300...2000 : 8...60)
+            if answers { write(.statement(statement), node, after: takes) }
+            agent.schedule(.completed(id, request), after: answers ? takes + random.milliseconds(8...40) : 5 * .second)
+        case .perform(let action, let byOperator):
+            if byOperator {
+                checker.requestedByPerson(action, agent, self)
             } else {
-                observe(agent, order: nil)
+                checker.requested(action, agent, self)
             }
+            if case .fencePeer(let target, let nonce, let reason) = action.kind {
+                agent.fencing = (id, action)
+                return requestFencing(
+                    of: target, nonce: nonce, isInquiry: reason == PeerStatement.PowerOffRequest.inquiry, agent)
+            }
+            let takes: SimulatedTime = delay(30...180, node)
+            // A health value is on its way to the attribute manager before its read-back.
+            if case .publishHealth(let value) = action.kind, answers, machines[node].attributeManagerRuns {
+                write(.health(value), node, after: takes / 2)
+            }
+            agent.schedule(.completed(id, request), after: takes)
         }
-        return true
     }
 
-    private func received(
-        _ view: ClusterView?, _ facts: ClusterFacts?, _ agent: NodeAgent, at instant: MonotonicInstant
-    ) {
-        agent.triedAt = instant
-        guard let view, let facts else {
-            if mutation != .keepsOldView { agent.cluster = .unreachable("no answer") }
-            return
+    func result(of request: Request, _ agent: NodeAgent) -> Reply {
+        let node: Int = agent.node
+        switch request {
+        case .save(let state):
+            checker.nodes[node].isUnsaved = machines[node].diskIsFull && disks[node]?.decision != state.decision
+            guard !machines[node].diskIsFull else { return .failed(RequestFailure(code: "full", message: "no space")) }
+            disks[node] = state
+            return .saved
+        case .state(let statement, let action):
+            guard machines[node].clusterAnswers, case .said(let own, _) = sides[node].attributes[node].statement,
+                own.seq == statement.seq, own.boot == agent.boot
+            else { return Self.timeout }
+            if mutation == .announcesBlindly, action != nil { return .statements(Mutation.knownStatements(agent)) }
+            // All statements at one point of the attribute manager's order.
+            let texts: [ClusterSide.StatementText] = sides[node].attributes.map(\.statement)
+            checker.heard(texts, node)
+            return .statements(received(texts, by: agent))
+        case .perform(let action, _): return .outcome(outcome(of: action, agent))
+        case .observe, .revision, .preview: return Self.timeout
         }
-        let shown = mutation.map { $0.view(view, agent, self) } ?? view
-        agent.cluster = .view(shown)
-        agent.lastView = shown
-        for (other, text) in facts.statements.enumerated() {
-            let reading = text.reading
-            agent.take(
-                mutation.map { $0.reading(other, agent, self, reading) } ?? reading, of: other, at: view.observedAt)
+    }
+
+    func received(_ texts: [ClusterSide.StatementText], by agent: NodeAgent) -> [ReceivedStatement] {
+        texts.enumerated().map { other, text in
+            ReceivedStatement(
+                node: name(other), reading: mutation?.reading(other, agent, self, text.reading) ?? text.reading)
         }
-        agent.previews = []
-        checker.observed(facts, agent.node)
+    }
+
+    private func delay(_ range: ClosedRange<Int>, _ node: Int) -> SimulatedTime {
+        guard machines[node].clusterAnswers else { return 5 * .second }
+        return random.milliseconds(range) + (machines[node].clusterIsSlow ? random.milliseconds(500...3000) : 0)
+    }
+
+    private func write(_ content: AttributeMessage.Content, _ node: Int, after delay: SimulatedTime) {
+        send(AttributeMessage(node: node, content: content, saidAt: now, boot: machines[node].boot), after: delay)
     }
 
     // MARK: - Writing
@@ -182,14 +172,12 @@ extension Simulation {
     }
 
     func fencingEnded(_ node: Int, _ life: Int, _ slot: Int) -> Bool {
-        guard let agent = agents[node], agent.life == life, let (action, input) = agent.underWay else { return false }
-        guard agent.hungUntil <= now else {
-            queue.add(.fenced(node: node, life: life, slot: slot), at: agent.hungUntil)
-            return false
-        }
+        guard let agent = agent(node, life: life, .fenced(node: node, life: life, slot: slot)),
+            let (id, action) = agent.fencing
+        else { return false }
         var status: ActionOutcome.Status =
             slot < 0 ? .refused : fences[slot].result == .success ? .confirmed : .failed
-        agent.underWay = nil
+        agent.fencing = nil
         if case .fencePeer(let target, let nonce, _) = action.kind {
             if mutation == .departureCountsAsOff, status == .refused, let target = Scenario.index(of: target),
                 !sides[node].members.contains(target)
@@ -198,9 +186,7 @@ extension Simulation {
             }
             checker.fenceAnswered(nonce, status, node, granted: ledgers[node][nonce] != nil)
         }
-        finish(
-            action, ActionOutcome(status: status, message: "", finishedAt: instant(node)), input, agent)
-        signal(agent)
+        agent.send(.reply(id, .outcome(ActionOutcome(status: status, message: "", finishedAt: instant(node)))))
         return true
     }
 }

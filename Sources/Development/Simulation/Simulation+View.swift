@@ -4,6 +4,7 @@ internal import HealthPolicy
 /// What a node's actuator reads at one instant, as the checker keeps it: the world's word, not the policy's.
 struct ClusterFacts {
     var at: SimulatedTime
+    var took: SimulatedTime = 0
     var quorate: Bool
     var maintenance: Bool
     var idle: Bool
@@ -56,7 +57,7 @@ extension Simulation {
             resources: views, fencePaths: paths,
             replicated: scenario.replicated && isResyncing
                 ? [ReplicatedResource(id: resources[0].name, why: "file system on a replicated device")] : [],
-            constraints: constraints(side))
+            constraints: constraints(side), revision: revision)
         return (view, facts)
     }
 

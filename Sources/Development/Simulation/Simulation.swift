@@ -1,6 +1,7 @@
+internal import AgentCore
 internal import HealthModel
 
-/// One seed's run: real assessors and decision engines on a simulated cluster, one event at a time, checked after each.
+/// One seed's run: the daemon's own state machines on a simulated cluster, one event at a time, checked after each.
 ///
 /// The world is here and in the extensions `Simulation+...`, one concern each: hardware, membership, placement, fencing,
 /// the agents' loops, people. Nothing in it reads a clock or a file.
@@ -18,7 +19,7 @@ final class Simulation {
     var resources: [SimulatedResource]
     var agents: [NodeAgent?]
     /// What each node's agent left on its disk.
-    var disks: [SavedState?]
+    var disks: [AgentState?]
     /// The power-offs that each node's actuator has on record.
     var ledgers: [[String: SimulatedTime]]
     /// How often an agent was started on any node: events for an earlier life are passed over.
@@ -78,6 +79,8 @@ final class Simulation {
         timeline = Timeline(recording: recording)
     }
 
+    /// Of the CIB.
+    var revision: String { String(changes) }
     var nodeCount: Int { scenario.nodes }
 
     // MARK: - The one verb
@@ -119,10 +122,7 @@ final class Simulation {
         case .probe(let node, let probe): return probeTimer(node, probe)
         case .logEntry(let node): return read(.bmc, node)
         case .deliver(let slot): return deliver(slot)
-        case .wake(let node, let token): return wakeTimer(node, token)
-        case .beat(let node, let life): return beat(node, life)
-        case .answered(let node, let life): return answered(node, life)
-        case .spoken(let node, let life): return spoken(node, life)
+        case .agent(let node, let life, let input): return agent(node, life: life, event)?.take(input) ?? false
         case .fenced(let node, let life, let slot): return fencingEnded(node, life, slot)
         case .attribute(let slot): return attributeArrives(slot)
         case .membership: return membershipChanges()
@@ -134,7 +134,7 @@ final class Simulation {
         case .agentStarts(let node, let boot): return agentStarts(node, boot)
         case .attributeManagerBack(let node, let token): return attributeManagerBack(node, token)
         case .undrain(let node):
-            order(.undrain(node: node), node)
+            undrain(node)
             return true
         case .faultBegins(let index): return faultBegins(index)
         case .faultEnds(let index): return faultEnds(index)

@@ -3,16 +3,10 @@ import Testing
 
 /// Who may import whom. The arrows go one way; a new arrow is a decision and is made here.
 @Suite struct ImportTests {
-    static let own: Set<String> = [
-        "HealthModel", "HealthPolicy", "HealthStore", "HealthAgent", "HealthTestKit", "AgentAPI",
-        "AgentConfiguration", "Assessing", "BMCProbe", "Cluster", "DeviceEvents", "DiskProbe", "DriveData",
-        "History", "LinuxAccess", "Measuring", "MemoryProbe", "NICProbe", "Operations", "PolicyConfiguration",
-        "PowerControl", "RAIDProbe",
-        "ProbeRuntime", "Replay", "SensorProbe", "Simulation", "SystemProbe",
-    ]
+    static let own = Set(allowed.keys)
     static let system: Set<String> = [
         "CFreeIPMI", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CSensors", "CSQLite", "CUdev",
-        "CXML", "CArchive",
+        "CXML", "CArchive", "CCurl",
     ]
 
     /// Our own modules that each target may import.
@@ -20,13 +14,15 @@ import Testing
         "HealthModel": [],
         // Not among `own`: every target that prints may import it.
         "TerminalText": [],
+        "AgentCore": ["HealthModel", "HealthPolicy"],
+        "Curl": ["CCurl", "HealthModel", "LinuxAccess"],
         "HealthPolicy": ["HealthModel"],
         "LinuxAccess": ["HealthModel", "CLinuxHardware"],
         "AgentConfiguration": ["HealthModel", "LinuxAccess"],
         "BMCProbe": ["HealthModel", "LinuxAccess", "ProbeRuntime", "CIPMIMonitoring", "CFreeIPMIRead"],
         "DriveData": ["HealthModel"],
         "DeviceEvents": ["HealthModel", "LinuxAccess", "CUdev"],
-        "ProbeRuntime": ["HealthModel", "LinuxAccess"],
+        "ProbeRuntime": ["TerminalText", "HealthModel", "LinuxAccess"],
         "DiskProbe": ["DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "RAIDProbe": ["Assessing", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "SensorProbe": ["CSensors", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
@@ -36,8 +32,8 @@ import Testing
         "Assessing": ["CArchive", "DriveData", "HealthModel", "HealthPolicy", "LinuxAccess"],
         "History": ["HealthModel", "HealthPolicy", "LinuxAccess"],
         "PolicyConfiguration": ["AgentConfiguration", "HealthPolicy"],
-        "Simulation": ["HealthModel", "HealthPolicy"],
-        "Measuring": ["Assessing", "HealthModel", "HealthPolicy"],
+        "Simulation": ["AgentCore", "HealthModel", "HealthPolicy"],
+        "Measuring": ["TerminalText", "Assessing", "HealthModel", "HealthPolicy"],
         "Cluster": ["HealthModel", "LinuxAccess", "CXML"],
         "PowerControl": ["HealthModel", "LinuxAccess", "CFreeIPMI"],
         "Operations": [
@@ -85,9 +81,12 @@ import Testing
         let tree = try SourceTree.read("Sources")
         #expect(tree.imports(of: "HealthModel").isEmpty)
         #expect(tree.imports(of: "HealthPolicy") == ["HealthModel"])
+        #expect(tree.imports(of: "AgentCore") == ["HealthModel", "HealthPolicy"])
         // Seeds run on several threads; each by itself is alone.
         #expect(
-            tree.imports(of: "Simulation") == ["HealthModel", "HealthPolicy", "Dispatch", "Synchronization"])
+            tree.imports(of: "Simulation") == [
+                "AgentCore", "HealthModel", "HealthPolicy", "Dispatch", "Synchronization",
+            ])
     }
 
     @Test func aCModuleHasExactlyOneSwiftImporter() throws {
