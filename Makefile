@@ -5,7 +5,7 @@ SHELL := /bin/bash
 # What is built needs the packages that are installed before it.
 .NOTPARALLEL:
 .PHONY: help packages build programs deb check test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate latency footprint fuzz model oracle \
-	lint format clean release demo test-debian13 test-upgrade
+	lint format clean release demo test-packages test-debian13 test-upgrade
 
 # One optimised build serves tests, drills and packages. `make release` has its own, without this machine's paths.
 BUILD := .build
@@ -39,6 +39,12 @@ help: ## this list
 packages: ## install the Debian packages that are missing (as root)
 	@lab/install-packages
 
+test-packages:
+	@lab/install-packages tests
+
+demo: build ## a pair in the lab with its status page: an evacuation, a notification, a fencing; KEEP=1 leaves it running
+	lab/demo $(if $(KEEP),--keep)
+
 build: packages programs ## release build into .build
 
 programs:
@@ -60,7 +66,7 @@ deb: ## Debian packages into deb/ (as root: installs what that needs)
 release: ## as deb, from a separate build that gives the same bytes on every machine
 	@REPRODUCIBLE=1 $(MAKE) --no-print-directory deb
 
-check: packages ## debug build, unit tests and scenarios, no lab; FILTER=regex picks tests, TARGETS=ATests,BTests what is built
+check: test-packages ## debug build, unit tests and scenarios, no lab; FILTER=regex picks tests, TARGETS=ATests,BTests what is built
 	FOREWARN_TARGETS='$(TARGETS)' swift build --build-tests $(CHECK_FLAGS)
 ifdef FILTER
 	$(RUN_CHECKS) --filter '$(value FILTER)'
@@ -70,7 +76,7 @@ else
 	$(RUN_CHECKS) --filter '^ScenarioTests'
 endif
 
-test: packages ## everything that must hold: tests, lint, the short drills without numbers
+test: test-packages ## everything that must hold: tests, lint, the short drills without numbers
 	@echo "== build with tests ($(BUILD))"
 	swift build --build-tests $(BUILD_FLAGS)
 	@echo "== unit tests"
@@ -91,10 +97,10 @@ test: packages ## everything that must hold: tests, lint, the short drills witho
 	@echo "== drills and chaos"
 	@if lab/possible; then lab/side-by-side $(BUILD)/release; else [ $$? -eq 2 ]; fi
 
-drill: build ## release build, each drill once, with the paired numbers
+drill: test-packages build ## release build, each drill once, with the paired numbers
 	@if lab/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers drill; else [ $$? -eq 2 ]; fi
 
-drill-long: build ## as drill, with the repetitions: both-sick 20 times, idle 10 minutes, crash pairs, BMC in band, units, soaks, endurance
+drill-long: test-packages build ## as drill, with the repetitions: both-sick 20 times, idle 10 minutes, crash pairs, BMC in band, units, soaks, endurance
 	@if lab/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers long; else [ $$? -eq 2 ]; fi
 	@if lab/possible "the rest of the repetitions"; then $(MAKE) --no-print-directory repetitions; else [ $$? -eq 2 ]; fi
 
@@ -139,7 +145,9 @@ judge: build ## the rules against the labelled files of DATA=DIR: confusion matr
 backtest: build ## the disk predictor against the time series of DATA=DIR, beside two baselines
 	$(MEASURE) backtest --data "$(DATA)"
 
-bench: build ## planning 50 resources beside a bare crm_simulate, assess on large logs, SEL latency on a slow BMC
+bench: build ## the benchmarks of docs/development/benchmarks.md that have no target of their own
+	@lab/install-packages bench
+	lab/bench_monitoring.py .build/release
 	lab/bench_planning.py .build/release
 	lab/bench-assess.sh .build/release/forewarn
 	lab/bmc/check_profiles.py .build/release

@@ -4,7 +4,7 @@ import Testing
 @Suite struct HouseRuleTests {
     @Test func executablesContainNoLogic() throws {
         let executables: Set<String> = [
-            "forewarnd", "forewarn", "forewarn-probe", "forewarn-actuator", "fence_forewarn",
+            "forewarnd", "forewarn", "forewarn-probe", "forewarn-actuator", "fence_forewarn", "forewarn-monitor",
         ]
         for file in try SourceTree.read("Sources").files where executables.contains(file.target) {
             #expect(file.lines.count < 81, "\(file.path) has \(file.lines.count) lines")

@@ -16,6 +16,10 @@ import Testing
         "TerminalText": [],
         "AgentCore": ["HealthModel", "HealthPolicy"],
         "Curl": ["CCurl", "HealthModel", "LinuxAccess"],
+        "Notifications": ["AgentAPI", "AgentConfiguration", "Curl", "HealthModel", "LinuxAccess"],
+        "MonitorService": ["AgentAPI", "AgentConfiguration", "LinuxAccess", "Notifications"],
+        "forewarn-monitor": ["MonitorService"], "SensorHistory": ["AgentAPI", "CSQLite", "HealthModel", "LinuxAccess"],
+        "StatusServer": ["AgentAPI", "LinuxAccess", "SensorHistory"],
         "HealthPolicy": ["HealthModel"],
         "LinuxAccess": ["HealthModel", "CLinuxHardware"],
         "AgentConfiguration": ["HealthModel", "LinuxAccess"],
@@ -89,11 +93,12 @@ import Testing
             ])
     }
 
+    /// SQLite has two: one reads rasdaemon's database, the other keeps the sensor history.
     @Test func aCModuleHasExactlyOneSwiftImporter() throws {
         let tree = try SourceTree.read("Sources")
         for module in Self.system.sorted() {
             let importers = Set(tree.files.filter { $0.imports.contains(module) }.map(\.target))
-            #expect(importers.count == 1, "\(module) is imported by \(importers.sorted())")
+            #expect(importers.count == (module == "CSQLite" ? 2 : 1), "\(module) is imported by \(importers.sorted())")
         }
     }
 
@@ -105,7 +110,7 @@ import Testing
             "HummingbirdCore": ["HealthAgent"],
             "TOMLKit": ["AgentConfiguration"],
             "Subprocess": ["Cluster"],
-            "NIOPosix": ["AgentAPI", "HealthAgent"],
+            "NIOPosix": ["AgentAPI", "HealthAgent", "StatusServer"],
         ]
         let tree = try SourceTree.read("Sources")
         for (module, rooms) in rooms {
