@@ -9,8 +9,6 @@ enum ReplicationReading {
         "sapdatabase", "saphana", "saphanacontroller", "db2", "oracle", "slapd", "mongodb", "etcd",
     ]
 
-    private static let database = "replicated database"
-
     static func resources(in cib: CIBReading) -> [ReplicatedResource] {
         guard let section = cib.tree.element(at: ["configuration", "resources"]) else { return [] }
         var found: [ReplicatedResource] = []
@@ -20,13 +18,13 @@ enum ReplicationReading {
             guard let id = clone["id"] else { continue }
             let members = clone.descendants("primitive")
             inside.formUnion(members.compactMap { $0["id"] })
-            if members.isEmpty { found.append(ReplicatedResource(id: id, why: "promotable clone")) }
+            if members.isEmpty { found.append(ReplicatedResource(id: id, kind: .promotableClone)) }
             for (place, primitive) in members.enumerated() where place == 0 || hasCopy(primitive, in: cib) {
                 let type = agent(primitive)
                 let parameters = CIBReading.parameters(of: primitive)
                 found.append(
                     ReplicatedResource(
-                        id: id, why: "promotable clone", agent: type, primitive: primitive["id"],
+                        id: id, kind: .promotableClone, agent: type, primitive: primitive["id"],
                         device: parameters["drbd_resource"],
                         // mysql-common.sh: a score of max_slave_lag less the seconds that it is behind.
                         fullScore: type?.hasSuffix(":mysql") == true ? Int(parameters["max_slave_lag"] ?? "3600") : nil)
@@ -34,11 +32,11 @@ enum ReplicationReading {
             }
         }
         for primitive in section.descendants("primitive") {
-            guard let id = primitive["id"], !inside.contains(id), let why = reason(primitive),
-                why != database || !liesOnFileSystem(id, in: cib, section)
+            guard let id = primitive["id"], !inside.contains(id), let kind = kind(of: primitive),
+                kind != .database || !liesOnFileSystem(id, in: cib, section)
             else { continue }
             found.append(
-                ReplicatedResource(id: id, why: why, agent: agent(primitive), primitive: id))
+                ReplicatedResource(id: id, kind: kind, agent: agent(primitive), primitive: id))
         }
         return found
     }
@@ -119,13 +117,13 @@ enum ReplicationReading {
         ["promoted-max", "masters"].contains { name in (container[name].flatMap { Int($0) } ?? 0) > 0 }
     }
 
-    private static func reason(_ primitive: XMLTree) -> String? {
+    private static func kind(of primitive: XMLTree) -> ReplicationKind? {
         guard let type = primitive["type"]?.lowercased() else { return nil }
-        if databases.contains(type) { return database }
-        if type == "drbd" { return "replicated device" }
+        if databases.contains(type) { return .database }
+        if type == "drbd" { return .device }
         guard type == "filesystem" else { return nil }
         let parameters = CIBReading.parameters(of: primitive)
         return parameters["device"].map { $0.hasPrefix("/dev/drbd") } == true
-            ? "file system on a replicated device" : nil
+            ? .fileSystem : nil
     }
 }
