@@ -167,7 +167,9 @@ def pack(packages, folder, disk):
             daemon.write_bytes(daemon.read_bytes().replace(f"{version}\0".encode(), f"{later}\0".encode()))
         run(["dpkg-deb", "-Zzstd", "-z1", "--build", tree, folder / "next"], 120)
         shutil.rmtree(tree)
-    run(["mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", folder, disk, "256M"])
+    if (packages / "released").exists():
+        shutil.copytree(packages / "released", folder / "released", ignore=shutil.ignore_patterns("bin"))
+    run(["mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", folder, disk, "512M"])
 
 
 def work(chosen, packages):

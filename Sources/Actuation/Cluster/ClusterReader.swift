@@ -152,6 +152,7 @@ extension NodeView {
             // ocf:heartbeat:pgsql keeps its data status in the nodes section (crm_attribute -l forever), the rest in the other.
             attributes: permanent.merging(transient) { _, newer in newer }
                 .filter { ReplicationReading.isAnswer($0.key) })
+        lastFencing = node.lastFencing
         // An agent inside a bundle writes to its guest node, unless container-attribute-target is "host".
         for guest in bundleHosts.filter({ $0.value == node.name }).keys.sorted() {
             let written = cib.permanentAttributes(of: guest).merging(cib.transientAttributes(of: guest)) { $1 }

@@ -46,6 +46,14 @@ struct FenceHistory: Equatable {
         }
     }
 
+    /// The newest completed fencing of `node`. Within one second, a success counts as newer than a failure.
+    func lastFencing(of node: String) -> FencingRecord? {
+        events.compactMap { event -> FencingRecord? in
+            guard event.target == node, event.action != "on", let completed = event.completed else { return nil }
+            return FencingRecord(action: event.action, succeeded: event.status == "success", completed: completed)
+        }.max { ($0.completed, $0.succeeded ? 1 : 0) < ($1.completed, $1.succeeded ? 1 : 0) }
+    }
+
     /// Whether `node` was switched off successfully after this order was given.
     func proves(_ order: PowerOffOrder, of node: String) -> Bool {
         powerOffs(of: node, since: order.at).contains { !order.before.contains($0) }

@@ -12,6 +12,7 @@ struct MonitorReading: Equatable {
         var pending: Bool
         var shutdown: Bool
         var isDC: Bool
+        var lastFencing: FencingRecord?
     }
 
     var dc: String?
@@ -26,9 +27,9 @@ struct MonitorReading: Equatable {
     /// The host of each bundle's guest node. `resources` name the host.
     var bundleHosts: [String: String] = [:]
 
-    /// Only the sections that are read: no history, no fencing.
+    /// Only the sections that are read.
     static let command = PacemakerCommand(
-        .crmMon, ["-1", "--output-as=xml", "--inactive", "--include=none,dc,options,nodes,resources"])
+        .crmMon, ["-1", "--output-as=xml", "--inactive", "--include=none,dc,options,nodes,resources,fencing"])
 
     /// - Throws: `unreadableAnswer` if anything that a decision could rest on is missing: absent is not "false".
     init(_ tree: XMLTree) throws(ClusterError) {
@@ -46,8 +47,11 @@ struct MonitorReading: Equatable {
         stonithEnabled = try MonitorReading.flag(enabled, of: options)
         symmetric = try MonitorReading.flag("symmetric-cluster", of: options)
         self.nodes = []
+        let history: FenceHistory? = tree.child("fence_history").map(FenceHistory.init)
         for node in nodes.children("node") where node["type"] == nil || node["type"] == "member" {
-            self.nodes.append(try MonitorReading.node(node))
+            var read: Node = try MonitorReading.node(node)
+            read.lastFencing = history?.lastFencing(of: read.name)
+            self.nodes.append(read)
         }
         resources = []
         let section = tree.child("resources")

@@ -55,7 +55,7 @@ extension CommandResult {
 
 enum Argv {
     static let monitor = [
-        "crm_mon", "-1", "--output-as=xml", "--inactive", "--include=none,dc,options,nodes,resources",
+        "crm_mon", "-1", "--output-as=xml", "--inactive", "--include=none,dc,options,nodes,resources,fencing",
     ]
     static let cib = ["cibadmin", "--query"]
     static let head = ["cibadmin", "--query", "--no-children", "--xpath", "/cib"]

@@ -5,7 +5,7 @@ from ..guide import BMC_OPTIONS, PASSWORDS
 
 # User, groups beside the user's own, and capabilities (capability.h: 17 is SYS_RAWIO, 21 is SYS_ADMIN).
 RIGHTS = {
-    "forewarnd": ("forewarn", {"forewarn-admin"}, 0),
+    "forewarnd": ("forewarn", {"forewarn-admin", "forewarn-read"}, 0),
     "forewarn-actuator": ("forewarn-actuator", {"haclient"}, 0),
     "forewarn-probe@bmc": ("forewarn-probe", {"forewarn-bmc"}, 0),
     "forewarn-probe@disk": ("forewarn-disk", {"disk"}, 1 << 17 | 1 << 21),
@@ -14,7 +14,7 @@ RIGHTS = {
 }
 # What each listens on; the probes on nothing.
 SOCKETS = {
-    "forewarnd": {"/run/forewarn/probe.sock", "/run/forewarn/api.sock"},
+    "forewarnd": {"/run/forewarn/probe.sock", "/run/forewarn/api.sock", "/run/forewarn/api.sock.ro"},
     "forewarn-actuator": {"/run/forewarn-actuator/actuator.sock"},
 }
 # Its service starts only if there is one.
@@ -35,7 +35,7 @@ TRIES = {
 }
 CLUSTER_TRIES = {
     "reach the cluster": ("HOME=/tmp timeout 20 cibadmin --query --scope nodes", {"forewarn-actuator"}),
-    "read a fence device's password": ("exec 3</etc/forewarn/bmc-node-a.password", set()),
+    "read a fence device's password": ("exec 3</etc/forewarn/bmc-node-b.password", set()),
 }
 # Where the BMC probe could write one, and systemd would not take it away.
 CORE = "/var/lib/forewarn-probe/core"
@@ -97,7 +97,8 @@ def privileges(drill):
         drill.check(may == due, f"{service} may {sorted(may)}, and is to {sorted(due)}")
         pss, dirty = pss + int(found["Pss"][0]) / 1024, dirty + int(found["Private_Dirty"][0]) / 1024
     drill.check("forewarn" not in server.run("getent group haclient"), "a user of ours is in haclient by itself")
-    drill.check("forewarn" not in server.run("ss -Hltunp"), "a service listens on the network")
+    ports = {line.split()[4] for line in server.run("ss -Hltunp").splitlines() if "forewarn" in line}
+    drill.check(ports <= {"127.0.0.1:9746"}, f"a service listens on the network: {ports}")
     for user in ("forewarn-probe", "forewarn-extensions", "nobody"):
         drill.check(server.attempt(f"runuser -u {user} -- forewarn status")[0] not in (0, 3), f"{user} may ask the API")
     server.attempt("runuser -u nobody -- socat -u /dev/null UNIX:/run/forewarn/probe.sock")
@@ -131,7 +132,8 @@ def passwords(drill):
     server.write(profile.FILE, "[bmc]\n" + profile.lines(keys), append=True)
     server.run("systemctl restart forewarnd forewarn-probe@bmc")
     drill.says(server, "put it into /etc/credstore")
-    server.run("install -D -m 600 /etc/forewarn/bmc-node-a.password /etc/credstore/forewarn.bmc-password")
+    server.run("install -D -m 600 /dev/null /etc/credstore/forewarn.bmc-password")
+    server.write("/etc/credstore/forewarn.bmc-password", own + "\n")
     server.run("systemctl restart forewarn-probe@bmc")
     drill.wait("the BMC to be read over the network", lambda: server.senses().get("bmc") == "fresh")
     drill.note("one that is root's serves the BMC probe as a credential")
