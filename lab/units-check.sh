@@ -106,7 +106,7 @@ printf 'Wants=%s.service\n' "${services[@]}" >>"$units/check.target"
     done
     # 3: it answers, and knows neither cluster nor health.
     code=0
-    told=$(forewarn status 2>&1) || code=$?
+    told=$(forewarn status --verbose 2>&1) || code=$?
     echo "forewarn status: exit code $code"
     [ $code = 3 ] || verdict=1
     grep 'system: fresh' <<<"$told" || verdict=1

@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import Glibc
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
@@ -25,6 +26,10 @@ package struct APIClient: Sendable {
         try APIClient.decode(ExplainDocument.self, try await get("/v1/explain"))
     }
 
+    package func sensors() async throws(APIError) -> SensorsDocument {
+        try APIClient.decode(SensorsDocument.self, try await get("/v1/sensors"))
+    }
+
     /// The body as it came, for `-o json`.
     package func get(_ path: String) async throws(APIError) -> [UInt8] {
         var body: [UInt8] = []
@@ -40,7 +45,7 @@ package struct APIClient: Sendable {
         do {
             body = [UInt8](try JSONEncoder().encode(order))
         } catch {
-            throw APIError(.refused, "The order cannot be written as JSON: \(error)")
+            throw APIError(.refused, "The request cannot be encoded as JSON: \(error)")
         }
         try await exchange(.POST, path, body: body, onLine)
     }
@@ -52,7 +57,7 @@ package struct APIClient: Sendable {
             return try JSONDecoder().decode(type, from: Data(bytes))
         } catch {
             throw APIError(
-                .unreadable, "The daemon's answer cannot be read: are forewarn and forewarnd of the same version?")
+                .unreadable, "The daemon's response is unreadable. After an upgrade, run systemctl restart forewarnd.")
         }
     }
 
@@ -63,9 +68,12 @@ package struct APIClient: Sendable {
     private func exchange(
         _ method: HTTPMethod, _ path: String, body: [UInt8]?, _ onLine: ([UInt8]) -> Void
     ) async throws(APIError) {
+        let readOnly: String = self.socket + ".ro"
+        let mayOnlyRead: Bool = access(self.socket, W_OK) != 0 && access(readOnly, W_OK) == 0
+        let socket: String = method == .GET && mayOnlyRead ? readOnly : self.socket
         let channel: Channel
         do {
-            channel = try await connect(silence: APIClient.silenceLimit(method))
+            channel = try await connect(to: socket, silence: APIClient.silenceLimit(method))
         } catch {
             throw APIError(.unreachable, UnreachableDaemon.sentence(error, at: socket))
         }
@@ -93,7 +101,7 @@ package struct APIClient: Sendable {
                     }
                 }
                 throw APIError(
-                    .unreachable, "forewarnd went away in the middle of its answer at \(socket)." + consequence)
+                    .unreachable, "forewarnd at \(socket) closed the connection early." + consequence)
             }
         } catch let error as APIError {
             throw error
@@ -103,7 +111,7 @@ package struct APIClient: Sendable {
         }
     }
 
-    private func connect(silence: TimeAmount) async throws -> Channel {
+    private func connect(to socket: String, silence: TimeAmount) async throws -> Channel {
         try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .connectTimeout(.seconds(5))
             .connect(unixDomainSocketPath: socket) { channel in

@@ -20,7 +20,8 @@ struct AnswerLines {
     mutating func end(_ onLine: ([UInt8]) -> Void) throws(APIError) {
         guard status == 200 else {
             let sentence = (try? JSONDecoder().decode(ErrorDocument.self, from: Data(pending)))?.error
-            throw APIError(.refused, sentence ?? "The daemon answered with HTTP status \(status).")
+            let hint: String = status == 404 ? " It may be an older version; run systemctl restart forewarnd." : ""
+            throw APIError(.refused, sentence ?? "The daemon answered with HTTP status \(status).\(hint)")
         }
         if !pending.isEmpty { onLine(pending) }
     }

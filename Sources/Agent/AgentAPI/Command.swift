@@ -1,55 +1,106 @@
-/// What each subcommand of `forewarn` does: ask, print, and say how it ended.
+internal import FoundationEssentials
+internal import HealthModel
+internal import TerminalText
+
+/// The subcommands of `forewarn` that query the daemon. Those that change something are in `OperatorSession`.
 package struct Command: Sendable {
     package enum Format: String, CaseIterable, Sendable {
         case text
         case json
     }
 
-    private let client: APIClient
-    private let format: Format
-    private let print: @Sendable (String) -> Void
+    let client: APIClient
+    let format: Format
+    private let output: ResultOutput = ResultOutput()
 
-    package init(socket: String, format: Format, print: @escaping @Sendable (String) -> Void) {
-        client = APIClient(socket: socket)
-        self.format = format
-        self.print = print
+    /// Runs one subcommand and returns its exit code.
+    package static func run(socket: String, format: Format, _ body: (Command) async throws -> CommandOutcome) async
+        -> Int32
+    {
+        let command: Command = Command(client: APIClient(socket: socket), format: format)
+        let outcome: CommandOutcome
+        do {
+            outcome = try await body(command)
+        } catch {
+            outcome = command.fail(error as? APIError ?? APIError(.unreadable, "\(error)"))
+        }
+        return command.output.end(outcome.rawValue, program: "forewarn")
     }
 
-    package func status() async -> CommandOutcome {
-        await ask("/v1/status", StatusDocument.self, StatusText.lines) { CommandOutcome($0) }
+    package func status(isVerbose: Bool) async throws(APIError) -> CommandOutcome {
+        let body: [UInt8] = try await client.get("/v1/status")
+        let status: StatusDocument = try APIClient.decode(StatusDocument.self, body)
+        print(body, or: StatusText.lines(status, isVerbose: isVerbose, on: .standardOutput))
+        return CommandOutcome(status)
+    }
+
+    /// Repeats the status until interrupted or until the output is closed. An error replaces the last status.
+    package func watchStatus(isVerbose: Bool, seconds: Int) async -> CommandOutcome {
+        while true {
+            var terminal: Terminal = .standardOutput
+            terminal.rows = terminal.rows.map { max(2, $0 - 2) }
+            do throws(APIError) {
+                let body: [UInt8] = try await client.get("/v1/status")
+                let status: StatusDocument = try APIClient.decode(StatusDocument.self, body)
+                print(body, or: [frame(StatusText.lines(status, isVerbose: isVerbose, on: terminal), on: terminal)])
+            } catch  where format == .json {
+                print(json: ErrorDocument(error: error.message))
+            } catch {
+                print([frame(terminal.paragraph(error.message, label: "UNKNOWN: ", style: .red), on: terminal)])
+            }
+            guard !output.hasFailed, (try? await Task.sleep(for: .seconds(seconds))) != nil else { return .ok }
+        }
+    }
+
+    private func frame(_ lines: [String], on terminal: Terminal) -> String {
+        let time: String = "Updated \(ExplainText.time(Date().timeIntervalSince1970).prefix(19)) UTC."
+        guard let rows = terminal.rows else { return ([time] + lines + [""]).joined(separator: "\n") }
+        // Cursor home, then erase the screen.
+        return "\u{1B}[H\u{1B}[J"
+            + (lines.prefix(rows - 1) + ["", "\(time) Press Ctrl-C to exit."]).joined(separator: "\n")
+    }
+
+    /// - Parameter filter: part of a component's name, kind or ID, in any case.
+    package func sensors(matching filter: String?, showsAll: Bool) async throws(APIError) -> CommandOutcome {
+        var sensors: SensorsDocument = try await client.sensors()
+        guard !sensors.components.isEmpty else {
+            throw APIError(.unreadable, "No probe has reported a reading yet. See forewarn status --verbose.")
+        }
+        if let filter {
+            sensors.components.removeAll { entry in
+                ![entry.name, entry.kind.rawValue, entry.id].contains { $0.lowercased().contains(filter.lowercased()) }
+            }
+            guard !sensors.components.isEmpty else {
+                throw APIError(.refused, "No component matches \"\(filter)\". Run forewarn sensors to list them.")
+            }
+        }
+        switch format {
+        case .json: print(json: sensors)
+        case .text: print(SensorsText.lines(sensors, showsAll: showsAll || filter != nil, on: .standardOutput))
+        }
+        return .ok
     }
 
     /// - Parameters:
     ///   - time: seconds since 1970; nil for now.
-    ///   - node: nil for the node of the daemon that is asked.
-    package func explain(at time: Double? = nil, node: String? = nil) async -> CommandOutcome {
+    ///   - node: nil for the local node.
+    package func explain(at time: Double? = nil, node: String? = nil) async throws(APIError) -> CommandOutcome {
         struct Schema: Decodable { var schema: String }
-        do throws(APIError) {
-            let body = try await client.get(Command.explainPath(at: time, node: node))
-            let schema = try APIClient.decode(Schema.self, body).schema
-            let lines: [String]
-            let outcome: CommandOutcome
-            switch schema {
-            case PastDocument.currentSchema:
-                lines = PastText.lines(try APIClient.decode(PastDocument.self, body))
-                outcome = .ok
-            case PeerExplainDocument.currentSchema:
-                let document = try APIClient.decode(PeerExplainDocument.self, body)
-                lines = PeerExplainText.lines(document)
-                outcome = document.peer.freshness == .fresh ? .ok : .unknown
-            default:
-                let document = try APIClient.decode(ExplainDocument.self, body)
-                lines = ExplainText.lines(document)
-                outcome = CommandOutcome(document.status)
-            }
-            switch format {
-            case .json: print(String(decoding: body.dropLast(), as: UTF8.self))
-            case .text: for line in lines { print(line) }
-            }
-            return outcome
-        } catch {
-            return fail(error)
+        let body: [UInt8] = try await client.get(Command.explainPath(at: time, node: node))
+        let lines: [String]
+        let outcome: CommandOutcome
+        switch try APIClient.decode(Schema.self, body).schema {
+        case PastDocument.currentSchema:
+            (lines, outcome) = (PastText.lines(try APIClient.decode(PastDocument.self, body)), .ok)
+        case PeerExplainDocument.currentSchema:
+            let document: PeerExplainDocument = try APIClient.decode(PeerExplainDocument.self, body)
+            (lines, outcome) = (PeerExplainText.lines(document), document.peer.freshness == .fresh ? .ok : .unknown)
+        default:
+            let document: ExplainDocument = try APIClient.decode(ExplainDocument.self, body)
+            (lines, outcome) = (ExplainText.lines(document), CommandOutcome(document.status))
         }
+        print(body, or: lines.map(\.withoutControls))
+        return outcome
     }
 
     /// "/v1/explain?at=1769860805.5&node=b".
@@ -69,56 +120,30 @@ package struct Command: Sendable {
         }.joined()
     }
 
-    /// - Parameter seconds: how far back.
-    package func report(since seconds: Int64) async -> CommandOutcome {
-        await ask("/v1/ledger", LedgerDocument.self) {
-            ReportText.lines($0, since: seconds)
-        } _: { _ in
-            .ok
-        }
+    package func report(since seconds: Int64) async throws(APIError) -> CommandOutcome {
+        let body: [UInt8] = try await client.get("/v1/ledger")
+        let ledger: LedgerDocument = try APIClient.decode(LedgerDocument.self, body)
+        print(body, or: ReportText.lines(ledger, since: seconds).map(\.withoutControls))
+        return .ok
     }
 
-    /// - Parameter path: "/v1/drain", "/v1/undrain" or "/v1/clear".
-    package func order(_ path: String, _ order: OperatorRequest) async -> CommandOutcome {
-        var result: ProgressLine.Result?
-        do throws(APIError) {
-            try await client.order(path, order) { bytes in
-                let line = try? APIClient.decode(ProgressLine.self, bytes)
-                if line?.event == .done { result = line?.result }
-                if format == .json {
-                    print(String(decoding: bytes, as: UTF8.self))
-                } else if let line {
-                    for text in ProgressText.lines(line) { print(text) }
-                }
-            }
-        } catch {
-            return fail(error)
-        }
-        if result == nil {
-            StandardStream.error.line("forewarn: The daemon did not say how it ended; ask forewarn status.")
-        }
-        return CommandOutcome(result)
+    // MARK: - Output
+
+    func print(_ lines: [String]) { lines.forEach(output.line) }
+
+    func print(json document: some Encodable) {
+        let encoder: JSONEncoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        // Only a number that is not finite fails, and these documents were decoded from JSON.
+        if let data = try? encoder.encode(document) { output.line(String(decoding: data, as: UTF8.self)) }
     }
 
-    private func ask<Document: Decodable>(
-        _ path: String, _ type: Document.Type, _ lines: (Document) -> [String],
-        _ outcome: (Document) -> CommandOutcome
-    ) async -> CommandOutcome {
-        do throws(APIError) {
-            let body = try await client.get(path)
-            let document = try APIClient.decode(type, body)
-            switch format {
-            case .json: print(String(decoding: body.dropLast(), as: UTF8.self))
-            case .text: for line in lines(document) { print(line) }
-            }
-            return outcome(document)
-        } catch {
-            return fail(error)
-        }
+    private func print(_ json: [UInt8], or text: @autoclosure () -> [String]) {
+        print(format == .json ? [String(decoding: json.dropLast(), as: UTF8.self)] : text())
     }
 
-    private func fail(_ error: APIError) -> CommandOutcome {
-        StandardStream.error.line("forewarn: \(error.message)")
+    func fail(_ error: APIError) -> CommandOutcome {
+        StandardStream.error.line("forewarn: \(error.message.withoutControls)")
         return CommandOutcome(error)
     }
 }

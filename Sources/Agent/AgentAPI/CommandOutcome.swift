@@ -20,7 +20,7 @@ package enum CommandOutcome: Int32, Sendable {
     }
 
     package init(_ status: StatusDocument) {
-        self = status.cluster.reachable && status.health != .unknown ? .ok : .unknown
+        self = (status.cluster.reachable || status.standalone == true) && status.health != .unknown ? .ok : .unknown
     }
 
     package init(_ error: APIError) {

@@ -1,23 +1,24 @@
 internal import FoundationEssentials
 internal import HealthModel
+internal import TerminalText
 
 /// Why things are as they are, for a person: the last decision, every answer of its gate, and how it came to it.
 package enum ExplainText {
     package static func lines(_ explain: ExplainDocument) -> [String] {
         let status = explain.status
-        var lines = [StatusText.verdict(status)]
+        var lines = [DetailText.summary(status)]
         lines += status.alarms.map { "ALARM  \($0)" }
-        lines += StatusText.hold(status)
+        if let hold = status.hold { lines.append(DetailText.hold(hold)) }
         lines.append("")
-        lines.append("Seen")
-        lines += status.assessment.senses.map { "  \(StatusText.sense($0))" }
+        lines.append("Probes")
+        lines += status.assessment.senses.map { "  \(DetailText.probe($0))" }
         lines += meaning(status)
         lines += (status.overrides ?? []).flatMap(\.lines).map { "  \($0)" }
         lines += decision(status)
         lines += done(explain.journal)
         lines += otherwise(explain)
         lines.append("Journal, newest last (UTC)")
-        lines += explain.journal.map { "  \(time($0.wallTime))  \(pad($0.kind, 20)) \($0.message)" }
+        lines += explain.journal.map { "  \(time($0.wallTime))  \($0.kind.padded(to: 20)) \($0.message)" }
         return lines
     }
 
@@ -25,15 +26,15 @@ package enum ExplainText {
 
     private static func meaning(_ status: StatusDocument) -> [String] {
         let findings = status.assessment.findings
-        guard !findings.isEmpty else { return ["Meaning: nothing was found\(points(status))"] }
-        return ["Meaning\(points(status))"] + findings.flatMap(finding)
+        guard !findings.isEmpty else { return ["No findings\(points(status))"] }
+        return ["Findings\(points(status))"] + findings.flatMap(finding)
     }
 
     /// "; score 85 = 100 - 15 (PSU1 Status)": every point named.
     private static func points(_ status: StatusDocument) -> String {
         guard let score = status.score else { return "; no score while the health is unknown" }
         let taken = status.assessment.findings.filter { $0.penalty > 0 }
-        guard !taken.isEmpty else { return "; score \(score), no point is taken" }
+        guard !taken.isEmpty else { return "; score \(score)" }
         let words = taken.map { " - \($0.penalty) (\($0.component), \($0.rule))" }.joined()
         return "; score \(score) = 100\(words)" + (score == 0 ? ", never below 0" : "")
     }
@@ -42,17 +43,17 @@ package enum ExplainText {
         let consequence =
             switch finding.consequence {
             case .none: ""
-            case .imminentStop: ", the node is about to stop by itself"
+            case .imminentStop: ", the node is about to shut down"
             case .corruptsData: ", it can corrupt data"
             }
         let points = finding.penalty == 1 ? "1 point" : "\(finding.penalty) points"
         let head =
-            "  \(finding.component) (\(finding.kind.rawValue)): \(finding.severity.rawValue) of the "
+            "  \(finding.component) (\(finding.kind.rawValue)): \(finding.severity.rawValue), scope "
             + "\(finding.scope.rawValue)\(consequence), \(finding.confidence.rawValue)\(finding.latched ? ", latched" : ""), "
             + "\(points) [\(finding.id)]"
-        let label = finding.rule.hasSuffix(".trend") ? "trend   " : "seen    "
+        let label = finding.rule.hasSuffix(".trend") ? "trend   " : "evidence"
         let ages =
-            "since \(AgeText.words(finding.firstSeenMilliseconds)), last \(AgeText.words(finding.lastSeenMilliseconds)) ago"
+            "for \(AgeText.words(finding.firstSeenMilliseconds)), last seen \(AgeText.words(finding.lastSeenMilliseconds)) ago"
         var notes = finding.reserve.map { ["      reserve  \($0.words)"] } ?? []
         if let trend = finding.trend, !finding.rule.hasSuffix(".trend") { notes.append("      trend    \(trend)") }
         return [head]
@@ -66,12 +67,12 @@ package enum ExplainText {
     private static func decision(_ status: StatusDocument) -> [String] {
         let decision = status.decision
         var lines = ["Last decision\(AgeText.ago(decision.ageMilliseconds)): \(decision.step)"]
-        lines.append("  why      \(decision.reason)")
+        lines.append("  reason   \(decision.reason)")
         if !decision.causes.isEmpty { lines.append("  causes   \(decision.causes.joined(separator: ", "))") }
-        if let underWay = decision.underWay { lines.append("  going on \(underWay)") }
-        if let recheck = decision.recheckMilliseconds { lines.append("  again in \(AgeText.words(recheck))") }
+        if let underWay = decision.underWay { lines.append("  running  \(underWay)") }
+        if let recheck = decision.recheckMilliseconds { lines.append("  recheck  in \(AgeText.words(recheck))") }
         if !decision.gate.isEmpty {
-            lines.append("Gate (every answer must be yes; unknown is no)")
+            lines.append("Safety checks (all must pass; unknown counts as no)")
             lines += gate(decision.gate)
         }
         return lines
@@ -85,7 +86,7 @@ package enum ExplainText {
         let kinds: Set<String> = ["action", "fence", "power-off.requested", "refused", "drain", "clear"]
         let entries = journal.filter { kinds.contains($0.kind) }.suffix(doneLimit)
         guard !entries.isEmpty else { return [] }
-        return ["Done, newest last (UTC)"]
+        return ["Actions, newest last (UTC)"]
             + entries.map { entry in
                 let status = entry.detail["status"]?.string.map { "\($0): " } ?? ""
                 let why = entry.detail["reason"]?.string.map { " (\($0))" } ?? ""
@@ -96,11 +97,11 @@ package enum ExplainText {
     // MARK: - What would be otherwise
 
     private static func otherwise(_ explain: ExplainDocument) -> [String] {
-        var lines = ["Would be decided otherwise (tried on a copy of the agent, the nearest first)"]
-        if explain.changes.isEmpty { lines.append("  by no single change that was tried") }
+        var lines = ["What would change the decision (simulated, smallest change first)"]
+        if explain.changes.isEmpty { lines.append("  none of the simulated changes") }
         lines += explain.changes.map { "  \($0.sentence)" }
         if explain.partsNotTried > 0 {
-            lines.append("  (\(explain.partsNotTried) more components were not tried)")
+            lines.append("  (\(explain.partsNotTried) more components were not simulated)")
         }
         return lines
     }
@@ -108,22 +109,20 @@ package enum ExplainText {
     // MARK: - Words
 
     package static func gate(_ answers: [GateDocument]) -> [String] {
-        answers.map { answer in
-            let verdict = answer.verdict.rawValue
-            return
-                "  \(pad(verdict == "yes" ? "yes" : verdict.uppercased(), 8)) \(pad(answer.question, 20)) "
-                + "\(answer.evidence)\(AgeText.ago(answer.ageMilliseconds))"
-        }
-    }
-
-    static func pad(_ text: String, _ width: Int) -> String {
-        text + String(repeating: " ", count: max(0, width - text.count))
+        TextTable(
+            rows: answers.map {
+                [
+                    "", $0.verdict == .yes ? "yes" : $0.verdict.rawValue.uppercased(), $0.question,
+                    $0.evidence + AgeText.ago($0.ageMilliseconds),
+                ]
+            }
+        ).lines()
     }
 
     /// "2026-01-31 12:00:05.123"
     static func time(_ wall: Double) -> String {
         // A damaged journal may hold any number.
-        guard wall.isFinite, (0..<253_402_300_800).contains(wall) else { return "at no known time" }
+        guard wall.isFinite, (0..<253_402_300_800).contains(wall) else { return "unknown time" }
         let style = Date.ISO8601FormatStyle(dateTimeSeparator: .space, includingFractionalSeconds: true)
         let text = Date(timeIntervalSince1970: wall).formatted(style)
         return text.hasSuffix("Z") ? String(text.dropLast()) : text

@@ -44,16 +44,16 @@ package enum FencingTestText {
         let broken = test.ways.filter { !$0.works }
             .map { "\($0.device) does not work: \($0.failure ?? "no reason given")" }.joined(separator: " ")
         guard test.works else {
-            let why = test.ways.isEmpty ? "no fence device names it" : broken
-            return "fencing   if \(test.target) died now, this node could NOT switch it off (\(why))\(ago)"
+            let why = test.ways.isEmpty ? "no fence device targets it" : broken
+            return "fencing   test of \(test.target) FAILED (\(why))\(ago)"
         }
         let sound = test.ways.filter(\.works)
             .map { $0.device == FencingTest.Way.watchdog ? "the watchdog, as configured and not tried" : $0.device }
             .joined(separator: ", ")
-        let rest = broken.isEmpty ? (test.levels > 1 ? "" : "; there is no second way") : "; \(broken)"
+        let rest = broken.isEmpty ? (test.levels > 1 ? "" : "; no fallback device") : "; \(broken)"
         let doubt =
             test.ways.contains { $0.works && $0.lacksIdentity == true }
-            ? "; that the BMC is its own is NOT proved without a GUID from forewarn bmc enrol \(test.target)" : ""
-        return "fencing   if \(test.target) died now, this node could switch it off (\(sound)\(rest))\(ago)\(doubt)"
+            ? "; the BMC's identity is NOT verified: run forewarn bmc enrol \(test.target)" : ""
+        return "fencing   test of \(test.target) passed (\(sound)\(rest))\(ago)\(doubt)"
     }
 }

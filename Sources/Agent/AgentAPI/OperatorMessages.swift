@@ -64,10 +64,10 @@ extension OperatorRequest {
     /// What cannot be meant, in one sentence; nil if nothing.
     package var defect: String? {
         if node.isEmpty || node.utf8.count > 256 || node.hasPrefix("-") {
-            return "A node's name has 1 to 256 bytes and no dash in front"
+            return "A node name must have 1 to 256 bytes and must not start with a dash"
         }
         if (reason?.count ?? 0) > Self.longestReason {
-            return "The reason is longer than \(Self.longestReason) characters; say it in fewer"
+            return "The reason is longer than \(Self.longestReason) characters; shorten it"
         }
         for case (let flag, let text?) in [("--for", duration), ("--timeout", timeout)]
         where (DurationText.parse(text) ?? .zero) <= .zero {

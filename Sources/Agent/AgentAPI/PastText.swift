@@ -1,4 +1,5 @@
 internal import HealthModel
+internal import TerminalText
 
 /// What stood at a time that is over, for a person.
 package enum PastText {
@@ -7,7 +8,7 @@ package enum PastText {
         let heard = about.journal.isEmpty ? ["  nothing"] : about.journal.map { entry($0, past.at) }
         return [
             "The findings of \(about.node) are in its own journal: run forewarn explain --at there. This is what \(past.node) knew.",
-            "What \(past.node) had heard of \(about.node), and done about it (UTC)",
+            "Journal of \(past.node) about \(about.node) (UTC)",
         ] + heard + own(past)
     }
 
@@ -15,7 +16,7 @@ package enum PastText {
         let head = "\(past.node) at \(ExplainText.time(past.at)) UTC: "
         var journal = ["Journal around that time (UTC)"] + past.journal.map { entry($0, past.at) }
         if past.isAmbiguous == true {
-            journal.append("The clock was set back across this time; shown is when the journal came nearest to it")
+            journal.append("The clock was set back across this time; the closest journal entries are shown")
         }
         if let stopped = past.stoppedAt {
             return [head + "unknown; the daemon was not running, it had stopped at \(ExplainText.time(stopped))"]
@@ -28,27 +29,27 @@ package enum PastText {
             lines = [
                 head
                     + "the daemon may not have been running; last sign of life at \(ExplainText.time(last)), then a start without a stop",
-                "As of that sign: \(state)",
+                "Last known state: \(state)",
             ]
         }
         lines += past.alarms.map { "ALARM  \($0)" }
-        if let started = past.startedAt { lines.append("The daemon had run since \(ExplainText.time(started))") }
+        if let started = past.startedAt { lines.append("The daemon started at \(ExplainText.time(started))") }
         if let hold = past.hold { lines.append("Hold: \(ExplainText.time(hold.wallTime)) \(hold.message)") }
         lines.append("")
-        lines.append(past.findings.isEmpty ? "Nothing was found" : "Found, and not gone")
+        lines.append(past.findings.isEmpty ? "No findings" : "Active findings")
         lines += past.findings.flatMap(finding)
         lines += decision(past)
         if !past.actions.isEmpty {
-            lines.append("Done on it")
+            lines.append("Actions")
             lines += past.actions.map { entry($0, past.at) }
         }
         lines += evacuation(past)
         if let changes = past.changes, !changes.isEmpty {
-            lines.append("Would have been decided otherwise")
+            lines.append("What would have changed the decision")
             lines += changes.map { "  \($0)" }
         }
         if !past.alarmsSaid.isEmpty {
-            lines.append("Alarms of the hour before (whether one was over by then is not written down)")
+            lines.append("Alarms raised in the preceding hour (some may have cleared)")
             lines += past.alarmsSaid.map { entry($0, past.at) }
         }
         return lines + journal
@@ -60,9 +61,9 @@ package enum PastText {
         let points = found.penalty.map { ", \($0) points" } ?? ""
         let consequence = found.consequence == "none" ? "" : ", \(found.consequence)"
         return [
-            "  \(found.component): \(found.severity) of the \(found.scope)\(consequence), \(found.confidence)\(latched), "
+            "  \(found.component): \(found.severity), scope \(found.scope)\(consequence), \(found.confidence)\(latched), "
                 + "since \(ExplainText.time(found.firstSeen))\(confirmed)\(points) [\(found.finding)]"
-        ] + found.evidence.map { "      seen     \($0)" }
+        ] + found.evidence.map { "      evidence \($0)" }
     }
 
     private static func decision(_ past: PastDocument) -> [String] {
@@ -70,14 +71,14 @@ package enum PastText {
         let step = decision.detail["step"]?.string ?? "unknown"
         let wanted = decision.detail["wanted"]?.string ?? "unknown"
         let held = decision.detail["held"]?.string ?? "unknown"
-        let title = past.lastSignOfLife == nil ? "Decision in force" : "Last decision written down"
+        let title = past.lastSignOfLife == nil ? "Decision in force" : "Last recorded decision"
         let only = isDone(decision) || step == "wait" ? "" : ", only recorded"
         var lines = [
-            "\(title), of \(ExplainText.time(decision.wallTime)): \(step)\(only)",
-            "  why      \(decision.message)", "  rung     \(held), \(wanted) called for",
+            "\(title), made at \(ExplainText.time(decision.wallTime)): \(step)\(only)",
+            "  reason   \(decision.message)", "  level    \(held), wanted \(wanted)",
         ]
         if !past.gate.isEmpty {
-            lines.append("Gate (every answer must be yes; unknown is no)")
+            lines.append("Safety checks (all must pass; unknown counts as no)")
             lines += ExplainText.gate(past.gate)
         }
         return lines
@@ -100,6 +101,6 @@ package enum PastText {
 
     private static func entry(_ entry: JournalDocument, _ at: Double) -> String {
         let mark = entry.wallTime > at ? "+" : " "
-        return "\(mark) \(ExplainText.time(entry.wallTime))  \(ExplainText.pad(entry.kind, 20)) \(entry.message)"
+        return "\(mark) \(ExplainText.time(entry.wallTime))  \(entry.kind.padded(to: 20)) \(entry.message)"
     }
 }

@@ -1,3 +1,5 @@
+internal import TerminalText
+
 /// What `GET /v1/explain?node=PEER` answers: what this node knows of another one.
 package struct PeerExplainDocument: Codable, Equatable, Sendable {
     package static let currentSchema = "forewarn.explain-peer/1"
@@ -29,7 +31,7 @@ package struct PeerExplainDocument: Codable, Equatable, Sendable {
     package var powerOffReason: String?
     /// Why it is as it is, as it says itself.
     package var why: String?
-    /// What it suffers from that both nodes share: "heat", "mains".
+    /// What affected by that both nodes share: "heat", "mains".
     package var environment: [String]
     package var fencing: [FencingDocument]
     /// Oldest first.
@@ -56,8 +58,7 @@ package struct PeerExplainDocument: Codable, Equatable, Sendable {
         self.fenced = fenced
         self.journal = journal
         rest =
-            "This is what \(askedNode) knows of \(peer.node). What \(peer.node) has seen and decided only its own agent "
-            + "knows: run forewarn explain there."
+            "This is the view from \(askedNode). For the findings and decisions of \(peer.node), run forewarn explain there."
     }
 }
 
@@ -65,27 +66,25 @@ package struct PeerExplainDocument: Codable, Equatable, Sendable {
 package enum PeerExplainText {
     package static func lines(_ explain: PeerExplainDocument) -> [String] {
         let peer = explain.peer
-        var lines = [StatusText.peer(peer).dropFirst(10).description]
-        if let node = explain.node { lines.append(StatusText.node(node)) }
+        var lines = [DetailText.peer(peer)]
+        if let node = explain.node { lines.append(DetailText.node(node)) }
         lines.append(
-            explain.announced.map { "announced a move by the value \($0)" } ?? "announced nothing")
-        if let why = explain.why { lines.append("says      \(why)") }
-        if let reason = explain.powerOffReason { lines.append("asks      to be switched off: \(reason)") }
+            explain.announced.map { "announced a move with health value \($0)" } ?? "announced no move")
+        if let why = explain.why { lines.append("reports   \(why)") }
+        if let reason = explain.powerOffReason { lines.append("requests  power-off: \(reason)") }
         if !explain.environment.isEmpty {
-            lines.append("shared    it suffers from \(explain.environment.joined(separator: ", "))")
+            lines.append("shared    affected by \(explain.environment.joined(separator: ", "))")
         }
-        lines += explain.fencing.map {
-            "fencing   by \($0.device): \($0.proved ? "proved" : "NOT proved") (\($0.evidence))"
-        }
+        lines += explain.fencing.map(DetailText.fencing)
         lines += explain.fenced.map {
             "fenced    at its request\(AgeText.ago($0.ageMilliseconds)): "
-                + ($0.succeeded ? "it was switched off" : "that is NOT confirmed")
+                + ($0.succeeded ? "powered off" : "power-off NOT confirmed")
                 + ($0.standbyLifted ? ", its standby was lifted" : "")
         }
         if !explain.journal.isEmpty {
             lines.append("Journal of \(explain.askedNode) about it, newest last (UTC)")
             lines += explain.journal.map {
-                "  \(ExplainText.time($0.wallTime))  \(ExplainText.pad($0.kind, 20)) \($0.message)"
+                "  \(ExplainText.time($0.wallTime))  \($0.kind.padded(to: 20)) \($0.message)"
             }
         }
         lines.append(explain.rest)

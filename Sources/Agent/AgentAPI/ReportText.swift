@@ -36,15 +36,15 @@ package enum ReportText {
             return Self.lines(entry, done: entry.follows == nil ? evacuated : "power-off asked for")
         }
         let withoutMove = (ledger.withoutMove ?? []).filter { ledger.wall - $0.wall <= seconds }
-        if !withoutMove.isEmpty { lines.append("Decisions that move nothing from this node") }
+        if !withoutMove.isEmpty { lines.append("Decisions without a move") }
         lines += withoutMove.flatMap { Self.lines($0, done: $0.rung == "avoid" ? "avoided" : "power-off of the peer") }
         guard !ledger.rules.isEmpty else { return lines }
-        lines.append("Rules by their verdicts")
+        lines.append("Rule precision, from verdicts")
         for rule in ledger.rules {
             let percent = Int((rule.precision * 100).rounded())
             lines.append(
                 "  \(rule.rule): right in \(rule.right) of \(rule.right + rule.wrong) (\(percent) %)"
-                    + (rule.demoted ? ", only advises" : ""))
+                    + (rule.demoted ? ", demoted to advisory" : ""))
         }
         return lines
     }
@@ -55,11 +55,11 @@ package enum ReportText {
         let what = entry.carriedOut ? "\(done) (\(entry.outcome ?? "no outcome"))" : undone
         let verdict = entry.verdict.map { "\($0) alarm" } ?? "no verdict yet"
         var lines = ["  \(entry.number)  \(time)  \(what), \(verdict): \(entry.causes.joined(separator: ", "))"]
-        lines += (entry.evidence ?? []).map { "      seen     \($0)" }
+        lines += (entry.evidence ?? []).map { "      evidence \($0)" }
         if let rung = entry.rung { lines.append("      rung     \(rung)") }
         lines += (entry.stoppedBy ?? [:]).map { "      stopped  \($0.key): \($0.value)" }.sorted()
         if let gate = entry.gate, !gate.isEmpty {
-            lines.append("      gate     yes to \(gate.joined(separator: ", "))")
+            lines.append("      checks   passed \(gate.joined(separator: ", "))")
         }
         return lines
     }

@@ -13,6 +13,8 @@ package final class ResultOutput: Sendable {
         self.descriptor = descriptor
     }
 
+    var hasFailed: Bool { trouble.withLock { $0 != nil } }
+
     /// After a line that could not be written there is no other one: what comes out is the beginning of the result.
     package func line(_ text: String) {
         trouble.withLock { trouble in
@@ -27,16 +29,5 @@ package final class ResultOutput: Sendable {
         StandardStream.error.line(
             "\(program): The result could not be written to standard output: \(String(cString: strerror(number))).")
         return ResultOutput.failure
-    }
-}
-
-extension Command {
-    /// One subcommand from the question to the exit code.
-    package static func run(
-        socket: String, format: Format, _ ask: (Command) async -> CommandOutcome
-    ) async -> Int32 {
-        let result = ResultOutput()
-        let outcome = await ask(Command(socket: socket, format: format) { result.line($0) })
-        return result.end(outcome.rawValue, program: "forewarn")
     }
 }

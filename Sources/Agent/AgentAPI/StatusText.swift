@@ -1,119 +1,86 @@
 internal import HealthModel
+package import TerminalText
 
-/// A status for a person: the first line is the verdict.
+/// `forewarn status`: whether the pair is protected, one row per node, then what needs attention.
 package enum StatusText {
-    package static func lines(_ status: StatusDocument) -> [String] {
-        var lines = [verdict(status)]
-        lines += status.alarms.map { "ALARM  \($0)" }
-        lines += hold(status)
-        lines += (status.notices ?? []).map { "NOTE   \($0)" }
-        lines += status.peer.map(peer)
-        lines += status.assessment.findings.flatMap(finding)
-        lines += (status.overrides ?? []).flatMap(\.lines)
-        lines += status.assessment.senses.map(sense)
-        lines.append(cluster(status.cluster))
-        lines += status.cluster.nodes.map(node)
-        lines += status.cluster.resources.filter(\.workload).map(resource)
-        lines += status.fencing.map {
-            "fencing   of \($0.target) by \($0.device): \($0.proved ? "proved" : "NOT proved") (\($0.evidence))"
+    /// On a terminal, messages that do not fit the screen are counted instead, unless `isVerbose`.
+    package static func lines(_ status: StatusDocument, isVerbose: Bool = false, on terminal: Terminal = .plain)
+        -> [String]
+    {
+        let protection: Protection = Protection(status)
+        var lines: [String] = terminal.paragraph(
+            protection.summary, label: "\(protection.label): ", style: style(protection.state))
+        lines += [""] + nodes(status, on: terminal)
+        let messages: [[String]] = StatusMessage.all(in: status, protection).map {
+            terminal.paragraph($0.text, label: $0.level.label.padded(to: 10), style: $0.level.style)
         }
-        lines += (status.fencingTests ?? []).map(FencingTestText.line)
-        lines.append("waits     \(status.decision.underWay ?? status.decision.reason)")
+        if !messages.isEmpty { lines.append("") }
+        guard !isVerbose else { return lines + messages.joined() + [""] + DetailText.lines(status) }
+        // One row is for the shell's prompt.
+        let room: Int = (terminal.rows ?? .max) - 1
+        guard lines.count + messages.joined().count > room else { return lines + messages.joined() }
+        for (index, message) in messages.enumerated() {
+            guard index == 0 || lines.count + message.count < room else {
+                return lines + ["\(messages.count - index) more: run forewarn status --verbose"]
+            }
+            lines += message
+        }
         return lines
     }
 
-    /// One sentence: how the node is, where it is going, and whether anything would be done about it.
-    package static func verdict(_ status: StatusDocument) -> String {
-        let score = status.score.map { ", score \($0)" } ?? ""
-        let way =
-            status.wanted == status.rung
-            ? (status.rung == .observe ? "on its way nowhere" : "on rung \(status.rung.rawValue)")
-            : "on rung \(status.rung.rawValue), \(status.wanted.rawValue) is called for"
-        let mode =
-            switch status.mode {
-            case "act": "mode act"
-            case "advise": "mode advise (only new resources are kept away by itself)"
-            default: "mode \(status.mode) (nothing is done by itself)"
-            }
-        return "\(status.node): \(status.health.rawValue)\(score), \(way); \(mode); \(fencing(status))"
-    }
-
-    private static func fencing(_ status: StatusDocument) -> String {
-        guard status.cluster.reachable else { return "whether fencing works is unknown, the cluster cannot be asked" }
-        let targets = Set(status.fencing.map(\.target)).sorted()
-        guard !targets.isEmpty else { return "NO FENCING: the cluster has no device that can switch a node off" }
-        return targets.map { target in
-            let devices = status.fencing.filter { $0.target == target }
-            // A monitor may be ten minutes old, and older than a changed password.
-            let isRefuted = status.fencingTests?.contains { $0.target == target && !$0.works } == true
-            let proved = !isRefuted && devices.fencingLevels(\.level).contains { $0.allSatisfy(\.proved) }
-            return "fencing of \(target) \(proved ? "proved" : "NOT PROVED")"
-        }.joined(separator: ", ")
-    }
-
-    static func hold(_ status: StatusDocument) -> [String] {
-        guard let hold = status.hold else { return [] }
-        let end = hold.remainingMilliseconds.map { "for \(AgeText.words($0)) more" } ?? "until forewarn unhold"
-        return [
-            "HOLD   \(hold.owner) holds this node \(end) (\(hold.reason))\(AgeText.ago(hold.ageMilliseconds)): nothing moves "
-                + "off it or onto it by itself"
-        ]
-    }
-
-    static func peer(_ peer: PeerDocument) -> String {
-        let held = peer.held == true ? ", HELD by a person" : ""
-        guard peer.freshness == .fresh else {
-            return "peer      \(peer.node): unknown (\(peer.message ?? peer.freshness.rawValue))\(held)"
+    private static func nodes(_ status: StatusDocument, on terminal: Terminal) -> [String] {
+        let names: [String] = Set([status.node] + status.peer.map(\.node) + status.cluster.nodes.map(\.name)).sorted()
+        let columns: Int = status.standalone == true ? 3 : 5
+        let header: [String] = ["NODE", "HEALTH", "SCORE", "FENCING", "RUNNING"]
+        var table: TextTable = TextTable(header: Array(header.prefix(columns)))
+        let used: Int = max(4, names.map(\.count).max() ?? 0) + "  unknown  SCORE  not ready  ".count
+        for name in names {
+            let peer: PeerDocument? = status.peer.first { $0.node == name }
+            let health: NodeHealth = name == status.node ? status.health : peer?.health ?? .unknown
+            let score: Int? = name == status.node ? status.score : peer?.score
+            let canFence: Bool = status.fencingProblem(of: name) == nil
+            let cells: [String] = [
+                name, health.rawValue, score.map(String.init) ?? "-",
+                canFence ? "ready" : status.cluster.reachable ? "not ready" : "unknown",
+                running(on: name, status, width: (terminal.columns ?? .max) - used),
+            ]
+            table.row(Array(cells.prefix(columns)), styles: [1: style(health), 3: canFence ? .green : .red])
         }
-        let score = peer.score.map { ", score \($0)" } ?? ""
-        return
-            "peer      \(peer.node): \(peer.health.rawValue)\(score), rung \(peer.rung?.rawValue ?? "unknown"), "
-            + "mode \(peer.mode ?? "unknown")\(held)\(AgeText.ago(peer.ageMilliseconds))"
+        return table.lines(on: terminal)
     }
 
-    static func finding(_ finding: FindingDocument) -> [String] {
-        let latched = finding.latched ? ", latched" : ""
-        let head =
-            "finding   \(finding.component) (\(finding.kind.rawValue)): \(finding.severity.rawValue), "
-            + "\(finding.confidence.rawValue)\(latched), -\(finding.penalty) points, since "
-            + "\(AgeText.words(finding.firstSeenMilliseconds)) [\(finding.id)]"
-        return [head] + finding.evidence.map { "            \($0)" } + ["            advice: \(finding.advice)"]
-    }
-
-    static func sense(_ sense: SenseDocument) -> String {
-        let why = sense.message.map { " (\($0))" } ?? ""
-        return
-            "sense     \(sense.probe): \(sense.freshness.rawValue)\(why), \(sense.readings) readings"
-            + AgeText.ago(sense.ageMilliseconds)
-    }
-
-    private static func cluster(_ cluster: ClusterDocument) -> String {
-        guard cluster.reachable else { return "cluster   not reachable: \(cluster.message ?? "")" }
-        return
-            "cluster   \(cluster.quorate ? "quorate" : "NO QUORUM"), transition \(cluster.transition.rawValue)"
-            + "\(cluster.maintenance ? ", MAINTENANCE" : ""), DC \(cluster.dc ?? "unknown")"
-            + AgeText.ago(cluster.ageMilliseconds)
-            + (cluster.unchangedMilliseconds.map { ", unchanged \(AgeText.words($0)) ago" } ?? "")
-    }
-
-    static func node(_ node: NodeDocument) -> String {
-        var words = [node.unclean ? "UNCLEAN" : node.online ? "online" : "offline"]
+    /// "vip, vm-erp, +3 more", or "(drained)".
+    private static func running(on name: String, _ status: StatusDocument, width: Int) -> String {
+        guard let node = status.cluster.nodes.first(where: { $0.name == name }) else { return "unknown" }
+        var states: [String] = node.unclean ? ["unclean"] : node.online ? [] : ["offline"]
         if node.standby {
-            let owner =
-                node.standbyOwner.map {
-                    " (\(StandbyMark.displayName(ofOwner: $0)): \(node.standbyReason ?? ""))"
-                } ?? " (not by forewarn)"
-            words.append("standby\(owner)")
+            states.append([nil, StandbyMark.agentOwner].contains(node.standbyOwner) ? "standby" : "drained")
         }
-        if node.maintenance { words.append("maintenance") }
-        return
-            "node      \(node.name): \(words.joined(separator: ", ")), #health-forewarn \(node.transientHealth) "
-            + "(at rest \(node.permanentHealth))"
+        let state: [String] = states.isEmpty ? [] : ["(\(states.joined(separator: ", ")))"]
+        let workload: [String] = status.workload(on: name)
+        guard !workload.isEmpty else { return state.first ?? "-" }
+        for count in (1...workload.count).reversed() {
+            let rest: String = count < workload.count ? ", +\(workload.count - count) more" : ""
+            let text: String = ([workload.prefix(count).joined(separator: ", ") + rest] + state).joined(separator: " ")
+            if text.count <= width { return text }
+        }
+        return (["\(workload.count) active"] + state).joined(separator: " ")
     }
 
-    private static func resource(_ resource: ResourceDocument) -> String {
-        let place = resource.nodes.isEmpty ? "nowhere" : resource.nodes.joined(separator: ", ")
-        let marks = (resource.failed ? ", FAILED" : "") + (resource.managed ? "" : ", unmanaged")
-        return "resource  \(resource.id): \(resource.role) on \(place)\(marks)"
+    private static func style(_ state: Protection.State) -> TextStyle {
+        switch state {
+        case .protected: .green
+        case .monitoringOnly: .yellow
+        case .notProtected: .red
+        case .standalone: .bold
+        }
+    }
+
+    private static func style(_ health: NodeHealth) -> TextStyle {
+        switch health {
+        case .green: .green
+        case .yellow, .unknown: .yellow
+        case .red: .red
+        }
     }
 }

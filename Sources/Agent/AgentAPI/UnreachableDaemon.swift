@@ -7,17 +7,17 @@ enum UnreachableDaemon {
         if socket.isEmpty { return "--socket needs the path of the daemon's socket." }
         return switch error {
         case let error as IOError where error.errnoCode == ECONNREFUSED && isOther(socket):
-            "\(socket) is no socket: name the daemon's with --socket; usually it is \(AgentDefaults.apiSocket)."
+            "\(socket) is not a socket. Check --socket; the default is \(AgentDefaults.apiSocket)."
         case let error as IOError where error.errnoCode == ENOENT || error.errnoCode == ECONNREFUSED:
-            "forewarnd does not run: nobody listens at \(socket). Start it (systemctl start forewarnd), or name its "
-                + "socket with --socket. If it does not stay up, journalctl -u forewarnd says why."
+            "forewarnd is not running at \(socket). Start it (systemctl start forewarnd), or check "
+                + "--socket. If it stops again, see journalctl -u forewarnd."
         case let error as IOError where error.errnoCode == EACCES || error.errnoCode == EPERM:
-            "This user may not ask forewarnd at \(socket): be root or a member of the group that "
-                + "access.admin_group names (forewarn-admin unless changed)."
+            "Permission denied for \(socket). Use sudo, or join the group in "
+                + "access.admin_group (default: forewarn-admin). For queries, forewarn-read is enough."
         case SocketAddressError.unixDomainSocketPathTooLong:
             "The path of the daemon's socket is too long (107 bytes at most): \(socket)"
         default:
-            "forewarnd does not answer at \(socket): \(cause(of: error)). Look at systemctl status forewarnd."
+            "forewarnd does not answer at \(socket): \(cause(of: error)). Check systemctl status forewarnd."
         }
     }
 
@@ -28,25 +28,26 @@ enum UnreachableDaemon {
     }
 
     /// What a person has to know beside the error of an order that the daemon may have taken.
-    static let orderMayStand = " What was ordered may have been carried out all the same: see forewarn status."
+    static let orderMayStand = " The command may still have taken effect; see forewarn status."
 
     /// Connected, and then it went wrong.
     static func brokenOff(_ error: any Error, at socket: String, silent seconds: Int64) -> String {
         guard error is SilenceHandler.Silence else {
             return
-                "The connection to forewarnd at \(socket) broke: \(cause(of: error)). Look at systemctl status forewarnd."
+                "The connection to forewarnd at \(socket) broke: \(cause(of: error)). Check systemctl status forewarnd."
         }
         return
-            "forewarnd at \(socket) took the question and has said nothing for \(seconds) s: it hangs. Look at systemctl "
+            "forewarnd at \(socket) has not responded for \(seconds) s. Check systemctl "
             + "status forewarnd and journalctl -u forewarnd."
     }
 
     /// Half a sentence.
     static func cause(of error: any Error) -> String {
         switch error {
-        case let error as IOError where error.errnoCode == ECONNRESET || error.errnoCode == EPIPE: "it went away"
+        case let error as IOError where error.errnoCode == ECONNRESET || error.errnoCode == EPIPE:
+            "the daemon closed it"
         case let error as IOError: String(cString: strerror(error.errnoCode))
-        case ChannelError.connectTimeout: "it did not take the connection within 5 s"
+        case ChannelError.connectTimeout: "it did not accept the connection within 5 s"
         default: "\(error)"
         }
     }

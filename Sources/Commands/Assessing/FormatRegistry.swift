@@ -4,7 +4,7 @@ package import HealthModel
 /// All formats that `forewarn assess` knows, in the order in which they are asked. A format is told by its content.
 package enum FormatRegistry {
     /// Trees first, then documents with unmistakable words, then tables, and logs last: a log may quote anything.
-    package static let formats: [any ForeignFormat.Type] = driveFormats + hostFormats
+    package static let formats: [any ForeignFormat.Type] = [ScanReport.self] + driveFormats + hostFormats
 
     static let driveFormats: [any ForeignFormat.Type] = [
         SMARTBlob.self, SmartctlJSONDocument.self, NVMeCLIDocument.self, NVMeCLIText.self, SmartctlText.self,

@@ -4,16 +4,20 @@ internal import Assessing
 
 extension Forewarn {
     struct Assess: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Judges reports of drives, BMCs, links, controllers and kernels, without a daemon or a cluster.",
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Evaluates saved hardware reports, logs and sosreports.",
             discussion: """
-                Exit codes: 0 healthy, 1 warning, 2 failing, 3 unknown, 64 wrong usage, 65 a file that is none of the known \
-                formats or could not be read (a failing one beside it still gives 2).
+                Needs no daemon or cluster. Exit codes: 0 healthy, 1 warning, 2 failing, 3 unknown, 64 usage \
+                error, 65 unreadable file or unknown format (2 takes precedence).
+
+                EXAMPLES:
+                  forewarn assess sosreport-node1.tar.xz
+                  smartctl -x /dev/sda | forewarn assess -
                 """)
 
-        @Option(name: .shortAndLong, help: "text, or json for one record a component.")
+        @Option(name: .shortAndLong, help: "Output format.")
         var output = AssessRun.Format.text
-        @Argument(help: "Files, directories, sysfs trees, or - for standard input.", completion: .file())
+        @Argument(help: "Files, directories, archives, sysfs trees, or - for standard input.", completion: .file())
         var paths: [String]
 
         func run() async throws {

@@ -3,12 +3,21 @@ internal import ArgumentParser
 
 extension Forewarn {
     struct Clear: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Lifts this node's latched findings after a repair.")
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Resets this node's latched findings after a repair.",
+            discussion: """
+                Also forgets removed parts. A finding that still reads bad is kept, and the exit code is 1.
+
+                EXAMPLES:
+                  forewarn clear
+                """)
+
         @OptionGroup var options: Options
-        @Argument(help: "This node.") var node: String
+        @Argument(help: "This node's name (optional).") var node: String?
 
         func run() async throws {
-            try await options.order("/v1/clear", OperatorRequest(node: node))
+            let request: OperatorRequest = OperatorRequest(node: node ?? OperatorRequest.thisNode)
+            try await options.send(request) { try await $0.run("/v1/clear") }
         }
     }
 }

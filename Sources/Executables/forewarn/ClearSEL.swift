@@ -6,7 +6,13 @@ extension Forewarn.BMC {
     struct ClearSEL: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "clear-sel", abstract: "Archives the BMC's event log (SEL) to a file, then clears it.",
-            discussion: "Latched findings stay; forewarn clear resets them after a repair.")
+            discussion: """
+                Latched findings stay; forewarn clear resets them after a repair.
+
+                EXAMPLES:
+                  forewarn bmc clear-sel
+                  forewarn bmc clear-sel node-b --archive sel.raw
+                """)
 
         @Argument(help: "Reach this node's BMC over LAN, as its fence device does; default: the local BMC, in band.")
         var node: String?

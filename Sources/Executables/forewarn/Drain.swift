@@ -1,24 +1,48 @@
 internal import AgentAPI
 internal import ArgumentParser
 
-struct Drain: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Empties a node and keeps it empty until undrain.")
-    @OptionGroup var options: Forewarn.Options
-    @Argument(help: "The cluster node.") var node: String
-    @Flag(help: "Say what would happen, and do nothing.") var dryRun: Bool = false
-    @Option(help: "Why, in a word or two.") var reason: String?
-    @Flag(help: "Stop the resources that cannot run on another node; --dry-run lists them.") var allowStop: Bool = false
-    @Option(
-        help: ArgumentHelp(
-            "Drain although this check fails: fence-path-proved, peer-better, target-ready or migration-safe. "
-                + "Repeatable, and recorded in the journal.", valueName: "name"))
-    var skipCheck: [String] = []
+extension Forewarn {
+    struct Drain: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Moves all services off a node for maintenance.",
+            discussion: """
+                The node stays empty until undrain, also across reboots. The last line says whether it is safe to \
+                power off. Ctrl-C ends the display; the drain continues.
 
-    func run() async throws {
-        var order = OperatorRequest(node: node, reason: reason, dryRun: dryRun)
-        // Left out unless used: an older daemon refuses members that it does not know.
-        order.allowStop = allowStop ? true : nil
-        order.skipChecks = skipCheck.isEmpty ? nil : skipCheck
-        try await options.order("/v1/drain", order)
+                EXAMPLES:
+                  forewarn drain --dry-run
+                  forewarn drain --reason firmware --for 2h
+                  forewarn drain node-b --timeout 10m --rollback-on-failure
+                """)
+
+        @OptionGroup var options: Options
+        @Argument(help: "The node (default: this one).") var node: String?
+        @Flag(help: "Print the plan and change nothing.") var dryRun: Bool = false
+        @Flag(name: .shortAndLong, help: "List every safety check.") var verbose: Bool = false
+        @Option(help: "A word or two, shown in status and the journal.") var reason: String?
+        @Option(
+            name: .customLong("for"),
+            help: ArgumentHelp("Raise a reminder if still drained after this time.", valueName: "duration"))
+        var duration: String?
+        @Option(help: ArgumentHelp("Fail after this time (default: cluster.vacate_deadline).", valueName: "duration"))
+        var timeout: String?
+        @Flag(help: "Undrain if the drain fails or times out.") var rollbackOnFailure: Bool = false
+        @Flag(help: "Stop the resources that cannot run on another node; --dry-run lists them.") var allowStop: Bool =
+            false
+        @Option(
+            help: ArgumentHelp(
+                "Drain although this check fails: fence-path-proved, peer-better, target-ready or migration-safe. "
+                    + "Repeatable, and recorded in the journal.", valueName: "name"))
+        var skipCheck: [String] = []
+
+        func run() async throws {
+            var request: OperatorRequest = OperatorRequest(
+                node: node ?? OperatorRequest.thisNode, reason: reason, duration: duration, dryRun: dryRun)
+            // Left out unless used: an older daemon refuses members that it does not know.
+            request.allowStop = allowStop ? true : nil
+            request.skipChecks = skipCheck.isEmpty ? nil : skipCheck
+            request.timeout = timeout
+            try await options.send(request, listsChecks: verbose) { try await $0.drain(rollsBack: rollbackOnFailure) }
+        }
     }
 }

@@ -3,27 +3,44 @@ internal import ArgumentParser
 
 extension Forewarn {
     struct Hold: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Lets nothing move off this node or onto it by itself until unhold.")
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Suspends automatic moves to and from this node.",
+            discussion: """
+                Pacemaker still fences a node that crashes.
+
+                EXAMPLES:
+                  forewarn hold --reason "disk swap" --for 2h
+                """)
+
         @OptionGroup var options: Options
-        @Argument(help: "This node, if given.") var node = OperatorRequest.thisNode
-        @Option(help: "Why.") var reason: String?
-        @Option(name: .customLong("for"), help: "How long, such as 30m or 2h; until unhold if not given.")
+        @Argument(help: "This node's name (optional).") var node: String?
+        @Option(help: "Shown in status and the journal.") var reason: String?
+        @Option(
+            name: .customLong("for"),
+            help: ArgumentHelp("End the hold after this time (default: at unhold).", valueName: "duration"))
         var duration: String?
 
         func run() async throws {
-            let order = OperatorRequest(node: node, reason: reason, duration: duration)
-            try await options.order("/v1/hold", order)
+            let request: OperatorRequest = OperatorRequest(
+                node: node ?? OperatorRequest.thisNode, reason: reason, duration: duration)
+            try await options.send(request) { try await $0.run("/v1/hold") }
         }
     }
 
     struct Unhold: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Takes a hold back.")
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Ends a hold.",
+            discussion: """
+                EXAMPLES:
+                  forewarn unhold
+                """)
+
         @OptionGroup var options: Options
-        @Argument(help: "This node, if given.") var node = OperatorRequest.thisNode
+        @Argument(help: "This node's name (optional).") var node: String?
 
         func run() async throws {
-            try await options.order("/v1/unhold", OperatorRequest(node: node))
+            let request: OperatorRequest = OperatorRequest(node: node ?? OperatorRequest.thisNode)
+            try await options.send(request) { try await $0.run("/v1/unhold") }
         }
     }
 }

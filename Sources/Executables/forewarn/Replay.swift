@@ -4,21 +4,24 @@ internal import Replay
 
 extension Forewarn {
     struct Replay: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Runs a recorded history through the present policy and shows every decision that differs.",
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Tests a configuration against recorded decisions.",
             discussion: """
-                Needs neither a daemon nor a cluster, and changes nothing. Exit codes: 0 no decision differs, 1 some do, 64 \
-                wrong usage, 65 a file that is no history or could not be read, 78 a wrong configuration.
+                Prints each decision that would differ, and changes nothing. Exit codes: 0 no difference, 1 \
+                differences, 64 usage error, 65 unreadable history, 78 invalid configuration.
+
+                EXAMPLES:
+                  forewarn replay --config new.toml /var/lib/forewarn
                 """)
 
         @Option(
-            help: "The configuration to try; the installed one if not given, or the built-in values.",
+            help: "The configuration to test (default: the installed file, if any).",
             completion: .file())
         var config: String?
-        @Option(name: .shortAndLong, help: "text, or json for one object a line.")
+        @Option(name: .shortAndLong, help: "Output format.")
         var output = ReplayRun.Format.text
         @Argument(
-            help: "Files of a history, or the directory that holds them (/var/lib/forewarn).", completion: .file())
+            help: "History files, or their directory (/var/lib/forewarn).", completion: .file())
         var paths: [String]
 
         func run() async throws {

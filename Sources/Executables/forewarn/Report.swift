@@ -3,8 +3,13 @@ internal import ArgumentParser
 
 extension Forewarn {
     struct Report: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "What was moved, or in mode shadow would have been, and what it was worth.")
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Lists evacuations, including those that shadow mode only recorded.",
+            discussion: """
+                EXAMPLES:
+                  forewarn report --since 30d
+                """)
+
         @OptionGroup var options: Options
         @Option(help: "How far back: 7d, 24h, 30m.") var since = "7d"
 
@@ -12,29 +17,36 @@ extension Forewarn {
             guard let seconds = ReportText.seconds(since) else {
                 throw ValidationError("--since takes a number and d, h, m or s, as in 7d")
             }
-            try await options.end { await $0.report(since: seconds) }
+            try await options.end { try await $0.report(since: seconds) }
         }
     }
 
     struct Verdict: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Says whether an entry of the report was a true alarm.")
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Marks a report entry as a true or false alarm.",
+            discussion: """
+                A rule with at least four verdicts, most of them false, stops causing evacuations on this node.
+
+                EXAMPLES:
+                  forewarn verdict 3 false
+                """)
+
         @OptionGroup var options: Options
         @Argument(help: "The entry's number in forewarn report.") var entry: String
         @Argument(help: "true or false.") var verdict: String
 
         func validate() throws {
             guard let number = Int(entry), number > 0 else {
-                throw ValidationError("\(entry) is no entry of forewarn report; name it by its number")
+                throw ValidationError("\(entry) is not an entry number; forewarn report lists them")
             }
             guard verdict == "true" || verdict == "false" else {
-                throw ValidationError("the verdict is true or false, not \(verdict)")
+                throw ValidationError("The verdict must be true or false, not \(verdict)")
             }
         }
 
         func run() async throws {
             let order = OperatorRequest(node: entry, reason: verdict)
-            try await options.order("/v1/verdict", order)
+            try await options.send(order) { try await $0.run("/v1/verdict") }
         }
     }
 }

@@ -7,9 +7,9 @@ import Testing
 /// What a person reads who may not ask, or whom nobody answers.
 @Suite struct UnreachableDaemonTests {
     @Test(arguments: [
-        (EACCES, "be root or a member of the group that access.admin_group names"),
+        (EACCES, "Use sudo, or join the group in access.admin_group"),
         (ENOENT, "Start it (systemctl start forewarnd)"),
-        (EIO, "Look at systemctl status forewarnd"),
+        (EIO, "Check systemctl status forewarnd"),
     ])
     func theSentenceSaysWhereAndWhatToDo(code: Int32, advice: String) {
         let sentence = UnreachableDaemon.sentence(IOError(errnoCode: code, reason: "connect"), at: "/run/x/api.sock")

@@ -1,0 +1,89 @@
+internal import HealthModel
+internal import TerminalText
+
+/// `forewarn check`: a status in the format of the Monitoring Plugins guidelines, for Nagios and Icinga.
+package struct CheckResult: Equatable, Sendable {
+    package enum State: Int32, Sendable {
+        case ok, warning, critical, unknown
+
+        fileprivate var label: String { ["OK", "WARNING", "CRITICAL", "UNKNOWN"][Int(rawValue)] }
+    }
+
+    package let state: State
+    /// The summary with its performance data, then one line per further problem.
+    package let lines: [String]
+
+    /// Prints the result and returns the exit code. Errors go to standard output too, where the monitoring system reads them.
+    package static func run(socket: String, includesSensors: Bool) async -> Int32 {
+        let client: APIClient = APIClient(socket: socket)
+        let result: CheckResult
+        do throws(APIError) {
+            result = CheckResult(try await client.status(), sensors: includesSensors ? try await client.sensors() : nil)
+        } catch {
+            result = CheckResult(error)
+        }
+        let output: ResultOutput = ResultOutput()
+        result.lines.forEach(output.line)
+        return min(output.end(result.state.rawValue, program: "forewarn"), State.unknown.rawValue)
+    }
+
+    package init(_ error: APIError) {
+        state = .unknown
+        lines = ["FOREWARN UNKNOWN - \(Self.text(error.message))"]
+    }
+
+    package init(_ status: StatusDocument, sensors: SensorsDocument? = nil) {
+        let protection: Protection = Protection(status)
+        let problems: [StatusMessage] = StatusMessage.all(in: status, protection).filter { $0.level > .note }
+        // Unknown health is UNKNOWN, unless something else is critical.
+        var known: StatusDocument = status
+        if known.health == .unknown { known.health = .green }
+        let worst: StatusMessage.Level? = StatusMessage.all(in: known, Protection(known)).first?.level
+        state =
+            if status.health == .red || worst == .critical {
+                .critical
+            } else if status.health == .unknown {
+                .unknown
+            } else {
+                status.health == .yellow || worst == .warning ? .warning : .ok
+            }
+        var data: [String] = [
+            "score=\(status.score.map(String.init) ?? "U");;;0;100", "findings=\(status.assessment.findings.count);;;0",
+            "alarms=\(status.alarms.count);;;0",
+        ]
+        if protection.state != .standalone { data.append("protected=\(protection.isProtected ? 1 : 0);;;0;1") }
+        data += Self.performanceData(sensors?.components ?? [])
+        let summary: String =
+            problems.first?.text ?? "\(status.node) is \(status.health.rawValue). \(protection.headline)"
+        lines =
+            ["FOREWARN \(state.label) - \(Self.text(summary)) | \(data.joined(separator: " "))"]
+            + problems.dropFirst().map { "\($0.level.label): \(Self.text($0.text))" }
+    }
+
+    /// A bar would start the performance data.
+    private static func text(_ text: String) -> String {
+        String(text.withoutControls.map { $0.utf8.contains(0x7C) ? "/" : $0 })
+    }
+
+    private static func performanceData(_ entries: [SensorsDocument.Entry]) -> [String] {
+        var uses: [String: Int] = [:]
+        return entries.flatMap { entry in
+            entry.values.filter { $0.name == "input" || $0.thresholds != nil || $0.unit == .celsius }.map { value in
+                let name: String = text(entry.name + (value.name == "input" ? "" : " \(value.name)"))
+                var label: String = String(name.unicodeScalars.map { $0 == "'" || $0 == "=" ? "_" : Character($0) })
+                uses[label, default: 0] += 1
+                if let count = uses[label], count > 1 { label += " #\(count)" }
+                let limits: SensorThresholds? = value.thresholds
+                return "'\(label)'=\(entry.fresh ? SensorsText.number(value.value) : "U");"
+                    + "\(range(limits?.lowerNonCritical, limits?.upperNonCritical));"
+                    + range(limits?.lowerCritical, limits?.upperCritical)
+            }
+        }
+    }
+
+    /// The range of good values; `~` is negative infinity.
+    private static func range(_ low: Double?, _ high: Double?) -> String {
+        guard low != nil || high != nil else { return "" }
+        return "\(low.map(SensorsText.number) ?? "~"):\(high.map(SensorsText.number) ?? "")"
+    }
+}

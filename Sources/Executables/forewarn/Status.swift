@@ -1,0 +1,36 @@
+internal import AgentAPI
+internal import ArgumentParser
+
+extension Forewarn {
+    struct Status: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Shows whether the pair is protected, and what needs attention.",
+            discussion: """
+                Exits with 0 whenever the state is known, even if it is bad; use forewarn check for monitoring. \
+                Set NO_COLOR=1 to turn colour off.
+
+                EXAMPLES:
+                  forewarn status
+                  forewarn status --watch --interval 5
+                  forewarn status -o json | jq .health
+                """)
+
+        @OptionGroup var options: Options
+        @Flag(name: .shortAndLong, help: "Also show probes, resources, fence devices and evidence.") var verbose: Bool =
+            false
+        @Flag(name: .shortAndLong, help: "Refresh until interrupted.") var watch: Bool = false
+        @Option(help: ArgumentHelp("Time between refreshes with --watch.", valueName: "seconds")) var interval: Int = 2
+
+        func validate() throws {
+            guard (1...3600).contains(interval) else { throw ValidationError("--interval takes 1 to 3600 seconds.") }
+        }
+
+        func run() async throws {
+            try await options.end {
+                watch
+                    ? await $0.watchStatus(isVerbose: verbose, seconds: interval)
+                    : try await $0.status(isVerbose: verbose)
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+import AgentAPI
+import HealthModel
+import TerminalText
+import Testing
+
+@Suite struct StatusTests {
+    @Test func aHealthyPairIsFiveLines() {
+        #expect(
+            StatusText.lines(pair()) == [
+                "PROTECTED: automatic failover and fencing are ready (mode: act)", "",
+                "NODE  HEALTH  SCORE  FENCING  RUNNING", "a     green   100    ready    vip",
+                "b     green   98     ready    -",
+            ])
+        #expect(CheckResult(pair()).state == .ok)
+    }
+
+    @Test func eachObstacleEndsProtectionAndIsNamed() {
+        func expect(_ summary: String, _ state: CheckResult.State, _ change: (inout StatusDocument) -> Void) {
+            #expect(Protection(pair(change)).headline == "NOT PROTECTED: \(summary) (mode: act)")
+            #expect(CheckResult(pair(change)).state == state, "\(summary)")
+        }
+        expect("the cluster is unreachable", .critical) { $0.cluster = ClusterDocument(unreachable: "") }
+        expect("the cluster has no quorum", .critical) { $0.cluster.quorate = false }
+        expect("the cluster has no second node", .critical) { $0.cluster.nodes.removeLast() }
+        expect("the cluster is in maintenance mode", .warning) { $0.cluster.maintenance = true }
+        expect("b is offline", .critical) { $0.cluster.nodes[1].online = false }
+        expect("b is lost and not fenced yet", .critical) { $0.cluster.nodes[1].unclean = true }
+        expect("b is in standby", .warning) { $0.cluster.nodes[1].standby = true }
+        expect("a is drained", .warning, drain)
+        expect("the agent on b is not reporting", .critical) { $0.peer[0].freshness = .stale }
+        expect("b is unhealthy", .critical) { $0.peer[0].health = .red }
+        expect("b is still evacuated", .critical) { $0.peer[0].rung = .evacuate }
+        expect("b is on hold", .warning) { $0.peer[0].held = true }
+        expect("the health of a is unknown", .unknown) { $0.health = .unknown }
+        expect("b cannot be fenced", .critical) { $0.fencing.removeLast() }
+        expect("a cannot be fenced", .critical) { $0.readiness?["a"] = [check("fence-path-proved", .no)] }
+        expect("a cannot be evacuated", .critical) { $0.readiness?["a"] = [check("replica-in-sync", .unknown)] }
+        expect("evacuation of a is rate-limited", .warning) { $0.readiness?["a"] = [check("budget", .no)] }
+        expect("vip has failed", .critical) { $0.cluster.resources[0].failed = true }
+        expect("vip is unmanaged", .warning) { $0.cluster.resources[0].managed = false }
+        expect("vip is not running", .critical) { $0.cluster.resources[0].nodes = [] }
+        expect("a critical alarm is active", .critical) { $0.alarmDetails = [alarm(.critical)] }
+        expect("the daemon is too old to report readiness", .critical) { $0.readiness = nil }
+    }
+
+    @Test func warningsAndDisabledResourcesKeepProtection() {
+        let status = pair {
+            ($0.peer[0].health, $0.peer[0].reason, $0.alarmDetails) = (.yellow, "PSU 2 failed", [alarm(.warning)])
+            ($0.cluster.resources[0].nodes, $0.cluster.resources[0].disabled) = ([], true)
+        }
+        #expect(Protection(status).isProtected && CheckResult(status).state == .warning)
+        #expect(StatusText.lines(status).contains("WARNING   b: PSU 2 failed. Run forewarn status there."))
+    }
+
+    @Test func shadowAndStandaloneAreNeitherProtectedNorAProblem() {
+        let standalone = pair { ($0.standalone, $0.cluster, $0.peer) = (true, ClusterDocument(unreachable: ""), []) }
+        let all = [pair { $0.mode = "shadow" }, pair { $0.peer[0].mode = "advise" }, standalone]
+        #expect(all.map { Protection($0).state } == [.monitoringOnly, .monitoringOnly, .standalone])
+        #expect(all.allSatisfy { CheckResult($0).state == .ok && CommandOutcome($0) == .ok })
+    }
+
+    @Test func fencingNeedsOneWholeLevel() {
+        func works(_ devices: [(Int?, Bool)]) -> Bool {
+            let paths = devices.map { FencingDocument(target: "b", device: "d", level: $0, proved: $1, evidence: "") }
+            return pair { $0.fencing = paths }.fencingProblem(of: "b") == nil
+        }
+        #expect(
+            works([(1, true), (1, true)]) && works([(1, false), (2, true)]) && works([(nil, false), (nil, true)]))
+        #expect(!works([(1, true), (1, false)]) && !works([(1, false), (2, true), (2, false)]))
+    }
+
+    @Test func aCrowdedStatusFitsTheScreenAndAPipeGetsEverything() {
+        let status = pair {
+            $0.cluster.resources = (1...50).map { resource("vm-\($0)") }
+            $0.alarmDetails = (1...30).map {
+                alarm($0 == 30 ? .critical : .warning, String(repeating: "no\($0) ", count: 30))
+            }
+        }
+        let screen = StatusText.lines(status, on: Terminal(columns: 80, rows: 24, hasColour: false))
+        #expect(screen.count < 24 && screen.allSatisfy { $0.count <= 80 })
+        #expect(screen[6].hasPrefix("CRITICAL  no30") && screen.last?.hasSuffix("--verbose") == true)
+        #expect(StatusText.lines(status).count == 36 && StatusText.lines(status)[3].hasSuffix("vm-50"))
+    }
+
+    @Test func hostileNamesStayText() {
+        var limits = SensorThresholds()
+        (limits.upperNonCritical, limits.upperCritical) = (80, 90.5)
+        let entries = [true, false].map {
+            SensorsDocument.Entry(
+                id: "\($0)", name: "x'=|\ny", kind: .temperature, probe: "bmc", verdict: "healthy", fresh: $0,
+                values: [.init(value: 41, unit: .celsius, thresholds: limits)])
+        }
+        let sensors = SensorsDocument(node: "a", components: entries)
+        let status = pair { $0.alarmDetails = [alarm(.warning, "a|b\u{1B}[2J")] }
+        let line = CheckResult(status, sensors: sensors).lines[0]
+        #expect(line.hasPrefix("FOREWARN WARNING - a/b [2J | score=100;;;0;100 "))
+        #expect(line.hasSuffix(" 'x__/ y'=41;~:80;~:90.5 'x__/ y #2'=U;~:80;~:90.5"))
+        #expect(!StatusText.lines(status, isVerbose: true).joined().contains("\u{1B}"))
+        #expect(SensorsText.lines(sensors, showsAll: false)[2] == "x'=| y     healthy (stale)  41 C     >80      >90.5")
+    }
+}
