@@ -16,10 +16,12 @@ struct Forewarn: AsyncParsableCommand {
               forewarn drain     Empty this node for maintenance
             """,
         version: AgentVersion.text,
-        subcommands: [
-            Scan.self, Status.self, Sensors.self, Check.self,
-            Explain.self, Drain.self, Undrain.self, Clear.self, Hold.self, Unhold.self, Report.self,
-            Verdict.self, Assess.self, Replay.self, BMC.self, TestFence.self,
+        groupedSubcommands: [
+            CommandGroup(name: "Health", subcommands: [Status.self, Sensors.self, Check.self, Scan.self, Assess.self]),
+            CommandGroup(
+                name: "Maintenance", subcommands: [Drain.self, Undrain.self, Hold.self, Unhold.self, Clear.self]),
+            CommandGroup(name: "Review", subcommands: [Explain.self, Report.self, Verdict.self, Replay.self]),
+            CommandGroup(name: "Setup", subcommands: [BMC.self, TestFence.self]),
         ])
 
     @Option(help: "The daemon's socket.", completion: .file())
