@@ -10,7 +10,7 @@ struct APIRoutes: Sendable {
     /// Bytes of a request's body.
     static let bodyLimit = 4096
 
-    let loop: DecisionLoop
+    let loop: AgentRuntime
     let desk: OperatorDesk
     let rule: AccessRule
     let summary: @Sendable () async -> ConfigurationSummary
@@ -25,23 +25,8 @@ struct APIRoutes: Sendable {
         router.get("/metrics") { _, _ in await metrics() }
         router.get("/v1/config-summary") { _, _ in APIRoutes.answer(await summary().document) }
         router.get("/v1/ledger") { _, _ in APIRoutes.answer(await loop.ledgerDocument()) }
-        router.post("/v1/verdict") { request, context in
-            try await order(request, context) { order, owner, emit in await loop.verdict(order, owner: owner, emit) }
-        }
-        router.post("/v1/drain") { request, context in
-            try await order(request, context) { order, owner, emit in await loop.drain(order, owner: owner, emit) }
-        }
-        router.post("/v1/undrain") { request, context in
-            try await order(request, context) { order, owner, emit in await loop.undrain(order, owner: owner, emit) }
-        }
-        router.post("/v1/clear") { request, context in
-            try await order(request, context) { order, owner, emit in await loop.clear(order, owner: owner, emit) }
-        }
-        router.post("/v1/hold") { request, context in
-            try await order(request, context) { order, owner, emit in await loop.hold(order, owner: owner, emit) }
-        }
-        router.post("/v1/unhold") { request, context in
-            try await order(request, context) { order, owner, emit in await loop.unhold(order, owner: owner, emit) }
+        for verb in OperatorVerb.allCases {
+            router.post("/v1/\(verb.rawValue)") { request, context in try await order(verb, request, context) }
         }
         return router
     }
@@ -73,10 +58,9 @@ struct APIRoutes: Sendable {
 
     // MARK: - Orders
 
-    private func order(
-        _ request: Request, _ context: AgentRequestContext,
-        _ carryOut: @escaping @Sendable (OperatorRequest, String, @escaping ProgressSink) async -> Void
-    ) async throws -> Response {
+    private func order(_ verb: OperatorVerb, _ request: Request, _ context: AgentRequestContext) async throws
+        -> Response
+    {
         guard let peer = await context.peer(), rule.permits(peer) else {
             return APIRoutes.refusal(
                 .forbidden,
@@ -87,14 +71,14 @@ struct APIRoutes: Sendable {
         else {
             return APIRoutes.refusal(
                 .badRequest,
-                "The body must be a JSON object with node, nothing besides but reason, duration, dryRun, allowStop and "
+                "The body must be a JSON object with node, nothing besides but reason, duration, dryRun, timeout, allowStop and "
                     + "skipChecks, and at most \(APIRoutes.bodyLimit) bytes")
         }
         if let defect = wanted.defect { return APIRoutes.refusal(.badRequest, defect) }
         let owner = UserDatabase.name(ofUser: peer.uid) ?? "uid-\(peer.uid)"
         let (lines, incoming) = AsyncStream.makeStream(of: ProgressLine.self)
         let taken = desk.take {
-            await carryOut(wanted, owner) { incoming.yield($0) }
+            await loop.command(verb, wanted, owner: owner) { incoming.yield($0) }
             incoming.finish()
         }
         guard taken else {

@@ -35,7 +35,7 @@ package struct APIServer: Service {
     let logger: Logger
 
     package init(
-        path: String, loop: DecisionLoop, desk: OperatorDesk, rule: AccessRule,
+        path: String, loop: AgentRuntime, desk: OperatorDesk, rule: AccessRule,
         summary: @escaping @Sendable () async -> ConfigurationSummary, readiness: Readiness, logger: Logger
     ) {
         self.path = path

@@ -1,35 +1,23 @@
+package import AgentCore
 package import HealthModel
 
 /// The way to `forewarn-actuator`. Every call ends within a deadline of its own.
 package protocol ActuatorPort: Sendable {
-    func observe() async throws(ActuatorFailure) -> ClusterView
+    func observe() async throws(RequestFailure) -> ClusterView
     /// Which state of the CIB stands: equal texts mean that nothing in it has changed.
-    func revision() async throws(ActuatorFailure) -> String
+    func revision() async throws(RequestFailure) -> String
     /// Our transient health attribute as attrd holds it.
-    func readHealth() async throws(ActuatorFailure) -> AttributeReading
-    func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview
+    func readHealth() async throws(RequestFailure) -> AttributeReading
+    func preview(_ request: PreviewRequest) async throws(RequestFailure) -> PlacementPreview
     /// Writes our statement.
     /// - Returns: the statements of all nodes as read back after the write, node name to raw text.
-    func state(_ statement: PeerStatement) async throws(ActuatorFailure) -> [String: String]
-    func perform(_ verb: ActuatorVerb) async throws(ActuatorFailure) -> ActionOutcome
+    func state(_ statement: PeerStatement) async throws(RequestFailure) -> [String: String]
+    func perform(_ verb: ActuatorVerb) async throws(RequestFailure) -> ActionOutcome
 }
 
 /// The way to try whether a node could be switched off. Takes as long as its BMC does, so it has a connection of its own.
 package protocol FencingTestPort: Sendable {
-    func testFencing(of node: String) async throws(ActuatorFailure) -> FencingTest
-}
-
-/// The cluster could not be asked.
-package struct ActuatorFailure: Error, Equatable, Sendable {
-    /// A stable word.
-    package var code: String
-    /// One sentence: what, where, what to do.
-    package var message: String
-
-    package init(code: String, message: String) {
-        self.code = code
-        self.message = message
-    }
+    func testFencing(of node: String) async throws(RequestFailure) -> FencingTest
 }
 
 /// One connection for each kind of work, so that none waits for another: a power-off takes seconds, and a heartbeat

@@ -1,4 +1,5 @@
 internal import AgentConfiguration
+internal import AgentCore
 internal import FoundationEssentials
 internal import HealthModel
 internal import HealthPolicy
@@ -141,24 +142,27 @@ package struct Agent: Sendable {
         func connection() -> ClusterActuator {
             ClusterActuator(socket: socket, fenceTimeout: configuration.cluster.fenceTimeout)
         }
-        let loop = await DecisionLoop(
+        let loop = await AgentRuntime(
             settings: AgentSettings(configuration),
             time: AgentTime(
                 now: MonotonicClock.now, wall: WallClock.now, boot: try BootID.current(), nonce: AgentTime.randomNonce),
             actuators: Actuators(hand: connection(), voice: connection(), fencer: connection()),
-            store: store, journal: journal, logger: logger, history: history
+            store: store, journal: journal, logger: logger, history: history,
+            // Longer than the actuator's deadline, whose error names the command that hangs.
+            patience: OrderPatience(total: min(configuration.cluster.callDeadline + .seconds(2), .seconds(20)))
         ) { Assessor(configuration: assessing, memory: $0.awaiting(Installation.senses)) }
         let probation = Probation(directory: Environment.value("RUNTIME_DIRECTORY"))
         let doubts = [found.refusal, loop.damagedState?.reason, probation.begin(at: MonotonicClock.now())]
             .compactMap { $0 }
         if !doubts.isEmpty {
-            await loop.observeOnly(because: doubts.joined(separator: "; "), lacksConfiguration: found.isDefault)
+            await loop.send(.observeOnly(reason: doubts.joined(separator: "; "), lacksConfiguration: found.isDefault))
         }
         let reloads = ConfigurationKeeper(
             loop: loop, running: configuration, path: path, directory: Environment.value("STATE_DIRECTORY"),
             probation: probation)
         let group = try UserDatabase.gid(named: configuration.access.adminGroup)
-        let missingGroup = try [configuration.access.adminGroup, Installation.clusterGroup]
+        let clusterGroups: [String] = configuration.node.isStandalone ? [] : [Installation.clusterGroup]
+        let missingGroup = try ([configuration.access.adminGroup] + clusterGroups)
             .first { try UserDatabase.gid(named: $0) == nil }
         await loop.watchInstallation(Installation(program: ChildProcess.ownProgram, missingGroup: missingGroup))
         let drives = DriveHistoryKeeper(loop: loop, store: DriveHistoryFile(path: "\(directory)/drives.history"))

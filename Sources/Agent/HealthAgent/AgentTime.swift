@@ -1,3 +1,4 @@
+internal import AgentCore
 package import HealthModel
 
 /// All that the daemon knows of time and chance, so that a test can hold it in its hand.
@@ -20,6 +21,8 @@ package struct AgentTime: Sendable {
         self.boot = boot
         self.nonce = nonce
     }
+
+    var moment: Moment { Moment(now(), wall: wall()) }
 
     /// 64 random bits in hexadecimal.
     package static func randomNonce() -> String {

@@ -1,4 +1,4 @@
-internal import AgentAPI
+internal import AgentCore
 internal import FoundationEssentials
 internal import HealthModel
 internal import HealthPolicy

@@ -1,3 +1,4 @@
+package import AgentCore
 internal import Cluster
 package import HealthModel
 
@@ -12,42 +13,42 @@ package struct ClusterActuator: ActuatorPort, FencingTestPort {
         fenceDeadline = fenceTimeout + .seconds(120)
     }
 
-    package func observe() async throws(ActuatorFailure) -> ClusterView {
-        do { return try await client.observe() } catch { throw ActuatorFailure(error) }
+    package func observe() async throws(RequestFailure) -> ClusterView {
+        do { return try await client.observe() } catch { throw RequestFailure(error) }
     }
 
-    package func revision() async throws(ActuatorFailure) -> String {
-        do { return try await client.revision() } catch { throw ActuatorFailure(error) }
+    package func revision() async throws(RequestFailure) -> String {
+        do { return try await client.revision() } catch { throw RequestFailure(error) }
     }
 
     /// With little patience: the next heartbeat waits for it.
-    package func readHealth() async throws(ActuatorFailure) -> AttributeReading {
-        do { return try await client.readHealth(within: .seconds(2)) } catch { throw ActuatorFailure(error) }
+    package func readHealth() async throws(RequestFailure) -> AttributeReading {
+        do { return try await client.readHealth(within: .seconds(2)) } catch { throw RequestFailure(error) }
     }
 
-    package func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
-        do { return try await client.preview(request) } catch { throw ActuatorFailure(error) }
+    package func preview(_ request: PreviewRequest) async throws(RequestFailure) -> PlacementPreview {
+        do { return try await client.preview(request) } catch { throw RequestFailure(error) }
     }
 
-    package func testFencing(of node: String) async throws(ActuatorFailure) -> FencingTest {
-        do { return try await client.testFencing(of: node) } catch { throw ActuatorFailure(error) }
+    package func testFencing(of node: String) async throws(RequestFailure) -> FencingTest {
+        do { return try await client.testFencing(of: node) } catch { throw RequestFailure(error) }
     }
 
-    package func state(_ statement: PeerStatement) async throws(ActuatorFailure) -> [String: String] {
-        do { return try await client.state(statement) } catch { throw ActuatorFailure(error) }
+    package func state(_ statement: PeerStatement) async throws(RequestFailure) -> [String: String] {
+        do { return try await client.state(statement) } catch { throw RequestFailure(error) }
     }
 
-    package func perform(_ verb: ActuatorVerb) async throws(ActuatorFailure) -> ActionOutcome {
+    package func perform(_ verb: ActuatorVerb) async throws(RequestFailure) -> ActionOutcome {
         do {
             guard case .fencePeer = verb else { return try await client.perform(verb) }
             return try await client.perform(verb, within: fenceDeadline)
         } catch {
-            throw ActuatorFailure(error)
+            throw RequestFailure(error)
         }
     }
 }
 
-extension ActuatorFailure {
+extension RequestFailure {
     fileprivate init(_ error: ClusterError) {
         self.init(code: error.code.rawValue, message: error.message)
     }

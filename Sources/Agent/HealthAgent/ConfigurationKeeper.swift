@@ -1,20 +1,22 @@
 package import AgentConfiguration
+internal import AgentCore
+internal import HealthModel
 internal import ServiceLifecycle
 internal import UnixSignals
 
 /// Knows the configuration that the daemon runs on, and reads the file anew at SIGHUP.
 ///
-/// What only the decisions read is switched as a whole, between two turns of the loop. The rest is built into sockets, files,
+/// What only the decisions read is switched as a whole, at once. The rest is built into sockets, files,
 /// the past of the findings and other processes: a file that changes any of that takes a restart, and an alarm says so.
 package actor ConfigurationKeeper: Service {
-    private let loop: DecisionLoop
+    private let loop: AgentRuntime
     private let path: String
     private let directory: String?
     private let probation: Probation
     private var running: Configuration
 
     /// - Parameter directory: of the copy that `AcceptedConfiguration` keeps.
-    package init(loop: DecisionLoop, running: Configuration, path: String, directory: String?, probation: Probation) {
+    package init(loop: AgentRuntime, running: Configuration, path: String, directory: String?, probation: Probation) {
         self.loop = loop
         self.running = running
         self.path = path
@@ -35,7 +37,8 @@ package actor ConfigurationKeeper: Service {
         do {
             wanted = try AcceptedConfiguration.accept(path: path, directory: directory)
         } catch {
-            await loop.refuseReload(
+            await loop.setAlarm(
+                .configurationRefused,
                 "\(path) is refused (\(error.inShort)), so the configuration stands as it was; correct the file, and run "
                     + "systemctl reload forewarnd")
             return
@@ -45,14 +48,17 @@ package actor ConfigurationKeeper: Service {
             let trouble =
                 "\(path) is not in force, but for a mode that does less: a reload cannot switch what has changed in "
                 + "\(waiting.joined(separator: ", ")); run systemctl restart 'forewarn*'"
-            if await loop.refuseReload(trouble, but: AgentSettings(wanted).mode) {
+            await loop.setAlarm(.configurationRefused, trouble)
+            let mode: AgentMode = AgentSettings(wanted).mode
+            await loop.send(.modeLowered(mode))
+            if await loop.read({ machine, _ in machine.settings.mode }) == mode {
                 running.policy.mode = wanted.policy.mode
             }
             return
         }
         running = wanted
         probation.end()
-        await loop.switchOver(to: AgentSettings(wanted))
+        await loop.send(.reloaded(AgentSettings(wanted)))
     }
 }
 

@@ -1,7 +1,6 @@
+internal import AgentCore
 package import HealthPolicy
 internal import HealthStore
-internal import History
-internal import Logging
 internal import ServiceLifecycle
 
 /// Where the drives' days are kept. A call returns when they are on the device, or throws a sentence for a person.
@@ -17,12 +16,12 @@ package actor DriveHistoryKeeper: Service {
     /// A daemon that dies loses at most what came within this time, and files it again when it is read again.
     static let period = Duration.seconds(60)
 
-    private let loop: DecisionLoop
+    private let loop: AgentRuntime
     private let store: any DriveHistoryStore
     /// Of the ledger that is on the device.
     private var saved = 0
 
-    package init(loop: DecisionLoop, store: any DriveHistoryStore) {
+    package init(loop: AgentRuntime, store: any DriveHistoryStore) {
         self.loop = loop
         self.store = store
     }
@@ -32,21 +31,21 @@ package actor DriveHistoryKeeper: Service {
         do {
             guard let ledger = try await store.load() else { return }
             saved = ledger.revision
-            await loop.restore(ledger)
+            await loop.send(.driveHistoryRestored(ledger))
         } catch {
-            await loop.driveHistory(.read, trouble: "\(error)")
+            await loop.setAlarm(.driveHistoryUnreadable, "\(error)")
         }
     }
 
     package func saveIfChanged() async {
-        let ledger = await loop.driveLedger
+        let ledger = await loop.read { machine, _ in machine.assessor.driveLedger }
         guard ledger.revision != saved else { return }
         do {
             try await store.save(ledger)
             saved = ledger.revision
-            await loop.driveHistory(.write, trouble: nil)
+            await loop.setAlarm(.driveHistoryUnwritable, nil)
         } catch {
-            await loop.driveHistory(.write, trouble: "\(error)")
+            await loop.setAlarm(.driveHistoryUnwritable, "\(error)")
         }
     }
 
@@ -62,28 +61,3 @@ package actor DriveHistoryKeeper: Service {
 }
 
 extension DriveHistoryFile: DriveHistoryStore {}
-
-extension DecisionLoop {
-    enum DriveHistoryStep: String {
-        case read
-        case write
-    }
-
-    var driveLedger: DriveLedger { assessor.driveLedger }
-
-    func restore(_ ledger: DriveLedger) {
-        assessor.driveLedger = ledger
-        let bytes = ledger.bytes
-        // A history is no place for the whole of it: without it a replay foretells from what it reads.
-        if bytes.count <= 131_072 { record(.drives(bytes)) }
-    }
-
-    /// Said as an alarm of the daemon, and once in its log.
-    func driveHistory(_ step: DriveHistoryStep, trouble: String?) {
-        let subject = "drive-history-\(step.rawValue)"
-        if let trouble, troubles[subject] == nil {
-            logger.warning("history of the drives", metadata: ["step": "\(step.rawValue)", "error": "\(trouble)"])
-        }
-        troubles[subject] = trouble
-    }
-}

@@ -1,7 +1,6 @@
 internal import HealthModel
 package import History
 internal import LinuxAccess
-internal import Logging
 internal import ServiceLifecycle
 
 /// Writes what `forewarn replay` needs, beside the decision loop and never in its way: a disk that is slow, full or gone
@@ -13,7 +12,7 @@ package actor HistoryKeeper: Service {
     static let chapterPeriod = Duration.seconds(6 * 3600)
 
     private let executor = QueueExecutor(label: "forewarn.history")
-    private let loop: DecisionLoop
+    private let loop: AgentRuntime
     private let inbox: HistoryInbox
     private let signal: WakeSignal
     private var writer: HistoryWriter
@@ -22,7 +21,7 @@ package actor HistoryKeeper: Service {
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
     /// - Parameter signal: fired when something was decided.
-    package init(loop: DecisionLoop, inbox: HistoryInbox, signal: WakeSignal, writer: HistoryWriter) {
+    package init(loop: AgentRuntime, inbox: HistoryInbox, signal: WakeSignal, writer: HistoryWriter) {
         self.loop = loop
         self.inbox = inbox
         self.signal = signal
@@ -39,7 +38,9 @@ package actor HistoryKeeper: Service {
         let isOld = chapterAt.map { $0.age(at: loop.time.now()) > Self.chapterPeriod } ?? false
         if status.wantsChapter || isOld { inbox.askForChapter() }
         guard status.message != before else { return }
-        await loop.historyTrouble(status.message.map { "\($0) (\(status.lost) event(s) lost)" })
+        await loop.setAlarm(
+            .historyUnwritable,
+            status.message.map { "What forewarn replay needs cannot be written: \($0) (\(status.lost) event(s) lost)" })
     }
 
     package func run() async throws {
@@ -50,15 +51,5 @@ package actor HistoryKeeper: Service {
             }
         }
         await write()
-    }
-}
-
-extension DecisionLoop {
-    /// Said as an alarm of the daemon, and once in its log.
-    func historyTrouble(_ trouble: String?) {
-        if let trouble, troubles["history"] == nil {
-            logger.warning("history not written", metadata: ["error": "\(trouble)"])
-        }
-        troubles["history"] = trouble.map { "What forewarn replay needs cannot be written: \($0)" }
     }
 }

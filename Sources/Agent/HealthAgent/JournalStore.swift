@@ -12,7 +12,7 @@ package struct JournalStore: JournalPort {
     }
 
     /// Hands it to the disk without waiting: no decision waits for a journal.
-    package func append(_ entry: JournalEntry) async throws {
+    package func append(_ entry: JournalEntry) throws {
         var detail = ["node": entry.node]
         if case .object(let members) = entry.detail {
             for (key, value) in members { detail[key] = JournalStore.text(value) }
@@ -27,7 +27,7 @@ package struct JournalStore: JournalPort {
     }
 
     /// Entries are handed over without waiting, so that the disk's "no" comes later than the entry.
-    package func trouble() async -> String? {
+    package func trouble() -> String? {
         let status = journal.status
         return status.message.map { JournalTrouble(message: $0, lost: status.lost).description }
     }

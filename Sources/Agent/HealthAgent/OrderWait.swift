@@ -3,20 +3,25 @@ internal import HealthPolicy
 
 /// The deadline of a drain or undrain, and the text that says what it waits for.
 struct OrderWait: Sendable {
+    /// The operator gave the timeout, so migrations do not extend it.
+    let isFixed: Bool
     private let start: MonotonicInstant
     private let timeout: Duration
     private var deadline: MonotonicInstant
 
-    init(from start: MonotonicInstant, timeout: Duration) {
+    init(from start: MonotonicInstant, timeout: Duration, isFixed: Bool = false) {
+        self.isFixed = isFixed
         self.start = start
         self.timeout = timeout
         deadline = start.advanced(by: timeout)
     }
 
+    var limit: String { "\(timeout.components.seconds) s (\(isFixed ? "--timeout" : "cluster.vacate_deadline"))" }
+
     /// The timeout does not run while guests may still be migrating.
     mutating func isOver(at now: MonotonicInstant, _ view: ClusterView?) -> Bool {
         let migrated: MonotonicInstant = min(now, start.advanced(by: view?.migrationAllowance ?? .zero))
-        deadline = max(deadline, migrated.advanced(by: timeout))
+        if !isFixed { deadline = max(deadline, migrated.advanced(by: timeout)) }
         return now >= deadline
     }
 

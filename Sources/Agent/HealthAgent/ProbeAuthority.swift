@@ -14,7 +14,7 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
     /// The names that a report of this service may carry.
     func mayName(_ probe: String) -> Bool {
         switch self {
-        case .bmc: probe == "bmc"
+        case .bmc: probe == "bmc" || probe == "redfish"
         case .disk: probe == "disk"
         case .raid: probe == "raid"
         case .host: ["sensors", "nic", "memory", "system"].contains(probe)
@@ -39,6 +39,7 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
                 .temperature, .fan, .voltage, .current, .powerSupply, .memory, .driveSlot, .processor, .bmc, .other,
             ]
         case "disk": [.drive, .array, .storageController, .replica]
+        case "redfish": [.drive, .array, .storageController]
         case "raid": [.drive, .array, .storageController, .battery, .fan, .powerSupply]
         case "sensors": [.temperature, .fan, .voltage, .current, .power, .humidity, .intrusion, .other]
         case "nic": [.nic]
@@ -58,7 +59,7 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
         }
         let kinds = kinds(of: report.probe)
         for reading in report.readings {
-            guard isOwn(reading) else {
+            guard isOwn(reading, of: report.probe) else {
                 return .failure(.init(why: "the probe \(shown(report.probe)) may not make readings of that kind"))
             }
             if let kind = reading.component?.kind, !kinds.contains(kind) {
@@ -73,10 +74,10 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
         return .success(report)
     }
 
-    private func isOwn(_ reading: Reading) -> Bool {
+    private func isOwn(_ reading: Reading, of probe: String) -> Bool {
         switch reading {
-        case .sensor, .selEntry, .selStatus: self == .bmc
-        case .measurement: self != .bmc
+        case .sensor, .selEntry, .selStatus: probe == "bmc"
+        case .measurement: probe != "bmc"
         // What depends on a part lowers or raises a finding about it: that is for the senses that see it.
         case .use: self == .disk || self == .host
         case .unrecognised: true

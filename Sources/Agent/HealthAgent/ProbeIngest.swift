@@ -1,3 +1,4 @@
+internal import AgentCore
 internal import FoundationEssentials
 internal import HealthModel
 package import LinuxAccess
@@ -14,12 +15,12 @@ package struct ProbeIngest: Service {
 
     private let listener: UnixListener
     private let authorities: [UInt32: Set<ProbeAuthority>]
-    private let loop: DecisionLoop
+    private let loop: AgentRuntime
     private let logger: Logger
 
     /// - Parameter authorities: what the reports of a user id may say; any other user is turned away.
     package init(
-        listener: UnixListener, authorities: [UInt32: Set<ProbeAuthority>], loop: DecisionLoop, logger: Logger
+        listener: UnixListener, authorities: [UInt32: Set<ProbeAuthority>], loop: AgentRuntime, logger: Logger
     ) {
         self.listener = listener
         self.authorities = authorities
@@ -52,7 +53,9 @@ package struct ProbeIngest: Service {
                 }
                 group.addTask {
                     await read(connection, authority)
-                    if open.give(peer.uid) { await loop.connectionsFit(of: "uid \(peer.uid)") }
+                    if open.give(peer.uid) {
+                        await loop.setAlarm(.probeConnectionLimit, subject: "uid \(peer.uid)", nil)
+                    }
                 }
             }
             group.cancelAll()
@@ -63,8 +66,8 @@ package struct ProbeIngest: Service {
         logger.warning(
             "probe turned away: its user has too many connections",
             metadata: ["uid": "\(peer.uid)", "pid": "\(peer.pid)", "limit": "\(ProbeIngest.connectionLimit)"])
-        await loop.turnedAway(
-            "uid \(peer.uid)",
+        await loop.setAlarm(
+            .probeConnectionLimit, subject: "uid \(peer.uid)",
             "A probe was turned away: uid \(peer.uid) has \(ProbeIngest.connectionLimit) connections already; look for what "
                 + "a probe or an extension left running (ss -xp | grep forewarn)")
     }
@@ -79,12 +82,19 @@ package struct ProbeIngest: Service {
             while let line = try await connection.nextLine() {
                 switch ReportLine.decode(line, as: authority) {
                 case .success(let report):
-                    if garbage > 0 { await loop.garbageEnded(from: source) }
+                    if garbage > 0 { await loop.setAlarm(.probeReportInvalid, subject: source, nil) }
                     garbage = 0
-                    await loop.received(report)
+                    await loop.send(.report(report))
                 case .failure(let refusal):
                     garbage += 1
-                    await loop.receivedGarbage(from: source, count: garbage, why: refusal.why)
+                    if garbage == 1 {
+                        logger.warning(
+                            "probe line is no report", metadata: ["source": "\(source)", "why": "\(refusal.why)"])
+                    }
+                    await loop.setAlarm(
+                        .probeReportInvalid, subject: source,
+                        "A probe's line could not be read (\(source)): \(refusal.why); are probe and daemon of the same version?"
+                    )
                 }
             }
         } catch is CancellationError {
@@ -92,7 +102,7 @@ package struct ProbeIngest: Service {
         } catch {
             logger.warning("probe connection lost", metadata: ["uid": "\(peer.uid)", "reason": "\(error)"])
         }
-        await loop.garbageEnded(from: source)
+        await loop.setAlarm(.probeReportInvalid, subject: source, nil)
     }
 }
 

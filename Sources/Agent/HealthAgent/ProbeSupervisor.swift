@@ -1,3 +1,4 @@
+internal import AgentCore
 internal import HealthModel
 internal import LinuxAccess
 internal import Logging
@@ -61,7 +62,7 @@ struct ProbeSupervisor: Service {
         }
     }
 
-    let loop: DecisionLoop
+    let loop: AgentRuntime
     let world: World
 
     func run() async throws {
@@ -80,16 +81,17 @@ struct ProbeSupervisor: Service {
             let began = world.now()
             let watch = Task {
                 try await world.pause(ProbeRestart.sound)
-                await loop.probeTrouble(probe, nil)
+                await loop.setAlarm(.probeKeepsExiting, subject: probe, nil)
             }
             let ending = await runWhileItSpeaks(probe)
             watch.cancel()
             guard !Task.isCancelled else { return }
             let wait = restart.ended(after: began.age(at: world.now()))
-            await loop.probeEnded(probe, ending, wait: wait)
+            loop.logger.warning(
+                "probe ended", metadata: ["probe": "\(probe)", "how": "\(ending)", "again-in": "\(wait)"])
             if restart.isBroken {
-                await loop.probeTrouble(
-                    probe,
+                await loop.setAlarm(
+                    .probeKeepsExiting, subject: probe,
                     "forewarn-probe \(probe) has ended \(restart.shortLives) times in a row (\(ending)) and is started only every "
                         + "\(ProbeRestart.pause.wholeMilliseconds / 60_000) minutes; run it by hand to see why: forewarn-probe "
                         + "\(probe) --once --pretty")
@@ -98,14 +100,19 @@ struct ProbeSupervisor: Service {
         }
     }
 
+    private func statuses(of service: String) async -> [SenseStatus] {
+        await loop.read { $0.assessor.assess(at: $1).senses }
+            .filter { ProbeAuthority(rawValue: service)?.mayName($0.probe) == true }
+    }
+
     /// - Returns: how it ended.
     private func runWhileItSpeaks(_ probe: String) async -> String {
         let life = Task { await world.run(probe) }
         let deadline = Task {
-            var before = await loop.senses(of: probe)
+            var before = await statuses(of: probe)
             while true {
                 try await world.pause(Self.look)
-                let senses = await loop.senses(of: probe)
+                let senses = await statuses(of: probe)
                 // Stale is also one that reports in time and only in part.
                 if senses.map(\.observedAt) == before.map(\.observedAt),
                     let sense = senses.first(where: { [.stale, .never].contains($0.freshness) })
@@ -124,22 +131,5 @@ struct ProbeSupervisor: Service {
         deadline.cancel()
         guard let sense = try? await deadline.value else { return ending }
         return "\(ending), because \(sense) reported no more"
-    }
-}
-
-extension DecisionLoop {
-    func senses(of service: String) -> [SenseStatus] {
-        assessor.assess(at: time.now()).senses.filter { ProbeAuthority(rawValue: service)?.mayName($0.probe) == true }
-    }
-
-    func probeEnded(_ probe: String, _ ending: String, wait: Duration) {
-        logger.warning(
-            "probe ended", metadata: ["probe": "\(probe)", "how": "\(ending)", "again-in": "\(wait)"])
-    }
-
-    /// Said as an alarm of the daemon; nil when it runs again.
-    func probeTrouble(_ probe: String, _ trouble: String?) {
-        troubles["supervised \(probe)"] = trouble
-        signal.fire()
     }
 }

@@ -1,3 +1,4 @@
+package import AgentCore
 internal import HealthPolicy
 package import HealthStore
 

@@ -442,11 +442,6 @@ package struct AgentStateMachine {
         updateLedger(finished.input) { $0.enter(outcome, of: action) }
         out.record(.finished(action, outcome))
         save()
-        // The mode changed while the announcement was in flight.
-        if case .announce = action.kind, !mode.allows(action) {
-            engine.forgetAnnouncement()
-            out.record(.checkpoint(checkpoint))
-        }
         // A statement leaves view and previews valid, so publication follows an announcement without a read.
         guard !action.kind.isStatement else { return }
         cluster.invalidate(at: now, &out)
@@ -500,7 +495,10 @@ package struct AgentStateMachine {
         if heartbeat == .stating { checkClusterAfterHeartbeat() }
         if let pending, pending.phase == .announcing(id) {
             recheck(pending, failure: outcome.succeeded ? nil : "it could not be announced: \(outcome.message)")
-        } else if pending?.phase == .sent(id) {
+        } else if let pending, pending.phase == .sent(id) {
+            if case .announce = pending.action.kind, !mode.allows(pending.action) {
+                return refuseAction("the mode changed to \(mode) meanwhile")
+            }
             finishAction(outcome)
         }
     }

@@ -1,5 +1,6 @@
 import AgentAPI
 import AgentConfiguration
+import AgentCore
 import FoundationEssentials
 import HealthAgent
 import HealthModel
@@ -13,7 +14,7 @@ import Testing
         let stage = await AgentStage()
         await stage.settle()
         stage.judge.say(.yellow, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         try await serve(stage) { client, _ in
             let status = try await client.status()
             #expect(status.schema == "forewarn.status/1")
@@ -31,9 +32,32 @@ import Testing
         }
     }
 
+    @Test func theReadOnlySocketServesMonitoringAndRefusesCommands() async throws {
+        let stage = await AgentStage()
+        await stage.settle()
+        try await serve(stage) { _, socket in
+            let client = APIClient(socket: socket + ".ro")
+            for _ in 0..<1000 {
+                if (try? await client.status()) != nil { break }
+                try await Task.sleep(for: .milliseconds(20))
+            }
+            let metrics = String(decoding: try await client.get("/metrics"), as: UTF8.self)
+            #expect(metrics.contains(#"forewarn_health{node="a",state="green"} 1"#))
+            let sensors = try APIClient.decode(SensorsDocument.self, await client.get("/v1/sensors"))
+            let journal = try APIClient.decode(RecentJournalDocument.self, await client.get("/v1/journal"))
+            #expect(sensors.node == "a" && journal.entries.contains { $0.kind == "decision" })
+            for command in ["drain", "undrain", "clear", "hold", "unhold", "verdict"] {
+                let error = await #expect(throws: APIError.self) {
+                    try await client.lines("/v1/\(command)", OperatorRequest(node: "a"))
+                }
+                #expect(error?.code == .refused && error?.message.contains("read-only") == true, "\(command)")
+            }
+        }
+    }
+
     @Test func explainTakesATimeAndANode() async throws {
         let stage = await AgentStage()
-        await stage.loop.started()
+        await stage.loop.send(.started)
         await stage.settle()
         try await serve(stage) { client, _ in
             let wall = stage.clock.time.wall()
@@ -184,8 +208,8 @@ import Testing
         #expect(error?.code == .unreachable)
         #expect(
             error?.message
-                == "forewarnd does not run: nobody listens at \(directory.path)/none. Start it (systemctl start "
-                + "forewarnd), or name its socket with --socket. If it does not stay up, journalctl -u forewarnd says why."
+                == "forewarnd is not running at \(directory.path)/none. Start it (systemctl start "
+                + "forewarnd), or check --socket. If it stops again, see journalctl -u forewarnd."
         )
         let long = "/" + String(repeating: "x", count: 200)
         let other = await #expect(throws: APIError.self) { _ = try await APIClient(socket: long).status() }

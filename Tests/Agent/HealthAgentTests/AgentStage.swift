@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -13,7 +14,9 @@ struct AgentStage {
     /// What was kept, where it is kept in memory.
     let store: MemoryStore
     let journal = MemoryJournal()
-    let loop: DecisionLoop
+    /// Answers only in `finishFencing`.
+    private let fencer: StallingPort
+    let loop: AgentRuntime
 
     /// A busy machine must not make the loop say that it waits.
     static let endless = OrderPatience(firstWord: .seconds(3600), period: .seconds(3600), total: .seconds(3600))
@@ -22,7 +25,7 @@ struct AgentStage {
     ///   - store: a `MemoryStore` if not given.
     ///   - clock: of an earlier life, likewise `cluster`.
     init(
-        mode: AgentSettings.Mode = .act, store: any AgentStateStore = MemoryStore(),
+        mode: AgentMode = .act, store: any AgentStateStore = MemoryStore(),
         decision: DecisionConfiguration = DecisionConfiguration(), watchInterval: Duration = .milliseconds(1),
         patience: OrderPatience = Self.endless, journal other: (any JournalPort)? = nil,
         clock: ManualClock = ManualClock(), cluster earlier: SimulatedCluster? = nil,
@@ -34,12 +37,14 @@ struct AgentStage {
         self.cluster = cluster
         self.store = store as? MemoryStore ?? MemoryStore()
         let judge = judge
-        loop = await DecisionLoop(
+        fencer = StallingPort(cluster)
+        fencer.stall()
+        loop = await AgentRuntime(
             settings: AgentSettings(
-                node: "a", mode: mode, watchInterval: watchInterval, heartbeatInterval: .seconds(5), decision: decision,
-                patience: patience),
-            time: clock.time, actuators: Actuators(hand: hand(cluster), voice: cluster, fencer: cluster), store: store,
-            journal: other ?? journal, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+                node: "a", mode: mode, watchInterval: watchInterval, heartbeatInterval: .seconds(5), decision: decision),
+            time: clock.time, actuators: Actuators(hand: hand(cluster), voice: cluster, fencer: fencer), store: store,
+            journal: other ?? journal, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
+            patience: patience
         ) { memory in assessor?(memory) ?? ScriptedAssessor(judge: judge, memory: memory) }
     }
 
@@ -47,7 +52,7 @@ struct AgentStage {
     func settle() async {
         for _ in 0..<2 {
             await loop.beat()
-            _ = await loop.wake()
+            await loop.wake()
             clock.advance(.milliseconds(100))
         }
         _ = cluster.takeVerbs()
@@ -60,8 +65,24 @@ struct AgentStage {
             clock.advance(.seconds(5))
             left -= .seconds(5)
             await loop.beat()
-            _ = await loop.wake()
+            await wakeAndFence()
         }
+    }
+
+    /// - Returns: whether the peer was to be fenced.
+    @discardableResult
+    func wakeAndFence() async -> Bool {
+        await loop.wake()
+        guard await loop.read({ machine, _ in machine.underWay }) != nil else { return false }
+        await finishFencing()
+        return true
+    }
+
+    func finishFencing() async {
+        await fencer.hangs()
+        fencer.release()
+        await loop.idle()
+        fencer.stall()
     }
 }
 
@@ -155,10 +176,12 @@ actor MemoryStore: AgentStateStore {
 }
 
 actor MemoryJournal: JournalPort {
-    private(set) var entries: [JournalEntry] = []
+    private let written = Mutex<[JournalEntry]>([])
 
-    func append(_ entry: JournalEntry) {
-        entries.append(entry)
+    var entries: [JournalEntry] { written.withLock { $0 } }
+
+    nonisolated func append(_ entry: JournalEntry) {
+        written.withLock { $0.append(entry) }
     }
 
     func tail(_ count: Int) -> [JournalDocument] {

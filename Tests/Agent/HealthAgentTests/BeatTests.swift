@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import Synchronization
@@ -26,7 +27,7 @@ import Testing
         await stage.settle()
         port.stall()
         await stage.loop.beat()
-        let turn = Task { _ = await stage.loop.wake() }
+        let turn = Task { await stage.loop.wake() }
         await port.hangs()
         stage.clock.advance(.seconds(44))
         await stage.loop.beat()
@@ -48,11 +49,12 @@ import Testing
         await stage.settle()
         func test(_ failure: String?) async {
             stage.clock.advance(.seconds(60))
-            await stage.loop.tested(
-                FencingTest(
-                    target: "b", testedAt: stage.clock.now,
-                    ways: [FencingTest.Way(device: "fence-b", level: nil, failure: failure)]))
-            _ = await stage.loop.wake()
+            await stage.loop.send(
+                .fencingTested(
+                    FencingTest(
+                        target: "b", testedAt: stage.clock.now,
+                        ways: [FencingTest.Way(device: "fence-b", level: nil, failure: failure)])))
+            await stage.loop.wake()
         }
         await test("Wrong password.")
         #expect(stage.cluster.ownStatement?.cannotFence == nil, "one failure may be a BMC that is being reset")
@@ -83,7 +85,7 @@ import Testing
         #expect(await stage.loop.status().notices == [])
         stage.cluster.change { $0.online.remove("b") }
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         let status = await stage.loop.status()
         #expect(status.notices?.first?.contains("If a is restarted meanwhile") == true)
         #expect(status.notices?.first?.contains("quorum.cancel_wait_for_all") == true)

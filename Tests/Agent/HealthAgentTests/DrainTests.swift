@@ -10,7 +10,7 @@ import Testing
         _ stage: AgentStage, owner: String = "root", _ seen: @escaping @Sendable (ProgressLine) -> Void = { _ in }
     ) async -> [ProgressLine] {
         let said = Mutex<[ProgressLine]>([])
-        await stage.loop.drain(OperatorRequest(node: "a"), owner: owner) { line in
+        await stage.loop.command(.drain, OperatorRequest(node: "a"), owner: owner) { line in
             said.withLock { $0.append(line) }
             seen(line)
         }
@@ -53,7 +53,9 @@ import Testing
         #expect(await drain(stage).last?.result == .ok)
         stage.cluster.change { $0.refusesToSimulate = refusal }
         let last = Mutex<ProgressLine?>(nil)
-        await stage.loop.undrain(OperatorRequest(node: "a"), owner: "kim") { line in last.withLock { $0 = line } }
+        await stage.loop.command(.undrain, OperatorRequest(node: "a"), owner: "kim") { line in
+            last.withLock { $0 = line }
+        }
         #expect(last.withLock { $0?.result } == .unknown)
         #expect(last.withLock { $0?.message.contains("crm_standby -N a -D") } == true)
         #expect(stage.cluster.marks["a"] != nil)
@@ -168,13 +170,13 @@ import Testing
         let stage = await AgentStage()
         await stage.settle()
         let nope = OperatorRequest(node: "nope")
-        await stage.loop.hold(nope, owner: "eve") { _ in }
-        await stage.loop.unhold(nope, owner: "eve") { _ in }
-        await stage.loop.clear(nope, owner: "eve") { _ in }
-        await stage.loop.drain(nope, owner: "eve") { _ in }
-        await stage.loop.undrain(nope, owner: "eve") { _ in }
-        await stage.loop.verdict(OperatorRequest(node: "7", reason: "true"), owner: "eve") { _ in }
-        await stage.loop.drain(OperatorRequest(node: "nope", dryRun: true), owner: "eve") { _ in }
+        await stage.loop.command(.hold, nope, owner: "eve") { _ in }
+        await stage.loop.command(.unhold, nope, owner: "eve") { _ in }
+        await stage.loop.command(.clear, nope, owner: "eve") { _ in }
+        await stage.loop.command(.drain, nope, owner: "eve") { _ in }
+        await stage.loop.command(.undrain, nope, owner: "eve") { _ in }
+        await stage.loop.command(.verdict, OperatorRequest(node: "7", reason: "true"), owner: "eve") { _ in }
+        await stage.loop.command(.drain, OperatorRequest(node: "nope", dryRun: true), owner: "eve") { _ in }
         let refused = await stage.journal.entries.filter { $0.kind == .refused }
         #expect(
             refused.map { $0.detail["verb"] } == ["hold", "unhold", "clear", "drain", "undrain", "verdict"])
@@ -190,7 +192,9 @@ import Testing
         #expect(stage.cluster.marks["a"]?.owner == "user.agent")
         #expect(stage.cluster.marks["a"]?.displayName == "agent")
         let last = Mutex<ProgressLine?>(nil)
-        await stage.loop.undrain(OperatorRequest(node: "a"), owner: "kim") { line in last.withLock { $0 = line } }
+        await stage.loop.command(.undrain, OperatorRequest(node: "a"), owner: "kim") { line in
+            last.withLock { $0 = line }
+        }
         #expect(last.withLock { $0?.result } == .ok)
     }
 }

@@ -1,3 +1,5 @@
+import AgentAPI
+import AgentCore
 import HealthModel
 import HealthPolicy
 import HealthTestKit
@@ -8,9 +10,9 @@ import Testing
 
 @Suite struct DriveHistoryKeeperTests {
     /// The daemon's loop with the real assessor.
-    private func loop(_ clock: ManualClock) async -> DecisionLoop {
+    private func loop(_ clock: ManualClock) async -> AgentRuntime {
         let cluster = SimulatedCluster(clock)
-        return await DecisionLoop(
+        return await AgentRuntime(
             settings: AgentSettings(
                 node: "a", mode: .act, watchInterval: .milliseconds(1), heartbeatInterval: .seconds(5),
                 decision: DecisionConfiguration()),
@@ -40,7 +42,7 @@ import Testing
         let first = await loop(clock)
         let keeper = DriveHistoryKeeper(loop: first, store: store)
         await keeper.restore()
-        await first.received(report(2, 1, at: clock))
+        await first.send(.report(report(2, 1, at: clock)))
         await keeper.saveIfChanged()
         await keeper.saveIfChanged()
         #expect(await store.saves == 1)
@@ -49,11 +51,12 @@ import Testing
         let second = await loop(clock)
         await DriveHistoryKeeper(loop: second, store: store).restore()
         for sequence in 1...2 as ClosedRange<UInt64> {
-            await second.received(report(40, sequence, at: clock))
+            await second.send(.report(report(40, sequence, at: clock)))
             clock.advance(.seconds(10))
         }
         _ = await second.wake()
-        let forecast = try #require(await second.assessment.findings.first { $0.rule == "drive.forecast" })
+        let forecast = try #require(
+            await second.read { machine, _ in machine.assessment }.findings.first { $0.rule == "drive.forecast" })
         #expect(forecast.evidence.joined().contains("38 more pending or uncorrectable sectors within 3 days"))
         #expect(forecast.evidence.joined().contains("judged over 2 days"))
     }
@@ -64,13 +67,13 @@ import Testing
         let loop = await loop(clock)
         let keeper = DriveHistoryKeeper(loop: loop, store: store)
         await keeper.restore()
-        #expect(await loop.alarms.contains { $0.contains("cannot be read") })
-        await loop.received(report(2, 1, at: clock))
+        #expect(await loop.status().alarms.contains { $0.contains("cannot be read") })
+        await loop.send(.report(report(2, 1, at: clock)))
         await keeper.saveIfChanged()
-        #expect(await loop.alarms.contains { $0.contains("cannot be written") })
+        #expect(await loop.status().alarms.contains { $0.contains("cannot be written") })
         await store.mend()
         await keeper.saveIfChanged()
-        let alarms = await loop.alarms
+        let alarms = await loop.status().alarms
         #expect(!alarms.contains { $0.contains("cannot be written") })
         #expect(alarms.contains { $0.contains("cannot be read") }, "what was lost stays lost")
         #expect(await store.saves == 1)

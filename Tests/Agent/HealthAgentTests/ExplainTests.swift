@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -13,7 +14,7 @@ import Testing
         var builder = ReportBuilder()
         var sensors = ReportBuilder.nominalSensors()
 
-        init(mode: AgentSettings.Mode = .act) async {
+        init(mode: AgentMode = .act) async {
             stage = await AgentStage(
                 mode: mode,
                 assessor: { memory in
@@ -29,10 +30,10 @@ import Testing
             for reading in changed { sensors = sensors.with(reading) }
             for _ in 0..<5 {
                 stage.clock.advance(.seconds(1))
-                await stage.loop.received(builder.report(at: stage.clock.now, sensors: sensors))
+                await stage.loop.send(.report(builder.report(at: stage.clock.now, sensors: sensors)))
             }
             await stage.loop.beat()
-            _ = await stage.loop.wake()
+            await stage.loop.wake()
         }
 
         func explain() async -> ExplainDocument { await stage.loop.explain() }
@@ -50,12 +51,12 @@ import Testing
                 $0.hasPrefix("  would evacuate svc (red with score 20) if ")
                     && $0.contains("PSU2 Status (power-supply) failed as well")
             }, "\(text.joined(separator: "\n"))")
-        #expect(text.contains("Meaning; score 85 = 100 - 15 (PSU1 Status, power-supply.failed)"))
+        #expect(text.contains("Findings; score 85 = 100 - 15 (PSU1 Status, power-supply.failed)"))
         #expect(
-            text.contains { $0.hasPrefix("  PSU1 Status (power-supply): degraded of the node, confirmed, 15 points") })
+            text.contains { $0.hasPrefix("  PSU1 Status (power-supply): degraded, scope node, confirmed, 15 points") })
         #expect(text.contains("      reserve  power supplies: 1 of 2 work and 1 is needed, none may fail"))
         #expect(text.contains("      advice   Replace this power supply."))
-        #expect(text.contains { $0.hasPrefix("      seen     PSU1 Status says: ") && $0.contains("since ") })
+        #expect(text.contains { $0.hasPrefix("      evidence PSU1 Status says: ") && $0.contains("last seen ") })
         #expect(
             explain.changes.map(\.alternatives.first?.count)
                 == explain.changes.map(\.alternatives.first?.count)
@@ -89,7 +90,7 @@ import Testing
         }
         stage.judge.say(.red, [Judge.heat()])
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         let explain = await stage.loop.explain()
         #expect(
             explain.changes.first?.alternatives == [["the agent on b said that it is green with at least 50 points"]],
@@ -99,7 +100,7 @@ import Testing
             $0.peer?.score = 50
         }
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.service == "b")
     }
 
@@ -112,7 +113,7 @@ import Testing
 
     @Test func whatStoodThenIsToldAndHowItEnded() async throws {
         let stage = await AgentStage()
-        await stage.loop.started()
+        await stage.loop.send(.started)
         await stage.settle()
         let begin = stage.clock.time.wall()
         stage.clock.advance(.seconds(60))
@@ -135,7 +136,7 @@ import Testing
         #expect(before.health == "green" && before.findings.isEmpty)
         let text = PastText.lines(then)
         #expect(text.first?.hasSuffix("UTC: yellow, score 40; mode act") == true, "\(text)")
-        #expect(text.contains { $0.hasPrefix("Decision in force, of ") })
+        #expect(text.contains { $0.hasPrefix("Decision in force, made at ") })
         // The evacuation came later, and is told as such.
         #expect(then.journal.contains { $0.wallTime > yellow })
     }
@@ -143,7 +144,7 @@ import Testing
     /// The report cuts the time down to the second, a person to the minute, and the move is over a moment later.
     @Test func theGateOfAMoveIsToldShortlyBeforeItAndForAsLongAsItHolds() async throws {
         let stage = await AgentStage()
-        await stage.loop.started()
+        await stage.loop.send(.started)
         await stage.settle()
         let begin = stage.clock.time.wall()
         stage.clock.advance(.seconds(120))
@@ -167,20 +168,20 @@ import Testing
         func entries() async -> Int { await node.stage.journal.count(.otherwise) }
         await node.stage.loop.noteOtherwise()
         #expect(await entries() == 0, "a decision of a moment ago may be the beginning of a move")
-        node.stage.clock.advance(DecisionLoop.restBeforeOtherwise)
+        node.stage.clock.advance(Explanation.alternativesDelay)
         node.stage.cluster.change { $0.transition = .active }
         await node.stage.loop.beat()
-        _ = await node.stage.loop.wake()
+        await node.stage.loop.wake()
         await node.stage.loop.noteOtherwise()
         #expect(await entries() == 0, "a transition runs, and needs the processor")
         node.stage.cluster.change { $0.transition = .idle }
         await node.stage.loop.beat()
-        _ = await node.stage.loop.wake()
-        node.stage.clock.advance(DecisionLoop.restBeforeOtherwise)
+        await node.stage.loop.wake()
+        node.stage.clock.advance(Explanation.alternativesDelay)
         await node.stage.loop.noteOtherwise()
         let then = try #require(await past(node.stage, node.stage.clock.time.wall()))
         #expect(then.changes?.contains { $0.contains("PSU2 Status (power-supply) failed as well") } == true)
-        #expect(PastText.lines(then).contains("Would have been decided otherwise"))
+        #expect(PastText.lines(then).contains("What would have changed the decision"))
         await node.stage.loop.noteOtherwise()
         #expect(await entries() == 1)
     }
@@ -188,7 +189,7 @@ import Testing
     @Test func soItIsForADecisionThatIsOnlyRecorded() async {
         var node = await Node(mode: .shadow)
         await node.read(.powerSupply("PSU1 Status", bits: 0b11))
-        node.stage.clock.advance(DecisionLoop.restBeforeOtherwise)
+        node.stage.clock.advance(Explanation.alternativesDelay)
         await node.stage.loop.noteOtherwise()
         #expect(await node.stage.journal.count(.otherwise) == 1)
     }
@@ -212,11 +213,11 @@ import Testing
 
     @Test(arguments: [true, false]) func nothingIsInForceBetweenTwoLives(stops: Bool) async throws {
         let stage = await AgentStage()
-        await stage.loop.started()
+        await stage.loop.send(.started)
         await stage.settle()
-        if stops { await stage.loop.stopped() }
+        if stops { await stage.loop.stop() }
         stage.clock.advance(.seconds(600))
-        await stage.loop.started()
+        await AgentStage(journal: stage.journal, clock: stage.clock).loop.send(.started)
         let then = try #require(await past(stage, stage.clock.time.wall() - 300))
         let text = PastText.lines(then)
         #expect(text[0].contains(stops ? "was not running" : "last sign of life at"))
@@ -229,7 +230,7 @@ import Testing
     /// A finding came before the time and went after it; then the clock showed that time once more.
     @Test func aTimeThatWasThereTwiceIsOneOfTheTwo() async throws {
         let stage = await AgentStage(mode: .shadow)
-        await stage.loop.started()
+        await stage.loop.send(.started)
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
         await stage.pass(.seconds(100))
@@ -247,7 +248,7 @@ import Testing
 
     @Test func aTimeAfterTheClockWasCorrectedIsNotThatOfBefore() async throws {
         let stage = await AgentStage(mode: .shadow)
-        await stage.loop.started()
+        await stage.loop.send(.started)
         await stage.settle()
         stage.clock.stepWall(by: -7200)
         stage.judge.say(.red, [Judge.heat()])
@@ -259,12 +260,12 @@ import Testing
 
     @Test func aStartIn1970HidesNothingOfBefore() async throws {
         let stage = await AgentStage(mode: .shadow)
-        await stage.loop.started()
+        await stage.loop.send(.started)
         stage.judge.say(.red, [Judge.heat()])
         await stage.pass(.seconds(30))
         let asked = stage.clock.time.wall() + 1
         stage.clock.stepWall(by: -1_700_000_000)
-        await stage.loop.started()
+        await stage.loop.send(.started)
         stage.clock.stepWall(by: 1_700_000_600)
         stage.judge.say(.green, [])
         await stage.pass(.seconds(30))
@@ -276,12 +277,12 @@ import Testing
     /// The action ends after the time that is asked for.
     @Test func anActionThatWasBegunIsToldToItsEnd() async throws {
         let stage = await AgentStage()
-        await stage.loop.started()
+        await stage.loop.send(.started)
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
         stage.clock.advance(.seconds(10))
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         let entries = await stage.journal.entries
         let decision = try #require(
             entries.last { $0.kind == .decision && $0.detail["step"]?.string == "publish-health" })
@@ -313,7 +314,7 @@ import Testing
         stage.cluster.change { $0.peerAsks("9f") }
         stage.clock.advance(.seconds(5))
         await stage.loop.beat()
-        if let long = await stage.loop.wake() { await stage.loop.carryOut(long) }
+        await stage.wakeAndFence()
         guard case .past(let early) = await stage.loop.explain(at: before, node: "b"),
             case .past(let late) = await stage.loop.explain(at: stage.clock.time.wall(), node: "b")
         else {
@@ -334,7 +335,7 @@ import Testing
         stage.cluster.change { $0.peerAsks("9f") }
         stage.clock.advance(.seconds(5))
         await stage.loop.beat()
-        if let long = await stage.loop.wake() { await stage.loop.carryOut(long) }
+        await stage.wakeAndFence()
         guard case .peer(let document) = await stage.loop.explain(at: nil, node: "b") else {
             Issue.record("no peer")
             return
@@ -368,15 +369,15 @@ import Testing
         }
         stage.judge.say(.red, [Judge.heat()])
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         await stage.loop.beat()
         let why = stage.cluster.ownStatement?.why
         #expect(why == "evacuate: CPU Temp temperature.upper-critical; stopped by peer-better")
         #expect((why?.utf8.count ?? 0) <= PeerStatement.longestWhy)
         // What it says does not make the loop speak.
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         _ = stage.cluster.takeVerbs()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(!stage.cluster.takeVerbs().contains { $0.hasPrefix("say") })
     }
 

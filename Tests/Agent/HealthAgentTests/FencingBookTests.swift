@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import Testing
@@ -73,11 +74,11 @@ import Testing
         let now = Self.start.advanced(by: .seconds(180))
         #expect(
             FencingTestText.line(FencingTestDocument(test(0), at: now))
-                == "fencing   if node-b died now, this node could switch it off (fence-b; there is no second way), 3 min ago"
+                == "fencing   test of node-b passed (fence-b; no fallback device), 3 min ago"
         )
         #expect(
             FencingTestText.line(FencingTestDocument(test(0, "No answer."), at: now))
-                == "fencing   if node-b died now, this node could NOT switch it off (fence-b does not work: No answer.), "
+                == "fencing   test of node-b FAILED (fence-b does not work: No answer.), "
                 + "3 min ago")
     }
 

@@ -54,7 +54,7 @@ import Testing
         // Whole, and a lie that nobody goes on telling: one statement is no proof of life.
         #"{"v":1,"boot":"boot-b","seq":18446744073709551615,"health":"green","score":100,"mode":"act","rung":"observe"}"#,
         #"{"v":1,"boot":"other","seq":1,"health":"green","score":100,"mode":"act","rung":"observe"}"#,
-        #"{"v":1,"boot":"boot-b","seq":18446744073709551615,"health":"red","score":0,"mode":"act","rung":"power-off",\#(request)}"#,
+        #"{"v":1,"boot":"boot-b","seq":1,"health":"red","score":0,"mode":"act","rung":"power-off",\#(request)}"#,
         #"{"v":1,"boot":"other","seq":1,"health":"red","score":0,"mode":"act","rung":"power-off",\#(request)}"#,
     ]
 
@@ -92,8 +92,7 @@ import Testing
         await stage.settle()
         stage.cluster.change { $0.peerAsks("x1") }
         await stage.loop.beat()
-        let long = try #require(await stage.loop.wake())
-        await stage.loop.carryOut(long)
+        try #require(await stage.wakeAndFence())
         #expect(stage.cluster.takeVerbs().contains("fence b x1"))
         await stage.pass(.seconds(10))
         // The node is back, and the old text with it, spoken on by somebody, even with its mark.
@@ -126,8 +125,7 @@ import Testing
             }
             stage.clock.advance(.seconds(5))
             await stage.loop.beat()
-            if let long = await stage.loop.wake() {
-                await stage.loop.carryOut(long)
+            if await stage.wakeAndFence() {
                 fenced += 1
             }
         }

@@ -1,5 +1,6 @@
 import AgentAPI
 import AgentConfiguration
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -18,7 +19,7 @@ import Testing
         let clock = ManualClock()
         let cluster: SimulatedCluster
         let inbox: HistoryInbox
-        let loop: DecisionLoop
+        let loop: AgentRuntime
         let keeper: HistoryKeeper
 
         init(directory: String, configuration: Configuration) async {
@@ -27,8 +28,7 @@ import Testing
             inbox = HistoryInbox(assessor: assessor)
             var settings = AgentSettings(configuration)
             settings.node = "a"
-            settings.patience = AgentStage.endless
-            loop = await DecisionLoop(
+            loop = await AgentRuntime(
                 settings: settings, time: clock.time,
                 actuators: Actuators(hand: cluster, voice: cluster, fencer: cluster), store: MemoryStore(),
                 journal: MemoryJournal(), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
@@ -37,23 +37,24 @@ import Testing
             keeper = HistoryKeeper(
                 loop: loop, inbox: inbox, signal: WakeSignal(),
                 writer: HistoryWriter(directory: directory, limit: 16 << 20))
-            await loop.started()
+            await loop.send(.started)
         }
 
         func pass(_ rounds: Int, celsius: Double) async {
             for _ in 0..<rounds {
                 clock.advance(.seconds(5))
                 let now = clock.now
-                await loop.received(
-                    ProbeReport(
-                        probe: "bmc", source: "/dev/ipmi0", sequence: UInt64(now.nanoseconds / 1_000_000_000),
-                        observedAt: now.advanced(by: .milliseconds(-20)), wallTime: 1, durationMilliseconds: 7,
-                        outcome: .complete,
-                        readings: [Self.sensor("CPU", celsius), Self.sensor("Board", 30)]))
+                await loop.send(
+                    .report(
+                        ProbeReport(
+                            probe: "bmc", source: "/dev/ipmi0", sequence: UInt64(now.nanoseconds / 1_000_000_000),
+                            observedAt: now.advanced(by: .milliseconds(-20)), wallTime: 1, durationMilliseconds: 7,
+                            outcome: .complete,
+                            readings: [Self.sensor("CPU", celsius), Self.sensor("Board", 30)])))
                 await loop.beat()
-                while let long = await loop.wake() { await loop.carryOut(long) }
+                await loop.wake()
                 clock.advance(.milliseconds(500))
-                _ = await loop.wake()
+                await loop.wake()
                 await keeper.write()
             }
         }

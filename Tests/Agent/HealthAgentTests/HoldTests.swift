@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -21,13 +22,14 @@ import Testing
         _ stage: AgentStage, _ node: String = OperatorRequest.thisNode, for duration: String? = nil
     ) async -> ProgressLine? {
         await last {
-            await stage.loop.hold(
-                OperatorRequest(node: node, reason: "new switch, do not touch", duration: duration), owner: "eve", $0)
+            await stage.loop.command(
+                .hold, OperatorRequest(node: node, reason: "new switch, do not touch", duration: duration),
+                owner: "eve", $0)
         }
     }
 
     private func unhold(_ stage: AgentStage) async -> ProgressLine? {
-        await last { await stage.loop.unhold(OperatorRequest(node: "a"), owner: "eve", $0) }
+        await last { await stage.loop.command(.unhold, OperatorRequest(node: "a"), owner: "eve", $0) }
     }
 
     private func moved(_ stage: AgentStage) -> Bool {
@@ -50,7 +52,7 @@ import Testing
         #expect(
             status.alarms.contains { $0.contains("eve holds this node") }, "a sick node that may not move is an alarm")
         let text = StatusText.lines(status).joined(separator: "\n")
-        #expect(text.contains("HOLD   eve holds this node until forewarn unhold (new switch, do not touch)"), "\(text)")
+        #expect(text.contains("a is on hold: new switch, do not touch, by eve."), "\(text)")
         #expect(ExplainText.lines(await stage.loop.explain()).contains { $0.hasPrefix("HOLD   eve") })
         #expect(await unhold(stage)?.result == .ok)
         await stage.pass(.seconds(10))
@@ -137,7 +139,7 @@ import Testing
         let second = await hold(stage)
         #expect(second?.result == .refused)
         #expect(second?.message.contains("eve holds this node already") == true)
-        let drain = await last { await stage.loop.drain(OperatorRequest(node: "a"), owner: "root", $0) }
+        let drain = await last { await stage.loop.command(.drain, OperatorRequest(node: "a"), owner: "root", $0) }
         #expect(drain?.result == .refused, "a drain moves too; the hold is lifted first")
         #expect(!moved(stage))
     }

@@ -16,7 +16,7 @@ import Testing
                 try await probe.send(line: line)
             }
             while await stage.loop.status().alarms.first?.contains("promises") != true { await Task.yield() }
-            _ = await stage.loop.wake()
+            await stage.loop.wake()
             #expect(await stage.loop.status().health == .unknown)
             let report = [UInt8](try JSONEncoder().encode(ProbeReport.sample()))
             try await probe.send(line: report)

@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import Glibc
 import HealthAgent
 import HealthModel
@@ -61,7 +62,7 @@ import Testing
         let stage = await AgentStage(store: MemoryStore(broken: true), decision: Self.patient)
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         stage.judge.say(.green)
         await stage.pass(.seconds(60))
         stage.cluster.change { $0.service = "a" }
@@ -84,7 +85,7 @@ import Testing
         let first = await AgentStage(store: MemoryStore(broken: true), decision: Self.patient)
         await first.settle()
         first.judge.say(.red, [Judge.heat()])
-        _ = await first.loop.wake()
+        await first.loop.wake()
         #expect(evacuations(first) == 1)
         first.judge.say(.green)
         await first.pass(.seconds(60))
@@ -115,7 +116,7 @@ import Testing
             await stage.settle()
             disk.fill()
             stage.judge.say(.red, [Judge.heat()])
-            _ = await stage.loop.wake()
+            await stage.loop.wake()
             #expect(evacuations(stage) == 1)
             // The file's last block takes some more.
             let record = JournalRecord(at: stage.clock.now, wall: 0, kind: "test", message: "small")

@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -22,13 +23,15 @@ import Testing
         let stage = await AgentStage(store: MemoryStore(broken: true))
         await stage.settle()
         let last = Mutex<ProgressLine?>(nil)
-        await stage.loop.clear(OperatorRequest(node: "a"), owner: "root") { line in last.withLock { $0 = line } }
+        await stage.loop.command(.clear, OperatorRequest(node: "a"), owner: "root") { line in
+            last.withLock { $0 = line }
+        }
         #expect(last.withLock { $0?.result } == .failed)
         #expect(last.withLock { $0?.message.contains("a restart will not know it") } == true)
     }
 
     private func clear(_ stage: AgentStage) async {
-        await stage.loop.clear(OperatorRequest(node: "a"), owner: "root") { _ in }
+        await stage.loop.command(.clear, OperatorRequest(node: "a"), owner: "root") { _ in }
     }
 
     /// One clear is enough, however often the write has to be tried.

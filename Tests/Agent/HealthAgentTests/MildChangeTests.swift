@@ -17,7 +17,7 @@ import Testing
         stage.judge.say(health, health == .green ? [] : [Self.warm])
         await stage.loop.beat()
         _ = stage.cluster.takeVerbs()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         return stage.cluster.takeVerbs()
     }
 
@@ -72,7 +72,7 @@ import Testing
         stage.cluster.change { $0.peer?.nextValue = -500 }
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.service == "b")
     }
 

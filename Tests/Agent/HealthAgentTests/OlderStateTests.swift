@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import FoundationEssentials
 import HealthAgent
 import HealthModel

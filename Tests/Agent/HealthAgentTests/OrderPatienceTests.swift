@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import Synchronization
@@ -33,15 +34,15 @@ import Testing
     func aHangingActuatorIsNamedAndNothingIsChanged(verb: String) async throws {
         let (stage, port) = try await hanging()
         await stage.loop.beat()
-        async let wake = stage.loop.wake()
+        async let wake: Void = stage.loop.wake()
         await port.hangs()
         stage.clock.advance(.seconds(7))
         let order = OperatorRequest(node: "a")
         let said = await lines { emit in
             if verb == "drain" {
-                await stage.loop.drain(order, owner: "root", emit)
+                await stage.loop.command(.drain, order, owner: "root", emit)
             } else {
-                await stage.loop.undrain(order, owner: "kim", emit)
+                await stage.loop.command(.undrain, order, owner: "kim", emit)
             }
         }
         let last = try #require(said.last)
@@ -58,17 +59,17 @@ import Testing
         await stage.loop.beat()
         #expect(stage.cluster.takeVerbs() == ["say green observe"])
         port.release()
-        _ = await wake
+        await wake
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("standby") || $0.hasPrefix("lift") })
         // Once it answers again, the same order goes through.
-        let again = await lines { await stage.loop.drain(order, owner: "root", $0) }
+        let again = await lines { await stage.loop.command(.drain, order, owner: "root", $0) }
         #expect(again.last?.result == .ok, "\(again)")
     }
 
     /// The loop is at rest and the order itself meets the silence.
     @Test func aQuestionOfTheOrderItselfIsGivenUp() async throws {
         let (stage, _) = try await hanging()
-        let said = await lines { await stage.loop.drain(OperatorRequest(node: "a"), owner: "root", $0) }
+        let said = await lines { await stage.loop.command(.drain, OperatorRequest(node: "a"), owner: "root", $0) }
         #expect(said.last?.result == .unknown)
         #expect(said.last?.message.contains("forewarn-actuator") == true, "\(said)")
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("standby") })
@@ -80,14 +81,14 @@ import Testing
         let stage = await AgentStage()
         await stage.settle()
         stage.cluster.change {
-            $0.away = ActuatorFailure(code: "actuator-not-running", message: "forewarn-actuator does not run.")
+            $0.away = RequestFailure(code: "actuator-not-running", message: "forewarn-actuator does not run.")
         }
         let order = OperatorRequest(node: "a")
         let said = await lines { emit in
             if verb == "drain" {
-                await stage.loop.drain(order, owner: "root", emit)
+                await stage.loop.command(.drain, order, owner: "root", emit)
             } else {
-                await stage.loop.undrain(order, owner: "kim", emit)
+                await stage.loop.command(.undrain, order, owner: "kim", emit)
             }
         }
         #expect(said.last?.result == .unknown)
@@ -102,9 +103,9 @@ import Testing
         let order = OperatorRequest(node: "nope")
         let said = await lines { emit in
             switch verb {
-            case "drain": await stage.loop.drain(order, owner: "root", emit)
-            case "undrain": await stage.loop.undrain(order, owner: "kim", emit)
-            default: await stage.loop.clear(order, owner: "root", emit)
+            case "drain": await stage.loop.command(.drain, order, owner: "root", emit)
+            case "undrain": await stage.loop.command(.undrain, order, owner: "kim", emit)
+            default: await stage.loop.command(.clear, order, owner: "root", emit)
             }
         }
         #expect(said.last?.result == .refused)

@@ -33,10 +33,10 @@ import Testing
         await stand.pass(5, celsius: 95)
         #expect(stand.cluster.service == "a")
         let explain = await stand.loop.explain()
-        for lines in [StatusText.lines(explain.status), ExplainText.lines(explain)] {
+        for lines in [StatusText.lines(explain.status, isVerbose: true), ExplainText.lines(explain)] {
             #expect(lines.contains { $0.hasSuffix(#"override  component "CPU": ignore (loose diode)"#) })
             #expect(lines.contains { $0.hasSuffix("hides [temperature.upper-critical/temperature/CPU]") })
-            #expect(lines.count { $0.contains("MATCHES NOTHING") } == 1)
+            #expect(lines.count { $0.contains("  MATCHES NOTHING") } == 1)
         }
         #expect(try replay(silenced) == .same)
 

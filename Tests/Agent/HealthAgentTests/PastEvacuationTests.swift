@@ -1,4 +1,5 @@
 import AgentAPI
+import HealthModel
 import Testing
 
 @testable import HealthAgent

@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -24,21 +25,21 @@ import Testing
         await stage.settle()
         stage.cluster.change { $0.peerAsks("x1", reason: "uncorrectable memory error") }
         await stage.loop.beat()
-        let long = try #require(await stage.loop.wake())
+        await stage.loop.wake()
         #expect(await stage.loop.status().decision.underWay != nil)
         // The loop goes on meanwhile, and begins nothing else.
         _ = stage.cluster.takeVerbs()
         await stage.loop.beat()
-        #expect(await stage.loop.wake() == nil)
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs().allSatisfy { $0.hasPrefix("observe") || $0.hasPrefix("say") })
         // Whoever starts in its middle has to ask what became of it.
         #expect(await stage.store.saved?.decision.fenced.map(\.succeeded) == [false])
-        await stage.loop.carryOut(long)
+        await stage.finishFencing()
         #expect(stage.cluster.takeVerbs() == ["fence b x1"])
         #expect(await stage.journal.count(.fence) == 1)
         #expect(await stage.store.saved?.decision.fenced.map(\.nonce) == ["x1"])
         // While it is off its standby is lifted, so that it can serve if this node dies.
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs().contains("lift b"))
         await stage.pass(.seconds(30))
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("fence") })
@@ -57,8 +58,7 @@ import Testing
             $0.outcome = .failed
         }
         await stage.loop.beat()
-        let long = try #require(await stage.loop.wake())
-        await stage.loop.carryOut(long)
+        try #require(await stage.wakeAndFence())
         #expect(stage.cluster.fenceReasons == ["DIMM----reboot-"])
         await stage.pass(.seconds(30))
         #expect(stage.cluster.verbs.count { $0.hasPrefix("fence") } == 1)
@@ -91,7 +91,7 @@ import Testing
         }
         stage.clock.advance(.seconds(11))
         await stage.loop.beat()
-        await stage.loop.carryOut(try #require(await stage.loop.wake()))
+        try #require(await stage.wakeAndFence())
         #expect(stage.cluster.takeVerbs().filter { $0.hasPrefix("fence") } == ["fence b x1"])
         stage.cluster.change { $0.outcome = .confirmed }
         await stage.pass(.seconds(5))
@@ -107,11 +107,11 @@ import Testing
         _ = stage.cluster.takeVerbs()
         stage.clock.advance(.seconds(5))
         await stage.loop.beat()
-        #expect(await stage.loop.wake() == nil)
+        #expect(await !stage.wakeAndFence())
         stage.cluster.change { $0.outcome = .confirmed }
         stage.clock.advance(.seconds(6))
         await stage.loop.beat()
-        await stage.loop.carryOut(try #require(await stage.loop.wake()))
+        try #require(await stage.wakeAndFence())
         #expect(stage.cluster.takeVerbs().filter { $0.hasPrefix("fence") } == ["fence b x1"])
         #expect(await stage.store.saved?.decision.fenced.map(\.succeeded) == [true])
         await stage.pass(.seconds(60))
@@ -137,7 +137,7 @@ import Testing
         stage.cluster.change { $0.outcome = .confirmed }
         stage.clock.advance(.seconds(5))
         await stage.loop.beat()
-        await stage.loop.carryOut(try #require(await stage.loop.wake()))
+        try #require(await stage.wakeAndFence())
         #expect(await stage.store.saved?.decision.fenced.map(\.succeeded) == [true])
         #expect(await stage.alarms.isEmpty)
     }
@@ -176,8 +176,8 @@ import Testing
     }
 
     /// What mode act did is taken back in every mode: nobody else would.
-    @Test(arguments: [AgentSettings.Mode.shadow, .advise])
-    func anotherModeTakesBackItsRequestAndItsStandby(mode: AgentSettings.Mode) async {
+    @Test(arguments: [AgentMode.shadow, .advise])
+    func anotherModeTakesBackItsRequestAndItsStandby(mode: AgentMode) async {
         let stage = await AgentStage()
         await stage.settle()
         stage.judge.say(.red, [Judge.heat(.corruptsData)])
@@ -212,6 +212,6 @@ extension AgentStage {
             $0.outcome = status
         }
         await loop.beat()
-        await loop.carryOut(try #require(await loop.wake()))
+        try #require(await wakeAndFence())
     }
 }

@@ -25,7 +25,7 @@ import Testing
 
     @Test(arguments: [
         (ProbeAuthority.bmc, "bmc"), (.disk, "disk"), (.host, "sensors"), (.host, "nic"), (.host, "memory"),
-        (.host, "system"), (.extensions, "x-ups"),
+        (.host, "system"), (.extensions, "x-ups"), (.bmc, "redfish"),
     ])
     func eachServiceReportsItsOwnSensesOnly(_ authority: ProbeAuthority, _ probe: String) throws {
         #expect(try authority.admit(report(probe, [])).get().probe == probe)
@@ -53,10 +53,19 @@ import Testing
         #expect(throws: ReportLine.Refusal.self) { try authority.admit(report(probe, [measurement(kind)])).get() }
     }
 
+    @Test func theBMCServiceReportsDrivesOnlyAsRedfish() throws {
+        #expect(try ProbeAuthority.bmc.admit(report("redfish", [measurement(.drive)])).get().readings.count == 1)
+        #expect(throws: ReportLine.Refusal.self) {
+            try ProbeAuthority.bmc.admit(report("bmc", [measurement(.drive)])).get()
+        }
+    }
+
     /// A SEL entry can end in a power-off: nobody but the BMC's probe has one.
     @Test func onlyTheBMCProbeHasSensorsAndAnEventLog() throws {
         #expect(try ProbeAuthority.bmc.admit(report("bmc", [entry])).get().readings.count == 1)
-        for (authority, probe) in [(ProbeAuthority.disk, "disk"), (.host, "memory"), (.extensions, "x-a")] {
+        for (authority, probe) in [
+            (ProbeAuthority.disk, "disk"), (.host, "memory"), (.extensions, "x-a"), (.bmc, "redfish"),
+        ] {
             #expect(throws: ReportLine.Refusal.self) { try authority.admit(report(probe, [entry])).get() }
         }
         #expect(throws: ReportLine.Refusal.self) {

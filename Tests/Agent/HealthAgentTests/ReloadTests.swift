@@ -1,5 +1,6 @@
 import AgentAPI
 import AgentConfiguration
+import AgentCore
 import FoundationEssentials
 import HealthAgent
 import HealthModel
@@ -24,7 +25,7 @@ import Testing
         try PrivateFile.replace(path, with: Array("[node]\nname = \"a\"\n[policy]\n\(policy)\n".utf8))
     }
 
-    private func start(_ mode: AgentSettings.Mode) async throws -> (AgentStage, ConfigurationKeeper) {
+    private func start(_ mode: AgentMode) async throws -> (AgentStage, ConfigurationKeeper) {
         try write("mode = \"\(mode.rawValue)\"")
         let running = try AcceptedConfiguration(path: path, directory: directory.path).configuration
         let stage = await AgentStage(mode: mode)
@@ -70,7 +71,7 @@ import Testing
             $0.healthWhenWeAnnounce = .yellow
         }
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         try #require(stage.cluster.ownStatement?.intent != nil && stage.cluster.service == "a")
         try write("mode = \"shadow\"")
         await keeper.reload()
@@ -95,9 +96,9 @@ import Testing
     @Test(
         arguments: [
             (.act, .advise, .advise), (.advise, .shadow, .shadow), (.shadow, .act, .shadow), (.advise, .act, .advise),
-        ] as [(AgentSettings.Mode, AgentSettings.Mode, AgentSettings.Mode)])
+        ] as [(AgentMode, AgentMode, AgentMode)])
     func ofAFileThatTakesARestartOnlyAModeThatDoesLessIsSwitched(
-        from: AgentSettings.Mode, to: AgentSettings.Mode, then: AgentSettings.Mode
+        from: AgentMode, to: AgentMode, then: AgentMode
     ) async throws {
         let (stage, keeper) = try await start(from)
         try write("mode = \"\(to.rawValue)\"\nscore_margin = 30\n[bmc]\npoll_interval = \"5s\"")
@@ -129,7 +130,7 @@ import Testing
         let found = try AcceptedConfiguration(path: path, directory: directory.path, orDefaults: true)
         #expect(try found.configuration == Configuration.defaults())
         let stage = await AgentStage()
-        await stage.loop.observeOnly(because: try #require(found.refusal), lacksConfiguration: found.isDefault)
+        await stage.loop.send(.observeOnly(reason: try #require(found.refusal), lacksConfiguration: found.isDefault))
         let alarms = await stage.loop.status().alarms
         #expect(alarms.contains { $0.contains("newer version") && $0.hasSuffix("restart 'forewarn*'") }, "\(alarms)")
     }
@@ -147,7 +148,7 @@ import Testing
         let (stage, keeper) = try await start(.act)
         let now = MonotonicInstant(nanoseconds: 1)
         for _ in 0..<Probation.limit { _ = probation.begin(at: now) }
-        await stage.loop.observeOnly(because: try #require(probation.begin(at: now)))
+        await stage.loop.send(.observeOnly(reason: try #require(probation.begin(at: now)), lacksConfiguration: false))
         #expect(await serviceInTheHeat(stage) == "a")
         #expect(await stage.loop.status().alarms.contains { $0.contains("says why); this agent only observes") })
         await keeper.reload()
@@ -156,8 +157,8 @@ import Testing
         #expect(probation.begin(at: now) == nil)
     }
 
-    @Test(arguments: [(.act, "b"), (.shadow, "a")] as [(AgentSettings.Mode, String)])
-    func twoVersionsInAPairOnlyObserve(reloadedInto mode: AgentSettings.Mode, service: String) async throws {
+    @Test(arguments: [(.act, "b"), (.shadow, "a")] as [(AgentMode, String)])
+    func twoVersionsInAPairOnlyObserve(reloadedInto mode: AgentMode, service: String) async throws {
         let (stage, keeper) = try await start(.act)
         #expect(stage.cluster.ownStatement?.release == AgentVersion.text)
         stage.cluster.change { $0.peer?.release = "9.0.0" }
@@ -181,14 +182,15 @@ import Testing
         try PrivateFile.replace(file, with: bytes.map { $0 ^ 0x55 })
         let store = try StateFileStore(path: file)
         let stage = await AgentStage(store: store)
-        await stage.loop.observeOnly(because: try #require(stage.loop.damagedState).reason)
+        await stage.loop.send(
+            .observeOnly(reason: try #require(stage.loop.damagedState).reason, lacksConfiguration: false))
         await stage.settle()
         #expect(try await store.load()?.loss?.contains("is damaged") == true)
         let alarms = await stage.loop.status().alarms
         #expect(alarms.count == 1 && alarms[0].contains("is damaged"), "\(alarms)")
         // What it advises is enough.
         try write("mode = \"act\"")
-        await stage.loop.switchOver(to: AgentSettings(try Configuration.load(path: path)))
+        await stage.loop.send(.reloaded(AgentSettings(try Configuration.load(path: path))))
         #expect(await stage.loop.status().alarms.isEmpty)
     }
 
@@ -200,7 +202,8 @@ import Testing
             let stage = await AgentStage(store: store)
             #expect(await stage.loop.damagedState?.reason == "Lost")
             await stage.settle()
-            if isReloaded { await stage.loop.switchOver(to: AgentSettings(try Configuration.defaults())) }
+            if isReloaded { await stage.loop.send(.reloaded(AgentSettings(try Configuration.defaults()))) }
+            await stage.loop.stop()
         }
         #expect(await AgentStage(store: store).loop.damagedState == nil)
     }
@@ -216,10 +219,11 @@ import Testing
         default: try PrivateFile.replace(file, with: bytes)
         }
         let stage = await AgentStage(store: try StateFileStore(path: file))
-        await stage.loop.observeOnly(because: try #require(stage.loop.damagedState).reason)
+        await stage.loop.send(
+            .observeOnly(reason: try #require(stage.loop.damagedState).reason, lacksConfiguration: false))
         await stage.settle()
         try write("mode = \"act\"")
-        await stage.loop.switchOver(to: AgentSettings(try Configuration.load(path: path)))
+        await stage.loop.send(.reloaded(AgentSettings(try Configuration.load(path: path))))
         #expect(await serviceInTheHeat(stage) == "a")
         let status = await stage.loop.status()
         #expect(status.mode == "shadow")
@@ -274,10 +278,11 @@ import Testing
     /// - Parameter code: of its failure; nil: it was read.
     private func bmcReports(_ code: String?, to stage: AgentStage) async {
         let outcome = code.map { ProbeOutcome(status: .failed, code: $0, message: "No way in.") } ?? .complete
-        await stage.loop.received(
-            ProbeReport(
-                probe: "bmc", source: "/dev/ipmi0", sequence: 1, observedAt: MonotonicInstant(nanoseconds: 1),
-                wallTime: 0, durationMilliseconds: 1, outcome: outcome, readings: []))
+        await stage.loop.send(
+            .report(
+                ProbeReport(
+                    probe: "bmc", source: "/dev/ipmi0", sequence: 1, observedAt: MonotonicInstant(nanoseconds: 1),
+                    wallTime: 0, durationMilliseconds: 1, outcome: outcome, readings: [])))
     }
 
     @Test(arguments: ["no-device", "permission", "configuration"])
@@ -300,7 +305,7 @@ import Testing
         try write("mode = \"act\"")
         var configuration = try Configuration.load(path: path)
         configuration.bmc.isRequired = isRequired
-        await stage.loop.switchOver(to: AgentSettings(configuration))
+        await stage.loop.send(.reloaded(AgentSettings(configuration)))
         for code in codes { await bmcReports(code, to: stage) }
         #expect(await serviceInTheHeat(stage) == "b")
     }
@@ -309,7 +314,7 @@ import Testing
         let stage = await AgentStage()
         stage.judge.isComplete = false
         stage.judge.say(.red, [Judge.heat()])
-        await stage.pass(DecisionLoop.firstPassPatience - .seconds(20))
+        await stage.pass(StartupGuard.timeout - .seconds(20))
         #expect(stage.cluster.service == "a" && stage.cluster.ownStatement?.intent == nil)
         #expect(await stage.loop.status().alarms.contains { $0.contains("before every sense has reported") })
         stage.judge.isComplete = thatComes
@@ -325,7 +330,7 @@ import Testing
             let stage = await AgentStage(store: store)
             stage.judge.isComplete = false
             stage.judge.say(.red, [Judge.heat()])
-            await stage.pass(DecisionLoop.firstPassPatience * 3)
+            await stage.pass(StartupGuard.timeout * 3)
             #expect(stage.cluster.service == "a")
             #expect(await stage.loop.status().alarms.contains { $0.contains("was upgraded") })
             stage.judge.isComplete = isLast

@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -7,8 +8,8 @@ import Testing
 
 /// `forewarn report` leaves nothing out in silence.
 @Suite struct ReportTests {
-    @Test(arguments: [AgentSettings.Mode.shadow, .act])
-    func whatTheGateStopsIsOneEntryAlsoWhenItOpens(mode: AgentSettings.Mode) async {
+    @Test(arguments: [AgentMode.shadow, .act])
+    func whatTheGateStopsIsOneEntryAlsoWhenItOpens(mode: AgentMode) async {
         let stage = await AgentStage(mode: mode)
         await stage.settle()
         stage.cluster.change { $0.refusesToSimulate = "no scheduler" }
@@ -43,8 +44,8 @@ import Testing
         return warm
     }
 
-    @Test(arguments: [AgentSettings.Mode.shadow, .act])
-    func aNodeToAvoidIsOneEntryWithItsGrounds(mode: AgentSettings.Mode) async throws {
+    @Test(arguments: [AgentMode.shadow, .act])
+    func aNodeToAvoidIsOneEntryWithItsGrounds(mode: AgentMode) async throws {
         let stage = await AgentStage(mode: mode)
         await stage.settle()
         #expect(await stage.loop.ledgerDocument().withoutMove == [])
@@ -113,7 +114,8 @@ import Testing
         await stage.pass(.seconds(30))
         let entry = try #require(await stage.loop.ledgerDocument().withoutMove?.first)
         let said = Mutex("")
-        await stage.loop.verdict(OperatorRequest(node: "\(entry.number)", reason: "false"), owner: "root") { line in
+        await stage.loop.command(.verdict, OperatorRequest(node: "\(entry.number)", reason: "false"), owner: "root") {
+            line in
             said.withLock { $0 = line.message }
         }
         #expect(said.withLock { $0 }.contains("on the node that asked to be switched off"))
@@ -130,7 +132,7 @@ import Testing
             stage.judge.say(.yellow, [warm])
             await stage.pass(.seconds(5))
         }
-        await stage.loop.verdict(OperatorRequest(node: "41", reason: "false"), owner: "root") { _ in }
+        await stage.loop.command(.verdict, OperatorRequest(node: "41", reason: "false"), owner: "root") { _ in }
         let report = await stage.loop.ledgerDocument()
         #expect(report.entries.map(\.number) == [1] && report.forgotten == 28)
         #expect(report.withoutMove?.last?.verdict == "false")

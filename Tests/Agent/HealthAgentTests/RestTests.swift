@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import Testing
@@ -6,7 +7,7 @@ import Testing
 /// What a pair at rest costs: a glance at the CIB's revision stands for a full observation, for twenty beats at most.
 @Suite struct RestTests {
     /// Two observations that showed the same state of the CIB.
-    private func resting(mode: AgentSettings.Mode = .act) async -> AgentStage {
+    private func resting(mode: AgentMode = .act) async -> AgentStage {
         let stage = await AgentStage(mode: mode)
         stage.cluster.change { $0.revision = "0.7.1" }
         await stage.settle()
@@ -16,7 +17,7 @@ import Testing
     private func beat(_ stage: AgentStage) async -> [String] {
         stage.clock.advance(.seconds(5))
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         return stage.cluster.takeVerbs().filter { !$0.hasPrefix("say ") }
     }
 
@@ -96,7 +97,7 @@ import Testing
 
     @Test func aClusterThatWentAwayIsReadInFullWhenItIsBack() async {
         let stage = await resting()
-        stage.cluster.change { $0.away = ActuatorFailure(code: "no-cluster", message: "Gone.") }
+        stage.cluster.change { $0.away = RequestFailure(code: "no-cluster", message: "Gone.") }
         _ = await beat(stage)
         #expect(await stage.loop.status().cluster.reachable == false)
         stage.cluster.change { $0.away = nil }
@@ -108,13 +109,13 @@ import Testing
     func aClusterThatStaysAwayIsAskedSeldom(isSick: Bool, inAMinute: Int) async {
         let stage = await AgentStage(watchInterval: .seconds(1))
         await stage.settle()
-        stage.cluster.change { $0.away = ActuatorFailure(code: "no-cluster", message: "Gone.") }
+        stage.cluster.change { $0.away = RequestFailure(code: "no-cluster", message: "Gone.") }
         await stage.pass(.seconds(30))
         if isSick { stage.judge.say(.red, [Judge.heat()]) }
         _ = await beat(stage)
         for _ in 0..<60 {
             stage.clock.advance(.seconds(1))
-            _ = await stage.loop.wake()
+            await stage.loop.wake()
         }
         #expect(stage.cluster.takeVerbs().count { $0 == "observe" } == inAMinute)
     }
@@ -159,7 +160,7 @@ import Testing
         stage.judge.say(.red, [Judge.heat()])
         for _ in 0..<3 { _ = await beat(stage) }
         #expect(await stage.loop.status().decision.gate.first { $0.question == "no-hold" }?.verdict == .yes)
-        await stage.loop.hold(OperatorRequest(node: OperatorRequest.thisNode), owner: "eve") { _ in }
+        await stage.loop.command(.hold, OperatorRequest(node: OperatorRequest.thisNode), owner: "eve") { _ in }
         _ = await beat(stage)
         #expect(await stage.loop.status().decision.gate.first { $0.question == "no-hold" }?.verdict == .no)
     }

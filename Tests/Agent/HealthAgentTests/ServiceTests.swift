@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import Logging
@@ -37,7 +38,7 @@ import Testing
             tasks.addTask { try await group.run() }
             while await stage.loop.status().decision.reason == "Nothing was decided yet" { await Task.yield() }
             stage.judge.say(.yellow)
-            await stage.loop.received(.sample())
+            await stage.loop.send(.report(.sample()))
             while await stage.loop.status().decision.wanted != .avoid { await Task.yield() }
             await group.triggerGracefulShutdown()
             try await tasks.waitForAll()

@@ -1,3 +1,4 @@
+import AgentCore
 import FoundationEssentials
 import HealthAgent
 import HealthModel
@@ -8,7 +9,7 @@ import Synchronization
 final class SimulatedCluster: ActuatorPort {
     struct Model {
         var verbs: [String] = []
-        var away: ActuatorFailure?
+        var away: RequestFailure?
         var service = "a"
         var transient: [String: AttributeReading] = ["a": .integer(0), "b": .integer(0)]
         var permanent: [String: AttributeReading] = ["a": .integer(-500), "b": .integer(-500)]
@@ -85,21 +86,21 @@ final class SimulatedCluster: ActuatorPort {
 
     // MARK: - ActuatorPort
 
-    func observe() async throws(ActuatorFailure) -> ClusterView {
+    func observe() async throws(RequestFailure) -> ClusterView {
         try ask("observe") { self.view(of: $0) }
     }
 
-    func revision() async throws(ActuatorFailure) -> String {
+    func revision() async throws(RequestFailure) -> String {
         let revision = try ask("revision") { $0.revision }
-        guard let revision else { throw ActuatorFailure(code: "unreadable-answer", message: "No revision.") }
+        guard let revision else { throw RequestFailure(code: "unreadable-answer", message: "No revision.") }
         return revision
     }
 
-    func readHealth() async throws(ActuatorFailure) -> AttributeReading {
+    func readHealth() async throws(RequestFailure) -> AttributeReading {
         try ask("read health") { $0.transient["a"] ?? .absent }
     }
 
-    func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
+    func preview(_ request: PreviewRequest) async throws(RequestFailure) -> PlacementPreview {
         let words: String =
             switch request {
             case .health(let node, let value): "preview health \(node) \(value)"
@@ -108,7 +109,7 @@ final class SimulatedCluster: ActuatorPort {
             }
         if let refusal = model.withLock(\.refusesToSimulate) {
             change { $0.duringASimulation?(&$0) }
-            throw ActuatorFailure(code: "simulation", message: refusal)
+            throw RequestFailure(code: "simulation", message: refusal)
         }
         return try ask(words) { model in
             defer { model.duringASimulation?(&model) }
@@ -125,7 +126,7 @@ final class SimulatedCluster: ActuatorPort {
         }
     }
 
-    func state(_ statement: PeerStatement) async throws(ActuatorFailure) -> [String: String] {
+    func state(_ statement: PeerStatement) async throws(RequestFailure) -> [String: String] {
         let intent = statement.intent.map { " intent \($0.value)" } ?? statement.nextValue.map { " next \($0)" } ?? ""
         let request = statement.powerOff.map { " request \($0.nonce)" } ?? ""
         return try ask("say \(statement.health.rawValue) \(statement.rung.rawValue)\(intent)\(request)") { model in
@@ -141,7 +142,7 @@ final class SimulatedCluster: ActuatorPort {
         }
     }
 
-    func perform(_ verb: ActuatorVerb) async throws(ActuatorFailure) -> ActionOutcome {
+    func perform(_ verb: ActuatorVerb) async throws(RequestFailure) -> ActionOutcome {
         try ask(Self.words(verb)) { model in
             if case .fencePeer(_, _, let reason) = verb { model.fenceReasons.append(reason) }
             if model.outcome == .confirmed { Self.apply(verb, &model) }
@@ -151,12 +152,12 @@ final class SimulatedCluster: ActuatorPort {
 
     private func ask<Answer: Sendable>(
         _ words: String, _ body: (inout Model) -> Answer
-    ) throws(ActuatorFailure) -> Answer {
-        let result = model.withLock { model -> Result<Answer, ActuatorFailure> in
+    ) throws(RequestFailure) -> Answer {
+        let result = model.withLock { model -> Result<Answer, RequestFailure> in
             model.verbs.append(words)
             if let away = model.away { return .failure(away) }
             let answer = body(&model)
-            if model.lost == words { return .failure(ActuatorFailure(code: "timeout", message: "No answer in time.")) }
+            if model.lost == words { return .failure(RequestFailure(code: "timeout", message: "No answer in time.")) }
             return .success(answer)
         }
         return try result.get()

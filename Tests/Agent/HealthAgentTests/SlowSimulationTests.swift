@@ -12,7 +12,7 @@ import Testing
         case hasNoRevision
     }
 
-    private func stage(_ cib: CIB, seconds: Int = 5, mode: AgentSettings.Mode = .act) async -> AgentStage {
+    private func stage(_ cib: CIB, seconds: Int = 5, mode: AgentMode = .act) async -> AgentStage {
         let stage = await AgentStage(mode: mode)
         stage.cluster.change { $0.revision = cib == .hasNoRevision ? nil : "1" }
         await stage.settle()
@@ -28,7 +28,7 @@ import Testing
     @Test(arguments: CIB.allCases) func aSickNodeIsLeftIfWhatWasSimulatedStands(cib: CIB) async {
         let stage = await stage(cib)
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.service == (cib == .stands ? "b" : "a"), "\(stage.cluster.verbs)")
         #expect(await stage.loop.status().alarms.contains { $0.contains("too slow") } == (cib != .stands))
     }
@@ -37,14 +37,14 @@ import Testing
     @Test(arguments: [(5, 4), (20, 2)]) func aWakeGivesUp(seconds: Int, simulations: Int) async {
         let stage = await stage(.changes, seconds: seconds)
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.verbs.count { $0.hasPrefix("preview") } == simulations)
     }
 
     @Test func adviceIsGivenWhenTheEvacuationHasUsedUpTheWake() async {
         let stage = await stage(.stands, seconds: 31, mode: .advise)
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.verbs.contains("publish -500"), "\(stage.cluster.verbs)")
     }
 
@@ -56,7 +56,7 @@ import Testing
             model.duringASimulation = { $0.duringASimulation = slow }
         }
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(!stage.cluster.verbs.contains("publish -500"))
         #expect(await stage.loop.status().alarms.contains { $0.contains("too slow") })
         stage.cluster.change { $0.duringASimulation = { _ in } }
@@ -69,7 +69,7 @@ import Testing
         let stage = await stage(.stands)
         stage.cluster.change { $0.refusesToSimulate = "crm_simulate did not end." }
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(await stage.loop.status().alarms.contains { $0.contains("crm_simulate did not end") })
     }
 
@@ -87,7 +87,7 @@ import Testing
 
     @Test func aDrainThatStandsIsWatchedWithoutASimulation() async {
         let stage = await stage(.stands)
-        for _ in 0..<2 { await stage.loop.drain(OperatorRequest(node: "a"), owner: "root") { _ in } }
+        for _ in 0..<2 { await stage.loop.command(.drain, OperatorRequest(node: "a"), owner: "root") { _ in } }
         #expect(stage.cluster.verbs.count { $0 == "preview standby a" } == 1)
     }
 
@@ -96,7 +96,7 @@ import Testing
         var warm = Judge.heat()
         (warm.severity, warm.penalty) = (.degraded, 15)
         stage.judge.say(.yellow, [warm])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.verbs.contains("publish -500") == (cib == .stands), "\(stage.cluster.verbs)")
     }
 
@@ -107,9 +107,9 @@ import Testing
         if verb == "lift a" {
             let mark = StandbyMark(owner: "root", reason: "maintenance", since: 1, until: nil, id: "m")
             stage.cluster.change { ($0.standby["a"], $0.service) = (mark, "b") }
-            await stage.loop.undrain(OperatorRequest(node: "a"), owner: "root", hear)
+            await stage.loop.command(.undrain, OperatorRequest(node: "a"), owner: "root", hear)
         } else {
-            await stage.loop.drain(OperatorRequest(node: "a"), owner: "root", hear)
+            await stage.loop.command(.drain, OperatorRequest(node: "a"), owner: "root", hear)
         }
         let said = last.withLock { $0 }
         #expect(stage.cluster.verbs.contains(verb) == (cib == .stands), "\(said)")
@@ -126,7 +126,7 @@ import Testing
                 model.peer?.score = 0
             }
         }
-        await stage.loop.drain(OperatorRequest(node: "a"), owner: "root") { _ in }
+        await stage.loop.command(.drain, OperatorRequest(node: "a"), owner: "root") { _ in }
         #expect(stage.cluster.verbs.contains("preview standby a") && stage.cluster.marks.isEmpty)
     }
 }

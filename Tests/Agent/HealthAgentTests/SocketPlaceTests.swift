@@ -48,7 +48,7 @@ import Testing
         let path = "\(directory.path)/api"
         close(open(path, O_WRONLY | O_CREAT, 0o600))
         for (place, words) in [
-            (path, "\(path) is no socket: name the daemon's with --socket; usually it is /run/forewarn/api.sock."),
+            (path, "\(path) is not a socket. Check --socket; the default is /run/forewarn/api.sock."),
             ("", "--socket needs the path of the daemon's socket."),
         ] {
             let error = await #expect(throws: APIError.self) { _ = try await APIClient(socket: place).status() }
@@ -74,9 +74,9 @@ import Testing
             try await APIClient(socket: path).order("/v1/drain", OperatorRequest(node: "a")) { _ in }
         }
         #expect(order?.code == .unreachable)
-        #expect(order?.message.contains("may have been carried out all the same: see forewarn status") == true)
+        #expect(order?.message.contains("may still have taken effect; see forewarn status") == true)
         let question = await #expect(throws: APIError.self) { _ = try await APIClient(socket: path).status() }
-        #expect(question?.message.contains("carried out") == false)
+        #expect(question?.message.contains("taken effect") == false)
         try await daemon
     }
 }

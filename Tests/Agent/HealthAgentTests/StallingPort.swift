@@ -1,8 +1,9 @@
+import AgentCore
 import HealthAgent
 import HealthModel
 import Synchronization
 
-/// An actuator that stops answering to `observe` when it is told to, and goes on when it is told to.
+/// An actuator that stops answering to `observe` and `perform` when it is told to, and goes on when it is told to.
 final class StallingPort: ActuatorPort {
     private let cluster: SimulatedCluster
     private let stalls = Mutex(false)
@@ -17,7 +18,7 @@ final class StallingPort: ActuatorPort {
         stalls.withLock { $0 = true }
     }
 
-    /// Returns once somebody hangs in `observe`.
+    /// Returns once somebody hangs.
     func hangs() async {
         for await _ in entered.stream { return }
     }
@@ -27,27 +28,32 @@ final class StallingPort: ActuatorPort {
         released.continuation.yield()
     }
 
-    func observe() async throws(ActuatorFailure) -> ClusterView {
+    private func hangIfStalled() async {
         if stalls.withLock({ $0 }) {
             entered.continuation.yield()
             for await _ in released.stream { break }
         }
+    }
+
+    func observe() async throws(RequestFailure) -> ClusterView {
+        await hangIfStalled()
         return try await cluster.observe()
     }
 
-    func revision() async throws(ActuatorFailure) -> String { try await cluster.revision() }
+    func revision() async throws(RequestFailure) -> String { try await cluster.revision() }
 
-    func readHealth() async throws(ActuatorFailure) -> AttributeReading { try await cluster.readHealth() }
+    func readHealth() async throws(RequestFailure) -> AttributeReading { try await cluster.readHealth() }
 
-    func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
+    func preview(_ request: PreviewRequest) async throws(RequestFailure) -> PlacementPreview {
         try await cluster.preview(request)
     }
 
-    func state(_ statement: PeerStatement) async throws(ActuatorFailure) -> [String: String] {
+    func state(_ statement: PeerStatement) async throws(RequestFailure) -> [String: String] {
         try await cluster.state(statement)
     }
 
-    func perform(_ verb: ActuatorVerb) async throws(ActuatorFailure) -> ActionOutcome {
-        try await cluster.perform(verb)
+    func perform(_ verb: ActuatorVerb) async throws(RequestFailure) -> ActionOutcome {
+        await hangIfStalled()
+        return try await cluster.perform(verb)
     }
 }

@@ -1,3 +1,4 @@
+import AgentCore
 import HealthAgent
 import HealthPolicy
 import HealthStore

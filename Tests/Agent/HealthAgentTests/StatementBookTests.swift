@@ -1,3 +1,4 @@
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -11,10 +12,12 @@ import Testing
     /// Two connections read: what was read before must not hide an intent that was seen since.
     @Test func anOldReadingThatArrivesLateIsPassedOver() {
         var book = StatementBook()
-        book.read(["b": SimulatedCluster.text(statement)], at: MonotonicInstant(nanoseconds: 200))
-        book.read(["b": "{}"], at: MonotonicInstant(nanoseconds: 100))
+        book.read(
+            [ReceivedStatement(node: "b", text: SimulatedCluster.text(statement))],
+            at: MonotonicInstant(nanoseconds: 200))
+        book.read([ReceivedStatement(node: "b", text: "{}")], at: MonotonicInstant(nanoseconds: 100))
         #expect(book.all.map(\.reading) == [.statement(statement)])
-        book.read([:], at: MonotonicInstant(nanoseconds: 300))
+        book.read([], at: MonotonicInstant(nanoseconds: 300))
         #expect(book.all.map(\.reading) == [.absent])
     }
 
@@ -25,7 +28,7 @@ import Testing
             + #""why":"w\nALARM","environment":["e\u0007"],"moved":{"nonce":"m\r","at":1},"#
             + #""intent":{"nonce":"n\n","value":0,"moves":true},"powerOff":{"nonce":"p\u009b","reason":"r\nALARM"}}"#
         var book = StatementBook()
-        book.read(["b": text], at: MonotonicInstant(nanoseconds: 1))
+        book.read([ReceivedStatement(node: "b", text: text)], at: MonotonicInstant(nanoseconds: 1))
         guard case .statement(let word) = book.all.first?.reading else {
             // Refused as a whole: nothing of it is shown at all.
             guard case .malformed(let why) = book.all.first?.reading else {
@@ -57,7 +60,7 @@ import Testing
     ])
     func whatIsNoStatementOfOursSaysNothing(text: String) {
         var book = StatementBook()
-        book.read(["b": text], at: MonotonicInstant(nanoseconds: 1))
+        book.read([ReceivedStatement(node: "b", text: text)], at: MonotonicInstant(nanoseconds: 1))
         guard case .malformed = book.all.first?.reading else {
             Issue.record("\(text) was read as \(String(describing: book.all.first?.reading))")
             return

@@ -2,7 +2,7 @@ import FoundationEssentials
 import HealthModel
 import Testing
 
-@testable import HealthAgent
+@testable import AgentCore
 
 @Suite struct StatementBoundTests {
     /// What is longest of everything, in a node that can fence nobody: `attrd_updater` takes 1,024 bytes.

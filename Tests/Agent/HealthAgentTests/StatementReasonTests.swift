@@ -1,7 +1,7 @@
 import HealthModel
 import Testing
 
-@testable import HealthAgent
+@testable import AgentCore
 @testable import HealthPolicy
 
 @Suite struct StatementReasonTests {

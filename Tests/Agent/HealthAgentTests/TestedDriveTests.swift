@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentCore
 import HealthModel
 import HealthPolicy
 import Testing

@@ -73,6 +73,8 @@ struct ClusterModel: Sendable {
     var stonithEnabled = true
     /// Whether `crm_simulate` answers.
     var simulates = true
+    /// Without revisions, every heartbeat reads the cluster in full.
+    var hasRevisions = false
     /// Overrides what the DC says.
     var dcSays: TransitionState?
     var moveTakes = Duration.milliseconds(1500)

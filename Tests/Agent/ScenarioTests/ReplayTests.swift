@@ -47,10 +47,10 @@ import Testing
     /// What the node that gets too hot recorded.
     private static func hotNode(
         in name: String = "cpu-too-hot-moves-once"
-    ) async throws -> (entries: [HistoryEntry], Station) {
+    ) throws -> (entries: [HistoryEntry], Station) {
         let timeline = try #require(ScenarioTests.text("\(ScenarioTests.folder)/\(name)/timeline.txt"))
         var world = try World(Scenario(name: name, text: timeline))
-        try await world.run()
+        try world.run()
         let station = try #require(world.stations.first)
         return (station.history.fetch(), station)
     }
@@ -64,8 +64,8 @@ import Testing
     }
 
     /// A power-off takes seconds, and the loop goes on beside it.
-    @Test func aPowerOffEndsAfterAnotherStep() async throws {
-        var (entries, station) = try await Self.hotNode(in: "plan-consolidate-room-gets-hot")
+    @Test func aPowerOffEndsAfterAnotherStep() throws {
+        var (entries, station) = try Self.hotNode(in: "plan-consolidate-room-gets-hot")
         let end = entries.firstIndex {
             if case .finished(let action, _) = $0.event, case .fencePeer = action.kind { true } else { false }
         }
@@ -79,8 +79,8 @@ import Testing
         #expect(summary.unwanted == 0)
     }
 
-    @Test func anotherMarginOrBudgetShutsItsOwnQuestionAndNoOther() async throws {
-        let (entries, station) = try await Self.hotNode()
+    @Test func anotherMarginOrBudgetShutsItsOwnQuestionAndNoOther() throws {
+        let (entries, station) = try Self.hotNode()
         var margin = DecisionConfiguration(station.configuration)
         var budget = margin
         margin.scoreMargin = 60
@@ -95,8 +95,8 @@ import Testing
         }
     }
 
-    @Test func anotherDwellDiffersAtTheRecoveryOnly() async throws {
-        let (entries, station) = try await Self.hotNode()
+    @Test func anotherDwellDiffersAtTheRecoveryOnly() throws {
+        let (entries, station) = try Self.hotNode()
         var decision = DecisionConfiguration(station.configuration)
         decision.recoveryDwell = .seconds(3000)
         decision.recoveryDwellLimit = .seconds(30_000)
@@ -107,11 +107,11 @@ import Testing
     }
 
     /// A gate that was shut then, and is open now: nobody had simulated where everything would go, and it says so.
-    @Test func anOpenGateRestsOnAnAssumedPlacement() async throws {
+    @Test func anOpenGateRestsOnAnAssumedPlacement() throws {
         let name = "peer-not-better-by-the-margin"
         let timeline = try #require(ScenarioTests.text("\(ScenarioTests.folder)/\(name)/timeline.txt"))
         var world = try World(Scenario(name: name, text: timeline))
-        try await world.run()
+        try world.run()
         let station = try #require(world.stations.first)
         var decision = DecisionConfiguration(station.configuration)
         decision.scoreMargin = 1
@@ -122,8 +122,8 @@ import Testing
         #expect(opened?.assumedPlacement == true)
     }
 
-    @Test func aPolicyThatNeedsMoreReadingsDecidesLater() async throws {
-        let (entries, station) = try await Self.hotNode()
+    @Test func aPolicyThatNeedsMoreReadingsDecidesLater() throws {
+        let (entries, station) = try Self.hotNode()
         let old = AssessorConfiguration(station.configuration)
         var slower = old
         slower.confirmReadings += 1

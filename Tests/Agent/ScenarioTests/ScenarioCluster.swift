@@ -1,6 +1,8 @@
+import AgentCore
 import FoundationEssentials
 import HealthAgent
 import HealthModel
+import HealthPolicy
 import Synchronization
 
 /// The one time of a scenario, from which each node's own clock is counted.
@@ -34,48 +36,87 @@ final class ScenarioCluster: Sendable {
     }
 }
 
-/// One node's way to the cluster.
-struct ScenarioPort: ActuatorPort {
+/// One node's actuator and state file. A request takes effect at once; its reply may come late.
+struct ScenarioPort {
     let node: String
     let cluster: ScenarioCluster
-    let now: @Sendable () -> MonotonicInstant
+    /// By `kind(of:)`.
+    var latencies: [String: Duration] = [:]
+    var isDiskBroken = false
+    private var saved: AgentState?
+    private var cib: (revision: Int, content: ClusterView?) = (0, nil)
 
-    func observe() async throws(ActuatorFailure) -> ClusterView {
-        try ask { $0.view(of: node, observedAt: now()) }
+    init(node: String, cluster: ScenarioCluster) {
+        self.node = node
+        self.cluster = cluster
     }
 
-    /// The model does not count its changes, so that every beat reads it in full.
-    func revision() async throws(ActuatorFailure) -> String {
-        throw ActuatorFailure(code: "unreadable-answer", message: "the model has no revision")
-    }
+    static let kinds = ["read", "preview", "statement", "action", "save"]
 
-    /// No scenario asks between two beats.
-    func readHealth() async throws(ActuatorFailure) -> AttributeReading {
-        throw ActuatorFailure(code: "unreadable-answer", message: "the model has no attrd")
-    }
-
-    func preview(_ request: PreviewRequest) async throws(ActuatorFailure) -> PlacementPreview {
-        guard cluster.with({ $0.simulates }) else {
-            throw ActuatorFailure(code: "unreadable-answer", message: "crm_simulate ended without an answer.")
-        }
-        return try ask { $0.preview(request, observedAt: now()) }
-    }
-
-    func state(_ statement: PeerStatement) async throws(ActuatorFailure) -> [String: String] {
-        let text = (try? JSONEncoder().encode(statement)).map { String(decoding: $0, as: UTF8.self) } ?? ""
-        return try ask { model in
-            model.nodes[node]?.statement = text
-            return model.nodes.compactMapValues(\.statement)
+    static func kind(of request: Request) -> String {
+        switch request {
+        case .observe, .revision: "read"
+        case .preview: "preview"
+        case .state: "statement"
+        case .perform: "action"
+        case .save: "save"
         }
     }
 
-    func perform(_ verb: ActuatorVerb) async throws(ActuatorFailure) -> ActionOutcome {
+    var stored: StoredState {
+        isDiskBroken
+            ? .unreadable(error: "no space left", damage: nil) : saved.map(StoredState.loaded) ?? StoredState.none
+    }
+
+    mutating func reply(to request: Request, at now: MonotonicInstant, arriving: MonotonicInstant) -> Reply {
+        switch request {
+        case .save(let state):
+            guard !isDiskBroken else { return .failed(RequestFailure(code: "state", message: "no space left")) }
+            saved = state
+            return .saved
+        case .observe:
+            let revision = revision()
+            return ask { model in
+                var view = model.view(of: node, observedAt: now)
+                view.revision = revision
+                return Reply(view)
+            }
+        case .revision:
+            let revision = revision() ?? ""
+            return ask { _ in .revision(revision) }
+        case .preview(let change):
+            guard cluster.with({ $0.simulates }) else {
+                return .failed(
+                    RequestFailure(code: "unreadable-answer", message: "crm_simulate ended without an answer."))
+            }
+            return ask { .preview($0.preview(change, observedAt: now)) }
+        case .state(let statement, _):
+            let text = (try? JSONEncoder().encode(statement)).map { String(decoding: $0, as: UTF8.self) } ?? ""
+            return ask { model in
+                model.nodes[node]?.statement = text
+                return Reply(statements: model.nodes.compactMapValues(\.statement))
+            }
+        case .perform(let action, _): return perform(action, finishedAt: arriving)
+        }
+    }
+
+    /// Statements are private attributes, and do not change the CIB.
+    private mutating func revision() -> String? {
+        guard cluster.with({ $0.hasRevisions }) else { return nil }
+        var content = cluster.with { $0.view(of: node, observedAt: MonotonicInstant(nanoseconds: 0)) }
+        for index in content.nodes.indices { content.nodes[index].statement = nil }
+        if content != cib.content { cib = (cib.revision + 1, content) }
+        return "0.1.\(cib.revision)"
+    }
+
+    private func perform(_ action: Action, finishedAt: MonotonicInstant) -> Reply {
         // The actuator could not read the cluster, so that it did not ask the fencer.
-        if case .fencePeer = verb, cluster.with({ $0.nodes[node]?.away == true }) {
-            return ActionOutcome(status: .refused, message: "Pacemaker does not answer.", finishedAt: now())
+        if case .fencePeer = action.kind, cluster.with({ $0.nodes[node]?.away == true }) {
+            return .outcome(
+                ActionOutcome(status: .refused, message: "Pacemaker does not answer.", finishedAt: finishedAt))
         }
-        return try ask { model in
-            let status = model.apply(verb, from: node, at: cluster.clock.now)
+        return ask { model in
+            let status = ActuatorVerb(action).map { model.apply($0, from: node, at: cluster.clock.now) } ?? .refused
             let message =
                 switch status {
                 case .confirmed, .already: "done and read back"
@@ -83,19 +124,14 @@ struct ScenarioPort: ActuatorPort {
                 case .refused: "refused"
                 case .failed: "the fence agent failed"
                 }
-            return ActionOutcome(status: status, message: message, finishedAt: now())
+            return .outcome(ActionOutcome(status: status, message: message, finishedAt: finishedAt))
         }
     }
 
-    private func ask<Answer: Sendable>(
-        _ body: (inout ClusterModel) -> Answer
-    ) throws(ActuatorFailure) -> Answer {
-        let result = cluster.with { model -> Result<Answer, ActuatorFailure> in
-            guard model.nodes[node]?.away != true else {
-                return .failure(ActuatorFailure(code: "cluster-down", message: "Pacemaker does not answer."))
-            }
-            return .success(body(&model))
+    private func ask(_ body: (inout ClusterModel) -> Reply) -> Reply {
+        cluster.with { model in
+            model.nodes[node]?.away == true
+                ? .failed(RequestFailure(code: "cluster-down", message: "Pacemaker does not answer.")) : body(&model)
         }
-        return try result.get()
     }
 }

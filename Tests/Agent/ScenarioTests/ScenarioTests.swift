@@ -28,11 +28,11 @@ import Testing
         #expect(Self.names.count >= 170)
     }
 
-    @Test(arguments: names) func aCaseGoesAsItSays(name: String) async throws {
+    @Test(arguments: names) func aCaseGoesAsItSays(name: String) throws {
         let path = "\(Self.folder)/\(name)"
         let timeline = try #require(Self.text("\(path)/timeline.txt"), "no timeline")
         var world = try World(Scenario(name: name, text: timeline))
-        try await world.run()
+        try world.run()
         for failure in world.failures { Issue.record("\(failure)") }
         try ReplayTests.goesTheSameWayAgain(world, name)
         let text = world.transcript.text
@@ -54,13 +54,13 @@ import Testing
     }
 
     /// The same case twice is the same text: nothing in it hangs on chance (I9).
-    @Test func aCaseRunsTheSameEachTime() async throws {
+    @Test func aCaseRunsTheSameEachTime() throws {
         for name in Self.names.prefix(3) {
             let timeline = try #require(Self.text("\(Self.folder)/\(name)/timeline.txt"))
             var texts: Set<String> = []
             for _ in 0..<2 {
                 var world = try World(Scenario(name: name, text: timeline))
-                try await world.run()
+                try world.run()
                 texts.insert(world.transcript.text)
             }
             #expect(texts.count == 1)

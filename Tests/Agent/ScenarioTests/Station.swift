@@ -1,4 +1,6 @@
+import AgentAPI
 import AgentConfiguration
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
@@ -59,24 +61,26 @@ final class StationTime: Sendable {
             nonce: {
                 self.state.withLock { state in
                     state.nonces += 1
-                    return "\(self.node)\(state.nonces)"
+                    return "\(self.node)\(state.nonces)."
                 }
             })
     }
 }
 
-/// One node with its agent: the real decision loop and the real assessor, fed by simulated probes.
+/// One node with its agent: the real state machine and the real assessor, fed by simulated probes.
 struct Station {
     let name: String
     let time: StationTime
-    let store = ScenarioStore()
     let journal: ScenarioJournal
-    let port: ScenarioPort
+    var port: ScenarioPort
     /// Everything that entered a decision, over all lives of the agent.
     let history = HistoryInbox(limit: .max)
     var configuration: Configuration
     var hardware: Hardware
-    var loop: DecisionLoop?
+    private(set) var agent: RecordedAgent?
+    /// They arrive even if the request was cancelled.
+    private var lateReplies: [(at: MonotonicInstant, id: RequestID, reply: Reply)] = []
+    private var timers: [CommandID: MonotonicInstant] = [:]
     var nextBeat: MonotonicInstant
     var wakeAt: MonotonicInstant
     var isHung = false
@@ -91,67 +95,114 @@ struct Station {
         let time = StationTime(clock: cluster.clock, node: name)
         self.time = time
         journal = ScenarioJournal(node: name, transcript: transcript)
-        port = ScenarioPort(node: name, cluster: cluster, now: { time.now })
+        port = ScenarioPort(node: name, cluster: cluster)
         self.configuration = configuration
         hardware = Hardware(start: cluster.clock.now.advanced(by: .seconds(1)))
         nextBeat = beat
         wakeAt = cluster.clock.now
     }
 
-    mutating func startAgent() async {
-        let assessing = AssessorConfiguration(configuration)
-        let loop = await DecisionLoop(
-            settings: AgentSettings(configuration), time: time.agentTime,
-            actuators: Actuators(hand: port, voice: port, fencer: port), store: store, journal: journal,
-            logger: Logger(label: "scenario") { _ in SwiftLogNoOpLogHandler() }, history: history
-        ) { Assessor(configuration: assessing, memory: $0) }
-        self.loop = loop
-        await loop.started()
+    mutating func startAgent() {
+        stopAgent()
+        agent = RecordedAgent(
+            settings: AgentSettings(configuration), time: time.agentTime, stored: port.stored,
+            assessor: Assessor(configuration: AssessorConfiguration(configuration), memory: port.stored.state.assessor),
+            journal: journal, history: history, logger: Logger(label: "scenario") { _ in SwiftLogNoOpLogHandler() })
+        send(.started)
         isHung = false
         wakeAt = time.clock.now
         nextBeat = max(nextBeat, time.clock.now)
     }
 
     mutating func stopAgent() {
-        loop = nil
+        (agent, lateReplies, timers) = (nil, [], [:])
     }
 
     /// When something of this node is due next.
     func nextInstant() -> MonotonicInstant? {
         var all = restores.map(\.at)
-        if loop != nil { all += hardware.probes.values.map(\.due) }
-        if loop != nil, !isHung { all += [nextBeat, wakeAt] }
+        if agent != nil { all += hardware.probes.values.map(\.due) }
+        if agent != nil, !isHung { all += [nextBeat, wakeAt] + lateReplies.map(\.at) + timers.values }
         return all.min()
     }
 
-    mutating func run(at now: MonotonicInstant) async {
+    mutating func run(at now: MonotonicInstant) {
         if let restore = restores.first(where: { $0.at <= now }) {
             restores.removeAll { $0.at == restore.at }
             var old = restore.hardware
             old.log = hardware.log
             hardware.restoreReadings(of: old)
         }
-        guard let loop else { return }
+        guard agent != nil else { return }
         var woken = false
         for name in hardware.probes.keys.sorted() {
             while let due = hardware.probes[name]?.due, due <= now {
                 guard let report = hardware.report(name, at: time.now, wall: time.wall) else { continue }
-                await loop.received(report)
+                send(.report(report))
                 woken = true
             }
         }
         guard !isHung else { return }
+        while let index = lateReplies.firstIndex(where: { $0.at <= now }) {
+            let late = lateReplies.remove(at: index)
+            send(.reply(late.id, late.reply))
+            woken = true
+        }
+        for (id, due) in timers.sorted(by: <) where due <= now {
+            timers[id] = nil
+            agent?.timerFired(id)
+            work()
+        }
         if nextBeat <= now {
-            await loop.beat()
+            send(.heartbeat)
             nextBeat = now.advanced(by: configuration.cluster.heartbeatInterval)
             woken = true
         }
         guard woken || wakeAt <= now else { return }
-        if let long = await loop.wake() {
-            await loop.carryOut(long)
-            _ = await loop.wake()
+        send(.wake)
+        if let next = agent?.machine.nextWake(at: time.now) { wakeAt = time.global(next) }
+    }
+
+    mutating func send(_ event: AgentEvent) {
+        agent?.handle(event)
+        work()
+    }
+
+    mutating func command(_ verb: OperatorVerb, _ request: OperatorRequest, _ emit: @escaping ProgressSink) {
+        _ = agent?.begin(verb, request, owner: "root", emit)
+        work()
+    }
+
+    /// Answers requests in their order, except that fencing is the slowest.
+    private mutating func work() {
+        var requests: [(RequestID, Request)] = []
+        var fencing: (RequestID, Request)?
+        while true {
+            for work in agent?.takeWork() ?? [] {
+                switch work {
+                case .request(let id, let request):
+                    if case .perform(let action, _) = request, action.kind.takesLong {
+                        fencing = (id, request)
+                    } else {
+                        requests.append((id, request))
+                    }
+                case .timer(let id, let delay): timers[id] = delay.map(time.clock.now.advanced)
+                case .cancel, .wake: break
+                }
+            }
+            let isFencing = requests.isEmpty
+            guard let (id, request) = isFencing ? fencing.take() : requests.removeFirst() else { break }
+            let latency = port.latencies[ScenarioPort.kind(of: request)] ?? .zero
+            let reply = port.reply(to: request, at: time.now, arriving: time.now.advanced(by: latency))
+            if latency > .zero {
+                lateReplies.append((time.clock.now.advanced(by: latency), id, reply))
+            } else {
+                agent?.handle(.reply(id, reply))
+                if isFencing { agent?.handle(.wake) }
+            }
         }
-        wakeAt = time.global(await loop.nextWake())
+        // A command is followed only while it waits for the actuator, not until the services have moved.
+        if lateReplies.isEmpty { timers = [:] }
     }
 }
 

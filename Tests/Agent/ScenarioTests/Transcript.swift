@@ -84,31 +84,9 @@ struct ScenarioJournal: JournalPort {
     let node: String
     let transcript: Transcript
 
-    func append(_ entry: JournalEntry) async throws {
+    func append(_ entry: JournalEntry) {
         transcript.note(entry, node: node)
     }
 
     func tail(_ count: Int) async throws -> [JournalDocument] { [] }
-}
-
-/// The state file of one node, which outlives its agent.
-actor ScenarioStore: AgentStateStore {
-    struct Broken: Error, CustomStringConvertible {
-        var description: String { "no space left" }
-    }
-
-    private var saved: AgentState?
-    private var broken = false
-
-    func change(broken: Bool) { self.broken = broken }
-
-    func load() throws -> AgentState? {
-        if broken { throw Broken() }
-        return saved
-    }
-
-    func save(_ state: AgentState) throws {
-        if broken { throw Broken() }
-        saved = state
-    }
 }

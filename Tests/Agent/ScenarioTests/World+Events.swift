@@ -1,11 +1,12 @@
 import AgentAPI
 import AgentConfiguration
+import AgentCore
 import HealthAgent
 import HealthModel
 
 extension World {
     /// What a line says happens. docs/development/scenarios.md lists all.
-    mutating func perform(_ line: Scenario.Line) async throws {
+    mutating func perform(_ line: Scenario.Line) throws {
         var words = line.words[...]
         func fail(_ message: String) -> Scenario.Problem { Scenario.Problem(line: line.number, message: message) }
         guard let head = words.popFirst() else { return }
@@ -17,18 +18,17 @@ extension World {
             let why = words.joined(separator: " ")
             cluster.with { $0.replicated.append(ReplicatedResource(id: id, why: why)) }
         case "verdict":
-            guard words.count == 3, let node = words.popFirst(), let loop = station(node)?.loop else {
+            guard words.count == 3, let node = words.popFirst(), station(node)?.agent != nil else {
                 throw fail("verdict NODE NUMBER true|false")
             }
             let transcript = transcript
-            await loop.verdict(
-                OperatorRequest(node: words[words.startIndex], reason: words.last), owner: "root"
-            ) { transcript.say(node, "verdict: \($0.message)") }
+            let request = OperatorRequest(node: words[words.startIndex], reason: words.last)
+            change(node) { $0.command(.verdict, request) { transcript.say(node, "verdict: \($0.message)") } }
             wake(node)
-        case "clear", "drain", "undrain", "hold", "unhold": try await order(head, Array(words), fail)
+        case "clear", "drain", "undrain", "hold", "unhold": try order(head, Array(words), fail)
         default:
             if scenario.nodes.contains(head) {
-                try await nodeEvent(head, Array(words), fail)
+                try nodeEvent(head, Array(words), fail)
             } else if cluster.with({ $0.services.contains { $0.id == head } }) {
                 try serviceEvent(head, Array(words), fail)
             } else {
@@ -38,8 +38,8 @@ extension World {
     }
 
     /// A person's command, given on the node that it is for.
-    private mutating func order(_ verb: String, _ words: [String], _ fail: Failing) async throws {
-        guard let node = words.first, let loop = station(node)?.loop else { throw fail("no such agent") }
+    private mutating func order(_ verb: String, _ words: [String], _ fail: Failing) throws {
+        guard let node = words.first, station(node)?.agent != nil else { throw fail("no such agent") }
         let isLive = verb == "drain" && words.starts(with: [node, "now"])
         let duration = verb == "hold" && words.count == 3 && words[1] == "for" ? words[2] : nil
         guard words.count == 1 || isLive || duration != nil else { throw fail("too many words for \(verb)") }
@@ -50,26 +50,12 @@ extension World {
         let request = options
         let transcript = transcript
         let emit: ProgressSink = { line in
-            // An order waits in real time, while the cluster's stands still: the watching ends, and what was done stands.
-            guard line.event != .progress else {
-                withUnsafeCurrentTask { task in if let task { task.cancel() } }
-                return
-            }
+            guard line.event != .progress else { return }
             let gate = (line.gate ?? []).filter { $0.verdict != .yes }
                 .map { "\n\($0.verdict.rawValue): \($0.question): \($0.evidence)" }.joined()
             transcript.say(node, "\(verb) \(line.event.rawValue): \(line.message)\(gate)")
         }
-        await withDiscardingTaskGroup { group in
-            group.addTask {
-                switch verb {
-                case "clear": await loop.clear(request, owner: "root", emit)
-                case "drain": await loop.drain(request, owner: "root", emit)
-                case "undrain": await loop.undrain(request, owner: "root", emit)
-                case "hold": await loop.hold(request, owner: "root", emit)
-                default: await loop.unhold(request, owner: "root", emit)
-                }
-            }
-        }
+        if let verb = OperatorVerb(rawValue: verb) { change(node) { $0.command(verb, request, emit) } }
         wake(node)
     }
 
@@ -181,6 +167,7 @@ extension World {
             case "transition ends": model.dcSays = nil
             case "crm_simulate fails": model.simulates = false
             case "crm_simulate works": model.simulates = true
+            case "revisions on": model.hasRevisions = true
             case "stonith off": model.stonithEnabled = false
             default:
                 guard words.first == "moves-take", let takes else { return false }
@@ -193,7 +180,7 @@ extension World {
 
     // MARK: - Nodes
 
-    private mutating func nodeEvent(_ name: String, _ words: [String], _ fail: Failing) async throws {
+    private mutating func nodeEvent(_ name: String, _ words: [String], _ fail: Failing) throws {
         let now = clock.now
         switch words.joined(separator: " ") {
         case "agent crashes", "agent stops": change(name) { $0.stopAgent() }
@@ -205,7 +192,7 @@ extension World {
             if let plan = words.last.flatMap(Configuration.EnvironmentPlan.init(rawValue:)) {
                 change(name) { $0.configuration.policy.environmentPlan = plan }
             }
-            for index in stations.indices where stations[index].name == name { await stations[index].startAgent() }
+            for index in stations.indices where stations[index].name == name { stations[index].startAgent() }
         case "agent hangs": change(name) { $0.isHung = true }
         case "agent goes on": change(name) { $0.isHung = false }
         case "leaves":
@@ -219,10 +206,10 @@ extension World {
             for index in stations.indices where stations[index].name == name {
                 stations[index].time.reboot()
                 stations[index].hardware.restartReader()
-                await stations[index].startAgent()
+                stations[index].startAgent()
             }
-        case "state-file broken": await station(name)?.store.change(broken: true)
-        case "state-file works": await station(name)?.store.change(broken: false)
+        case "state-file broken": change(name) { $0.port.isDiskBroken = true }
+        case "state-file works": change(name) { $0.port.isDiskBroken = false }
         case "unclean": cluster.with { $0.nodes[name]?.unclean = true }
         case "clean": cluster.with { $0.nodes[name]?.unclean = false }
         case "pending": cluster.with { $0.nodes[name]?.pending = true }
@@ -253,6 +240,17 @@ extension World {
         default:
             if words.count == 2, words[0] == "clock", let jump = Self.jump(words[1]) {
                 change(name) { $0.time.jump(by: jump) }
+            } else if words.count == 3, ScenarioPort.kinds.contains(words[0]), words[1] == "takes",
+                let latency = Scenario.time(words[2])
+            {
+                change(name) { $0.port.latencies[words[0]] = latency }
+            } else if words.count == 4, words.starts(with: ["agent", "reloads", "in"]),
+                let mode = Configuration.Mode(rawValue: words[3])
+            {
+                change(name) {
+                    $0.configuration.policy.mode = mode
+                    $0.send(.reloaded(AgentSettings($0.configuration)))
+                }
             } else if words.count == 3, words[0] == "attribute" {
                 cluster.with { $0.nodes[name]?.attributes[words[1]] = words[2] == "gone" ? nil : words[2] }
             } else if words.count == 2, words[0] == "other-health", let value = Int(words[1]) {

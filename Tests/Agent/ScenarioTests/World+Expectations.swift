@@ -4,7 +4,7 @@ import HealthModel
 
 extension World {
     /// nil if what the line expects is so, else what is so instead.
-    func unmet(_ line: Scenario.Line) async throws -> String? {
+    func unmet(_ line: Scenario.Line) throws -> String? {
         let words = Array(line.words.dropFirst())
         func fail(_ message: String) -> Scenario.Problem { Scenario.Problem(line: line.number, message: message) }
         guard words.count >= 2 else { throw fail("expect what?") }
@@ -25,12 +25,13 @@ extension World {
             }
             return found == (words[1] == "journal") ? nil : found ? "it has" : "it has not"
         }
-        guard let loop = station.loop else { return "it has no agent" }
+        guard let agent = station.agent else { return "it has no agent" }
         if words[1] == "report" {
-            let report = ReportText.lines(await loop.ledgerDocument(), since: 7 * 86_400).joined(separator: "\n")
+            let report = ReportText.lines(LedgerDocument(agent.machine, wall: station.time.wall), since: 7 * 86_400)
+                .joined(separator: "\n")
             return report.contains(words.dropFirst(2).joined(separator: " ")) ? nil : "it says \(report)"
         }
-        return try expectation(await loop.status(), Array(words.dropFirst()), fail)
+        return try expectation(agent.status(), Array(words.dropFirst()), fail)
     }
 
     /// Empty if it is so; nil if the words are about something else.

@@ -41,40 +41,40 @@ struct World {
         }
     }
 
-    mutating func run() async throws {
-        for line in scenario.lines where line.at == nil { try await perform(line) }
+    mutating func run() throws {
+        for line in scenario.lines where line.at == nil { try perform(line) }
         if scenario.isCold { transcript.begin() }
-        for index in stations.indices { await stations[index].startAgent() }
+        for index in stations.indices { stations[index].startAgent() }
         if !scenario.isCold {
-            await pass(until: start, including: false)
+            pass(until: start, including: false)
             sayWhatHappened()
             transcript.begin()
         }
         var rest = scenario.lines.filter { $0.at != nil }[...]
         while let next = rest.first, let at = next.at {
             let instant = start.advanced(by: at)
-            await pass(until: instant, including: false)
+            pass(until: instant, including: false)
             clock.advance(to: instant)
             let due = rest.prefix { $0.at == at }
             rest = rest.dropFirst(due.count)
             for line in due where !line.isExpectation {
                 transcript.say("*", line.words.joined(separator: " "))
-                try await perform(line)
+                try perform(line)
                 sayWhatHappened()
             }
-            await pass(until: instant, including: true)
+            pass(until: instant, including: true)
             for line in due where line.isExpectation {
-                if let why = try await unmet(line) {
+                if let why = try unmet(line) {
                     failures.append(
                         "\(scenario.name), line \(line.number): \(line.words.joined(separator: " ")): \(why)")
                 }
             }
         }
-        await conclude()
+        conclude()
     }
 
     /// Everything that is due before (or at) an instant.
-    private mutating func pass(until end: MonotonicInstant, including: Bool) async {
+    private mutating func pass(until end: MonotonicInstant, including: Bool) {
         while let next = nextInstant(), next < end || (including && next <= end) {
             clock.advance(to: next)
             cluster.with { _ in }
@@ -83,7 +83,7 @@ struct World {
                 // A node without power has no agent either.
                 let name = stations[index].name
                 if cluster.with({ $0.nodes[name]?.powered == false }) { stations[index].stopAgent() }
-                await stations[index].run(at: clock.now)
+                stations[index].run(at: clock.now)
                 sayWhatHappened()
             }
         }
@@ -104,7 +104,7 @@ struct World {
 
     // MARK: - The end
 
-    private mutating func conclude() async {
+    private mutating func conclude() {
         transcript.plain("at the end")
         for station in stations {
             let node = cluster.with { $0.nodes[station.name] }
@@ -113,11 +113,11 @@ struct World {
             transcript.plain(
                 "  \(station.name): value \(Self.word(node?.transient)), permanent \(Self.word(node?.permanent))\(standby)\(power)"
             )
-            guard let loop = station.loop else {
+            guard let agent = station.agent else {
                 transcript.plain("    no agent")
                 continue
             }
-            let status = await loop.status()
+            let status = agent.status()
             let score = status.score.map { " \($0)" } ?? ""
             transcript.plain(
                 "    \(status.health.rawValue)\(score), on \(status.rung.rawValue), wants \(status.wanted.rawValue)")

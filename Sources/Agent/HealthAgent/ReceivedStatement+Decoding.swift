@@ -1,40 +1,24 @@
+package import AgentCore
 internal import FoundationEssentials
 package import HealthModel
-package import HealthPolicy
+internal import HealthPolicy
 internal import LinuxAccess
 
-/// The newest statement of every node. What was read before what is already here is passed over: two connections read,
-/// and an old reading that arrives late must not hide an intent that was seen since.
-package struct StatementBook: Sendable {
-    private var newest: [String: NodeStatement] = [:]
-    /// The version of the program on each node that says one, in whatever format it speaks.
-    private(set) var releases: [String: String] = [:]
-
-    package init() {}
-
-    /// In one order, so that the same knowledge is the same input (I9).
-    package var all: [NodeStatement] { newest.values.sorted { $0.node < $1.node } }
-
-    package mutating func read(_ view: ClusterView) {
-        for node in view.nodes { take(node.name, node.statement, at: view.observedAt) }
+extension Reply {
+    package init(_ view: ClusterView) {
+        self = .view(view, view.nodes.map { ReceivedStatement(node: $0.name, text: $0.statement) })
     }
 
-    /// - Parameter instant: when the answer was here.
-    package mutating func read(_ texts: [String: String], at instant: MonotonicInstant) {
-        for (node, text) in texts { take(node, text, at: instant) }
-        for node in newest.keys where texts[node] == nil { take(node, nil, at: instant) }
+    package init(statements: [String: String]) {
+        self = .statements(statements.map(ReceivedStatement.init(node:text:)))
     }
+}
 
-    private mutating func take(_ node: String, _ text: String?, at instant: MonotonicInstant) {
-        if let known = newest[node], known.readAt > instant { return }
-        let reading = StatementBook.reading(text)
-        newest[node] = NodeStatement(node: node, reading: reading, readAt: instant)
-        releases[node] =
-            switch reading {
-            case .statement(let word): word.release
-            case .malformed: text.flatMap(StatementBook.release(ofAnotherFormat:))
-            case .absent: nil
-            }
+extension ReceivedStatement {
+    /// - Parameter text: the node's attribute; nil if it has none.
+    package init(node: String, text: String?) {
+        self.init(node: node, reading: Self.reading(text))
+        if case .malformed = reading { release = text.flatMap(Self.release(ofAnotherFormat:)) }
     }
 
     /// `v` and `release` mean the same in every format.
@@ -49,15 +33,9 @@ package struct StatementBook: Sendable {
         return Printable.clean(head.release, limit: 64)
     }
 
-    /// Whether the text is, or claims to be, a statement from this boot.
-    static func speaks(_ text: String?, from boot: String) -> Bool {
-        guard case .statement(let word) = reading(text) else { return false }
-        return word.boot == boot
-    }
-
     /// Any member of the cluster's group can write anything there: what is no statement of our version is malformed,
     /// and says nothing about health.
-    static func reading(_ text: String?) -> StatementReading {
+    private static func reading(_ text: String?) -> StatementReading {
         guard let text else { return .absent }
         guard text.utf8.count <= sizeLimit else {
             return .malformed("it has \(text.utf8.count) bytes, and no agent says more than \(sizeLimit)")
@@ -93,5 +71,26 @@ package struct StatementBook: Sendable {
             && words.allSatisfy { ($0 ?? "-").utf8.count <= 64 && $0?.isEmpty != true }
             && (statement.powerOff?.reason ?? "").utf8.count <= 256
             && (-1_000_000...0).contains(statement.intent?.value ?? 0)
+    }
+}
+
+extension PeerStatement {
+    /// As it may be shown, logged and journalled: anybody in the cluster's group can write a statement, and a line of his
+    /// own on a person's terminal with it. Our own agents say nothing that this changes.
+    var printable: PeerStatement {
+        var word = self
+        word.boot = Printable.clean(boot, limit: 64)
+        word.mode = Printable.clean(mode, limit: 64)
+        word.why = why.map { Printable.clean($0, limit: PeerStatement.longestWhy) }
+        word.release = release.map { Printable.clean($0, limit: 64) }
+        word.intent?.nonce = Printable.clean(intent?.nonce ?? "", limit: 64)
+        word.moved?.nonce = Printable.clean(moved?.nonce ?? "", limit: 64)
+        word.powerOff?.nonce = Printable.clean(powerOff?.nonce ?? "", limit: 64)
+        word.powerOff?.reason = Printable.clean(powerOff?.reason ?? "", limit: 256)
+        word.environment = environment?.prefix(16).map { Printable.clean($0, limit: 64) }
+        word.critical = critical?.prefix(16).map { Printable.clean($0, limit: 64) }
+        word.unaffected = unaffected?.prefix(16).map { Printable.clean($0, limit: 64) }
+        word.cannotFence = cannotFence?.prefix(16).map { Printable.clean($0, limit: 255) }
+        return word
     }
 }

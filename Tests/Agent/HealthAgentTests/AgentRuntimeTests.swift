@@ -1,25 +1,26 @@
 import AgentAPI
+import AgentCore
 import HealthAgent
 import HealthModel
 import HealthPolicy
 import Testing
 
-@Suite struct DecisionLoopTests {
+@Suite struct AgentRuntimeTests {
     @Test func aRedNodeAnnouncesThenPublishesThenLooks() async {
         let stage = await AgentStage()
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
-        #expect(await stage.loop.wake() == nil)
+        await stage.loop.wake()
         let verbs = stage.cluster.takeVerbs()
         #expect(
             verbs == [
                 "preview health a -60000", "say red observe intent -60000", "publish -60000",
             ])
         // A workload that was just set in motion is left alone for a moment; only then is it looked at.
-        #expect(await stage.loop.wake() == nil)
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs().isEmpty)
         stage.clock.advance(.milliseconds(400))
-        #expect(await stage.loop.wake() == nil)
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs() == ["observe", "say red evacuate"])
         #expect(stage.cluster.service == "b")
         let kinds = await stage.journal.kinds()
@@ -35,11 +36,11 @@ import Testing
         await stage.loop.beat()
         #expect(stage.cluster.takeVerbs() == ["say green observe"])
         stage.clock.advance(.milliseconds(600))
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs().isEmpty)
-        #expect(await stage.loop.restBeforeBeat() == .milliseconds(200))
+        #expect(await stage.loop.read { $0.quietTime(at: $1) } == .milliseconds(200))
         stage.clock.advance(.milliseconds(200))
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs().contains("observe"))
     }
 
@@ -47,12 +48,12 @@ import Testing
         let stage = await AgentStage()
         await stage.settle()
         for _ in 0..<4 {
-            _ = await stage.loop.wake()
+            await stage.loop.wake()
             stage.clock.advance(.milliseconds(500))
         }
         #expect(stage.cluster.takeVerbs().isEmpty)
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs() == ["say green observe", "observe"])
     }
 
@@ -61,7 +62,7 @@ import Testing
         await stage.settle()
         stage.cluster.change { $0.transient["a"] = .absent }
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(
             stage.cluster.takeVerbs() == ["say green observe", "observe", "preview health a 0", "publish 0", "observe"])
     }
@@ -69,11 +70,11 @@ import Testing
     /// I9: the same bytes, carried out or not.
     @Test func shadowRecordsTheSameDecisionAndDoesNothing() async throws {
         var recorded: [String: (JSONValue?, String)] = [:]
-        for mode in [AgentSettings.Mode.shadow, .act] {
+        for mode in [AgentMode.shadow, .act] {
             let stage = await AgentStage(mode: mode)
             await stage.settle()
             stage.judge.say(.red, [Judge.heat()])
-            for _ in 0..<3 { _ = await stage.loop.wake() }
+            for _ in 0..<3 { await stage.loop.wake() }
             let verbs = stage.cluster.takeVerbs()
             if mode == .shadow {
                 #expect(verbs == ["preview health a -60000", "say red observe"])
@@ -98,20 +99,20 @@ import Testing
         let stage = await AgentStage(mode: .shadow)
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs() == ["preview health a -60000", "say red observe"])
         for _ in 0..<3 {
             stage.clock.advance(.seconds(3))
-            await stage.loop.received(.sample())
-            _ = await stage.loop.wake()
+            await stage.loop.send(.report(.sample()))
+            await stage.loop.wake()
         }
         #expect(stage.cluster.takeVerbs() == [], "nothing has changed since it was recorded")
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs() == ["say red observe", "observe", "preview health a -60000"])
         stage.judge.say(.green)
         stage.clock.advance(.seconds(3))
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.takeVerbs().contains("say green observe"), "another health is other grounds")
     }
 
@@ -119,18 +120,19 @@ import Testing
         let stage = await AgentStage()
         await stage.settle()
         for (name, seconds) in [("db2", 9), ("db2", 10), ("db2", 156), ("db3", 9)] {
-            await stage.loop.turnedAway("x", "\(name) has waited for \(seconds) s (\(seconds) min)")
-            _ = await stage.loop.wake()
+            await stage.loop.setAlarm(
+                .probeKeepsExiting, subject: name, "\(name) has waited for \(seconds) s (\(seconds) min)")
+            await stage.loop.wake()
         }
         #expect(await stage.journal.count(.alarm) == 2)
     }
 
     @Test func anActuatorThatIsAwayIsSaidOnceAndTriedAgain() async {
         let stage = await AgentStage()
-        stage.cluster.change { $0.away = ActuatorFailure(code: "actuator-not-running", message: "Nobody listens.") }
+        stage.cluster.change { $0.away = RequestFailure(code: "actuator-not-running", message: "Nobody listens.") }
         stage.judge.say(.red, [Judge.heat()])
         for _ in 0..<5 {
-            _ = await stage.loop.wake()
+            await stage.loop.wake()
             stage.clock.advance(.seconds(1))
         }
         #expect(Set(stage.cluster.takeVerbs()) == ["observe"])
@@ -141,7 +143,7 @@ import Testing
         #expect(status.alarms.last == "The cluster cannot be asked: Nobody listens.")
         stage.cluster.change { $0.away = nil }
         stage.judge.say(.green)
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(await stage.loop.status().cluster.reachable)
         #expect(await stage.loop.status().alarms.isEmpty)
     }
@@ -155,7 +157,7 @@ import Testing
         }
         await stage.loop.beat()
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.service == "a")
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("publish -6") || $0.contains("intent") })
         let status = await stage.loop.status()
@@ -170,7 +172,7 @@ import Testing
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
         stage.cluster.change { $0.outcome = .unconfirmed }
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         let saved = await stage.store.saved
         #expect(saved?.decision.held == .evacuate)
         #expect(saved?.decision.moves.count == 1)
@@ -183,7 +185,7 @@ import Testing
         await stage.settle()
         #expect(await stage.loop.status().alarms.contains { $0.contains("at most one evacuation") })
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(stage.cluster.service == "b")
         stage.judge.say(.green)
         await stage.pass(.seconds(60))
@@ -203,7 +205,7 @@ import Testing
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
         stage.cluster.change { $0.lost = "publish -60000" }
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(await stage.store.saved?.decision.moves.count == 1)
         let action = await stage.journal.entries.first {
             $0.kind == .action && $0.detail["verb"] == "publish-health" && $0.detail["value"] == "-60000"
@@ -222,9 +224,9 @@ import Testing
             $0.scoreWhenWeAnnounce = 10
         }
         await stage.loop.beat()
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         stage.judge.say(.red, [Judge.heat()])
-        _ = await stage.loop.wake()
+        await stage.loop.wake()
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("publish -6") })
         #expect(stage.cluster.ownStatement?.intent == nil)
         #expect(stage.cluster.service == "a")

@@ -1,38 +1,61 @@
-package import AgentAPI
+internal import AgentAPI
+internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 
-extension DecisionLoop {
-    package func status() -> StatusDocument {
-        let now = time.now()
+/// Describes the state machine at one moment, for `GET /v1/status`.
+struct StatusBuilder {
+    let machine: AgentStateMachine
+    let moment: Moment
+
+    private var now: MonotonicInstant { moment.instant }
+    private var localNode: String { machine.node }
+    private var engine: DecisionEngine { machine.engine }
+    private var assessor: any AssessorPort { machine.assessor }
+    private var decision: Decision? { machine.decision }
+    private var cluster: ClusterKnowledge { machine.cluster.knowledge }
+
+    func document(alarms: [Alarm], peerReasons: [String: String]) -> StatusDocument {
         // Judged anew: a probe that fell silent a moment ago must not look fresh.
         let current = assessor.assess(at: now)
-        return StatusDocument(
-            node: localNode, mode: settings.mode.rawValue, health: current.health, score: current.score?.points,
+        var status: StatusDocument = StatusDocument(
+            node: localNode, mode: machine.mode.rawValue, health: current.health, score: current.score?.points,
             rung: engine.state.held, wanted: decision?.wanted ?? engine.state.held,
-            peer: (lastView?.peers ?? []).map { peer($0.name, at: now) },
+            peer: (machine.cluster.lastView?.peers ?? []).map { peer($0.name, reason: peerReasons[$0.name]) },
             assessment: AssessmentDocument(
-                complete: current.complete, findings: current.findings.map { document($0, at: now) },
+                complete: current.complete, findings: current.findings.map { document($0) },
                 senses: current.senses.map { SenseDocument($0, at: now) }),
-            cluster: clusterDocument(at: now),
-            fencing: clusterIsReachable
-                ? (lastView?.fencePaths ?? []).map {
-                    FencingDocument(
-                        target: $0.target, device: $0.device, level: $0.level, proved: $0.proved, evidence: $0.evidence)
-                } : [],
-            decision: decisionDocument(at: now), alarms: alarms, hold: holdDocument(at: now),
-            fencingTests: fencingBook.tests.map { FencingTestDocument($0, at: now) },
-            notices: doubt(current) + notices, overrides: overrideDocuments(at: now))
+            cluster: clusterDocument(),
+            fencing: (machine.cluster.view?.fencePaths ?? []).map {
+                FencingDocument(
+                    target: $0.target, device: $0.device, level: $0.level, proved: $0.proved, evidence: $0.evidence)
+            },
+            decision: decisionDocument(), alarms: alarms.map(\.message), hold: holdDocument(),
+            fencingTests: machine.fencing.tests.map { FencingTestDocument($0, at: now) },
+            notices: doubt(current) + notices, overrides: overrides)
+        (status.alarmDetails, status.standalone) = (alarms, machine.settings.isStandalone)
+        (status.readiness, status.replicas) = (machine.cluster.view.map(readiness), current.replicas)
+        return status
     }
 
-    func overrideDocuments(at now: MonotonicInstant) -> [OverrideDocument]? {
-        guard !settings.overrides.isEmpty, let assessor = assessor as? Assessor else { return nil }
+    private func readiness(_ view: ClusterView) -> [String: [GateDocument]] {
+        view.nodes.reduce(into: [:]) { all, node in
+            let gate: GateKeeper = engine.gateKeeper(machine.input(at: moment), view, source: node.name)
+            all[node.name] = [
+                gate.peerOnline(), gate.peerWell(), gate.replicaInSync(), gate.replicationLinkHealthy(),
+                gate.fencePathProved(to: node.name), gate.moveIntervalOver(), gate.budgetLeft(),
+            ].map(GateDocument.init)
+        }
+    }
+
+    var overrides: [OverrideDocument]? {
+        guard !machine.settings.overrides.isEmpty, let assessor = assessor as? Assessor else { return nil }
         return OverrideUse.all(in: assessor, at: now).map {
             OverrideDocument($0.entry, components: $0.components, findings: $0.findings, mismatch: $0.mismatch)
         }
     }
 
-    private func document(_ finding: Finding, at now: MonotonicInstant) -> FindingDocument {
+    private func document(_ finding: Finding) -> FindingDocument {
         var document = FindingDocument(finding, at: now)
         document.reserve = (assessor as? Assessor)?.reserve(for: finding).map(ReserveDocument.init)
         document.trend = (assessor as? Assessor)?.trend(of: finding, at: now)
@@ -59,7 +82,7 @@ extension DecisionLoop {
     /// whole on the other node, or of which that is not so now.
     private func unprotectedData(_ view: ClusterView) -> [String] {
         guard !DecisionEngine.workload(on: localNode, in: view).isEmpty else { return [] }
-        let answer = engine.gateKeeper(makeInput(), view, source: localNode).replicaInSync()
+        let answer = engine.gateKeeper(machine.input(at: moment), view, source: localNode).replicaInSync()
         guard answer.verdict != .yes else { return [] }
         return ["\(localNode) would not be evacuated if it failed now: \(answer.evidence)"]
     }
@@ -75,36 +98,35 @@ extension DecisionLoop {
         ]
     }
 
-    private func holdDocument(at now: MonotonicInstant) -> HoldDocument? {
-        guard let hold = engine.state.hold, !hold.isOver(at: now, boot: time.boot) else { return nil }
-        let age = hold.since.age(at: now, boot: time.boot)
+    private func holdDocument() -> HoldDocument? {
+        guard let hold = engine.state.hold, !hold.isOver(at: now, boot: machine.run.boot) else { return nil }
+        let age = hold.since.age(at: now, boot: machine.run.boot)
         return HoldDocument(
             owner: hold.owner, reason: hold.reason, ageMilliseconds: age.wholeMilliseconds,
             remainingMilliseconds: hold.duration.map { ($0 - age).wholeMilliseconds })
     }
 
-    private var clusterIsReachable: Bool {
-        if case .view = cluster { true } else { false }
-    }
-
-    private func clusterDocument(at now: MonotonicInstant) -> ClusterDocument {
+    private func clusterDocument() -> ClusterDocument {
         switch cluster {
+        case .never where machine.settings.isStandalone: ClusterDocument(unreachable: "This server is standalone")
         case .never: ClusterDocument(unreachable: "The cluster has not been asked yet")
         case .unreachable(let message): ClusterDocument(unreachable: message)
-        case .view(let view): ClusterDocument(view, unchangedAt: unchangedAt, at: now)
+        case .view(let view): ClusterDocument(view, unchangedAt: machine.cluster.unchangedAt, at: now)
         }
     }
 
-    private func peer(_ node: String, at now: MonotonicInstant) -> PeerDocument {
+    private func peer(_ node: String, reason: String?) -> PeerDocument {
         let knowledge = engine.peerKnowledge(of: node, at: now)
         func document(
             _ freshness: PeerDocument.Freshness, _ health: NodeHealth, _ statement: PeerStatement?, _ age: Duration?,
             _ message: String?
         ) -> PeerDocument {
-            PeerDocument(
+            var peer: PeerDocument = PeerDocument(
                 node: node, freshness: freshness, health: health,
                 score: freshness == .fresh ? statement?.score : nil, mode: statement?.mode, rung: statement?.rung,
                 ageMilliseconds: age?.wholeMilliseconds, message: message, held: statement?.hold)
+            (peer.reason, peer.release) = (reason, statement?.release)
+            return peer
         }
         switch knowledge {
         case .absent: return document(.absent, .unknown, nil, nil, "The agent on \(node) has said nothing")
@@ -122,7 +144,7 @@ extension DecisionLoop {
         }
     }
 
-    private func decisionDocument(at now: MonotonicInstant) -> DecisionDocument {
+    private func decisionDocument() -> DecisionDocument {
         guard let decision else {
             return DecisionDocument(
                 step: "wait", reason: "Nothing was decided yet", wanted: engine.state.held, held: engine.state.held,
@@ -133,7 +155,7 @@ extension DecisionLoop {
             causes: decision.causes, gate: decision.gate.map(GateDocument.init),
             ageMilliseconds: decision.decidedAt.age(at: now).wholeMilliseconds,
             recheckMilliseconds: decision.recheckAt.map { now.age(at: $0).wholeMilliseconds },
-            underWay: underWay.map { "\($0.action.kind.word): \($0.action.reason)" })
+            underWay: machine.underWay.map { "\($0.kind.word): \($0.reason)" })
     }
 }
 

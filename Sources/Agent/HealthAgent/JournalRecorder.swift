@@ -1,0 +1,142 @@
+internal import AgentCore
+internal import HealthModel
+internal import HealthPolicy
+internal import Logging
+
+/// Turns the state machine's records into journal entries and log lines.
+struct JournalRecorder {
+    typealias Note = Chronicle.Note
+
+    /// When a decision was journalled whose alternatives have not been.
+    var unexplainedSince: MonotonicInstant?
+
+    private let journal: any JournalPort
+    private let logger: Logger
+    private var chronicle: Chronicle = Chronicle()
+    private var writeError: String?
+    /// An action that keeps failing in the same way is journalled once.
+    private var lastFailure: [String]?
+
+    init(_ journal: any JournalPort, logger: Logger) {
+        self.journal = journal
+        self.logger = logger
+    }
+
+    var alarm: Alarm? {
+        (journal.trouble() ?? writeError).map {
+            Alarm(.journalUnwritable, .warning, "The journal cannot be written: \($0)")
+        }
+    }
+
+    mutating func update(_ alarms: [Alarm], node: String, at now: Moment) {
+        write(chronicle.alarms(alarms.map(\.message)), node: node, at: now)
+    }
+
+    mutating func write(_ record: Record, node: String, at now: Moment) {
+        write(notes(for: record, node: node), node: node, at: now)
+    }
+
+    mutating func write(_ notes: [Note], node: String, at now: Moment) {
+        for note in notes {
+            let level: Logger.Level = [.alarm, .fence, .refused].contains(note.kind) ? .warning : .info
+            logger.log(level: level, "\(note.kind.rawValue)", metadata: ["message": "\(note.message)"])
+            do {
+                try journal.append(
+                    JournalEntry(
+                        kind: note.kind, at: now.instant, wallTime: now.wall, node: node, message: note.message,
+                        detail: note.detail))
+                writeError = nil
+            } catch {
+                if writeError == nil { logger.error("journal not written", metadata: ["error": "\(error)"]) }
+                writeError = "\(error)"
+            }
+        }
+    }
+
+    private mutating func notes(for record: Record, node: String) -> [Note] {
+        switch record {
+        case .reviewed(let assessment, let statements):
+            return chronicle.changes(assessment) + chronicle.requests(statements, besides: node)
+        case .step(let decision, let input, .settled(let carriedOut)):
+            guard let note = chronicle.decided(decision, carriedOut: carriedOut) else { break }
+            unexplainedSince = input.now
+            return [note]
+        case .finished(let action, let outcome): return finished(action, outcome)
+        case .abandoned(let action):
+            let message: String = "\(action.kind.word): not started, because an operator command or a reload came first"
+            return [Note(kind: .refused, message: message, detail: ["verb": .string(action.kind.word)])]
+        // A refusal is journalled with the command's last line.
+        case .operatorActed(let action, let outcome) where outcome.status != .refused:
+            return [Self.note(.drain, action, outcome)]
+        case .holdExpired(let hold):
+            return [
+                Note(
+                    kind: .alarm,
+                    message:
+                        "The hold that \(hold.owner) had set has run out (\(hold.reason)): what is decided is done again",
+                    detail: ["owner": .string(hold.owner), "reason": .string(hold.reason), "hold": "over"])
+            ]
+        case .verdict(let entry, let owner, let demoted, _): return [Self.note(entry, owner: owner, demoted: demoted)]
+        case .mode(let mode, let previous, let underWay): return [Self.note(mode, previous: previous, underWay)]
+        case .unreachable(let failure, isNew: true):
+            logger.warning(
+                "cluster unreachable", metadata: ["code": "\(failure.code)", "message": "\(failure.message)"])
+        case .stepLimitReached: logger.warning("evaluation reached its step limit")
+        default: break
+        }
+        return []
+    }
+
+    private mutating func finished(_ action: Action, _ outcome: ActionOutcome) -> [Note] {
+        // Every attempt at a statement has a new nonce.
+        let target: String = action.kind.isStatement ? "" : action.kind.value
+        let summary: [String] = [action.kind.word, target, outcome.status.rawValue, outcome.message]
+        guard summary != lastFailure else { return [] }
+        lastFailure = outcome.succeeded ? nil : summary
+        if outcome.succeeded { chronicle.actionSucceeded() }
+        let kind: JournalEntry.Kind =
+            switch action.kind {
+            case .fencePeer: .fence
+            case .requestPowerOff where outcome.succeeded: .powerOffRequested
+            default: outcome.status == .refused ? .refused : .action
+            }
+        return [Self.note(kind, action, outcome)]
+    }
+
+    private static func note(_ kind: JournalEntry.Kind, _ action: Action, _ outcome: ActionOutcome) -> Note {
+        Note(
+            kind: kind, message: "\(action.kind.word): \(outcome.message)",
+            detail: [
+                "verb": .string(action.kind.word), "value": .string(action.kind.value),
+                "reason": .string(action.reason), "status": .string(outcome.status.rawValue),
+                "outcome": .string(outcome.message),
+                "finished_ms": .integer(outcome.finishedAt.nanoseconds / 1_000_000),
+            ])
+    }
+
+    private static func note(_ entry: DecisionLedger.Entry, owner: String, demoted: [String]) -> Note {
+        let verdict: String = entry.verdict?.rawValue ?? ""
+        return Note(
+            kind: .verdict,
+            message: "Entry \(entry.number) (\(entry.causes.joined(separator: ", "))) was a \(verdict) alarm",
+            detail: [
+                "entry": .integer(Int64(entry.number)), "verdict": .string(verdict), "owner": .string(owner),
+                "rules": .array(entry.rules.map(JSONValue.string)), "demoted": .array(demoted.map(JSONValue.string)),
+            ])
+    }
+
+    private static func note(_ mode: AgentMode, previous: String?, _ underWay: Action?) -> Note {
+        let meaning: String =
+            switch mode {
+            case .act: "what is decided is done"
+            case .advise:
+                "what would be done is decided and recorded; new resources are kept away from a node that is not well"
+            default: "what would be done is decided and recorded, and not done"
+            }
+        let change: String = previous.map { ", it was \($0)" } ?? ""
+        let begun: String = underWay.map { "; what was begun before goes on: \($0.reason)" } ?? ""
+        return Note(
+            kind: .mode, message: "Mode \(mode)\(change): \(meaning)\(begun)",
+            detail: ["mode": .string(mode.rawValue), "before": previous.map(JSONValue.string) ?? .null])
+    }
+}
