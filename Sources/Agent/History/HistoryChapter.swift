@@ -10,7 +10,7 @@ package struct HistoryChapter: Codable, Equatable, Sendable {
     /// The daemon started here, so that nothing of before counts. Else the chapter goes on with what came before it, if
     /// that is known.
     package var isStart: Bool
-    package var engine: DecisionEngine
+    package var engine: EngineCheckpoint
     package var memory: AssessorMemory
     package var demoted: [String]
     /// As in `HistoryEvent.day` and `.wall`.
@@ -35,7 +35,7 @@ package struct HistoryChapter: Codable, Equatable, Sendable {
         self.node = node
         self.mode = mode
         self.isStart = isStart
-        self.engine = engine
+        self.engine = engine.checkpoint
         self.memory = memory
         self.demoted = demoted
         self.day = day

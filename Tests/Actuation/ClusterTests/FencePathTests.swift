@@ -52,7 +52,7 @@ import Testing
         let view = try await Fixture.reader(runner).observe()
         let keeper = GateKeeper(
             view: view, now: view.observedAt, boot: "boot", configuration: DecisionConfiguration(), source: "node-a",
-            targets: [], state: DecisionState())
+            targets: [])
         #expect(keeper.fencePathProved(to: "node-a").verdict == expected)
     }
 

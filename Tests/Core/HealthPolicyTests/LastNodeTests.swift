@@ -142,7 +142,7 @@ import Testing
         }
         let keeper = GateKeeper(
             view: world.pair.view(of: "node-a", at: world.now), now: world.now, boot: "boot-1",
-            configuration: DecisionConfiguration(), source: "node-a", targets: targets, state: DecisionState())
+            configuration: DecisionConfiguration(), source: "node-a", targets: targets)
         func on(_ node: String) -> [Placement] {
             [Placement(resource: "service", role: "Started", node: node, isFenceDevice: false, isCloneInstance: false)]
         }

@@ -43,7 +43,7 @@ import Testing
         view.replicated = [ReplicatedResource(id: "db", why: "database")]
         let keeper = GateKeeper(
             view: view, now: world.now, boot: "boot-1", configuration: DecisionConfiguration(), source: "node-a",
-            targets: [], state: DecisionState(), replicas: [])
+            targets: [], replicas: [])
         #expect((keeper.replicaInSync().verdict == .yes) == isOpen)
     }
 

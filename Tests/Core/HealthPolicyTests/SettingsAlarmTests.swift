@@ -11,7 +11,7 @@ import Testing
     func aHealthBaseThatLetsNoEvacuationThroughIsAnAlarm(base: Int?, isAlarm: Bool) {
         var view = SimulatedPair().view(of: "node-a", at: MonotonicInstant(nanoseconds: 0))
         view.healthBase = base
-        #expect(DecisionEngine.settingsAlarms(view).contains { $0.contains("node-health-base") } == isAlarm)
+        #expect(SettingsCheck.alarms(view).map(\.message).contains { $0.contains("node-health-base") } == isAlarm)
     }
 
     /// A node was emptied, and then the one that served was lost.
@@ -25,7 +25,7 @@ import Testing
         func alarms() -> [String] {
             var view = pair.view(of: "node-a", at: MonotonicInstant(nanoseconds: 0))
             if owner == nil { for index in view.nodes.indices { view.nodes[index].standbyMark = nil } }
-            return DecisionEngine.settingsAlarms(view)
+            return SettingsCheck.alarms(view).map(\.message)
         }
         #expect(alarms().isEmpty)
         (pair.online["node-b"], pair.service) = (false, nil)
@@ -39,7 +39,7 @@ import Testing
         for node in ["node-a", "node-b"] {
             var view = SimulatedPair().view(of: node, at: MonotonicInstant(nanoseconds: 0))
             view.constraints = [ConstraintView(kind: .ban, id: id, resources: ["app"], node: "node-b")]
-            let alarms = DecisionEngine.settingsAlarms(view)
+            let alarms = SettingsCheck.alarms(view).map(\.message)
             #expect(alarms.contains { $0.contains("crm_resource --clear -r app") } == (isAlarm && node == "node-a"))
         }
     }

@@ -29,8 +29,7 @@ import Testing
 
     @Test func aPartialEvacuationInterruptsNothingThatStays() {
         let keeper = GateKeeper(
-            view: view, now: now, boot: "", configuration: DecisionConfiguration(), source: "node-a", targets: [],
-            state: DecisionState())
+            view: view, now: now, boot: "", configuration: DecisionConfiguration(), source: "node-a", targets: [])
         func isAllowed(_ preview: PlacementPreview) -> Bool {
             PlacementCheck(preview, keeper).answers(tolerating: .stays).isOpen
         }
@@ -65,7 +64,7 @@ import Testing
         (view.unguardedBundles, view.renamedFencingOptions, view.stonithAction) = (
             ["web"], ["fencing-action"], "reboot"
         )
-        let alarms = DecisionEngine.settingsAlarms(view)
+        let alarms = SettingsCheck.alarms(view).map(\.message)
         #expect(alarms.contains { $0.contains("crm_attribute -n fencing-action -v off") })
         #expect(alarms.contains { $0.contains("rsc=\"web\"") && $0.contains("#kind") })
     }

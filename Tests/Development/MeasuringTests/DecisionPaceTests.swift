@@ -1,4 +1,4 @@
-import HealthPolicy
+import Measuring
 import Testing
 
 /// The benchmark measures what it says that it measures.

@@ -2,7 +2,7 @@ package import HealthModel
 
 /// What the engine concludes from one input, with everything needed to explain it. The same input gives the same bytes,
 /// whether it is then carried out or only recorded (I9).
-package struct Decision: Codable, Equatable, Sendable {
+package struct Decision: Encodable, Equatable, Sendable {
     package enum Step: Codable, Equatable, Sendable {
         /// Nothing to do until something changes; the reason says what stands in the way, if anything does.
         case wait
@@ -25,20 +25,18 @@ package struct Decision: Codable, Equatable, Sendable {
     /// Every question of the gate that was asked, with answer and evidence; empty where no gate stood in the way.
     package var gate: [GateAnswer]
     package var step: Step
-    /// Things that a person has to know now, one sentence each.
+    /// The messages of `alarmDetails`; a member of the journal's format.
     package var alarms: [String]
     /// When to look again even if nothing happens; nil for the ordinary period.
     package var recheckAt: MonotonicInstant?
     /// What `reason` and `gate` are about.
     package var basis: DecisionReason = .ownHealth
-
-    package var alarmDetails: [Alarm] {
-        alarms.map { Alarm(Alarm.Code(rawValue: "policy"), subject: $0, .warning, $0) }
-    }
+    /// The alarms with code, subject and severity. Each ID occurs once.
+    package internal(set) var alarmDetails: [Alarm] = []
 
     /// An alarm already reports this node's fault and what blocks the response to it.
     package var reportsFault: Bool {
-        causes.first.map { id in alarms.contains { $0.contains(substring: id) } } ?? false
+        alarmDetails.contains { [.evacuationBlocked, .powerOffBlocked, .onlyGoodCopy, .restartedWithFault].contains($0.code) }
     }
 }
 

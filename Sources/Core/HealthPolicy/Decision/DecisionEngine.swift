@@ -1,392 +1,398 @@
 package import HealthModel
 
-/// Decides what this node's agent does next. A state machine without IO: it is given everything it may know, says one
-/// step at a time, and is told how each action ended. It does not know whether its decisions are carried out or only
+/// Decides what this node's agent does next. A state machine without I/O: it receives everything it may know, returns one
+/// step at a time, and is informed how each action ended. It does not know whether its decisions are carried out or only
 /// recorded (I9).
 ///
-/// The files `DecisionEngine+...` hold one concern each.
-package struct DecisionEngine: Codable, Equatable, Sendable {
-    package private(set) var configuration: DecisionConfiguration
-    package internal(set) var state: DecisionState
+/// Each component owns its state, reads the same immutable `DecisionContext` and returns a `Proposal`. The engine passes
+/// events to them and sets their priority.
+package struct DecisionEngine: Equatable, Sendable {
+    package let configuration: DecisionConfiguration
 
-    /// The statements of the other nodes, by name.
-    var peers: [String: PeerTrack] = [:]
-    /// Our intent that stands in our statement and was read back.
-    var announced: Announcement?
-    /// Since when nothing has called for an evacuation.
-    var wellSince: MonotonicInstant?
-    /// Since when both nodes have suffered from each `SharedCause`, by its name; nil for none.
-    var causesSharedSince: [String: MonotonicInstant]?
-    /// No new announcement before this.
-    var backOffUntil: MonotonicInstant?
-    /// The nonce of the peer's intent for which ours was last taken back; nil if it never was.
-    var yieldedTo: String?
-    /// An action that was refused or failed is not tried again before this.
-    var retryAfter: [String: MonotonicInstant] = [:]
-    /// Own actions that go on failing: since when, and why; nil for none.
-    var failing: [String: Failure]?
-    /// Since when what a peer asks of us, to be switched off, has been refused, by node; nil for none.
-    var refusedSince: [String: MonotonicInstant]?
-    /// Since when nobody would switch this node off, which it has yet to ask for; nil while somebody would.
-    var withoutFencerSince: MonotonicInstant?
-    /// Since when a node's health has not been known here, by node; nil for none.
-    var unknownSince: [String: MonotonicInstant]?
-    /// Since when nothing proves that this node can be fenced; nil if something does.
-    var unprovedSince: MonotonicInstant?
-    /// Since when the DC has not been seen idle; nil while it is.
-    var busySince: MonotonicInstant?
-    /// Since when this node has been seen drained by a person; nil while it is not.
-    var drainedSince: MonotonicInstant?
-    /// When this node was last seen evacuated with no other one that could serve; nil if never.
-    var aloneAt: MonotonicInstant?
+    private var evacuation: Evacuation
+    private var avoidance: Avoidance
+    private var mark: DangerMark
+    private var selfPowerOff: SelfPowerOff
+    private var peerPowerOff: PeerPowerOff
+    private var migrations: MigrationRecovery
 
-    /// nil unless this node alone has a critical inlet temperature or UPS.
-    private var oneSided: OneSidedEnvironment?
-    /// nil in a cluster without guests.
-    var migrations: MigrationRecovery?
+    private var peers: PeerTracker
+    private var environment: SharedEnvironment
+    private var readiness: ReadinessWatch
+    private var retries: RetrySchedule
+    private var uptime: UptimeLog
+    /// Runs while the DC is not idle.
+    private var transition: ConditionTimer
+    private var hold: DecisionState.OperatorHold?
 
-    struct Failure: Codable, Equatable, Sendable {
-        var since: MonotonicInstant
-        var last: MonotonicInstant
-        var message: String
-    }
-
-    struct Announcement: Codable, Equatable, Sendable {
-        var intent: PeerStatement.Intent
-        var at: MonotonicInstant
-        /// How often it was written and read back.
-        var rounds: Int
-        /// The health value has been published on it.
-        var published: Bool
-        var publishedAt: MonotonicInstant?
-    }
-
-    package init(configuration: DecisionConfiguration, state: DecisionState) {
-        self.configuration = configuration
-        self.state = state
-        // A dangerous finding may have followed the clear without being saved, so a restart needs a new clear.
-        self.state.mayLiftMark = nil
-    }
-
-    /// What `earlier` knows, under another configuration.
-    package init(configuration: DecisionConfiguration, resuming earlier: DecisionEngine) {
-        self = earlier
-        self.configuration = configuration
-    }
-
-    /// As a restart does: the next statement has no intent, and a move that is still called for is announced anew.
-    package mutating func forgetAnnouncement() {
-        announced = nil
-    }
-
-    /// Takes in what the peers say, and nothing else.
-    package mutating func hear(_ input: DecisionInput) {
-        var copy = self
-        copy.track(input)
-        peers = copy.peers
-    }
-
-    // MARK: - The one verb
-
-    /// Takes in what is known and says the one next step.
     package mutating func step(_ input: DecisionInput) -> Decision {
-        track(input)
-        var decision = decide(input)
-        guard case .view(let view) = input.cluster else { return decision }
-        let age = view.observedAt.age(at: input.now)
-        let limit = view.timeToLive(atLeast: configuration.viewTimeToLive)
-        switch decision.step {
-        case .refresh: break
-        case .act, .preview:
-            // Nothing is done, and nothing simulated, on a view that is older than its time to live (I2).
-            if age > limit { decision.step = .refresh }
-        case .wait:
-            // A "no" on an old view is no answer either; and while something is under way the view is kept young.
-            let attentive = isAttentive(view, decision, at: input.now)
-            if age > limit && !decision.gate.isEmpty {
+        observe(input)
+        let oneSided = environment.evacuation(for: input.assessment, after: configuration.peerTimeToLive)
+        if oneSided != nil { evacuation.recovery.relapse() }
+        let ownChoice = oneSided?.choice ?? LadderChoice.wanted(by: input.assessment)
+        let context = context(input)
+        let planned = context.flatMap { consolidation($0).choice(replacing: ownChoice) }
+        // A red peer reports unknown while it suspects a further fault, which must not restart the dwell.
+        if let peer = planned?.consolidatesOn, peers.fresh(peer, at: input.now)?.health != .unknown {
+            evacuation.recovery.restartDwell()
+        }
+        let choice = planned ?? ownChoice
+        var proposal: Proposal
+        if let context {
+            readiness.observe(context)
+            proposal = propose(choice, oneSided: oneSided?.source.alarm(on: context.node), context)
+        } else {
+            proposal = .wait(input.cluster.whyUnusable)
+            if case .never = input.cluster { proposal.step = .refresh }
+        }
+        let decision = Decision(proposal, for: choice, held: evacuation.rung, at: input.now)
+        return input.view.map { requiringFreshView(decision, $0) } ?? decision
+    }
+
+    // MARK: - Priority
+
+    /// First what a peer is owed, then this node's own health, then housekeeping.
+    private mutating func propose(_ choice: LadderChoice?, oneSided: Alarm?, _ context: DecisionContext) -> Proposal {
+        let guests = migrations.evaluate(context)
+        let alarms: [[Alarm]] = [
+            consolidation(context).alarms, SettingsCheck.alarms(context.view), readiness.silenceAlarms(context),
+            [SharedEnvironment.stopAlarm(context), oneSided].compactMap(\.self), guests.alarms,
+            readiness.fencingAlarms(context),
+            readiness.drainAlarms(context) ?? evacuation.overdueAlarms(choice, context),
+        ]
+        let owed = Proposal(alarms: alarms.flatMap(\.self)).then(peerPowerOff.evaluate(context))
+        guard owed.isWaiting else { return owed }
+
+        let own = proposeOwn(choice, context)
+        // Why a peer is still on is reported only while this node has nothing of its own to explain.
+        let isQuiet = own.isWaiting && own.gate.isEmpty && !(own.wanted ?? choice?.rung ?? context.held).isEvacuation
+        let proposal = isQuiet && owed.reason != nil ? owed.then(own.unexplained) : owed.unexplained.then(own)
+        return proposal.then(peerPowerOff.inquiry(context, recheckingBy: proposal.recheckAt)).then(guests.retry)
+    }
+
+    /// - Parameter choice: nil while this node's health is unknown.
+    private mutating func proposeOwn(_ choice: LadderChoice?, _ context: DecisionContext) -> Proposal {
+        // Being able to serve comes before everything else (I1).
+        if let lift = standby(context)?.lift(), !lift.isWaiting { return lift }
+        if let cancel = selfPowerOff.cancelIfNeededInService(context) { return cancel }
+        guard let choice else {
+            return Proposal.wait("Nothing is changed: the health of this node is unknown").then(
+                evacuation.handshake.withdrawal("the health of this node became unknown")?.unexplained
+                    ?? LastServingNode(context).relaxWhileUnknown())
+        }
+        if choice.powerOffCauses.isEmpty { selfPowerOff.causesEnded() }
+        if choice.rung.isEvacuation { return evacuate(choice, context) }
+        if evacuation.hasBegun(context.local) {
+            guard evacuation.recovery.isOver(context.input) else {
+                let proposal = evacuate(choice, context)
+                return evacuation.recovery.explain(proposal, context)
+            }
+            if let withdrawal = selfPowerOff.withdrawalAfterRecovery() { return withdrawal }
+        }
+        return stayInService(choice.rung, choice, context)
+    }
+
+    /// What follows each stage of an evacuation.
+    private mutating func evacuate(_ choice: LadderChoice, _ context: DecisionContext) -> Proposal {
+        let lastNode = LastServingNode(context)
+        switch evacuation.evaluate(choice, context) {
+        case .underWay(let proposal): return proposal
+        case .backInUse: return lastNode.restoreLostValue() ?? Proposal()
+        case .blocked(let proposal):
+            if let relax = lastNode.relax() ?? lastNode.restoreLostValue() { return proposal.then(relax) }
+            guard context.mayStartAvoiding else { return proposal }
+            return stayInService(.avoid, choice, after: proposal, context)
+        case .occupied(let proposal):
+            if let update = mark.update(for: choice.dangerous, context) { return proposal.then(update) }
+            selfPowerOff.nodeServes()
+            return proposal.then(lastNode.relax(evenWithoutReplica: choice.dangerous.isEmpty && !context.isMarked))
+        case .vacated(let proposal):
+            return proposal.then(
+                mark.update(for: choice.dangerous, context)
+                    ?? selfPowerOff.evaluate(choice, standbyID: evacuation.reusableStandbyID(context), context)
+                    ?? SelfPowerOff.restartedWithFault(choice, context).then(standby(context)?.lift()))
+        }
+    }
+
+    /// Observe or avoid.
+    private mutating func stayInService(
+        _ rung: Rung, _ choice: LadderChoice, after blocked: Proposal = Proposal(), _ context: DecisionContext
+    ) -> Proposal {
+        if let stop = evacuation.handshake.cancel("The announced move is no longer called for") ?? mark.block(context) {
+            return blocked.then(stop)
+        }
+        switch avoidance.evaluate(rung, causes: choice.causes, after: blocked, context) {
+        case .pending(let proposal): return proposal
+        case .published(let rung, let proposal):
+            evacuation.end(at: rung)
+            return proposal.then(mark.reset(context) ?? standby(context)?.lift())
+        }
+    }
+
+    /// Nothing is done, simulated or refused on an expired view (I2), and the view is kept fresh while something is under way.
+    private func requiringFreshView(_ decision: Decision, _ view: ClusterView) -> Decision {
+        var decision = decision
+        let now = decision.decidedAt
+        let age = view.observedAt.age(at: now)
+        var isUnderWay: Bool {
+            evacuation.handshake.intent != nil || selfPowerOff.nonce != nil || !decision.gate.closed.isEmpty
+                || decision.wanted.isEvacuation && !view.workload(on: view.localNode).isEmpty
+                || peers.isAnyLeaving(view, at: now)
+        }
+        if age > view.timeToLive(atLeast: configuration.viewTimeToLive), decision.step != .wait || !decision.gate.isEmpty {
+            decision.step = .refresh
+        } else if decision.step == .wait, isUnderWay {
+            let next = now.advanced(by: configuration.watchInterval)
+            if age >= configuration.watchInterval {
                 decision.step = .refresh
-            } else if attentive && age >= configuration.watchInterval {
-                decision.step = .refresh
-            } else if attentive {
-                let next = input.now.advanced(by: configuration.watchInterval)
+            } else {
                 decision.recheckAt = min(decision.recheckAt ?? next, next)
             }
         }
         return decision
     }
 
-    /// Something is under way, here or at a peer, that must not wait for the next heartbeat.
-    private func isAttentive(_ view: ClusterView, _ decision: Decision, at now: MonotonicInstant) -> Bool {
-        if announced != nil || state.powerOff != nil || !decision.gate.isOpen && !decision.gate.isEmpty { return true }
-        if decision.wanted.isEvacuation, !Self.workload(on: view.localNode, in: view).isEmpty { return true }
-        func isUnderWay(_ word: PeerStatement) -> Bool {
-            word.powerOff != nil || word.intent != nil || word.rung == .evacuate
+    // MARK: - Events
+
+    private mutating func observe(_ input: DecisionInput) {
+        avoidance.observe(input)
+        let hasStamps = evacuation.hasStamps || avoidance.hasStamps || peerPowerOff.hasStamps
+        if let reboot = uptime.advance(input, hasStamps: hasStamps) {
+            evacuation.carry(across: reboot)
+            avoidance.carry(across: reboot)
+            peerPowerOff.carry(across: reboot)
         }
-        return anyPeerSays(isUnderWay)
-            && view.peers.contains { peerKnowledge(of: $0.name, at: now).fresh.map(isUnderWay) == true }
+        if hold?.isOver(at: input.now, boot: input.boot) == true { hold = nil }
+        peers.observe(input)
+        mark.observe(input)
+        evacuation.observe(input, configuration)
+        environment.observe(input, peers)
+        selfPowerOff.observe(input, peers)
+        guard let view = input.view else { return }
+        transition.update(view.transition != .idle, at: input.now)
+        migrations.observe(view, at: input.now)
     }
 
-    /// What our statement says now; the caller adds sequence number and mode. A request stands in it in mode act alone.
+    /// Reads the peers' statements and nothing else.
+    package mutating func hear(_ input: DecisionInput) { peers.observe(input) }
+
+    mutating func hear(_ statement: NodeStatement) { peers.read(statement) }
+
+    /// An unconfirmed action counts as done wherever that is the safe assumption.
+    package mutating func finished(_ action: Action, _ outcome: ActionOutcome, _ input: DecisionInput) {
+        let result = ActionResult(action: action, outcome: outcome, input: input)
+        let planned = context(input).flatMap { consolidation($0).choice(replacing: .wanted(by: input.assessment)) }
+        evacuation.finished(result, isConsolidating: planned != nil)
+        avoidance.finished(result)
+        mark.finished(result)
+        selfPowerOff.finished(result)
+        peerPowerOff.finished(result)
+        migrations.finished(result)
+        retries.finished(result, pause: peerPowerOff.retryPause(after: result))
+    }
+
+    /// An operator cleared the latched findings.
+    /// - Parameter kept: findings that are still active. A dangerous one keeps the mark and the evacuation.
+    package mutating func cleared(keeping kept: [Finding] = []) {
+        let active = kept.filter { $0.confidence == .confirmed }
+        selfPowerOff.cleared(keeping: active)
+        avoidance.cleared()
+        evacuation.recovery.restartDwell()
+        guard !active.contains(where: { $0.consequence == .corruptsData }) else { return }
+        mark.cleared()
+        evacuation.recovery.cleared()
+    }
+
+    package mutating func setHold(_ hold: DecisionState.OperatorHold?) { self.hold = hold }
+
+    /// As after a restart: the next statement has no intent, and a move that is still needed is announced again.
+    package mutating func forgetAnnouncement() { evacuation.handshake.end() }
+
+    // MARK: - Queries
+
+    /// This node's status for its peers.
     package func statement(
-        _ input: DecisionInput, mode: String, sequence: UInt64, announcing: PeerStatement.Intent? = nil
+        _ input: DecisionInput, mode: AgentMode, sequence: UInt64, announcing: PeerStatement.Intent? = nil
     ) -> PeerStatement {
-        var request: PeerStatement.PowerOffRequest?
-        // Only who acts by itself can take the request back, and its standby with it.
-        if let own = state.powerOff, own.requested, mode == "act" {
-            request = PeerStatement.PowerOffRequest(nonce: own.nonce, reason: own.reason)
-        }
-        // A node that suspects something failing is no target until it knows: of two that fail together none moves onto
-        // the other in the pass between.
-        let doubts = input.assessment.suspectsFailure
-        let shared = input.assessment.sharedCauses
+        // Only an agent that acts could withdraw the request again, and its standby with it.
+        let request = mode == .act ? selfPowerOff.request : nil
+        let own = input.assessment
+        // A node that suspects a failure is no target, so that of two that fail together neither moves onto the other.
+        let doubts = own.suspectsFailure
         var statement = PeerStatement(
-            boot: input.boot, seq: sequence, health: doubts ? .unknown : input.assessment.health,
-            score: doubts ? nil : input.assessment.score?.points, mode: mode,
-            rung: request == nil ? state.held : .powerOff, intent: announcing ?? announced?.intent, powerOff: request,
-            hold: state.hold == nil ? nil : true,
-            moved: lastOwnMove(input), environment: shared.isEmpty ? nil : shared.map(\.rawValue),
-            consolidates: !shared.isEmpty && configuration.environmentPlan == .consolidate ? true : nil)
-        if input.assessment.corruptsData { statement.corrupts = true }
-        let (critical, unaffected) = (input.assessment.criticalCauses, input.assessment.unaffectedCauses)
-        if !critical.isEmpty { statement.critical = critical.map(\.rawValue) }
-        if !unaffected.isEmpty { statement.unaffected = unaffected }
-        if saysThatItEnds(input) { statement.ends = true }
-        if saysThatMainsAreUnsure(input) { statement.mainsUnsure = true }
-        // What a peer's replica has yet to catch up is cut off by its standby, and counts no more then.
-        if input.assessment.health == .yellow, case .view(let view) = input.cluster,
-            selfGreen(input, view, excusing: [ReplicaRules.disconnected, ReplicaRules.outOfSync]).verdict == .yes
-        {
-            statement.fences = true
-        }
+            boot: input.boot, seq: sequence, health: doubts ? .unknown : own.health,
+            score: doubts ? nil : own.score?.points, mode: mode.rawValue,
+            rung: request == nil ? evacuation.rung : .powerOff, intent: announcing ?? evacuation.handshake.intent,
+            powerOff: request, hold: hold == nil ? nil : true, moved: evacuation.budget.lastOwnMove(input))
+        if own.corruptsData { statement.corrupts = true }
+        if own.health == .yellow, context(input).map(PowerOffGate.init)?.wouldFence == true { statement.fences = true }
+        SharedEnvironment.describe(own, plan: configuration.environmentPlan, in: &statement)
         return statement
     }
 
     package func statement(
-        _ input: DecisionInput, mode: AgentMode, sequence: UInt64, announcing: PeerStatement.Intent? = nil
+        _ input: DecisionInput, mode: String, sequence: UInt64, announcing: PeerStatement.Intent? = nil
     ) -> PeerStatement {
-        statement(input, mode: mode.rawValue, sequence: sequence, announcing: announcing)
+        statement(input, mode: AgentMode(rawValue: mode), sequence: sequence, announcing: announcing)
     }
 
-    private func lastOwnMove(_ input: DecisionInput) -> PeerStatement.Move? {
-        guard case .view(let view) = input.cluster,
-            let move = state.moves.last(where: { $0.node == view.localNode }), let nonce = move.nonce
-        else { return nil }
-        let age = move.age(at: input.now, boot: input.boot)
-        guard age < DecisionEngine.day else { return nil }
-        // Of an earlier boot: as old as this one.
-        let at = move.boot == input.boot ? move.at.nanoseconds / 1_000_000 : 0
-        return PeerStatement.Move(nonce: nonce, at: UInt64(max(0, at)))
-    }
-
-    static let day = Duration.seconds(86_400)
-
-    // MARK: - Order of concerns
-
-    private mutating func decide(_ input: DecisionInput) -> Decision {
-        var decision = Decision(
-            decidedAt: input.now, wanted: state.held, held: state.held, causes: [], reason: "", gate: [], step: .wait,
-            alarms: [], recheckAt: nil)
-        let alone = oneSided?.choice(input.assessment, after: configuration.peerTimeToLive)
-        if alone != nil { (wellSince, state.mayRecover) = (nil, nil) }
-        var choice = alone ?? LadderChoice.wanted(by: input.assessment)
-        if case .view(let view) = input.cluster {
-            choice = byThePlan(choice, input, view)
-            // What ends the node's stay in standby is not its own being well.
-            if let peer = choice?.consolidatesOn, !isUndecided(peer, input) { wellSince = nil }
-        }
-        if let choice {
-            decision.wanted = choice.rung
-            decision.causes = choice.causes.map(\.id)
-        }
-        guard case .view(let view) = input.cluster else {
-            decision.reason =
-                if case .unreachable(let message) = input.cluster { "The cluster cannot be asked: \(message)" } else {
-                    "The cluster has not been asked yet"
-                }
-            if case .never = input.cluster { decision.step = .refresh }
-            return decision
-        }
-        guard let local = view.local else {
-            decision.reason = "The cluster does not know this node, \(view.localNode)"
-            return decision
-        }
-        decision.alarms = environmentAlarms(input, view) + Self.settingsAlarms(view) + silenceAlarms(input, view)
-        decision.alarms += stopAlarm(input, view)
-        if let oneSided, alone != nil { decision.alarms.append(oneSided.alarm(on: view.localNode)) }
-        let blocked = migrations?.evaluate(gateKeeper(input, view, source: view.localNode))
-        decision.alarms += blocked?.alarms ?? []
-        decision.alarms += fencePathAlarm(input, view) + stalledAlarms(choice, input, view, local)
-        if serve(input, view, &decision) { return decision }
-        let owed = (reason: decision.reason, gate: decision.gate, basis: decision.basis)
-        (decision.reason, decision.gate, decision.basis) = ("", [], .ownHealth)
-        decideOwn(choice, input, view, local, &decision)
-        // Why a peer that asks for it is still on is told where nothing of our own is to be told.
-        if !owed.reason.isEmpty, case .wait = decision.step, !decision.wanted.isEvacuation, decision.gate.isEmpty {
-            (decision.reason, decision.gate, decision.basis) = owed
-        }
-        inquire(input, view, &decision)
-        if case .wait = decision.step, let guest = blocked?.retry {
-            decision.reason = "The failed live migration of \(guest) is retried"
-            act(.retryMigration(resource: guest), because: decision.reason, input, &decision)
-        }
-        return decision
-    }
-
-    private mutating func decideOwn(
-        _ choice: LadderChoice?, _ input: DecisionInput, _ view: ClusterView, _ local: NodeView,
-        _ decision: inout Decision
-    ) {
-        // A standby of ours that outlived its cause (switched on before the peer lifted it) comes before everything
-        // else: if the peer dies now, this node must serve.
-        var lifting = decision
-        if liftOwnStandby(local, input, view, &lifting), lifting.step != .wait {
-            decision = lifting
-            return
-        }
-        if servesAfterAll(local, input, view, &decision) { return }
-        guard let choice else {
-            decision.reason = "Nothing is changed: the health of this node is unknown"
-            if let announced, !announced.published {
-                decision.step = .act(Action(.withdraw, reason: "the health of this node became unknown"))
-            } else if case .integer(...RungValue.evacuate) = local.transientHealth, !isMarked(local) {
-                _ = givesWay(input, view, local, alsoWithoutReplica: !input.assessment.corruptsData, &decision)
-            }
-            return
-        }
-        if choice.dangerous.isEmpty, choice.consolidatesOn == nil { needsNoFencer() }
-        climb(input, view, local, choice, &decision)
-    }
-
-    // MARK: - What time and the peers have done
-
-    private mutating func track(_ input: DecisionInput) {
-        state.grow(at: input.now, boot: input.boot)
-        if state.hold?.isOver(at: input.now, boot: input.boot) == true { state.hold = nil }
-        let isFailing = LadderChoice.wanted(by: input.assessment)?.rung.isEvacuation
-        // A person's clear is no answer to what stood all the same, or came after it.
-        if isFailing == true { state.mayRecover = nil }
-        // The permission is for the mark that the person saw. Kept any longer, it would lift a later one.
-        if input.assessment.corruptsData { state.mayLiftMark = nil }
-        if case .view(let view) = input.cluster, view.local?.carriesMark == false { state.mayLiftMark = nil }
-        if isFailing == false, input.assessment.complete {
-            wellSince = wellSince ?? input.now
-        } else {
-            wellSince = nil
-        }
-        if let own = state.powerOff ?? state.putOff ?? state.withdrawn, own.since.boot != input.boot {
-            // We have been down since: that was the answer, or as good as one. Also where a person was asked to do it.
-            for cause in own.causes where !state.answeredCauses.contains(cause) {
-                state.answeredCauses.append(cause)
-            }
-            (state.powerOff, state.putOff, state.withdrawn) = (nil, nil, nil)
-        }
-        if case .view(let view) = input.cluster {
-            busySince = view.transition == .idle ? nil : busySince ?? input.now
-            trackUnseen(view, boot: input.boot)
-        }
-        let local: String? = if case .view(let view) = input.cluster { view.localNode } else { nil }
-        for statement in input.statements where statement.node != local {
-            if let index = peers.index(forKey: statement.node) {
-                peers.values[index].read(statement.reading, at: statement.readAt)
+    /// What mode advise may do in place of an evacuation: keep new resources away, provided that nothing moves.
+    package func advice(_ input: DecisionInput) -> Decision {
+        var proposal = Proposal(wanted: .avoid)
+        var cause: LadderChoice?
+        if let context = context(input), context.mayStartAvoiding, let choice = LadderChoice.wanted(by: input.assessment),
+            choice.rung.isEvacuation
+        {
+            if context.isFresh(context.view.observedAt) {
+                var copy = self
+                copy.forgetAnnouncement()
+                (proposal, cause) = (copy.stayInService(.avoid, choice, after: proposal, context), choice)
             } else {
-                peers[statement.node] = PeerTrack(statement.reading, at: statement.readAt)
+                proposal.step = .refresh
             }
-            countMove(of: statement, boot: input.boot)
         }
-        trackEnvironment(input)
-        if case .view(let view) = input.cluster {
-            let targets = input.assessment.hasEnvironmentFinding ? asked(beside: view.localNode, input, view) : []
-            oneSided = OneSidedEnvironment(
-                input.assessment, peers: targets.map { peerKnowledge(of: $0.name, at: input.now).fresh },
-                continuing: oneSided, at: input.now)
-            migrations = view.guests == nil ? nil : migrations ?? MigrationRecovery()
-            migrations?.observe(view, at: input.now)
-        }
-        trackSilence(input)
-        trackDeadlines(input)
-        state.trim()
+        return Decision(proposal, for: cause, held: evacuation.rung, at: input.now)
     }
 
-    /// A peer's move counts for us too: "one planned move within the interval" is a property of the pair (I3). It is told
-    /// as an intent while it goes on, and as a move for a day.
-    private mutating func countMove(of statement: NodeStatement, boot: String) {
-        guard case .statement(let word) = statement.reading else { return }
-        if let intent = word.intent, intent.moves, word.rung.isEvacuation {
-            count(intent.nonce, of: statement.node, at: statement.readAt, boot: boot)
-        }
-        if let move = word.moved {
-            let age = word.seq > move.at ? word.seq - move.at : 0
-            let limit = UInt64(DecisionEngine.day.wholeMilliseconds)
-            guard age < limit else { return }
-            let at = statement.readAt.advanced(by: .milliseconds(-Int64(age)))
-            count(move.nonce, of: statement.node, at: at, boot: boot, told: move.at)
-        }
+    /// The value to announce before `action`; nil unless it is a change to observe or avoid.
+    package static func nextValue(before action: Action, _ input: DecisionInput) -> Int? {
+        Avoidance.change(by: action, input)
     }
 
-    /// - Parameter told: when it was by the peer's own clock. What is told later of the same move was an order that had to be
-    ///   given again, and is the move.
-    private mutating func count(
-        _ nonce: String, of node: String, at instant: MonotonicInstant, boot: String, told: UInt64? = nil
-    ) {
-        var stamp = DecisionState.Stamp(boot: boot, at: instant, node: node, nonce: nonce)
-        stamp.told = told
-        guard let index = state.moves.firstIndex(where: { $0.nonce == nonce && $0.node == node }) else {
-            state.moves.append(stamp)
-            return
-        }
-        guard let told else { return }
-        if let known = state.moves[index].told, known < told { state.moves[index] = stamp }
-        state.moves[index].told = state.moves[index].told ?? told
+    /// Why the announced value must not be published, given the statements that were read back; nil if it may be.
+    package func objection(toAnnouncement input: DecisionInput, decided: DecisionInput) -> String? {
+        var informed = self
+        informed.hear(input)
+        guard let context = informed.context(input) else { return input.cluster.whyUnusable }
+        return Avoidance.objection(decidedAt: decided.assessment.health, context)
     }
 
-    /// A person lifts the latched causes.
-    /// - Parameter kept: what stands all the same, because it is still bad. A power-off that answered one of them stays its
-    ///   answer; and with a dangerous one among them neither mark nor evacuation goes.
-    package mutating func cleared(keeping kept: [Finding] = []) {
-        let standing = kept.filter { $0.confidence == .confirmed }
-        state.answeredCauses.removeAll { cause in !standing.contains { $0.id == cause } }
-        let open = unanswered(standing)
-        (state.putOff, state.withdrawn) = (state.putOff?.keeping(open), state.withdrawn?.keeping(open))
-        wellSince = nil
-        state.mildChanges = nil
-        guard !standing.contains(where: { $0.consequence == .corruptsData }) else { return }
-        state.mayLiftMark = true
-        state.mayRecover = true
-        state.evacuations = nil
+    /// The same, given a preview that was made after that.
+    package func objection(toPublishing value: Int, _ input: DecisionInput) -> String? {
+        guard let context = context(input) else { return input.cluster.whyUnusable }
+        return Avoidance.objection(toPublishing: value, context)
     }
 
-    package mutating func setHold(_ hold: DecisionState.OperatorHold?) {
-        state.hold = hold
+    /// The plan is to consolidate, and both nodes have shared a cause for long enough.
+    package func isPlanDue(at now: MonotonicInstant) -> Bool { environment.planDueFor(configuration, at: now) != nil }
+
+    /// The consolidation that only the peer's mode prevents, with an explanation.
+    package func planStoppedByMode(_ input: DecisionInput) -> (causes: [Finding], words: String)? {
+        isPlanDue(at: input.now) ? context(input).flatMap { consolidation($0).stoppedByMode } : nil
     }
 
-    /// What is known of a node's agent, for the gate and for people.
     package func peerKnowledge(of node: String, at now: MonotonicInstant) -> PeerKnowledge {
-        peers[node]?.knowledge(at: now, timeToLive: configuration.peerTimeToLive) ?? .absent
+        peers.knowledge(of: node, at: now)
     }
 
-    // MARK: - Previews
-
-    enum PreviewAnswer: Equatable {
-        case ready(PlacementPreview)
-        case failed(String)
-        case needed(PreviewRequest)
+    /// The gate for moving what runs on `source`.
+    package func gateKeeper(_ input: DecisionInput, _ view: ClusterView, source: String) -> GateKeeper {
+        gateFacts.keeper(input, view, source: source)
     }
 
-    /// A preview is good for as long as a view is, and no longer than the view it is used with: what was simulated
-    /// before the last action is not what is there now.
-    func preview(_ request: PreviewRequest, _ input: DecisionInput) -> PreviewAnswer {
-        let limit =
-            if case .view(let view) = input.cluster {
-                view.timeToLive(atLeast: configuration.viewTimeToLive)
-            } else {
-                configuration.viewTimeToLive
-            }
-        guard let known = input.previews.last(where: { $0.request == request }),
-            known.observedAt.age(at: input.now) <= limit
-        else { return .needed(request) }
-        switch known {
-        case .preview(let preview): return .ready(preview)
-        case .failed(_, _, let message): return .failed(message)
-        }
+    func isMarked(_ local: NodeView) -> Bool { mark.isSet(on: local) }
+
+    package func planDrain(
+        of node: String, mark: StandbyMark, _ input: DecisionInput, preview: PreviewKnowledge?,
+        options: DrainOptions = DrainOptions()
+    ) -> DrainPlan {
+        DrainPlanner.drain(node, mark: mark, input, gateFacts, preview: preview, options: options)
+    }
+
+    package func planUndrain(
+        of node: String, by owner: String? = nil, _ input: DecisionInput, preview: PreviewKnowledge? = nil
+    ) -> DrainPlan {
+        DrainPlanner.undrain(node, by: owner, input, preview: preview)
+    }
+
+    package static func drainProgress(of node: String, markID: String, moves: [DrainMove], in view: ClusterView) -> DrainProgress {
+        DrainPlanner.progress(of: node, markID: markID, moves: moves, in: view)
+    }
+
+    package static func workload(on node: String, in view: ClusterView) -> [ResourceView] { view.workload(on: node) }
+
+    package static let markOwner: String = StandbyMark.agentOwner
+    package static let mildChangesPerDay: Int = Avoidance.changesPerDay
+
+    // MARK: - What components see of each other
+
+    private var gateFacts: GateFacts {
+        GateFacts(
+            configuration: configuration, peers: peers, budget: evacuation.budget, hold: hold, held: evacuation.rung,
+            heat: environment.heat)
+    }
+
+    /// nil without a view that lists this node.
+    private func context(_ input: DecisionInput) -> DecisionContext? {
+        DecisionContext(input, gateFacts, mark: mark, retries: retries, transitionAge: transition.age(at: input.now))
+    }
+
+    private func consolidation(_ context: DecisionContext) -> Consolidation {
+        Consolidation(
+            context: context, dueFor: environment.planDueFor(configuration, at: context.now),
+            answered: selfPowerOff.answeredSharedCauses, isPoweringOff: selfPowerOff.nonce != nil)
+    }
+
+    private func standby(_ context: DecisionContext) -> OwnedStandby? {
+        OwnedStandby(context, powerOffID: selfPowerOff.nonce, evacuationID: evacuation.activeStandbyID)
+    }
+
+    // MARK: - Storage
+
+    /// After a restart.
+    package init(configuration: DecisionConfiguration, state: DecisionState) {
+        var record = EngineCheckpoint(configuration: configuration, state: state)
+        // A dangerous finding may have followed the clear without being saved, so a restart needs a new clear.
+        record.state.mayLiftMark = nil
+        self.init(configuration: configuration, resuming: record)
+    }
+
+    /// After a reload.
+    package init(configuration: DecisionConfiguration, resuming earlier: DecisionEngine) {
+        self.init(configuration: configuration, resuming: earlier.checkpoint)
+    }
+
+    package init(configuration: DecisionConfiguration, resuming record: EngineCheckpoint) {
+        self.configuration = configuration
+        evacuation = Evacuation(record, configuration)
+        avoidance = Avoidance(record)
+        mark = DangerMark(record)
+        selfPowerOff = SelfPowerOff(record)
+        peerPowerOff = PeerPowerOff(record)
+        migrations = MigrationRecovery(record)
+        peers = PeerTracker(record, timeToLive: configuration.peerTimeToLive)
+        environment = SharedEnvironment(record)
+        readiness = ReadinessWatch(record)
+        retries = RetrySchedule(record)
+        uptime = UptimeLog(record)
+        transition = ConditionTimer(since: record.busySince)
+        hold = record.state.hold
+    }
+
+    /// What has to survive a restart.
+    package var state: DecisionState { durableComponents.state }
+
+    /// Everything, for a replay.
+    package var checkpoint: EngineCheckpoint {
+        var record = durableComponents
+        migrations.save(to: &record)
+        peers.save(to: &record)
+        readiness.save(to: &record)
+        retries.save(to: &record)
+        record.busySince = transition.since
+        return record
+    }
+
+    private var durableComponents: EngineCheckpoint {
+        var record = EngineCheckpoint(configuration: configuration, state: DecisionState())
+        evacuation.save(to: &record)
+        avoidance.save(to: &record)
+        mark.save(to: &record)
+        selfPowerOff.save(to: &record)
+        peerPowerOff.save(to: &record)
+        environment.save(to: &record)
+        uptime.save(to: &record)
+        record.state.hold = hold
+        return record
     }
 }

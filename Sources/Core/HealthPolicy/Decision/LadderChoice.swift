@@ -13,6 +13,9 @@ package struct LadderChoice: Equatable, Sendable {
     /// Findings that end with a power-off.
     package var dangerous: [Finding] { causes.filter { $0.consequence == .corruptsData } }
 
+    /// Those, or the causes of a consolidation.
+    var powerOffCauses: [Finding] { dangerous + (consolidatesOn == nil ? [] : causes) }
+
     /// An evacuation for the inlet temperature or the UPS alone.
     var isForEnvironment: Bool { rung == .evacuate && causes.contains { $0.scope == .environment } }
 

@@ -60,3 +60,14 @@ package struct LadderStep: Equatable, Sendable {
     private static let switchingOff =
         settled + [.selfGreen, .targetVacated, .fencePathProved, .causeNotAnswered, .noHold]
 }
+
+extension DecisionConfiguration {
+    /// How long a rung may take before it raises an alarm.
+    func deadline(of rung: Rung) -> Duration {
+        switch LadderStep.of(rung).deadline {
+        case .write: .seconds(20)
+        case .vacateDeadline: vacateDeadline
+        case .recoveryDwell: recoveryDwell
+        }
+    }
+}

@@ -11,7 +11,9 @@ package struct GateKeeper: Sendable {
     package var source: String
     /// Every other node: name, and what is known of its health.
     package var targets: [Target]
-    package var state: DecisionState
+    /// The planned moves of all nodes.
+    private let moves: [DecisionState.Stamp]
+    private let hold: DecisionState.OperatorHold?
     /// Other nodes whose agent says that a person holds them, or last said so.
     package var heldPeers: [String] = []
     /// What this node's senses say of replicated devices.
@@ -23,6 +25,8 @@ package struct GateKeeper: Sendable {
     var environment: [SharedCause] = []
     /// The source is about to stop, or can corrupt data.
     var isUrgent: Bool = false
+    /// The time since shared heat ended; zero while it lasts, nil if there was none lately.
+    var cooledFor: Duration?
 
     package struct Target: Equatable, Sendable {
         package var node: String
@@ -62,7 +66,7 @@ package struct GateKeeper: Sendable {
 
     package init(
         view: ClusterView, now: MonotonicInstant, boot: String, configuration: DecisionConfiguration, source: String,
-        targets: [Target], state: DecisionState, replicas: [ReplicaState] = []
+        targets: [Target], moves: [DecisionState.Stamp] = [], hold: DecisionState.OperatorHold? = nil, replicas: [ReplicaState] = []
     ) {
         self.view = view
         self.now = now
@@ -70,11 +74,46 @@ package struct GateKeeper: Sendable {
         self.configuration = configuration
         self.source = source
         self.targets = targets
-        self.state = state
+        self.moves = moves
+        self.hold = hold
         self.replicas = replicas
     }
 
     var viewAge: Int64 { view.observedAt.age(at: now).wholeMilliseconds }
+
+    /// Answers the questions of a rung in their order.
+    /// - Parameter special: the answers that hang on more than the cluster, the peers and what is remembered.
+    func answers(
+        to questions: [GateQuestion], _ special: (GateQuestion) -> GateAnswer? = { _ in nil }
+    ) -> [GateAnswer] {
+        questions.map { question in
+            special(question) ?? answer(question)
+                ?? GateAnswer(question, .unknown, "nothing is known that would answer it")
+        }
+    }
+
+    private func answer(_ question: GateQuestion) -> GateAnswer? {
+        switch question {
+        case .clusterReachable: clusterReachable()
+        case .quorate: quorate()
+        case .notInMaintenance: notInMaintenance()
+        case .noTransition: noTransition()
+        case .peerOnline: peerOnline()
+        case .peerAgentFresh: peerAgentFresh()
+        case .replicaInSync: replicaInSync()
+        case .replicationLinkHealthy: replicationLinkHealthy()
+        case .fencePathProved: fencePathProved(to: source)
+        case .moveInterval: moveIntervalOver()
+        case .budget: budgetLeft()
+        case .noHold: noHold()
+        case .peerBetter, .notEnvironment, .causeStands, .everythingMoves, .targetVacated, .selfGreen,
+            .causeNotAnswered, .targetReady, .migrationSafe:
+            nil
+        }
+    }
+
+    /// What keeps a resource on the source regardless of health.
+    func binding(of resource: String) -> ConstraintView? { view.constraints.first { $0.binds(resource, to: source) } }
 
     // MARK: - Cluster
 
@@ -254,6 +293,25 @@ package struct GateKeeper: Sendable {
         return GateAnswer(.peerBetter, targets.isEmpty ? .unknown : .yes, words)
     }
 
+    /// By the plan: the one that stays is known, does not leave itself, and is not failing.
+    func maySurvive() -> GateAnswer {
+        for target in targets {
+            guard target.silence == nil, target.health != .unknown else {
+                return GateAnswer(.peerBetter, .unknown, "the health of \(target.node) is unknown")
+            }
+            let words = "\(target.node) is \(target.health.rawValue)"
+            guard target.health != .red, !target.evacuated, !evacuationStands(on: target.node) else {
+                return GateAnswer(
+                    .peerBetter, .no, "\(words)\(target.evacuated ? " and leaves itself" : "")",
+                    ageMilliseconds: target.ageMilliseconds)
+            }
+        }
+        return GateAnswer(
+            .peerBetter, targets.isEmpty ? .unknown : .yes,
+            "the plan is to stay on \(targets.map(\.node).joined(separator: ", "))",
+            ageMilliseconds: targets.compactMap(\.ageMilliseconds).max())
+    }
+
     // MARK: - Data, fencing, budget
 
     package func fencePathProved(to node: String) -> GateAnswer {
@@ -281,7 +339,7 @@ package struct GateKeeper: Sendable {
     }
 
     package func moveIntervalOver() -> GateAnswer {
-        let ages = state.moves.map { (move: $0, age: $0.age(at: now, boot: boot)) }
+        let ages = moves.map { (move: $0, age: $0.age(at: now, boot: boot)) }
         guard let (last, age) = ages.min(by: { $0.age < $1.age }) else {
             return GateAnswer(.moveInterval, .yes, "no planned move is on record")
         }
@@ -296,7 +354,7 @@ package struct GateKeeper: Sendable {
         guard let limit = configuration.movesPerDay else {
             return GateAnswer(.budget, .yes, "the configuration sets no daily limit")
         }
-        let recent = state.moves.map { $0.age(at: now, boot: boot) }.filter { $0 < .seconds(86400) }
+        let recent = moves.map { $0.age(at: now, boot: boot) }.filter { $0 < .seconds(86400) }
         // The age is that of the move which leaves the count next.
         return GateAnswer(
             .budget, recent.count < limit ? .yes : .no, "\(recent.count) of \(limit) moves of 24 hours are used",
@@ -304,7 +362,7 @@ package struct GateKeeper: Sendable {
     }
 
     package func noHold() -> GateAnswer {
-        if let hold = state.hold {
+        if let hold {
             return GateAnswer(
                 .noHold, .no, "\(hold.owner) holds this node: \(hold.reason); forewarn unhold lifts it",
                 ageMilliseconds: hold.since.age(at: now, boot: boot).wholeMilliseconds)

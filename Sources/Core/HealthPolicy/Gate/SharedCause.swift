@@ -130,8 +130,7 @@ extension GateKeeper {
                 "\(words(awaited)), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to say the same",
                 ageMilliseconds: awaited.compactMap(age).max()?.wholeMilliseconds)
         }
-        let cooled = state.coolsDown == true ? .zero : state.coolingSince?.age(at: now, boot: boot)
-        if let age = cooled, age < SharedCause.coolingDown,
+        if let age = cooledFor, age < SharedCause.coolingDown,
             explaining(said + young + [.heat]).contains(.heat)
         {
             return GateAnswer(

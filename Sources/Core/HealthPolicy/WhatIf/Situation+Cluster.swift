@@ -61,22 +61,11 @@ extension Situation {
         word.seq = word.seq.addingReportingOverflow(UInt64(max(0, pause.wholeMilliseconds))).partialValue
         for _ in 0..<4 {
             word.seq = word.seq.addingReportingOverflow(1).partialValue
-            engine.heard(.statement(word), of: node, at: input.now)
+            engine.hear(NodeStatement(node: node, reading: .statement(word), readAt: input.now))
         }
         let statement = NodeStatement(node: node, reading: .statement(word), readAt: input.now)
         input.statements.removeAll { $0.node == node }
         input.statements.append(statement)
-    }
-}
-
-extension DecisionEngine {
-    /// One reading of a peer's statement, as `step` takes it in.
-    fileprivate mutating func heard(_ reading: StatementReading, of node: String, at instant: MonotonicInstant) {
-        if peers[node] == nil {
-            peers[node] = PeerTrack(reading, at: instant)
-        } else {
-            peers[node]?.read(reading, at: instant)
-        }
     }
 }
 

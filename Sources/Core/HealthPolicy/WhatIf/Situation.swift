@@ -74,7 +74,7 @@ package struct Situation: Sendable {
         }
         let moving = (action?.countsAsMove == true ? view : nil).map { view in
             let pins = PinnedWorkload(on: view.localNode, in: view)
-            return DecisionEngine.workload(on: view.localNode, in: view).filter { pins.reason(for: $0.id) == nil }
+            return view.workload(on: view.localNode).filter { pins.reason(for: $0.id) == nil }
         }
         return Prospect(
             health: input.assessment.health, score: input.assessment.score?.points, wanted: decision.wanted,

@@ -2,18 +2,18 @@ import HealthModel
 
 /// Retries failed live migrations. With `on-fail=block` the guest keeps running on its source, but Pacemaker neither
 /// monitors nor moves it until the failure is cleared.
-struct MigrationRecovery: Codable, Equatable, Sendable {
-    private struct Attempts: Codable, Equatable, Sendable {
-        var count: Int = 0
-        /// nil while a retry is under way.
-        var blockedSince: MonotonicInstant?
-    }
+struct MigrationRecovery: Equatable, Sendable {
+    private typealias Attempts = EngineCheckpoint.MigrationAttempts
 
     /// The pause before each retry. The first lets the target's readiness report catch up with the failure. There are few,
     /// because a guest that never converges is slowed by every attempt.
     private static let pauses: [Duration] = [.seconds(10), .seconds(60), .seconds(300)]
 
-    private var attempts: [String: Attempts] = [:]
+    private var attempts: [String: Attempts]
+
+    init(_ record: EngineCheckpoint) { attempts = record.migrations?.attempts ?? [:] }
+
+    func save(to record: inout EngineCheckpoint) { record.migrations = attempts.nilIfEmpty.map { .init(attempts: $0) } }
 
     mutating func observe(_ view: ClusterView, at now: MonotonicInstant) {
         let local: [GuestView] = Self.localGuests(in: view)
@@ -24,33 +24,37 @@ struct MigrationRecovery: Codable, Equatable, Sendable {
         }
     }
 
-    mutating func retried(_ resource: String) {
+    mutating func finished(_ result: ActionResult) {
+        guard case .retryMigration(let resource) = result.action.kind else { return }
         attempts[resource] = Attempts(count: (attempts[resource]?.count ?? 0) + 1)
     }
 
-    /// - Returns: an alarm for each blocked guest, and the guest to retry now.
-    func evaluate(_ keeper: GateKeeper) -> (alarms: [String], retry: String?) {
-        var alarms: [String] = []
-        var retry: String?
-        for guest in Self.localGuests(in: keeper.view) {
+    /// - Returns: an alarm for each blocked guest, and the retry that is due.
+    func evaluate(_ context: DecisionContext) -> (alarms: [Alarm], retry: Proposal?) {
+        var alarms: [Alarm] = []
+        var retry: Proposal?
+        for guest in Self.localGuests(in: context.view) {
             guard let failure = guest.failedMigration else { continue }
             // Not --cleanup: it leaves an earlier migration in the peer's history, for which Pacemaker restarts the guest.
             let command: String = "`crm_resource --refresh -r \(guest.resource)`"
-            let gate: [GateAnswer] = Self.gate(for: guest, keeper)
+            let gate: [GateAnswer] = Self.gate(for: guest, context.keeper)
             var next: String = "Remove the cause, then run \(command)"
             if gate.closed.contains(where: { $0.question == .targetReady })
-                || !gate.isOpen && Self.isLeaving(keeper.view)
+                || !gate.isOpen && Self.isLeaving(context.view)
             {
                 // No command here: while libvirt still migrates, a refresh finds the guest on both nodes and stops it.
                 next = "A retry waits for this: \(gate.closedInWords)"
             } else if let record = attempts[guest.resource], record.count < Self.pauses.count {
                 next = "In mode act it is retried shortly; to retry by hand, run \(command)"
-                let waited: Duration = record.blockedSince?.age(at: keeper.now) ?? .zero
-                if waited >= Self.pauses[record.count] { retry = retry ?? guest.resource }
+                let waited: Duration = record.blockedSince?.age(at: context.now) ?? .zero
+                if waited >= Self.pauses[record.count] , retry == nil {
+retry = context.act(.retryMigration(resource: guest.resource), "The failed live migration of \(guest.resource) is retried")
+retry?.basis = .failedMigration(resource: guest.resource)
+}
             }
-            alarms.append(
+            alarms.append(Alarm(.migrationFailed, subject: guest.resource, .critical,
                 "The live migration of \(guest.resource) failed (\(failure)); Pacemaker leaves it running, blocked and "
-                    + "unmonitored. \(next)")
+                    + "unmonitored. \(next)"))
         }
         return (alarms, retry)
     }
@@ -71,12 +75,13 @@ struct MigrationRecovery: Codable, Equatable, Sendable {
     /// Forewarn has evacuated or drained this node. Any other migration is the operator's to retry.
     private static func isLeaving(_ view: ClusterView) -> Bool {
         view.hasDrainBan(on: view.localNode)
-            || view.local.map { DecisionEngine.evacuationStands($0) || $0.standby && $0.standbyMark != nil } ?? false
+            || view.local.map { $0.hasEvacuationValue || $0.standby && $0.standbyMark != nil } ?? false
     }
 
     /// Pacemaker lists a blocked guest on both nodes; its source is the one without a readiness entry.
     private static func localGuests(in view: ClusterView) -> [GuestView] {
-        let here: Set<String> = Set(DecisionEngine.workload(on: view.localNode, in: view).map(\.id))
-        return (view.guests ?? []).filter { here.contains($0.resource) && $0.readiness[view.localNode] == nil }
+        guard let guests = view.guests else { return [] }
+        let here: Set<String> = Set(view.workload(on: view.localNode).map(\.id))
+        return guests.filter { here.contains($0.resource) && $0.readiness[view.localNode] == nil }
     }
 }

@@ -7,7 +7,7 @@ struct PinnedWorkload: Sendable {
 
     init(on source: String, in view: ClusterView) {
         guard !view.constraints.isEmpty else { return }
-        let here: [ResourceView] = DecisionEngine.workload(on: source, in: view)
+        let here: [ResourceView] = view.workload(on: source)
         let targets: [String] = view.nodes.filter { $0.name != source && !$0.standby }.map(\.name)
         for resource in here { reasons[resource.id] = Self.exclusion(of: resource, from: targets, in: view) }
         // A standby overcomes a location or a stickiness. It is not used where it would stop a pinned resource, nor against

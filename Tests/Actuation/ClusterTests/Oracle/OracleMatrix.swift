@@ -126,7 +126,7 @@ struct OracleMatrix {
             ageMilliseconds: gone ? nil : 1000)
         return GateKeeper(
             view: view, now: Self.now, boot: "boot", configuration: DecisionConfiguration(), source: "node-a",
-            targets: [target], state: DecisionState())
+            targets: [target])
     }
 
     private static let red = Assessment(

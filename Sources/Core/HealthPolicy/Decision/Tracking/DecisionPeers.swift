@@ -38,7 +38,7 @@ package enum StatementReading: Codable, Equatable, Sendable {
 /// One peer's statements as they were seen to follow each other. Aged on our own clock only: the sender's time is not
 /// trusted. Only a sequence number that grows within one boot proves that somebody is alive: an old text that stands
 /// there again, after attrd lost it or because somebody wrote it back, proves nothing.
-struct PeerTrack: Codable, Equatable, Sendable {
+struct PeerTrack: Equatable, Sendable {
     private(set) var content: StatementReading
     /// When it was read last.
     private(set) var readAt: MonotonicInstant
@@ -55,10 +55,15 @@ struct PeerTrack: Codable, Equatable, Sendable {
     /// when it was seen to grow twice. An old text that stands there again does not grow.
     private var other: Series?
 
-    private struct Series: Codable, Equatable, Sendable {
-        var boot: String
-        var sequence: UInt64
-        var growths = 0
+    private typealias Series = EngineCheckpoint.Series
+
+    init(_ record: EngineCheckpoint.Peer) {
+        (content, readAt, boot, sequence) = (record.content, record.readAt, record.boot, record.sequence)
+        (provedAt, leftBoots, other) = (record.provedAt, record.leftBoots, record.other)
+    }
+
+    var record: EngineCheckpoint.Peer {
+        .init(content: content, readAt: readAt, boot: boot, sequence: sequence, provedAt: provedAt, leftBoots: leftBoots, other: other)
     }
 
     init(_ reading: StatementReading, at: MonotonicInstant) {

@@ -51,12 +51,13 @@ package struct DrainProgress: Codable, Equatable, Sendable {
     package var complete: Bool
 }
 
-extension DecisionEngine {
+/// Plans the drains and undrains that an operator asks for.
+enum DrainPlanner {
     /// The plan for putting `node` in standby at a person's wish.
     /// - Parameter preview: of `.standby(node:)`, nil if it could not be made.
-    package func planDrain(
-        of node: String, mark: StandbyMark, _ input: DecisionInput, preview: PreviewKnowledge?,
-        options: DrainOptions = DrainOptions()
+    static func drain(
+        _ node: String, mark: StandbyMark, _ input: DecisionInput, _ facts: GateFacts, preview: PreviewKnowledge?,
+        options: DrainOptions
     ) -> DrainPlan {
         var plan = DrainPlan(node: node, gate: [], moves: [], stops: [], action: nil, verdict: "", allowed: false)
         if let defect = options.defect {
@@ -64,7 +65,7 @@ extension DecisionEngine {
             return plan
         }
         guard case .view(let view) = input.cluster else {
-            plan.verdict = input.cluster.silence
+            plan.verdict = input.cluster.whyUnusable
             plan.gate = [GateAnswer(.clusterReachable, .unknown, "the cluster was not read")]
             return plan
         }
@@ -78,7 +79,7 @@ extension DecisionEngine {
             return plan
         }
         if target.standby {
-            if let mark = target.standbyMark, mark.owner != DecisionEngine.markOwner {
+            if let mark = target.standbyMark, mark.owner != StandbyMark.agentOwner {
                 plan.allowed = true
                 plan.standing = mark
                 // What was to move by then is not known any more. Where no node can run anything, what runs nowhere has not arrived;
@@ -97,7 +98,7 @@ extension DecisionEngine {
                 ?? "\(node) is in standby already, set by somebody else"
             return plan
         }
-        let keeper = gateKeeper(input, view, source: node)
+        let keeper = facts.keeper(input, view, source: node)
         plan.gate = [
             keeper.clusterReachable(), keeper.quorate(), keeper.notInMaintenance(), keeper.noTransition(),
             keeper.peerOnline(), keeper.peerAgentFresh(), keeper.peerWell(), keeper.replicaInSync(),
@@ -154,13 +155,13 @@ extension DecisionEngine {
     ///   - person: whose wish it is, for the journal; whoever may drain may take back another's drain.
     ///   - preview: of `.unstandby(node:)`: what a constraint draws back moves, and is said beforehand. One that failed
     ///     refuses; nil if there is none to make.
-    package func planUndrain(
-        of node: String, by person: String? = nil, _ input: DecisionInput, preview: PreviewKnowledge? = nil
+    static func undrain(
+        _ node: String, by person: String?, _ input: DecisionInput, preview: PreviewKnowledge?
     ) -> DrainPlan {
         let reason = person.map { "undrain by \($0)" } ?? "undrain"
         var plan = DrainPlan(node: node, gate: [], moves: [], stops: [], action: nil, verdict: "", allowed: false)
         guard case .view(let view) = input.cluster else {
-            plan.verdict = input.cluster.silence
+            plan.verdict = input.cluster.whyUnusable
             return plan
         }
         guard let target = view.node(named: node) else {
@@ -176,7 +177,7 @@ extension DecisionEngine {
             plan.verdict =
                 "\(node) is not in standby; "
                 + (view.hasDrainBan(on: node) ? "the ban of its unfinished drain is removed" : "nothing to do")
-            if let mark = target.standbyMark, mark.owner != DecisionEngine.markOwner {
+            if let mark = target.standbyMark, mark.owner != StandbyMark.agentOwner {
                 plan.verdict =
                     "\(node) is not in standby; the mark that \(mark.displayName) left (\(mark.reason)) is taken away"
                 plan.action = Action(.liftStandby(node: node, markID: mark.id), reason: reason)
@@ -189,7 +190,7 @@ extension DecisionEngine {
                 + "(crm_standby -N \(node) -D)"
             return plan
         }
-        guard mark.owner != DecisionEngine.markOwner else {
+        guard mark.owner != StandbyMark.agentOwner else {
             plan.verdict =
                 "Refused: \(node) is in standby because of its hardware (\(mark.reason)); "
                 + "repair it and run forewarn clear \(node)"
@@ -229,12 +230,12 @@ extension DecisionEngine {
             "\(node.name) has not joined the cluster yet: it is starting, or Pacemaker does not run on it")
     }
 
-    package static func drainProgress(
+    static func progress(
         of node: String, markID: String, moves: [DrainMove], in view: ClusterView
     ) -> DrainProgress {
         let target = view.node(named: node)
         let standing = target?.standby == true && target?.standbyMark?.id == markID
-        let remaining = workload(on: node, in: view).map(\.id)
+        let remaining = view.workload(on: node).map(\.id)
         var arrived: [DrainMove] = []
         var missing: [DrainMove] = []
         for move in moves where move.method != .stops {
@@ -252,16 +253,6 @@ extension DecisionEngine {
             node: node, standing: standing, isGone: target.map { !$0.online || $0.unclean } ?? true,
             remaining: remaining, arrived: arrived, missing: missing,
             complete: standing && remaining.isEmpty && missing.isEmpty)
-    }
-}
-
-extension ClusterKnowledge {
-    /// One sentence: why there is no view.
-    fileprivate var silence: String {
-        switch self {
-        case .unreachable(let message): "The cluster cannot be asked: \(message)"
-        case .never, .view: "The cluster has not been asked yet"
-        }
     }
 }
 

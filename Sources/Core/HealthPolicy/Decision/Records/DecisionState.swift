@@ -1,6 +1,7 @@
 package import HealthModel
 
-/// What the engine must still know after a crash or a reboot. Kept in the fixed file.
+/// The version-1 record of what the engine must still know after a crash or a reboot. Its property names are the format of
+/// `decision.state`.
 package struct DecisionState: Codable, Equatable, Sendable {
     /// The rung that was last brought about.
     package var held: Rung
@@ -37,9 +38,9 @@ package struct DecisionState: Codable, Equatable, Sendable {
     /// The mark of the standby that moved what no health value moves; nil if there was none.
     package var aside: String?
     /// How far the clock of which boot had come when that was last written down; nil while there is nothing to date.
-    private var seen: Seen?
+    var seen: Uptime?
 
-    private struct Seen: Codable, Equatable {
+    struct Uptime: Codable, Equatable {
         var boot: String
         var at: MonotonicInstant
     }
@@ -59,7 +60,7 @@ package struct DecisionState: Codable, Equatable, Sendable {
         /// Of a peer's: when it was by the peer's own clock, in milliseconds; nil until the peer has told.
         var told: UInt64?
         /// How old it was, at least, at the end of the boot before this one; nil until there was another boot.
-        fileprivate var carried: Duration?
+        var carried: Duration?
 
         package init(boot: String, at: MonotonicInstant, node: String, nonce: String? = nil) {
             self.boot = boot
@@ -87,30 +88,13 @@ package struct DecisionState: Codable, Equatable, Sendable {
         /// The request stands in our statement.
         package var requested: Bool
 
-        package init(nonce: String, cause: String, reason: String, since: Stamp, requested: Bool) {
+        package init(nonce: String, cause: String, also: [String]? = nil, reason: String, since: Stamp, requested: Bool) {
             self.nonce = nonce
             self.cause = cause
+            self.also = also
             self.reason = reason
             self.since = since
             self.requested = requested
-        }
-
-        /// Ids of all findings that call for it.
-        var causes: [String] { [cause] + (also ?? []) }
-
-        /// With those of its causes alone that are among `ids`; nil if there is none.
-        func keeping(_ ids: [String]) -> OwnPowerOff? {
-            let left = causes.filter(ids.contains)
-            guard let first = left.first else { return nil }
-            var kept = self
-            (kept.cause, kept.also) = (first, left.count > 1 ? Array(left.dropFirst()) : nil)
-            return kept
-        }
-
-        /// One power-off is the answer to all of them.
-        mutating func answers(_ findings: [Finding]) {
-            let others = findings.map(\.id).filter { $0 != cause }.prefix(DecisionState.alsoLimit)
-            also = others.isEmpty ? nil : Array(others)
         }
     }
 
@@ -124,8 +108,6 @@ package struct DecisionState: Codable, Equatable, Sendable {
         /// It is not known whether the fencer was asked: the actuator's record decides when it is asked again with the
         /// same nonce. nil is no.
         package var isOpen: Bool?
-
-        var mayBeAskedAgain: Bool { isOpen == true && !succeeded }
 
         package init(
             node: String, nonce: String, at: Stamp, succeeded: Bool, standbyLifted: Bool, isOpen: Bool? = nil
@@ -170,50 +152,6 @@ package struct DecisionState: Codable, Equatable, Sendable {
         hold = nil
     }
 
-    /// The own move that was ordered and of which nothing has been seen yet.
-    var unseenMove: Stamp? { moves.last { !$0.isSeen } }
-
-    private static let longestWord = 256
-    /// What one power-off answers beside its cause.
-    static let alsoLimit = 16
-
-    /// How often the age of what is remembered is written down: so much of it a crash takes.
-    private static let seenInterval = Duration.seconds(3600)
-
-    /// Remembers how old everything is, for the next boot; no wall clock can be trusted with that.
-    mutating func grow(at now: MonotonicInstant, boot: String) {
-        if let last = mildChanges?.last, last.age(at: now, boot: boot) >= DecisionEngine.day { mildChanges = nil }
-        guard !moves.isEmpty || !fenced.isEmpty || evacuations?.isEmpty == false || mildChanges != nil else {
-            seen = nil
-            return
-        }
-        if let seen, seen.boot != boot {
-            func carried(_ stamp: Stamp) -> Stamp {
-                guard stamp.boot != boot else { return stamp }
-                var stamp = stamp
-                stamp.carried = stamp.age(at: seen.at, boot: seen.boot)
-                return stamp
-            }
-            moves = moves.map(carried)
-            evacuations = evacuations?.map(carried)
-            mildChanges = mildChanges?.map(carried)
-            for index in fenced.indices { fenced[index].at = carried(fenced[index].at) }
-        }
-        if let seen, seen.boot == boot, seen.at.age(at: now) < Self.seenInterval { return }
-        seen = Seen(boot: boot, at: now)
-    }
-
-    /// Keeps the lists bounded, so that the state always fits its slot.
-    mutating func trim() {
-        // Words without an end, of a version that took them from a peer.
-        moves.removeAll { ($0.nonce?.utf8.count ?? 0) > Self.longestWord }
-        fenced.removeAll { $0.nonce.utf8.count > Self.longestWord }
-        if moves.count > 32 { moves = moves.suffix(32) }
-        if fenced.count > 16 { fenced = fenced.suffix(16) }
-        if answeredCauses.count > 32 { answeredCauses = answeredCauses.suffix(32) }
-        if let all = evacuations, all.count > 8 { evacuations = all.suffix(8) }
-        if let all = mildChanges, all.count > DecisionEngine.mildChangesPerDay {
-            mildChanges = all.suffix(DecisionEngine.mildChangesPerDay)
-        }
-    }
+    /// Longer nonces from a peer are not stored, so that the state fits its slot.
+    static let longestNonce: Int = 256
 }

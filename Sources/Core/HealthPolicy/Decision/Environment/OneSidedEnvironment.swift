@@ -1,9 +1,13 @@
 import HealthModel
 
 /// A critical inlet temperature or a nearly empty UPS on this node, while every peer reports good readings of its own.
-struct OneSidedEnvironment: Codable, Equatable, Sendable {
+struct OneSidedEnvironment: Equatable, Sendable {
     private let since: MonotonicInstant
     private let causes: [SharedCause]
+
+    init(_ record: EngineCheckpoint.OneSided) { (since, causes) = (record.since, record.causes) }
+
+    var record: EngineCheckpoint.OneSided { .init(since: since, causes: causes) }
 
     /// nil unless the condition holds now.
     /// - Parameter peers: the fresh statement of each possible target; nil for one that is silent.
@@ -25,9 +29,9 @@ struct OneSidedEnvironment: Codable, Equatable, Sendable {
         return LadderChoice(rung: .evacuate, evacuateValue: RungValue.evacuate, causes: findings)
     }
 
-    func alarm(on node: String) -> String {
-        "\(node) is the only node whose \(causes.map(\.criticalWords).joined(separator: " and whose ")), which calls for "
-            + "its evacuation; restore its cooling or power"
+    func alarm(on node: String) -> Alarm {
+        Alarm(.environmentLocal, .critical, "\(node) is the only node whose \(causes.map(\.criticalWords).joined(separator: " and whose ")), which calls for "
+            + "its evacuation; restore its cooling or power")
     }
 }
 

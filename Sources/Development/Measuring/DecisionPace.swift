@@ -1,4 +1,5 @@
 import HealthModel
+import HealthPolicy
 
 /// How long an assessment of a node of 500 components takes, and then the decision on it. For `forewarn-measure`; whoever
 /// calls it brings the clock, because policy reads none.
@@ -68,7 +69,7 @@ package enum DecisionPace {
         case .wait: "wait"
         case .refresh: "refresh"
         case .preview: "preview"
-        case .act(let action): DecisionEngine.retryKey(action.kind)
+        case .act(let action): if case .announce = action.kind { "announce" } else { "publish" }
         }
     }
 

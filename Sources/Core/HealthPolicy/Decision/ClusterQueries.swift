@@ -1,0 +1,73 @@
+import HealthModel
+
+extension DecisionInput {
+    var view: ClusterView? { if case .view(let view) = cluster { view } else { nil } }
+
+    func age(of stamp: Stamp) -> Duration { stamp.age(at: now, boot: boot) }
+}
+
+extension ClusterKnowledge {
+    /// Why there is no view that lists this node.
+    var whyUnusable: String {
+        switch self {
+        case .never: "The cluster has not been asked yet"
+        case .unreachable(let message): "The cluster cannot be asked: \(message)"
+        case .view(let view): "The cluster does not know this node, \(view.localNode)"
+        }
+    }
+}
+
+extension ClusterView {
+    func workload(on node: String) -> [ResourceView] { resources.filter { $0.isWorkload && $0.nodes.contains(node) } }
+
+    /// Workload and clone instances.
+    func running(on node: String) -> [ResourceView] { resources.filter { !$0.isFenceDevice && $0.nodes.contains(node) } }
+
+    var workloadOfPeers: [ResourceView] { peers.flatMap { workload(on: $0.name) } }
+    var hasServingPeer: Bool { nodes.contains { $0.name != localNode && $0.isMember && !$0.standby } }
+    /// A node that is about to be fenced may still run everything.
+    var hasUncleanPeer: Bool { peers.contains(where: \.unclean) }
+    var nothingRunsElsewhere: Bool { workloadOfPeers.isEmpty && !hasUncleanPeer }
+    /// No peer runs or can run a workload, so making this node more attractive cannot move anything.
+    var isAlone: Bool { !hasServingPeer && nothingRunsElsewhere }
+
+    /// The location constraint that draws `resource` to `node` regardless of health.
+    func location(binding resource: String, to node: String) -> ConstraintView? {
+        constraints.first { $0.kind == .prefer && $0.node == node && $0.resources.contains(resource) }
+    }
+}
+
+extension NodeView {
+    var isMember: Bool { online && !unclean && !pending && !shutdown }
+    var hasLeftCleanly: Bool { !online && !unclean }
+    var hasEvacuationValue: Bool { if case .integer(...RungValue.evacuate) = transientHealth { true } else { false } }
+
+    /// The ID of the standby that the node's agent has set; nil for no standby or anyone else's.
+    var agentStandbyID: String? { standby && standbyMark?.owner == StandbyMark.agentOwner ? standbyMark?.id : nil }
+
+    /// The nodes section has the mark of a dangerous finding. A value that is not a number may be a damaged mark.
+    var carriesMark: Bool {
+        switch permanentHealth {
+        case .integer(let value): value <= RungValue.permanentDangerous
+        case .malformed: true
+        case .absent: false
+        }
+    }
+}
+
+extension PlacementPreview {
+    /// What starts or is promoted on `node` after being active in that role nowhere. That is not a move.
+    func revived(on node: String) -> [String] {
+        arriving.filter { placement in
+            placement.isWorkload && placement.node == node
+                && !before.contains { $0.resource == placement.resource && $0.role == placement.role && $0.node != nil }
+        }.map(\.resource)
+    }
+}
+
+extension PeerStatement {
+    var acts: Bool { AgentMode(rawValue: mode) == .act }
+    var isFitToFence: Bool { health == .green || fences == true }
+
+    func reports(_ cause: SharedCause) -> Bool { environment?.contains(cause.rawValue) == true }
+}

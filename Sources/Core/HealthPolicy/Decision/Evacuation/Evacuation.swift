@@ -1,0 +1,266 @@
+import HealthModel
+
+/// Moves the workload off this node: gate, announcement, health value or standby, and watching the result.
+struct Evacuation: Equatable, Sendable {
+    enum Stage {
+        /// The gate is closed.
+        case blocked(Proposal)
+        /// The move is being simulated, announced or ordered.
+        case underWay(Proposal)
+        /// The value is published, and workload is still here.
+        case occupied(Proposal)
+        /// The value is published, and the workload has left.
+        case vacated(Proposal)
+        /// The node is healthy and serving again within its dwell. Nothing is moved off a healthy node.
+        case backInUse
+    }
+
+    var handshake: Handshake
+    var recovery: Recovery
+    private(set) var budget: MoveBudget
+    /// The rung that was last put into effect.
+    private(set) var rung: Rung
+    /// The health value. It never improves during an evacuation.
+    private var value: Int
+    private var startedAt: Stamp?
+    /// The last standby that moved what a health value could not.
+    private var standbyID: String?
+    /// When the evacuated node last had no peer to move to. Deadlines count from then.
+    private var lastAlone: MonotonicInstant?
+
+    init(_ record: EngineCheckpoint, _ configuration: DecisionConfiguration) {
+        handshake = Handshake(record, settleTime: configuration.intentSettle)
+        recovery = Recovery(record, configuration)
+        budget = MoveBudget(record.state.moves)
+        (rung, value, startedAt) = (record.state.held, record.state.evacuateValue, record.state.evacuatedAt)
+        (standbyID, lastAlone) = (record.state.aside, record.aloneAt)
+    }
+
+    func save(to record: inout EngineCheckpoint) {
+        handshake.save(to: &record)
+        recovery.save(to: &record)
+        record.state.moves = budget.moves
+        (record.state.held, record.state.evacuateValue, record.state.evacuatedAt) = (rung, value, startedAt)
+        (record.state.aside, record.aloneAt) = (standbyID, lastAlone)
+    }
+
+    var hasStamps: Bool { !budget.moves.isEmpty || recovery.hasStamps }
+
+    /// The standby that keeps the node empty until the health value follows.
+    var activeStandbyID: String? { rung == .standby ? standbyID : nil }
+
+    /// The standby that emptied the node can serve a power-off too. One from an earlier boot may have done so already.
+    func reusableStandbyID(_ context: DecisionContext) -> String? {
+        let isOfThisBoot = budget.moves.contains { $0.nonce == standbyID && $0.boot == context.input.boot }
+        return isOfThisBoot && context.local.agentStandbyID == standbyID ? standbyID : nil
+    }
+
+    /// False also for an evacuation that was ordered and never seen to start.
+    func hasBegun(_ local: NodeView) -> Bool {
+        rung.isEvacuation && (local.hasEvacuationValue || budget.unconfirmed.map { $0.at != startedAt?.at } ?? true)
+    }
+
+    // MARK: - Starting
+
+    mutating func evaluate(_ choice: LadderChoice, _ context: DecisionContext) -> Stage {
+        let target = targetValue(choice, context)
+        if case .integer(let published) = context.local.transientHealth, published <= target {
+            if !rung.isEvacuation {
+                // An earlier run of this agent published it.
+                (rung, value) = (.evacuate, published)
+                startedAt = Stamp(boot: context.input.boot, at: context.now, node: context.node)
+            }
+            return context.workload.isEmpty ? vacated(context) : occupied(choice, context)
+        }
+        if OwnedStandby(context, powerOffID: nil, evacuationID: activeStandbyID)?.phase == .emptying {
+            return .underWay(awaitStandby(context))
+        }
+        guard choice.rung.isEvacuation || context.workload.isEmpty else { return .backInUse }
+
+        let route = EvacuationGate(choice, value: target, isEvacuated: rung.isEvacuation, context).route()
+        if route.isOpen { return .underWay(route.proposal.then(handshake.advance(route, choice, context))) }
+        guard route.proposal.isWaiting else { return .underWay(route.proposal) }
+        if let withdrawal = withdraw(route) { return .underWay(withdrawal) }
+        return .blocked(route.proposal.then(Self.refusal(route.proposal.gate, choice, context)))
+    }
+
+    private func targetValue(_ choice: LadderChoice, _ context: DecisionContext) -> Int {
+        guard choice.rung.isEvacuation else { return value }
+        // A lower value needs the gate, and neither the mark of a dangerous node nor its power-off may wait for that.
+        let isEnough =
+            choice.rung == .powerOff
+            && (context.local.hasEvacuationValue || rung.isEvacuation && (!context.isMarked || context.workload.isEmpty))
+        let wanted = isEnough ? RungValue.evacuate : choice.evacuateValue
+        return rung.isEvacuation ? min(value, wanted) : wanted
+    }
+
+    private mutating func withdraw(_ route: EvacuationGate.Route) -> Proposal? {
+        handshake.cancel("The announced move is taken back: \(route.proposal.gate.closedInWords)").map(route.proposal.then)
+    }
+
+    private static func refusal(_ gate: [GateAnswer], _ choice: LadderChoice, _ context: DecisionContext) -> Proposal {
+        let (names, failed) = (context.workload.map(\.id).commaList, gate.closedInWords)
+        let reason = names.isEmpty ? "Not marked as evacuated: \(failed)" : "\(names) cannot be moved away now: \(failed)"
+        let isDangerous = !choice.dangerous.isEmpty
+        let isOnlyRateLimited = gate.closed.allSatisfy { [.moveInterval, .budget].contains($0.question) }
+        let remedy = "; it can corrupt data meanwhile, and forewarn drain \(context.node) does not wait"
+        // An empty node matters too if its power-off is held up.
+        return Proposal.wait(reason).raising(
+            .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
+            "\(context.node) is sick (\(choice.causes.map(\.id).commaList)) and "
+                + (names.isEmpty ? "is not marked as evacuated: \(failed)" : reason)
+                + (isOnlyRateLimited && isDangerous ? remedy : ""))
+    }
+
+    // MARK: - Watching
+
+    private mutating func awaitStandby(_ context: DecisionContext) -> Proposal {
+        let rest = context.workload.isEmpty ? nil : "; still here: \(context.workload.map(\.id).commaList)"
+        let proposal = Proposal.wait("In standby" + (rest ?? "; what ran here has yet to find its place"))
+        let age = startedAt.map(context.input.age) ?? .zero
+        guard context.isLate(.standby, after: age - context.view.migrationAllowance) else { return proposal }
+        // An intent that never ends would make both agents poll the cluster every second.
+        handshake.end()
+        return proposal.raising(
+            .standbyOverdue,
+            "\(context.node) went into standby \(age.inSeconds) ago to be evacuated, and the cluster has "
+                + "not come to rest\(rest ?? ""); look at crm_mon -rf")
+    }
+
+    private mutating func vacated(_ context: DecisionContext) -> Stage {
+        // With the value published, nothing returns when the standby ends.
+        if rung == .standby, context.view.transition == .idle { rung = .evacuate }
+        let due = handshake.endOnceSettled(at: context.now)
+        return .vacated(.wait("Evacuated; nothing but fence devices and clone instances runs here", until: due))
+    }
+
+    private mutating func occupied(_ choice: LadderChoice, _ context: DecisionContext) -> Stage {
+        let (node, remaining) = (context.node, context.workload.map(\.id))
+        let pins = PinnedWorkload(on: node, in: context.view)
+        let pinned = remaining.compactMap { name in pins.reason(for: name).map { "\(name), because \($0)" } }
+        var proposal = Proposal.wait("Evacuated; still here: \(remaining.commaList)").raising(
+            .evacuationPartial, if: !pinned.isEmpty && choice.rung.isEvacuation,
+            "\(node) is only partly evacuated and keeps running \(pinned.joined(separator: "; ")). "
+                + (choice.dangerous.isEmpty ? "" : "It can corrupt data and is not powered off meanwhile. ")
+                + "To stop what is pinned: forewarn drain \(node) --allow-stop")
+        guard context.view.hasServingPeer else {
+            handshake.end()
+            let message = "\(node) should be empty and runs \(remaining.commaList), because no other node can serve; bring one back"
+            return .occupied(proposal.raising(.lastNodeServing, message))
+        }
+        guard pinned.count < remaining.count else {
+            let due = handshake.endOnceSettled(at: context.now)
+            return .occupied(proposal.then(.wait("Partly evacuated; pinned here: \(remaining.commaList)", until: due)))
+        }
+        // Nothing has to leave a node that is healthy again.
+        guard choice.rung.isEvacuation else { return .occupied(proposal) }
+
+        // Workload that came back while no peer served may be bound here. Moving it by standby is a new move.
+        let gate = EvacuationGate(choice, value: value, isEvacuated: true, context)
+        if gate.hasBoundWorkload {
+            handshake.endIfPublished()
+            if let route = gate.routeForBoundWorkload() {
+                proposal = proposal.then(route.proposal)
+                if route.isOpen { return .underWay(proposal.then(handshake.advance(route, choice, context))) }
+                if proposal.isWaiting { proposal = proposal.then(withdraw(route)) }
+                if !proposal.isWaiting || proposal.gate.isReceding { return .underWay(proposal) }
+            }
+        }
+        guard let age = ageIfOverdue(context) else { return .occupied(proposal) }
+        handshake.end()
+        let advice =
+            proposal.gate.closed.isEmpty
+            ? "look for constraints with crm_simulate -LS, and for what is unmanaged or failed on the peer with crm_mon -rf"
+            : "it is bound here, and a standby waits for this: \(proposal.gate.closedInWords)"
+        let message = "\(node) was to be evacuated \(age.inSeconds) ago and still runs \(remaining.commaList); \(advice)"
+        return .occupied(proposal.raising(.evacuationOverdue, message))
+    }
+
+    private func ageIfOverdue(_ context: DecisionContext) -> Duration? {
+        let total = startedAt.map(context.input.age) ?? .zero
+        let age = min(total, lastAlone?.age(at: context.now) ?? total)
+        return context.isLate(.evacuate, after: age - context.view.migrationAllowance) ? age : nil
+    }
+
+    /// For an overdue move that `evaluate` does not report, because the node is now healthy, unknown or on hold.
+    func overdueAlarms(_ choice: LadderChoice?, _ context: DecisionContext) -> [Alarm] {
+        guard rung.isEvacuation, context.local.hasEvacuationValue, context.view.hasServingPeer, !context.workload.isEmpty,
+            ageIfOverdue(context) != nil
+        else { return [] }
+        let (node, names) = (context.node, context.workload.map(\.id).commaList)
+        let isHeld = context.facts.hold != nil || context.facts.peers.anyReports { $0.hold == true }
+        return Proposal().raising(
+            .evacuationOverdue, if: choice.map { !$0.rung.isEvacuation && context.view.transition != .idle } ?? true,
+            "The evacuation of \(node) is overdue, and it still runs \(names); crm_mon -rfj shows what hangs or has failed"
+        ).raising(
+            // Never advise how to keep a workload on a node that corrupts it.
+            .holdTooLate, severity: .warning, if: isHeld && !context.assessment.corruptsData && !context.isMarked,
+            "The hold does not take back the evacuation of \(node): Pacemaker moves \(names) as soon as it can; "
+                + "to keep that from happening, use its maintenance mode"
+        ).alarms
+    }
+
+    // MARK: - Events
+
+    mutating func observe(_ input: DecisionInput, _ configuration: DecisionConfiguration) {
+        recovery.observe(input)
+        budget.countPeerMoves(input)
+        guard let view = input.view, let local = view.local else { return }
+        if let move = budget.unconfirmed {
+            let isSet = rung == .standby ? local.standbyMark?.id == move.nonce : local.hasEvacuationValue
+            // A reboot erases the value, but does not undo the move.
+            if isSet || move.boot != input.boot || view.workload(on: local.name).count < move.unseen ?? 0 {
+                budget.confirm()
+                // The order took effect after its cause had ended.
+                if !rung.isEvacuation, move.at == startedAt?.at, local.hasEvacuationValue { rung = .evacuate }
+            }
+        }
+        if rung.isEvacuation, !view.hasServingPeer { lastAlone = input.now }
+        handshake.expire(after: configuration.deadline(of: .evacuate), at: input.now)
+    }
+
+    mutating func carry(across reboot: UptimeLog.Reboot) {
+        budget.carry(across: reboot)
+        recovery.carry(across: reboot)
+    }
+
+    /// The value of observe or avoid is published.
+    mutating func end(at rung: Rung) { self.rung = rung }
+
+    mutating func finished(_ result: ActionResult, isConsolidating: Bool) {
+        switch result.action.kind {
+        case .announce(let intent): handshake.announced(intent, result.outcome)
+        case .withdraw: handshake.withdrawn(at: result.outcome.finishedAt)
+        // The standby of a drain or a power-off.
+        case .standby where !result.action.countsAsMove: break
+        case .standby(_, let mark) where result.mayHaveTakenEffect:
+            begin(result, isConsolidating: isConsolidating)
+            (rung, value, standbyID) = (.standby, handshake.intent?.value ?? RungValue.evacuate, mark.id)
+            handshake.published(valueAt: nil)
+        case .publishHealth(let published) where result.mayHaveTakenEffect && published <= RungValue.evacuate:
+            begin(result, isConsolidating: isConsolidating)
+            (rung, value) = (.evacuate, published)
+            handshake.published(valueAt: result.outcome.finishedAt)
+        case .publishHealth(let published) where result.mayHaveTakenEffect:
+            // `LastServingNode` relaxes the value without ending the evacuation.
+            let isRelaxed = published == RungValue.avoid && rung.isEvacuation && !recovery.isOver(result.input)
+            if !isRelaxed { end(at: published == RungValue.observe ? .observe : .avoid) }
+            handshake.end()
+        // Nothing was written, so the intent would hold up the peer for nothing.
+        case .standby, .publishHealth: handshake.end()
+        default: break
+        }
+    }
+
+    private mutating func begin(_ result: ActionResult, isConsolidating: Bool) {
+        if result.action.countsAsMove {
+            // Repeating an order that had no effect is one move and one evacuation.
+            if let earlier = budget.unconfirmed { recovery.redate(earlier, to: result.stamp) }
+            budget.record(result, nonce: handshake.intent?.nonce)
+            startedAt = result.stamp
+        }
+        guard !rung.isEvacuation else { return }
+        startedAt = result.stamp
+        recovery.evacuated(at: result.stamp, forOwnFault: !isConsolidating)
+    }
+}

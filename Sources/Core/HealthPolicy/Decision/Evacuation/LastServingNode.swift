@@ -1,0 +1,51 @@
+import HealthModel
+
+/// Protects a node that should be empty and serves because no peer can. Under the evacuation value Pacemaker would move
+/// everything the moment a peer returns, even to a replica that is still resynchronising or to a node in worse health. So the
+/// value is relaxed to avoid, and the next move has to pass the gate (I2, I3).
+struct LastServingNode {
+    private let context: DecisionContext
+
+    init(_ context: DecisionContext) { self.context = context }
+
+    private var serves: Bool { !context.local.standby && !context.workload.isEmpty }
+
+    /// - Parameter evenWithoutReplica: the evacuation value is published, and this node cannot corrupt data.
+    func relax(evenWithoutReplica: Bool = false) -> Proposal? {
+        let isReplicated = !context.view.replicated.isEmpty || !context.assessment.replicas.isEmpty
+        guard isReplicated || evenWithoutReplica, serves, context.local.transientHealth != .integer(RungValue.avoid),
+            !context.view.hasServingPeer || isReplicated && context.keeper.replicaInSync().verdict != .yes
+        else { return nil }
+        // Pinned workload stays anyway. A promoted role only looks pinned: DRBD bans it from a lost peer for a while.
+        let pins = PinnedWorkload(on: context.node, in: context.view)
+        guard context.workload.contains(where: { $0.role == "Promoted" || pins.reason(for: $0.id) == nil }) else { return nil }
+        return avoid(
+            isReplicated
+                ? "what runs on \(context.node) may have the only good copy of its data: a node that takes over is to be in sync"
+                : "\(context.node) is the only node that serves: one that comes back gets its workload only through the gate")
+    }
+
+    func relaxWhileUnknown() -> Proposal? {
+        context.local.hasEvacuationValue && !context.isMarked ? relax(evenWithoutReplica: true) : nil
+    }
+
+    /// Writes the relaxed value again after attrd has lost it.
+    func restoreLostValue() -> Proposal? {
+        guard context.held.isEvacuation, context.facts.budget.unconfirmed == nil, context.local.transientHealth == .absent,
+            context.local.permanentHealth == .integer(RungValue.permanentAtRest), serves
+        else { return nil }
+        return avoid("the health value of \(context.node) was lost")
+    }
+
+    /// nil unless the cluster is idle and nothing would move.
+    private func avoid(_ reason: String) -> Proposal? {
+        guard context.keeper.answers(to: LadderStep.of(.avoid).gate).isOpen else { return nil }
+        return switch context.preview(.health(node: context.node, value: RungValue.avoid)) {
+        case .needed(let request): Proposal(step: .preview(request))
+        case .failed(let message) where !context.view.isAlone:
+            Proposal().raisingSimulationFailure("The health value of \(context.node) is not set to \(RungValue.avoid)", message)
+        case .ready(let preview) where !preview.changesNothing: nil
+        case .ready, .failed: context.attempt(.publishHealth(value: RungValue.avoid), because: reason)
+        }
+    }
+}

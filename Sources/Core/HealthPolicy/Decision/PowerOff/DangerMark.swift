@@ -1,0 +1,48 @@
+import HealthModel
+
+/// The permanent health value in the CIB. It marks a node that can corrupt data, survives a reboot and the loss of the agent's
+/// state, and is removed only after an operator's clear.
+struct DangerMark: Equatable, Sendable {
+    private var isCleared: Bool
+
+    init(_ record: EngineCheckpoint) { isCleared = record.state.mayLiftMark == true }
+
+    func save(to record: inout EngineCheckpoint) { record.state.mayLiftMark = isCleared ? true : nil }
+
+    func isSet(on local: NodeView) -> Bool { local.carriesMark && !isCleared }
+
+    /// nil if the value is correct.
+    func update(for dangerous: [Finding], _ context: DecisionContext) -> Proposal? {
+        let value = dangerous.isEmpty && !context.isMarked ? RungValue.permanentAtRest : RungValue.permanentDangerous
+        guard context.local.permanentHealth != .integer(value) else { return nil }
+        let reason = dangerous.first.map { "\($0.id) must outlive a reboot" } ?? "no dangerous finding is latched"
+        return context.attempt(.recordPermanentHealth(value: value), because: reason)
+    }
+
+    func reset(_ context: DecisionContext) -> Proposal? {
+        update(for: [], context).map(Proposal.wait("The permanent value is set to rest").then)
+    }
+
+    /// Keeps a marked node out of service although its agent knows of no fault.
+    func block(_ context: DecisionContext) -> Proposal? {
+        guard context.isMarked else { return nil }
+        let (node, value) = (context.node, context.local.permanentHealth.words)
+        return .wait("The nodes section says \(value), so a dangerous finding was latched here").raising(
+            .dangerMark,
+            "\(node) carries the mark of a dangerous finding that its agent does not remember; it stays no "
+                + "target until it was looked at and forewarn clear \(node) was run")
+    }
+
+    mutating func cleared() { isCleared = true }
+
+    /// A clear covers only the mark that the operator saw, never a later one.
+    mutating func observe(_ input: DecisionInput) {
+        if isCleared, input.assessment.corruptsData || input.view?.local?.carriesMark == false { isCleared = false }
+    }
+
+    /// Only a failed removal keeps the permission, for its retry.
+    mutating func finished(_ result: ActionResult) {
+        guard case .recordPermanentHealth(let value) = result.action.kind else { return }
+        if result.outcome.succeeded || value != RungValue.permanentAtRest { isCleared = false }
+    }
+}

@@ -1,0 +1,146 @@
+import HealthModel
+
+/// Powers off a peer at its own request, once per nonce, and lifts its standby afterwards.
+struct PeerPowerOff: Equatable, Sendable {
+    private struct Attempt: Equatable {
+        enum Phase {
+            /// Whether the fencer was called is unknown. Asking again is safe: the actuator executes each nonce once.
+            case unconfirmed
+            case failed
+            case off
+        }
+
+        let node: String
+        let nonce: String
+        var at: Stamp
+        let phase: Phase
+        /// The peer's standby is no longer this node's concern.
+        var isClosed: Bool = false
+    }
+
+    private var attempts: [Attempt]
+    /// By node rather than by request, so that new nonces do not restart the grace period.
+    private var refusedSince: [String: MonotonicInstant]
+
+    init(_ record: EngineCheckpoint) {
+        refusedSince = record.refusedSince ?? [:]
+        attempts = record.state.fenced.filter { $0.nonce.utf8.count <= DecisionState.longestNonce }.map {
+            Attempt(
+                node: $0.node, nonce: $0.nonce, at: $0.at, phase: $0.succeeded ? .off : $0.isOpen == true ? .unconfirmed : .failed,
+                isClosed: $0.standbyLifted)
+        }
+    }
+
+    func save(to record: inout EngineCheckpoint) {
+        record.refusedSince = refusedSince.nilIfEmpty
+        record.state.fenced = attempts.map {
+            .init(
+                node: $0.node, nonce: $0.nonce, at: $0.at, succeeded: $0.phase == .off, standbyLifted: $0.isClosed,
+                isOpen: $0.phase == .unconfirmed ? true : nil)
+        }
+    }
+
+    var hasStamps: Bool { !attempts.isEmpty }
+
+    mutating func evaluate(_ context: DecisionContext) -> Proposal {
+        var proposal = Proposal()
+        for index in attempts.indices where proposal.isWaiting && !attempts[index].isClosed {
+            proposal = proposal.then(Self.liftStandby(after: &attempts[index], context))
+        }
+        guard !refusedSince.isEmpty || context.facts.peers.anyReports({ $0.powerOff != nil }) else { return proposal }
+        for peer in context.view.peers where proposal.isWaiting {
+            var answer = answer(peer, context)
+            answer?.basis = .powerOffRequest(node: peer.name)
+            proposal = proposal.then(answer)
+        }
+        return proposal
+    }
+
+    /// A standby survives the power-off. It is removed while the peer is off, so that the peer can serve if this node dies.
+    private static func liftStandby(after attempt: inout Attempt, _ context: DecisionContext) -> Proposal? {
+        guard let peer = context.view.node(named: attempt.node), peer.standbyMark?.id == attempt.nonce else {
+            attempt.isClosed = true
+            return nil
+        }
+        // Leaving the cluster does not prove a power-off: a stopped Pacemaker looks the same.
+        guard peer.hasLeftCleanly, attempt.phase == .off else { return nil }
+        // What a location of INFINITY binds to the peer would return at its boot. That standby is left to its own agent.
+        let devices = Set(context.view.resources.filter(\.isFenceDevice).map(\.id))
+        attempt.isClosed = context.view.constraints.contains { $0.kind == .prefer && $0.node == peer.name && !devices.isSuperset(of: $0.resources) }
+        guard !attempt.isClosed else { return nil }
+        return context.act(
+            .liftStandby(node: peer.name, markID: attempt.nonce), "\(peer.name) is off; its standby is lifted so that it can serve if this node dies")
+    }
+
+    private mutating func answer(_ peer: NodeView, _ context: DecisionContext) -> Proposal? {
+        let name = peer.name
+        let knowledge = context.facts.peers.knowledge(of: name, at: context.now)
+        guard let status = knowledge.fresh, let request = status.powerOff else {
+            refusedSince[name] = nil
+            guard peer.online, let stale = knowledge.statement?.powerOff else { return nil }
+            return Proposal().raising(
+                .peerPowerOffRefused, subject: name,
+                "\(name) asked to be switched off (\(stale.reason)), and its agent is not heard to go on speaking; look at "
+                    + "\(name), and switch it off by hand if need be: stonith_admin --fence \(name)")
+        }
+        switch attempts.last(where: { $0.nonce == request.nonce })?.phase {
+        case .off: return nil
+        case .failed: return .wait("\(name) asks to be switched off; its one power-off was tried and did not succeed")
+        case .unconfirmed, nil: break
+        }
+        let isRepeat = attempts.contains { $0.node == name && $0.nonce != request.nonce && context.input.age(of: $0.at) < .seconds(3600) }
+        let checked = PowerOffGate(context).check(request, of: peer, status, wasFencedRecently: isRepeat)
+        guard checked.isWaiting else { return checked }
+        if checked.gate.isOpen {
+            refusedSince[name] = nil
+            let fence = Action.Kind.fencePeer(node: name, nonce: request.nonce, reason: request.reason)
+            return checked.then(context.act(fence, "\(name) asked to be switched off: \(request.reason)"))
+        }
+        let since = refusedSince[name] ?? context.now
+        refusedSince[name] = since
+        let isLasting = !checked.gate.closed.allSatisfy(PowerOffGate.isTransient) || since.age(at: context.now) > PowerOffGate.gracePeriod
+        let reason = "\(name) asks to be switched off (\(request.reason)); refused: \(checked.gate.closedInWords)"
+        return checked.then(.wait(reason)).raising(.peerPowerOffRefused, subject: name, if: isLasting, reason)
+    }
+
+    /// Asks the actuator what became of a power-off that was not seen to succeed. An inquiry never fences.
+    func inquiry(_ context: DecisionContext, recheckingBy limit: MonotonicInstant?) -> Proposal {
+        var recheckAt = limit
+        for attempt in attempts where !attempt.isClosed && attempt.phase != .off {
+            guard context.view.node(named: attempt.node)?.hasLeftCleanly == true else { continue }
+            let kind = Action.Kind.fencePeer(node: attempt.node, nonce: attempt.nonce, reason: PeerStatement.PowerOffRequest.inquiry)
+            guard let due = context.retries.nextAttempt(of: kind, at: context.now) else {
+                let reason = "\(attempt.node) has left the cluster, and that it is off is not proved; the actuator's record is asked"
+                return Proposal(step: .act(Action(kind, reason: reason)), recheckAt: recheckAt)
+            }
+            recheckAt = min(recheckAt ?? due, due)
+        }
+        return Proposal(recheckAt: recheckAt)
+    }
+
+    // MARK: - Events
+
+    mutating func finished(_ result: ActionResult) {
+        let outcome = result.outcome
+        switch result.action.kind {
+        // A refusal has changed nothing, and does not use up the attempt.
+        case .fencePeer(let node, let nonce, _) where outcome.status != .refused && nonce.utf8.count <= DecisionState.longestNonce:
+            let phase: Attempt.Phase = outcome.succeeded ? .off : outcome.status == .unconfirmed ? .unconfirmed : .failed
+            attempts.removeAll { $0.node == node && $0.nonce == nonce }
+            attempts = attempts.suffix(15) + [Attempt(node: node, nonce: nonce, at: result.stamp, phase: phase)]
+        case .liftStandby(let node, let id) where outcome.succeeded:
+            if let index = attempts.firstIndex(where: { $0.node == node && $0.nonce == id }) { attempts[index].isClosed = true }
+        default: break
+        }
+    }
+
+    /// Asking again about a power-off that may have been executed is not urgent.
+    func retryPause(after result: ActionResult) -> Duration? {
+        guard case .fencePeer(_, let nonce, _) = result.action.kind, attempts.contains(where: { $0.nonce == nonce }) else { return nil }
+        return .seconds(result.outcome.status == .refused ? 60 : 10)
+    }
+
+    mutating func carry(across reboot: UptimeLog.Reboot) {
+        for index in attempts.indices { attempts[index].at = reboot.carry(attempts[index].at) }
+    }
+}

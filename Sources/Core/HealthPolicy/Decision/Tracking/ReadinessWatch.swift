@@ -1,0 +1,78 @@
+import HealthModel
+
+/// Raises alarms for conditions that are normal for a moment and a problem when they last.
+struct ReadinessWatch: Equatable, Sendable {
+    /// Longer than a restart of the services and the first pass of every probe.
+    private static let gracePeriod: Duration = .seconds(300)
+
+    private var unknownSince: [String: MonotonicInstant]
+    private var unfenceable: ConditionTimer
+    /// The time in a drain's mark is not used, because the wall clock may be stepped.
+    private var drained: ConditionTimer
+
+    init(_ record: EngineCheckpoint) {
+        unknownSince = record.unknownSince ?? [:]
+        unfenceable = ConditionTimer(since: record.unprovedSince)
+        drained = ConditionTimer(since: record.drainedSince)
+    }
+
+    func save(to record: inout EngineCheckpoint) {
+        record.unknownSince = unknownSince.nilIfEmpty
+        (record.unprovedSince, record.drainedSince) = (unfenceable.since, drained.since)
+    }
+
+    mutating func observe(_ context: DecisionContext) {
+        let (local, now) = (context.local, context.now)
+        var unknown: [String: MonotonicInstant] = [:]
+        for node in context.view.nodes {
+            let isUnknown =
+                node.name == context.node
+                ? context.assessment.health == .unknown : node.online && !context.facts.peers.isFresh(node.name, at: now)
+            if isUnknown { unknown[node.name] = unknownSince[node.name] ?? now }
+        }
+        unknownSince = unknown
+        unfenceable.update(!Self.canBeFenced(context) && context.view.stonithEnabled && context.view.hasServingPeer, at: now)
+        drained.update(local.standby && local.standbyMark != nil && local.agentStandbyID == nil, at: now)
+    }
+
+    /// The gate is built only if a device or a peer gives reason for doubt.
+    private static func canBeFenced(_ context: DecisionContext) -> Bool {
+        let paths = context.view.fencePaths.lazy.filter { $0.target == context.node }
+        return !paths.isEmpty && paths.allSatisfy(\.proved) && !context.facts.peers.anyReports { $0.cannotFence != nil }
+            || context.keeper.fencePathProved(to: context.node).verdict == .yes
+    }
+
+    func fencingAlarms(_ context: DecisionContext) -> [Alarm] {
+        guard let age = unfenceable.age(at: context.now), age >= Self.gracePeriod else { return [] }
+        let evidence = context.keeper.fencePathProved(to: context.node).evidence
+        return [Alarm(.fencingUnverified, .critical, "Nothing would be moved off \(context.node), because fencing it is not proved: \(evidence)")]
+    }
+
+    func silenceAlarms(_ context: DecisionContext) -> [Alarm] {
+        unknownSince.sorted { $0.key < $1.key }.compactMap { node, since in
+            let age = since.age(at: context.now)
+            guard age >= Self.gracePeriod else { return nil }
+            guard node == context.node else {
+                return Alarm(
+                    .peerSilent, subject: node, .critical,
+                    "The agent on \(node) has not been heard for \(age.inMinutes), so that nothing is moved there and it would not "
+                        + "switch this node off; on \(node), see systemctl status forewarnd forewarn-actuator")
+            }
+            let problems = context.assessment.senses.filter { $0.freshness != .fresh && $0.freshness != .nothingToSay }
+                .compactMap { $0.message.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 } }
+            let cause = problems.isEmpty ? "forewarn status says what is in doubt" : problems.joined(separator: "; ")
+            return Alarm(
+                .healthUnknown, .critical,
+                "The health of \(node) has been unknown for \(age.inMinutes), so that nothing is moved to or from it: "
+                    + "\(cause); see journalctl -u 'forewarn-probe@*'")
+        }
+    }
+
+    /// nil unless an operator has drained this node.
+    func drainAlarms(_ context: DecisionContext) -> [Alarm]? {
+        guard let age = drained.age(at: context.now) else { return nil }
+        let names = context.workload.map(\.id).commaList
+        guard !names.isEmpty, context.isLate(.standby, after: age - context.view.migrationAllowance) else { return [] }
+        return [Alarm(.drainOverdue, .critical, "\(context.node) was drained and still runs \(names); crm_mon -rfj shows what hangs or has failed")]
+    }
+}

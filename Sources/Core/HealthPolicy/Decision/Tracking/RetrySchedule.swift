@@ -1,0 +1,78 @@
+import HealthModel
+
+/// Spaces out the attempts of an action that fails, and raises an alarm when it keeps failing.
+struct RetrySchedule: Equatable, Sendable {
+    /// Failures further apart than this are unrelated.
+    private static let streakGap: Duration = .seconds(120)
+
+    private var notBefore: [String: MonotonicInstant]
+    private var streaks: [String: EngineCheckpoint.Failure]
+
+    init(_ record: EngineCheckpoint) { (notBefore, streaks) = (record.retryAfter, record.failing ?? [:]) }
+
+    func save(to record: inout EngineCheckpoint) { (record.retryAfter, record.failing) = (notBefore, streaks.nilIfEmpty) }
+
+    /// nil if the action may be attempted now.
+    func nextAttempt(of kind: Action.Kind, at now: MonotonicInstant) -> MonotonicInstant? {
+        notBefore[Self.key(kind)].flatMap { now < $0 ? $0 : nil }
+    }
+
+    func propose(_ action: Action, _ context: DecisionContext) -> Proposal {
+        let due = nextAttempt(of: action.kind, at: context.now)
+        let proposal = Proposal(step: due == nil ? .act(action) : .wait, recheckAt: due, awaitsRetry: due != nil)
+        let key = Self.key(action.kind)
+        switch action.kind {
+        case .publishHealth, .recordPermanentHealth, .standby, .liftStandby:
+            guard let streak = streak(key, at: context.now) else { return proposal }
+            let age = streak.since.age(at: context.now)
+            return proposal.raising(
+                .actionFailing, subject: key, if: context.isLate(.avoid, after: age),
+                "\(action.reason): that has failed for \(age.inSeconds): \(streak.message)")
+        // Failed statements, power-offs and migrations have alarms of their own.
+        default: return proposal
+        }
+    }
+
+    /// - Parameter pause: replaces the usual pause after a failure.
+    mutating func finished(_ result: ActionResult, pause: Duration?) {
+        let (key, now) = (Self.key(result.action.kind), result.outcome.finishedAt)
+        guard !result.outcome.succeeded else {
+            (notBefore[key], streaks[key]) = (nil, nil)
+            return
+        }
+        notBefore[key] = now.advanced(by: pause ?? Self.pause(after: result))
+        streaks[key] = .init(since: streak(key, at: now)?.since ?? now, last: now, message: result.outcome.message)
+    }
+
+    private func streak(_ key: String, at now: MonotonicInstant) -> EngineCheckpoint.Failure? {
+        streaks[key].flatMap { $0.last.age(at: now) < Self.streakGap ? $0 : nil }
+    }
+
+    private static func pause(after result: ActionResult) -> Duration {
+        guard case .publishHealth(let value) = result.action.kind, result.outcome.status == .refused else {
+            return .seconds(2)
+        }
+        // A refused evacuation would be refused again, and each attempt is announced to the peer.
+        if value <= RungValue.evacuate { return .seconds(30) }
+        // Nodes that were refused together retry in the order of their names.
+        return .seconds(2 + (result.input.view.map { view in view.peers.count { $0.name < view.localNode } } ?? 0))
+    }
+
+    /// Stored in checkpoints.
+    private static func key(_ kind: Action.Kind) -> String {
+        switch kind {
+        case .announce: "announce"
+        case .withdraw: "withdraw"
+        // A refused observe or avoid value must not delay an evacuation.
+        case .publishHealth(let value): value <= RungValue.evacuate ? "publish-evacuation" : "publish"
+        case .recordPermanentHealth: "permanent"
+        case .standby(let node, _): "standby \(node)"
+        case .liftStandby(let node, _): "lift \(node)"
+        case .banGuests(let node, _): "ban \(node)"
+        case .retryMigration(let resource): "migrate \(resource)"
+        case .requestPowerOff: "request"
+        case .withdrawPowerOffRequest: "withdraw-request"
+        case .fencePeer(let node, _, _): "fence \(node)"
+        }
+    }
+}

@@ -1,0 +1,66 @@
+import HealthModel
+
+/// What the gate needs from the engine's memory, as immutable copies.
+struct GateFacts {
+    let configuration: DecisionConfiguration
+    let peers: PeerTracker
+    let budget: MoveBudget
+    let hold: DecisionState.OperatorHold?
+    let held: Rung
+    let heat: SharedEnvironment.Heat
+
+    /// - Parameter isRepeated: an unconfirmed move is being ordered again, and does not count against itself.
+    func keeper(_ input: DecisionInput, _ view: ClusterView, source: String, isRepeated: Bool = false) -> GateKeeper {
+        let own = input.assessment
+        let targets = peers.targets(from: source, view, at: input.now).map {
+            $0 == view.localNode ? localTarget($0, input) : target($0, at: input.now)
+        }
+        var keeper = GateKeeper(
+            view: view, now: input.now, boot: input.boot, configuration: configuration, source: source, targets: targets,
+            moves: isRepeated ? budget.moves.filter(\.isSeen) : budget.moves, hold: hold, replicas: own.replicas)
+        keeper.replicationLinks = own.replicationLinks
+        keeper.cooledFor = heat.cooledFor(input)
+        if source == view.localNode {
+            // A suspicion counts, because the peer may be one reading ahead.
+            keeper.environment = SharedCause.allCases.filter { !own.findings(of: $0).isEmpty }
+            keeper.isUrgent = own.findings.contains { $0.confidence == .confirmed && ($0.consequence != .none || $0.isSharedStop) }
+        } else {
+            keeper.environment = target(source, at: input.now).environment
+        }
+        if peers.anyReports({ $0.hold == true }) {
+            keeper.heldPeers = view.peers.map(\.name).filter { peers.knowledge(of: $0, at: input.now).statement?.hold == true }
+        }
+        return keeper
+    }
+
+    /// This node as its peers see it.
+    private func localTarget(_ node: String, _ input: DecisionInput) -> GateKeeper.Target {
+        let own = input.assessment
+        let published = input.statements.first { $0.node == node }?.reading
+        let cannotFence: [String] = if case .statement(let status) = published { status.cannotFence ?? [] } else { [] }
+        return GateKeeper.Target(
+            node: node, health: own.suspectsFailure ? .unknown : own.health, score: own.suspectsFailure ? nil : own.score?.points,
+            evacuated: held.isEvacuation, silence: nil, ageMilliseconds: 0, environment: own.sharedCauses,
+            cannotFence: cannotFence, corrupts: own.corruptsData, critical: own.criticalCauses)
+    }
+
+    private func target(_ node: String, at now: MonotonicInstant) -> GateKeeper.Target {
+        func silent(_ evidence: String, _ age: Duration? = nil) -> GateKeeper.Target {
+            GateKeeper.Target(
+                node: node, health: .unknown, score: nil, evacuated: false, silence: evidence, ageMilliseconds: age?.wholeMilliseconds)
+        }
+        return switch peers.knowledge(of: node, at: now) {
+        case .absent: silent("the agent on \(node) has said nothing")
+        case .malformed(let why): silent("what the agent on \(node) says cannot be read: \(why)")
+        case .unproven: silent("the agent on \(node) has not been heard to go on speaking since this agent looked")
+        case .stale(_, let age): silent("the agent on \(node) has been silent for \(age.wholeMilliseconds) ms", age)
+        case .fresh(let status, let age):
+            GateKeeper.Target(
+                node: node, health: status.health, score: status.score, evacuated: status.rung.isEvacuation, silence: nil,
+                ageMilliseconds: age.wholeMilliseconds,
+                environment: (status.environment ?? []).compactMap(SharedCause.init(rawValue:)),
+                cannotFence: status.cannotFence ?? [], corrupts: status.corrupts == true,
+                critical: (status.critical ?? []).compactMap(SharedCause.init(rawValue:)))
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package import HealthModel
+
+/// Cluster settings that would defeat an evacuation or a power-off, reported before either is needed.
+package enum SettingsCheck {
+    package static func alarms(_ view: ClusterView) -> [Alarm] {
+        options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view) + stoppedWorkload(view)
+            + leftoverConstraints(view)
+    }
+
+    private static func options(_ view: ClusterView) -> [Alarm] {
+        var alarms: [Alarm] = []
+        func wrong(_ option: String, is value: String?, wanted: String, _ consequence: String) {
+            let message = "\(option) is \(value ?? "not set"), so \(consequence); run `crm_attribute -n \(option) -v \(wanted)`"
+            alarms.append(Alarm(.clusterOption, subject: option, .critical, message))
+        }
+        if !view.stonithEnabled {
+            wrong(FencingOption.enabled.name(renamed: view.renamedFencingOptions), is: "false", wanted: "true", "nothing is moved and no node switched off")
+        }
+        if view.stonithAction != "off" {
+            wrong(
+                FencingOption.action.name(renamed: view.renamedFencingOptions), is: view.stonithAction ?? "not set (reboot)",
+                wanted: "off", "no node is switched off at its own request")
+        }
+        if view.healthStrategy != "progressive" {
+            wrong("node-health-strategy", is: view.healthStrategy, wanted: "progressive", "Pacemaker moves nothing by a node's health")
+        }
+        if !(90_000..<1_000_000).contains(view.healthBase ?? 0) {
+            wrong("node-health-base", is: view.healthBase.map(String.init), wanted: "100000", "health values that would move something are refused")
+        }
+        if !view.symmetric { wrong("symmetric-cluster", is: "false", wanted: "true", "no health value is written and nothing is moved") }
+        return alarms
+    }
+
+    private static func unguardedBundle(_ bundle: String) -> Alarm {
+        let rule =
+            "<rsc_location id=\"\(bundle)-on-hosts\" rsc=\"\(bundle)\"><rule id=\"\(bundle)-on-hosts-rule\" "
+            + "score=\"-INFINITY\"><expression id=\"\(bundle)-on-hosts-kind\" attribute=\"#kind\" operation=\"eq\" "
+            + "value=\"container\"/></rule></rsc_location>"
+        return Alarm(
+            .bundleUnguarded, subject: bundle, .critical,
+            "With node-health-base set, bundle \(bundle) can crash Pacemaker's scheduler at the next standby or failover; "
+                + "run `cibadmin --create --scope constraints --xml-text '\(rule)'`")
+    }
+
+    /// What `crm_resource --ban` and `--move` leave behind goes unnoticed until the node fails. Other constraints are deliberate.
+    private static func leftoverConstraints(_ view: ClusterView) -> [Alarm] {
+        guard view.constraints.contains(where: { $0.id.hasPrefix("cli-") }) else { return [] }
+        let here = Set(view.workload(on: view.localNode).map(\.id))
+        let others = view.peers.filter { !$0.standby }.map(\.name)
+        let left = view.constraints.filter { $0.id.hasPrefix("cli-") && !here.isDisjoint(with: $0.resources) }
+        return left.compactMap { constraint in
+            guard let name = constraint.resources.first else { return nil }
+            let bans = left.filter { $0.kind == .ban && $0.resources.first == name }
+            switch constraint.kind {
+            case .ban where constraint.id == bans.first?.id:
+                guard !others.isEmpty, Set(others).isSubset(of: bans.compactMap(\.node)) else { return nil }
+            // A standby overcomes a preference, but is not used where data is replicated.
+            case .prefer where constraint.node == view.localNode && !view.replicated.isEmpty: break
+            default: return nil
+            }
+            return Alarm(
+                .leftoverConstraint, subject: constraint.id, .critical,
+                "\(name) cannot leave \(view.localNode) when that fails, because \(constraint.id) was left behind; remove it "
+                    + "with crm_resource --clear -r \(name)")
+        }
+    }
+
+    /// One node was emptied, and then the other was lost.
+    private static func stoppedWorkload(_ view: ClusterView) -> [Alarm] {
+        guard let node = view.nodes.first(where: { $0.online && $0.standby && !$0.pending }), view.serving.isEmpty, view.quorate,
+            !view.maintenanceMode, let names = view.unserved.map(\.id).nilIfEmpty?.commaList
+        else { return [] }
+        let remedy =
+            switch node.standbyMark?.owner {
+            case nil: "crm_standby -N \(node.name) -D"
+            case StandbyMark.agentOwner: "forewarn clear \(node.name), once it is repaired,"
+            default: "forewarn undrain \(node.name)"
+            }
+        return [Alarm(.serviceDown, .critical, "\(names) runs nowhere: every node that is there is in standby. \(remedy) lets it start on \(node.name)")]
+    }
+}
