@@ -25,14 +25,18 @@ import Testing
         state.seen = .init(boot: "boot", at: at(13))
         let intent = PeerStatement.Intent(nonce: "n7", value: -60000, moves: true)
         let peer = EngineCheckpoint.Peer(
-            content: .absent, readAt: at(14), boot: "b1", sequence: 3, provedAt: at(15), leftBoots: ["b0"], other: .init(boot: "b0", sequence: 9))
+            content: .absent, readAt: at(14), boot: "b1", sequence: 3, provedAt: at(15), leftBoots: ["b0"],
+            other: .init(boot: "b0", sequence: 9))
         var record = EngineCheckpoint(
             configuration: DecisionConfiguration(scoreMargin: 10), state: state, peers: ["b": peer],
-            announced: isPublished ? .init(intent: intent, at: at(16), rounds: 2, published: true, publishedAt: at(17)) : nil,
+            announced: isPublished
+                ? .init(intent: intent, at: at(16), rounds: 2, published: true, publishedAt: at(17)) : nil,
             backOffUntil: isPublished ? nil : at(18), yieldedTo: "n8", wellSince: at(19), aloneAt: at(20),
-            causesSharedSince: ["heat": at(21)], oneSided: .init(since: at(22), causes: [.mains]), retryAfter: ["publish": at(23)],
+            causesSharedSince: ["heat": at(21)], oneSided: .init(since: at(22), causes: [.mains]),
+            retryAfter: ["publish": at(23)],
             failing: ["publish": .init(since: at(24), last: at(25), message: "timeout")], refusedSince: ["b": at(26)],
-            withoutFencerSince: at(27), unknownSince: ["b": at(28)], unprovedSince: at(29), drainedSince: at(30), busySince: at(31),
+            withoutFencerSince: at(27), unknownSince: ["b": at(28)], unprovedSince: at(29), drainedSince: at(30),
+            busySince: at(31),
             migrations: .init(attempts: ["vm": .init(count: 1, blockedSince: at(32))]))
         let engine = DecisionEngine(configuration: record.configuration, resuming: record)
         record.configuration.scoreMargin = 20

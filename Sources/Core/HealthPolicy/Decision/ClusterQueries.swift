@@ -21,7 +21,9 @@ extension ClusterView {
     func workload(on node: String) -> [ResourceView] { resources.filter { $0.isWorkload && $0.nodes.contains(node) } }
 
     /// Workload and clone instances.
-    func running(on node: String) -> [ResourceView] { resources.filter { !$0.isFenceDevice && $0.nodes.contains(node) } }
+    func running(on node: String) -> [ResourceView] {
+        resources.filter { !$0.isFenceDevice && $0.nodes.contains(node) }
+    }
 
     var workloadOfPeers: [ResourceView] { peers.flatMap { workload(on: $0.name) } }
     var hasServingPeer: Bool { nodes.contains { $0.name != localNode && $0.isMember && !$0.standby } }

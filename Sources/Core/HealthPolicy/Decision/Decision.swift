@@ -36,7 +36,9 @@ package struct Decision: Encodable, Equatable, Sendable {
 
     /// An alarm already reports this node's fault and what blocks the response to it.
     package var reportsFault: Bool {
-        alarmDetails.contains { [.evacuationBlocked, .powerOffBlocked, .onlyGoodCopy, .restartedWithFault].contains($0.code) }
+        alarmDetails.contains {
+            [.evacuationBlocked, .powerOffBlocked, .onlyGoodCopy, .restartedWithFault].contains($0.code)
+        }
     }
 }
 

@@ -24,7 +24,9 @@ final class DecisionContext {
     private(set) lazy var keeper: GateKeeper = facts.keeper(input, view, source: node)
     private(set) lazy var sharedCauses: [SharedCause] = SharedEnvironment.causes(input, facts.peers)
 
-    init?(_ input: DecisionInput, _ facts: GateFacts, mark: DangerMark, retries: RetrySchedule, transitionAge: Duration?) {
+    init?(
+        _ input: DecisionInput, _ facts: GateFacts, mark: DangerMark, retries: RetrySchedule, transitionAge: Duration?
+    ) {
         guard let view = input.view, let local = view.local else { return nil }
         self.input = input
         self.view = view
@@ -74,6 +76,8 @@ final class DecisionContext {
     }
 
     func standby(reason: String, id: String) -> Action.Kind {
-        .standby(node: node, mark: StandbyMark(owner: StandbyMark.agentOwner, reason: reason, since: input.wall, until: nil, id: id))
+        .standby(
+            node: node,
+            mark: StandbyMark(owner: StandbyMark.agentOwner, reason: reason, since: input.wall, until: nil, id: id))
     }
 }

@@ -139,7 +139,9 @@ package struct DecisionEngine: Equatable, Sendable {
                 || decision.wanted.isEvacuation && !view.workload(on: view.localNode).isEmpty
                 || peers.isAnyLeaving(view, at: now)
         }
-        if age > view.timeToLive(atLeast: configuration.viewTimeToLive), decision.step != .wait || !decision.gate.isEmpty {
+        if age > view.timeToLive(atLeast: configuration.viewTimeToLive),
+            decision.step != .wait || !decision.gate.isEmpty
+        {
             decision.step = .refresh
         } else if decision.step == .wait, isUnderWay {
             let next = now.advanced(by: configuration.watchInterval)
@@ -240,7 +242,8 @@ package struct DecisionEngine: Equatable, Sendable {
     package func advice(_ input: DecisionInput) -> Decision {
         var proposal = Proposal(wanted: .avoid)
         var cause: LadderChoice?
-        if let context = context(input), context.mayStartAvoiding, let choice = LadderChoice.wanted(by: input.assessment),
+        if let context = context(input), context.mayStartAvoiding,
+            let choice = LadderChoice.wanted(by: input.assessment),
             choice.rung.isEvacuation
         {
             if context.isFresh(context.view.observedAt) {
@@ -305,7 +308,9 @@ package struct DecisionEngine: Equatable, Sendable {
         DrainPlanner.undrain(node, by: owner, input, preview: preview)
     }
 
-    package static func drainProgress(of node: String, markID: String, moves: [DrainMove], in view: ClusterView) -> DrainProgress {
+    package static func drainProgress(of node: String, markID: String, moves: [DrainMove], in view: ClusterView)
+        -> DrainProgress
+    {
         DrainPlanner.progress(of: node, markID: markID, moves: moves, in: view)
     }
 

@@ -57,10 +57,12 @@ struct EvacuationGate {
     private func answers() -> [GateAnswer] {
         let isRepeated = choice.rung.isEvacuation && context.facts.budget.unconfirmed != nil
         let keeper =
-            isRepeated ? context.facts.keeper(context.input, context.view, source: context.node, isRepeated: true) : context.keeper
+            isRepeated
+            ? context.facts.keeper(context.input, context.view, source: context.node, isRepeated: true) : context.keeper
         let step = choice.consolidatesOn == nil ? LadderStep.of(.evacuate) : LadderStep.consolidation
         // A shared cause does not end an evacuation: a value that a reboot erased is written again.
-        let questions = context.workload.isEmpty ? step.gateOfEmpty.filter { $0 != .notEnvironment || !isEvacuated } : step.gate
+        let questions =
+            context.workload.isEmpty ? step.gateOfEmpty.filter { $0 != .notEnvironment || !isEvacuated } : step.gate
         var gate = keeper.answers(to: questions) { question in
             switch question {
             case .peerBetter where choice.consolidatesOn != nil: keeper.maySurvive()
@@ -108,20 +110,23 @@ struct EvacuationGate {
         else { return nil }
         switch context.preview(.standby(node: node)) {
         case .failed: return nil
-        case .needed(let request): return route(gate, .preview(request, "Where everything would go from a standby has to be simulated first"))
+        case .needed(let request):
+            return route(gate, .preview(request, "Where everything would go from a standby has to be simulated first"))
         case .ready(let placement):
             var answers = PlacementCheck(placement, context.keeper).answers()
             guard answers[0].verdict == .yes else { return nil }
             if let guest = placement.guestsFirst?.first, !context.keeper.isUrgent {
                 let risk = "a standby could stop a clone that \(guest) depends on before it has left"
                 answers.removeAll { $0.question == .migrationSafe }
-                answers.append(GateAnswer(.migrationSafe, .no, "\(risk); forewarn drain \(node) moves it first (\(binding))"))
+                answers.append(
+                    GateAnswer(.migrationSafe, .no, "\(risk); forewarn drain \(node) moves it first (\(binding))"))
             }
             // A guest that cannot leave does not hold back what the health value moves.
             guard answers.isOpen || plan.moving.isEmpty else { return nil }
             answers[0].evidence += " with \(node) in standby; \(binding)"
             let proposal = Proposal(
-                gate: gate.filter { $0.question != .everythingMoves } + answers, wanted: choice.rung == .evacuate ? .standby : nil)
+                gate: gate.filter { $0.question != .everythingMoves } + answers,
+                wanted: choice.rung == .evacuate ? .standby : nil)
             return Route(value: value, proposal: proposal, usesStandby: true)
         }
     }
@@ -130,12 +135,15 @@ struct EvacuationGate {
     private func binding(of resources: [String], _ plan: WorkloadPlan) -> String? {
         for resource in resources {
             guard let constraint = context.keeper.binding(of: resource) else { continue }
-            let effect = constraint.kind == .stickiness ? "has stickiness INFINITY" : "binds \(resource) to \(context.node)"
+            let effect =
+                constraint.kind == .stickiness ? "has stickiness INFINITY" : "binds \(resource) to \(context.node)"
             return "\(constraint.id) \(effect), so that no health value moves it"
         }
         // Colocation scores add up to INFINITY, and the health of a host does not reach a role inside a bundle.
         let pins = PinnedWorkload(on: context.node, in: context.view)
-        guard let first = plan.staying.first, plan.staying.allSatisfy({ pins.reason(for: $0.resource) == nil }) else { return nil }
+        guard let first = plan.staying.first, plan.staying.allSatisfy({ pins.reason(for: $0.resource) == nil }) else {
+            return nil
+        }
         return "no health value outweighs the scores of \(first.resource)"
     }
 }

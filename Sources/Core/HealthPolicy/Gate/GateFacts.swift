@@ -16,19 +16,24 @@ struct GateFacts {
             $0 == view.localNode ? localTarget($0, input) : target($0, at: input.now)
         }
         var keeper = GateKeeper(
-            view: view, now: input.now, boot: input.boot, configuration: configuration, source: source, targets: targets,
+            view: view, now: input.now, boot: input.boot, configuration: configuration, source: source,
+            targets: targets,
             moves: isRepeated ? budget.moves.filter(\.isSeen) : budget.moves, hold: hold, replicas: own.replicas)
         keeper.replicationLinks = own.replicationLinks
         keeper.cooledFor = heat.cooledFor(input)
         if source == view.localNode {
             // A suspicion counts, because the peer may be one reading ahead.
             keeper.environment = SharedCause.allCases.filter { !own.findings(of: $0).isEmpty }
-            keeper.isUrgent = own.findings.contains { $0.confidence == .confirmed && ($0.consequence != .none || $0.isSharedStop) }
+            keeper.isUrgent = own.findings.contains {
+                $0.confidence == .confirmed && ($0.consequence != .none || $0.isSharedStop)
+            }
         } else {
             keeper.environment = target(source, at: input.now).environment
         }
         if peers.anyReports({ $0.hold == true }) {
-            keeper.heldPeers = view.peers.map(\.name).filter { peers.knowledge(of: $0, at: input.now).statement?.hold == true }
+            keeper.heldPeers = view.peers.map(\.name).filter {
+                peers.knowledge(of: $0, at: input.now).statement?.hold == true
+            }
         }
         return keeper
     }
@@ -39,7 +44,8 @@ struct GateFacts {
         let published = input.statements.first { $0.node == node }?.reading
         let cannotFence: [String] = if case .statement(let status) = published { status.cannotFence ?? [] } else { [] }
         return GateKeeper.Target(
-            node: node, health: own.suspectsFailure ? .unknown : own.health, score: own.suspectsFailure ? nil : own.score?.points,
+            node: node, health: own.suspectsFailure ? .unknown : own.health,
+            score: own.suspectsFailure ? nil : own.score?.points,
             evacuated: held.isEvacuation, silence: nil, ageMilliseconds: 0, environment: own.sharedCauses,
             cannotFence: cannotFence, corrupts: own.corruptsData, critical: own.criticalCauses)
     }
@@ -47,7 +53,8 @@ struct GateFacts {
     private func target(_ node: String, at now: MonotonicInstant) -> GateKeeper.Target {
         func silent(_ evidence: String, _ age: Duration? = nil) -> GateKeeper.Target {
             GateKeeper.Target(
-                node: node, health: .unknown, score: nil, evacuated: false, silence: evidence, ageMilliseconds: age?.wholeMilliseconds)
+                node: node, health: .unknown, score: nil, evacuated: false, silence: evidence,
+                ageMilliseconds: age?.wholeMilliseconds)
         }
         return switch peers.knowledge(of: node, at: now) {
         case .absent: silent("the agent on \(node) has said nothing")
@@ -56,7 +63,8 @@ struct GateFacts {
         case .stale(_, let age): silent("the agent on \(node) has been silent for \(age.wholeMilliseconds) ms", age)
         case .fresh(let status, let age):
             GateKeeper.Target(
-                node: node, health: status.health, score: status.score, evacuated: status.rung.isEvacuation, silence: nil,
+                node: node, health: status.health, score: status.score, evacuated: status.rung.isEvacuation,
+                silence: nil,
                 ageMilliseconds: age.wholeMilliseconds,
                 environment: (status.environment ?? []).compactMap(SharedCause.init(rawValue:)),
                 cannotFence: status.cannotFence ?? [], corrupts: status.corrupts == true,

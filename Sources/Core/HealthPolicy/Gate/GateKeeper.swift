@@ -66,7 +66,8 @@ package struct GateKeeper: Sendable {
 
     package init(
         view: ClusterView, now: MonotonicInstant, boot: String, configuration: DecisionConfiguration, source: String,
-        targets: [Target], moves: [DecisionState.Stamp] = [], hold: DecisionState.OperatorHold? = nil, replicas: [ReplicaState] = []
+        targets: [Target], moves: [DecisionState.Stamp] = [], hold: DecisionState.OperatorHold? = nil,
+        replicas: [ReplicaState] = []
     ) {
         self.view = view
         self.now = now

@@ -25,25 +25,34 @@ struct PowerOffGate {
     var wouldFence: Bool { selfGreen(excusing: [ReplicaRules.disconnected, ReplicaRules.outOfSync]).verdict == .yes }
 
     /// The answers, and the preview that is needed to complete them, if any.
-    func check(_ request: PeerStatement.PowerOffRequest, of peer: NodeView, _ status: PeerStatement, wasFencedRecently: Bool) -> Proposal {
+    func check(
+        _ request: PeerStatement.PowerOffRequest, of peer: NodeView, _ status: PeerStatement, wasFencedRecently: Bool
+    ) -> Proposal {
         let name = peer.name
         var gate = context.keeper.answers(to: LadderStep.of(.powerOff).gate) { question in
             switch question {
             case .quorate: context.keeper.quorate(without: name)
             case .selfGreen: stopsFirst(name, status) ?? selfGreen(excusing: [ReplicaRules.disconnected])
             case .targetVacated: vacated(peer, status, nonce: request.nonce)
-            case .fencePathProved: context.facts.keeper(context.input, context.view, source: name).fencePathProved(to: name)
-            case .causeNotAnswered where wasFencedRecently: GateAnswer(question, .no, "\(name) was switched off at our hand less than an hour ago")
+            case .fencePathProved:
+                context.facts.keeper(context.input, context.view, source: name).fencePathProved(to: name)
+            case .causeNotAnswered where wasFencedRecently:
+                GateAnswer(question, .no, "\(name) was switched off at our hand less than an hour ago")
             case .causeNotAnswered: GateAnswer(question, .yes, "no power-off of \(name) in the last hour")
             default: nil
             }
         }
-        if SharedCause.isOne(request.reason), status.corrupts != true, let ended = causeNoLongerShared(status) { gate.append(ended) }
+        if SharedCause.isOne(request.reason), status.corrupts != true, let ended = causeNoLongerShared(status) {
+            gate.append(ended)
+        }
         switch gate.isOpen ? stranded(on: name) : .nothing {
         case .nothing: break
-        case .needed(let request): return Proposal(gate: gate).then(.preview(request, "Whether anything would run on \(name) has to be simulated first"))
+        case .needed(let request):
+            return Proposal(gate: gate).then(
+                .preview(request, "Whether anything would run on \(name) has to be simulated first"))
         case .unknown(let message): gate.append(GateAnswer(.targetVacated, .unknown, message))
-        case .resources(let names): gate.append(GateAnswer(.targetVacated, .no, "\(names) is stopped, and would run on \(name) alone"))
+        case .resources(let names):
+            gate.append(GateAnswer(.targetVacated, .no, "\(names) is stopped, and would run on \(name) alone"))
         }
         return Proposal(gate: gate)
     }
@@ -63,18 +72,24 @@ struct PowerOffGate {
     private func selfGreen(excusing excused: Set<String>) -> GateAnswer {
         let own = context.assessment
         if context.local.standby { return GateAnswer(.selfGreen, .no, "this node is itself in standby") }
-        if own.suspectsFailure { return GateAnswer(.selfGreen, .unknown, "this node suspects that something of its own is failing") }
+        if own.suspectsFailure {
+            return GateAnswer(.selfGreen, .unknown, "this node suspects that something of its own is failing")
+        }
         if own.health == .yellow, own.complete {
             if context.configuration.environmentPlan == .consolidate, !context.sharedCauses.isEmpty,
                 !own.hasOwnFault(beside: context.sharedCauses, excusing: excused)
             {
-                return GateAnswer(.selfGreen, .yes, "the plan is to stay here, and nothing else speaks against this node")
+                return GateAnswer(
+                    .selfGreen, .yes, "the plan is to stay here, and nothing else speaks against this node")
             }
-            if !own.findings.contains(where: { $0.confidence == .confirmed && $0.severity > .advisory && !excused.contains($0.rule) }) {
+            if !own.findings.contains(where: {
+                $0.confidence == .confirmed && $0.severity > .advisory && !excused.contains($0.rule)
+            }) {
                 return GateAnswer(.selfGreen, .yes, "this node misses nothing but the replica of the node in standby")
             }
         }
-        return GateAnswer(.selfGreen, own.health == .green && own.complete ? .yes : .no, "this node is \(own.health.rawValue)")
+        return GateAnswer(
+            .selfGreen, own.health == .green && own.complete ? .yes : .no, "this node is \(own.health.rawValue)")
     }
 
     /// A node that may be gone in a moment never powers off one that would keep running.
@@ -83,7 +98,8 @@ struct PowerOffGate {
         let isConfirmed = context.assessment.endsBySharedCause
         return GateAnswer(
             .selfGreen, isConfirmed ? .no : .unknown,
-            "this node \(isConfirmed ? "is" : "may be") about to be stopped by heat or an empty battery, and \(peer) is not")
+            "this node \(isConfirmed ? "is" : "may be") about to be stopped by heat or an empty battery, and \(peer) is not"
+        )
     }
 
     private func vacated(_ peer: NodeView, _ status: PeerStatement, nonce: String) -> GateAnswer {
@@ -98,13 +114,18 @@ struct PowerOffGate {
 
     /// A consolidation needs a cause that both nodes have now. The peer learns of a change here some readings later.
     private func causeNoLongerShared(_ status: PeerStatement) -> GateAnswer? {
-        let lost = context.assessment.findings(of: .mains).filter { !status.reports(.mains) || status.mainsUnsure == true && $0.countsForThePlan }
+        let lost = context.assessment.findings(of: .mains).filter {
+            !status.reports(.mains) || status.mainsUnsure == true && $0.countsForThePlan
+        }
         if !lost.isEmpty, status.ends != true {
             let isConfirmed = lost.contains { $0.confidence == .confirmed }
             return GateAnswer(
-                .causeStands, isConfirmed ? .no : .unknown, "this node \(isConfirmed ? "has" : "may have") lost its mains, and the one that asks has not")
+                .causeStands, isConfirmed ? .no : .unknown,
+                "this node \(isConfirmed ? "has" : "may have") lost its mains, and the one that asks has not")
         }
-        let isShared = context.assessment.findingsForThePlan.contains { $0.isReceding != true && SharedCause.of($0).map(status.reports) == true }
+        let isShared = context.assessment.findingsForThePlan.contains {
+            $0.isReceding != true && SharedCause.of($0).map(status.reports) == true
+        }
         return isShared ? nil : GateAnswer(.causeStands, .no, "the newest reading of it on this node was a good one")
     }
 }

@@ -41,14 +41,19 @@ struct GuestCheck: Sendable {
         let node: String = view.localNode
         var alarms: [Alarm] = guests.compactMap { guest in
             guest.unsafeMigrationRemedy.map {
-                Alarm(.migrationUnsafe, subject: guest.resource, .critical, "A failed live migration would stop \(guest.resource), so its node is evacuated only when it is about to stop "
-                    + "or can corrupt data; run `\($0)`")
+                Alarm(
+                    .migrationUnsafe, subject: guest.resource, .critical,
+                    "A failed live migration would stop \(guest.resource), so its node is evacuated only when it is about to stop "
+                        + "or can corrupt data; run `\($0)`")
             }
         }
         guard view.transition == .idle else { return alarms }
         for other in view.nodes.map(\.name) where view.hasDrainBan(on: other) {
             alarms.append(
-                Alarm(.drainUnfinished, subject: other, .critical, "\(other) has an unfinished drain, which bans VMs from it; run forewarn drain \(other) or forewarn undrain \(other)")
+                Alarm(
+                    .drainUnfinished, subject: other, .critical,
+                    "\(other) has an unfinished drain, which bans VMs from it; run forewarn drain \(other) or forewarn undrain \(other)"
+                )
             )
         }
         let pins = PinnedWorkload(on: node, in: view)
@@ -60,7 +65,12 @@ struct GuestCheck: Sendable {
                 DrainMove(resource: $0.id, role: $0.role, from: node, to: target.name)
             }
             let answer: GateAnswer = GuestCheck(moves: moves, in: view).targetReady()
-            if answer.verdict == .no { alarms.append(Alarm(.targetNotReady, subject: target.name, .critical, "A VM would block an evacuation of \(node): \(answer.evidence)")) }
+            if answer.verdict == .no {
+                alarms.append(
+                    Alarm(
+                        .targetNotReady, subject: target.name, .critical,
+                        "A VM would block an evacuation of \(node): \(answer.evidence)"))
+            }
         }
         return alarms
     }

@@ -47,14 +47,18 @@ struct MigrationRecovery: Equatable, Sendable {
             } else if let record = attempts[guest.resource], record.count < Self.pauses.count {
                 next = "In mode act it is retried shortly; to retry by hand, run \(command)"
                 let waited: Duration = record.blockedSince?.age(at: context.now) ?? .zero
-                if waited >= Self.pauses[record.count] , retry == nil {
-retry = context.act(.retryMigration(resource: guest.resource), "The failed live migration of \(guest.resource) is retried")
-retry?.basis = .failedMigration(resource: guest.resource)
-}
+                if waited >= Self.pauses[record.count], retry == nil {
+                    retry = context.act(
+                        .retryMigration(resource: guest.resource),
+                        "The failed live migration of \(guest.resource) is retried")
+                    retry?.basis = .failedMigration(resource: guest.resource)
+                }
             }
-            alarms.append(Alarm(.migrationFailed, subject: guest.resource, .critical,
-                "The live migration of \(guest.resource) failed (\(failure)); Pacemaker leaves it running, blocked and "
-                    + "unmonitored. \(next)"))
+            alarms.append(
+                Alarm(
+                    .migrationFailed, subject: guest.resource, .critical,
+                    "The live migration of \(guest.resource) failed (\(failure)); Pacemaker leaves it running, blocked and "
+                        + "unmonitored. \(next)"))
         }
         return (alarms, retry)
     }

@@ -3,31 +3,42 @@ package import HealthModel
 /// Cluster settings that would defeat an evacuation or a power-off, reported before either is needed.
 package enum SettingsCheck {
     package static func alarms(_ view: ClusterView) -> [Alarm] {
-        options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view) + stoppedWorkload(view)
+        options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view)
+            + stoppedWorkload(view)
             + leftoverConstraints(view)
     }
 
     private static func options(_ view: ClusterView) -> [Alarm] {
         var alarms: [Alarm] = []
         func wrong(_ option: String, is value: String?, wanted: String, _ consequence: String) {
-            let message = "\(option) is \(value ?? "not set"), so \(consequence); run `crm_attribute -n \(option) -v \(wanted)`"
+            let message =
+                "\(option) is \(value ?? "not set"), so \(consequence); run `crm_attribute -n \(option) -v \(wanted)`"
             alarms.append(Alarm(.clusterOption, subject: option, .critical, message))
         }
         if !view.stonithEnabled {
-            wrong(FencingOption.enabled.name(renamed: view.renamedFencingOptions), is: "false", wanted: "true", "nothing is moved and no node switched off")
+            wrong(
+                FencingOption.enabled.name(renamed: view.renamedFencingOptions), is: "false", wanted: "true",
+                "nothing is moved and no node switched off")
         }
         if view.stonithAction != "off" {
             wrong(
-                FencingOption.action.name(renamed: view.renamedFencingOptions), is: view.stonithAction ?? "not set (reboot)",
+                FencingOption.action.name(renamed: view.renamedFencingOptions),
+                is: view.stonithAction ?? "not set (reboot)",
                 wanted: "off", "no node is switched off at its own request")
         }
         if view.healthStrategy != "progressive" {
-            wrong("node-health-strategy", is: view.healthStrategy, wanted: "progressive", "Pacemaker moves nothing by a node's health")
+            wrong(
+                "node-health-strategy", is: view.healthStrategy, wanted: "progressive",
+                "Pacemaker moves nothing by a node's health")
         }
         if !(90_000..<1_000_000).contains(view.healthBase ?? 0) {
-            wrong("node-health-base", is: view.healthBase.map(String.init), wanted: "100000", "health values that would move something are refused")
+            wrong(
+                "node-health-base", is: view.healthBase.map(String.init), wanted: "100000",
+                "health values that would move something are refused")
         }
-        if !view.symmetric { wrong("symmetric-cluster", is: "false", wanted: "true", "no health value is written and nothing is moved") }
+        if !view.symmetric {
+            wrong("symmetric-cluster", is: "false", wanted: "true", "no health value is written and nothing is moved")
+        }
         return alarms
     }
 
@@ -67,7 +78,8 @@ package enum SettingsCheck {
 
     /// One node was emptied, and then the other was lost.
     private static func stoppedWorkload(_ view: ClusterView) -> [Alarm] {
-        guard let node = view.nodes.first(where: { $0.online && $0.standby && !$0.pending }), view.serving.isEmpty, view.quorate,
+        guard let node = view.nodes.first(where: { $0.online && $0.standby && !$0.pending }), view.serving.isEmpty,
+            view.quorate,
             !view.maintenanceMode, let names = view.unserved.map(\.id).nilIfEmpty?.commaList
         else { return [] }
         let remedy =
@@ -76,6 +88,11 @@ package enum SettingsCheck {
             case StandbyMark.agentOwner: "forewarn clear \(node.name), once it is repaired,"
             default: "forewarn undrain \(node.name)"
             }
-        return [Alarm(.serviceDown, .critical, "\(names) runs nowhere: every node that is there is in standby. \(remedy) lets it start on \(node.name)")]
+        return [
+            Alarm(
+                .serviceDown, .critical,
+                "\(names) runs nowhere: every node that is there is in standby. \(remedy) lets it start on \(node.name)"
+            )
+        ]
     }
 }

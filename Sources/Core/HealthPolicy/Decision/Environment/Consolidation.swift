@@ -23,11 +23,17 @@ struct Consolidation {
     private var isSyncSource: Bool { own.replicas.contains { $0.isSource == true } }
 
     /// nil unless this node leaves.
-    func choice(replacing choice: LadderChoice?) -> LadderChoice? { plan(choice).flatMap { $0.status.acts ? $0.choice : nil } }
+    func choice(replacing choice: LadderChoice?) -> LadderChoice? {
+        plan(choice).flatMap { $0.status.acts ? $0.choice : nil }
+    }
 
     var stoppedByMode: (causes: [Finding], words: String)? {
-        guard let (choice, status) = plan(.wanted(by: own)), !status.acts, let peer = choice.consolidatesOn else { return nil }
-        return (choice.causes, "\(peer) is in mode \(status.mode); with both in mode act the plan switches this node off")
+        guard let (choice, status) = plan(.wanted(by: own)), !status.acts, let peer = choice.consolidatesOn else {
+            return nil
+        }
+        return (
+            choice.causes, "\(peer) is in mode \(status.mode); with both in mode act the plan switches this node off"
+        )
     }
 
     /// Regardless of the peer's mode. A fault of the node's own takes precedence.
@@ -41,20 +47,27 @@ struct Consolidation {
         let causes = own.findingsForThePlan.filter { SharedCause.of($0).map(calling.contains) == true }
         // Nothing starts for a receding cause, and an evacuated node passes no gate that would check that.
         if context.held.isEvacuation, !isPoweringOff, causes.allSatisfy({ $0.isReceding == true }) { return nil }
-        return (LadderChoice(rung: .powerOff, evacuateValue: RungValue.evacuate, causes: causes, consolidatesOn: peer.name), status)
+        return (
+            LadderChoice(rung: .powerOff, evacuateValue: RungValue.evacuate, causes: causes, consolidatesOn: peer.name),
+            status
+        )
     }
 
     /// Both nodes reach the same answer. The one that is about to stop leaves; otherwise the one whose replica is behind, then
     /// the one with less workload, the lower score, the greater name.
     private func leaves(for peer: NodeView, _ status: PeerStatement) -> Bool {
         // These end the plan even for a node that is evacuated already.
-        if status.health == .red || status.corrupts == true || status.consolidates != true || isSyncSource { return false }
+        if status.health == .red || status.corrupts == true || status.consolidates != true || isSyncSource {
+            return false
+        }
         if status.ends == true, !own.endsBySharedCause { return false }
         // The only node with mains power is not powered off for heat, because the peer's battery will run out.
         if status.reports(.mains), !hasLostMains(like: status), !own.stillEndsBySharedCause { return false }
 
         // A node that has begun continues. One whose value `LastServingNode` relaxed has not begun.
-        func hasBegun(_ rung: Rung, _ node: NodeView) -> Bool { rung.isEvacuation && (rung != .evacuate || node.hasEvacuationValue) }
+        func hasBegun(_ rung: Rung, _ node: NodeView) -> Bool {
+            rung.isEvacuation && (rung != .evacuate || node.hasEvacuationValue)
+        }
         if hasBegun(status.rung, peer) { return false }
         if hasBegun(context.held, context.local) { return true }
 
@@ -84,27 +97,36 @@ struct Consolidation {
             guard let peer = peers.first, let status = context.status(of: peer.name) else { return nil }
             let names = ([context.node] + peers.map(\.name)).sorted().joined(separator: " and ")
             return Alarm(
-                .environmentShared, subject: cause.rawValue, .critical, "On \(names) \(cause.words); the plan is to \(outlook(cause, peer, status))")
+                .environmentShared, subject: cause.rawValue, .critical,
+                "On \(names) \(cause.words); the plan is to \(outlook(cause, peer, status))")
         }
     }
 
     private func outlook(_ cause: SharedCause, _ peer: NodeView, _ status: PeerStatement) -> String {
-        guard context.configuration.environmentPlan == .consolidate else { return "stay: nothing is moved because of it" }
+        guard context.configuration.environmentPlan == .consolidate else {
+            return "stay: nothing is moved because of it"
+        }
         let node = context.node
         guard context.view.isIntactPair else {
-            return "stay, because consolidation takes a pair of which both nodes are online and not in a person's standby"
+            return
+                "stay, because consolidation takes a pair of which both nodes are online and not in a person's standby"
         }
         guard own.sharedCausesForThePlan.contains(cause) else {
-            return "stay, because on \(node) only an extension or a demoted rule says so, whose word switches nothing off"
+            return
+                "stay, because on \(node) only an extension or a demoted rule says so, whose word switches nothing off"
         }
-        guard status.consolidates == true else { return "stay, because environment_plan is \"consolidate\" on \(node) only; set it on both" }
+        guard status.consolidates == true else {
+            return "stay, because environment_plan is \"consolidate\" on \(node) only; set it on both"
+        }
         guard status.acts else { return "stay, because the other node is not in mode act" }
         let ends = own.endsBySharedCause
         if ends != (status.ends == true) {
             if own.replicas.contains(where: { $0.isSource == ends }) {
                 return "stay, because the node that is about to stop has the only whole copy of the data"
             }
-            if (ends ? status.rung : context.held).isEvacuation { return "stay for as long as the node that is not about to stop is evacuated" }
+            if (ends ? status.rung : context.held).isEvacuation {
+                return "stay for as long as the node that is not about to stop is evacuated"
+            }
         }
         let hasBegun = context.held.isEvacuation || status.intent != nil || status.rung.isEvacuation
         if !hasBegun, own.hasOwnFault(beside: context.sharedCauses + [cause], excusing: ReplicaRules.ofCatchingUp) {
@@ -112,15 +134,22 @@ struct Consolidation {
         }
         // A peer reports that it would fence only once it knows that the cause is shared. One whose replica is behind leaves.
         let isUnfit =
-            status.health == .red ? !status.rung.isEvacuation : !hasBegun && status.health == .yellow && !status.isFitToFence && !isSyncSource
-        if isUnfit, dueFor != nil, !peer.standby { return "stay, because the other node is failing or would not switch this one off" }
+            status.health == .red
+            ? !status.rung.isEvacuation : !hasBegun && status.health == .yellow && !status.isFitToFence && !isSyncSource
+        if isUnfit, dueFor != nil, !peer.standby {
+            return "stay, because the other node is failing or would not switch this one off"
+        }
         if (context.sharedCauses + [cause]).contains(where: answered.contains) {
-            return "stay, because \(node) was switched off \(answered.contains(cause) ? "for it " : "")once, and a person has switched it on again"
+            return
+                "stay, because \(node) was switched off \(answered.contains(cause) ? "for it " : "")once, and a person has switched it on again"
         }
         let goal = "run everything on one of them and switch the other off"
         if let dueFor, context.isLate(.evacuate, after: dueFor) {
-            if status.rung == .evacuate, status.intent == nil, !peer.standby, context.view.workload(on: peer.name).isEmpty {
-                return "stay, because the other node is empty and does not ask to be switched off; forewarn explain there says why"
+            if status.rung == .evacuate, status.intent == nil, !peer.standby,
+                context.view.workload(on: peer.name).isEmpty
+            {
+                return
+                    "stay, because the other node is empty and does not ask to be switched off; forewarn explain there says why"
             }
             if !hasBegun {
                 return status.reports(.mains) == own.sharedCauses.contains(.mains)

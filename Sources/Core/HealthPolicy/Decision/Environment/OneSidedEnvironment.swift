@@ -30,8 +30,10 @@ struct OneSidedEnvironment: Equatable, Sendable {
     }
 
     func alarm(on node: String) -> Alarm {
-        Alarm(.environmentLocal, .critical, "\(node) is the only node whose \(causes.map(\.criticalWords).joined(separator: " and whose ")), which calls for "
-            + "its evacuation; restore its cooling or power")
+        Alarm(
+            .environmentLocal, .critical,
+            "\(node) is the only node whose \(causes.map(\.criticalWords).joined(separator: " and whose ")), which calls for "
+                + "its evacuation; restore its cooling or power")
     }
 }
 

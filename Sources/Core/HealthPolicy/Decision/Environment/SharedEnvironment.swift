@@ -46,8 +46,12 @@ struct SharedEnvironment: Equatable, Sendable {
         let own = input.assessment
         guard own.hasEnvironmentFinding || heat != .normal || !sharedSince.isEmpty || oneSided != nil else { return }
         let targets = peers.statusOfTargets(input)
-        sharedSince = Dictionary(uniqueKeysWithValues: Self.causes(input, peers).map { ($0.rawValue, sharedSince[$0.rawValue] ?? input.now) })
-        if input.view != nil { oneSided = OneSidedEnvironment(own, peers: targets, continuing: oneSided, at: input.now) }
+        sharedSince = Dictionary(
+            uniqueKeysWithValues: Self.causes(input, peers).map { ($0.rawValue, sharedSince[$0.rawValue] ?? input.now) }
+        )
+        if input.view != nil {
+            oneSided = OneSidedEnvironment(own, peers: targets, continuing: oneSided, at: input.now)
+        }
         switch heat {
         case _ where own.sharedCauses.contains(.heat) && targets.contains { $0?.reports(.heat) == true }: heat = .shared
         case .shared:
@@ -69,7 +73,8 @@ struct SharedEnvironment: Equatable, Sendable {
     }
 
     /// The evacuation that is due because only this node's environment is critical.
-    func evacuation(for own: Assessment, after delay: Duration) -> (choice: LadderChoice, source: OneSidedEnvironment)? {
+    func evacuation(for own: Assessment, after delay: Duration) -> (choice: LadderChoice, source: OneSidedEnvironment)?
+    {
         oneSided.flatMap { source in source.choice(own, after: delay).map { ($0, source) } }
     }
 
@@ -86,7 +91,9 @@ struct SharedEnvironment: Equatable, Sendable {
 
     /// The environment never makes a node worse than yellow, even when it is about to stop it.
     static func stopAlarm(_ context: DecisionContext) -> Alarm? {
-        let stop = context.assessment.findings.first { $0.isSharedStop && $0.confidence == .confirmed && $0.isReceding != true }
+        let stop = context.assessment.findings.first {
+            $0.isSharedStop && $0.confidence == .confirmed && $0.isReceding != true
+        }
         guard let stop, !context.workload.isEmpty else { return nil }
         return Alarm(
             .shutdownImminent, .critical,
@@ -97,5 +104,8 @@ struct SharedEnvironment: Equatable, Sendable {
 
 extension ClusterView {
     /// Two members, neither in standby except by its own agent.
-    var isIntactPair: Bool { nodes.count == 2 && local != nil && nodes.allSatisfy { $0.isMember && (!$0.standby || $0.agentStandbyID != nil) } }
+    var isIntactPair: Bool {
+        nodes.count == 2 && local != nil
+            && nodes.allSatisfy { $0.isMember && (!$0.standby || $0.agentStandbyID != nil) }
+    }
 }

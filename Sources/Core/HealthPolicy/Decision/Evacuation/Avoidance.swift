@@ -44,10 +44,13 @@ struct Avoidance: Equatable, Sendable {
         guard blocking.isEmpty else { return .pending(base.then(.wait("\(refusal): \(blocking.closedInWords)"))) }
         let next: Proposal
         switch context.preview(.health(node: node, value: value)) {
-        case .needed(let request): next = .preview(request, "Whether publishing \(value) moves anything has to be simulated first")
+        case .needed(let request):
+            next = .preview(request, "Whether publishing \(value) moves anything has to be simulated first")
         case .failed(let message):
-            next = .wait("\(refusal): \(message)").raisingSimulationFailure("The health value of \(node) is not set to \(value)", message)
-        case .ready(let preview) where preview.changesNothing: next = context.attempt(.publishHealth(value: value), because: reason)
+            next = .wait("\(refusal): \(message)").raisingSimulationFailure(
+                "The health value of \(node) is not set to \(value)", message)
+        case .ready(let preview) where preview.changesNothing:
+            next = context.attempt(.publishHealth(value: value), because: reason)
         case .ready(let preview):
             let moved = preview.leaving.map(\.resource).commaList
             next = .wait("\(refusal), because it would move \(moved)").raising(
@@ -83,7 +86,8 @@ struct Avoidance: Equatable, Sendable {
 
     static func objection(toPublishing value: Int, _ context: DecisionContext) -> String? {
         switch context.preview(.health(node: context.node, value: value)) {
-        case .ready(let preview): preview.changesNothing ? nil : "it would now move \(preview.leaving.map(\.resource).commaList)"
+        case .ready(let preview):
+            preview.changesNothing ? nil : "it would now move \(preview.leaving.map(\.resource).commaList)"
         case .failed(let message): context.view.isAlone ? nil : message
         case .needed: "crm_simulate took too long to say whether it would move anything"
         }

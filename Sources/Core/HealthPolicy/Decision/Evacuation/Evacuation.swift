@@ -89,18 +89,21 @@ struct Evacuation: Equatable, Sendable {
         // A lower value needs the gate, and neither the mark of a dangerous node nor its power-off may wait for that.
         let isEnough =
             choice.rung == .powerOff
-            && (context.local.hasEvacuationValue || rung.isEvacuation && (!context.isMarked || context.workload.isEmpty))
+            && (context.local.hasEvacuationValue
+                || rung.isEvacuation && (!context.isMarked || context.workload.isEmpty))
         let wanted = isEnough ? RungValue.evacuate : choice.evacuateValue
         return rung.isEvacuation ? min(value, wanted) : wanted
     }
 
     private mutating func withdraw(_ route: EvacuationGate.Route) -> Proposal? {
-        handshake.cancel("The announced move is taken back: \(route.proposal.gate.closedInWords)").map(route.proposal.then)
+        handshake.cancel("The announced move is taken back: \(route.proposal.gate.closedInWords)").map(
+            route.proposal.then)
     }
 
     private static func refusal(_ gate: [GateAnswer], _ choice: LadderChoice, _ context: DecisionContext) -> Proposal {
         let (names, failed) = (context.workload.map(\.id).commaList, gate.closedInWords)
-        let reason = names.isEmpty ? "Not marked as evacuated: \(failed)" : "\(names) cannot be moved away now: \(failed)"
+        let reason =
+            names.isEmpty ? "Not marked as evacuated: \(failed)" : "\(names) cannot be moved away now: \(failed)"
         let isDangerous = !choice.dangerous.isEmpty
         let isOnlyRateLimited = gate.closed.allSatisfy { [.moveInterval, .budget].contains($0.question) }
         let remedy = "; it can corrupt data meanwhile, and forewarn drain \(context.node) does not wait"
@@ -145,7 +148,8 @@ struct Evacuation: Equatable, Sendable {
                 + "To stop what is pinned: forewarn drain \(node) --allow-stop")
         guard context.view.hasServingPeer else {
             handshake.end()
-            let message = "\(node) should be empty and runs \(remaining.commaList), because no other node can serve; bring one back"
+            let message =
+                "\(node) should be empty and runs \(remaining.commaList), because no other node can serve; bring one back"
             return .occupied(proposal.raising(.lastNodeServing, message))
         }
         guard pinned.count < remaining.count else {
@@ -172,7 +176,8 @@ struct Evacuation: Equatable, Sendable {
             proposal.gate.closed.isEmpty
             ? "look for constraints with crm_simulate -LS, and for what is unmanaged or failed on the peer with crm_mon -rf"
             : "it is bound here, and a standby waits for this: \(proposal.gate.closedInWords)"
-        let message = "\(node) was to be evacuated \(age.inSeconds) ago and still runs \(remaining.commaList); \(advice)"
+        let message =
+            "\(node) was to be evacuated \(age.inSeconds) ago and still runs \(remaining.commaList); \(advice)"
         return .occupied(proposal.raising(.evacuationOverdue, message))
     }
 
@@ -184,7 +189,8 @@ struct Evacuation: Equatable, Sendable {
 
     /// For an overdue move that `evaluate` does not report, because the node is now healthy, unknown or on hold.
     func overdueAlarms(_ choice: LadderChoice?, _ context: DecisionContext) -> [Alarm] {
-        guard rung.isEvacuation, context.local.hasEvacuationValue, context.view.hasServingPeer, !context.workload.isEmpty,
+        guard rung.isEvacuation, context.local.hasEvacuationValue, context.view.hasServingPeer,
+            !context.workload.isEmpty,
             ageIfOverdue(context) != nil
         else { return [] }
         let (node, names) = (context.node, context.workload.map(\.id).commaList)

@@ -39,7 +39,9 @@ struct Handshake: Equatable, Sendable {
         record.yieldedTo = yieldedTo
         if case .yielding(let until) = phase { record.backOffUntil = until }
         record.announced = announcement.map {
-            .init(intent: $0.intent, at: $0.at, rounds: $0.rounds, published: phase != .announced($0), publishedAt: valueAt)
+            .init(
+                intent: $0.intent, at: $0.at, rounds: $0.rounds, published: phase != .announced($0),
+                publishedAt: valueAt)
         }
     }
 
@@ -55,11 +57,13 @@ struct Handshake: Equatable, Sendable {
     private var valueAt: MonotonicInstant? { if case .published(_, let at) = phase { at } else { nil } }
 
     /// The next step of a move that the gate allows.
-    mutating func advance(_ route: EvacuationGate.Route, _ choice: LadderChoice, _ context: DecisionContext) -> Proposal {
+    mutating func advance(_ route: EvacuationGate.Route, _ choice: LadderChoice, _ context: DecisionContext) -> Proposal
+    {
         let isMove = !context.workload.isEmpty
         func order(_ nonce: String) -> Action.Kind {
             route.usesStandby
-                ? context.standby(reason: choice.causes.first?.rule ?? "evacuation", id: nonce) : .publishHealth(value: route.value)
+                ? context.standby(reason: choice.causes.first?.rule ?? "evacuation", id: nonce)
+                : .publishHealth(value: route.value)
         }
         let rivals: [Rival] = context.view.peers.compactMap { peer in
             context.status(of: peer.name).flatMap { $0.intent == nil ? nil : (peer.name, $0) }
@@ -83,7 +87,8 @@ struct Handshake: Equatable, Sendable {
         // Nothing is announced while the order itself has to wait for its retry.
         let mayFollow = context.retries.nextAttempt(of: order(nonce), at: context.now) == nil
         let intent = PeerStatement.Intent(nonce: nonce, value: route.value, moves: isMove)
-        return context.act(mayFollow ? .announce(intent) : order(nonce), "Everything that runs here is to move to the peer")
+        return context.act(
+            mayFollow ? .announce(intent) : order(nonce), "Everything that runs here is to move to the peer")
     }
 
     private typealias Rival = (name: String, status: PeerStatement)

@@ -18,11 +18,14 @@ struct LastServingNode {
         else { return nil }
         // Pinned workload stays anyway. A promoted role only looks pinned: DRBD bans it from a lost peer for a while.
         let pins = PinnedWorkload(on: context.node, in: context.view)
-        guard context.workload.contains(where: { $0.role == "Promoted" || pins.reason(for: $0.id) == nil }) else { return nil }
+        guard context.workload.contains(where: { $0.role == "Promoted" || pins.reason(for: $0.id) == nil }) else {
+            return nil
+        }
         return avoid(
             isReplicated
                 ? "what runs on \(context.node) may have the only good copy of its data: a node that takes over is to be in sync"
-                : "\(context.node) is the only node that serves: one that comes back gets its workload only through the gate")
+                : "\(context.node) is the only node that serves: one that comes back gets its workload only through the gate"
+        )
     }
 
     func relaxWhileUnknown() -> Proposal? {
@@ -31,7 +34,8 @@ struct LastServingNode {
 
     /// Writes the relaxed value again after attrd has lost it.
     func restoreLostValue() -> Proposal? {
-        guard context.held.isEvacuation, context.facts.budget.unconfirmed == nil, context.local.transientHealth == .absent,
+        guard context.held.isEvacuation, context.facts.budget.unconfirmed == nil,
+            context.local.transientHealth == .absent,
             context.local.permanentHealth == .integer(RungValue.permanentAtRest), serves
         else { return nil }
         return avoid("the health value of \(context.node) was lost")
@@ -43,7 +47,8 @@ struct LastServingNode {
         return switch context.preview(.health(node: context.node, value: RungValue.avoid)) {
         case .needed(let request): Proposal(step: .preview(request))
         case .failed(let message) where !context.view.isAlone:
-            Proposal().raisingSimulationFailure("The health value of \(context.node) is not set to \(RungValue.avoid)", message)
+            Proposal().raisingSimulationFailure(
+                "The health value of \(context.node) is not set to \(RungValue.avoid)", message)
         case .ready(let preview) where !preview.changesNothing: nil
         case .ready, .failed: context.attempt(.publishHealth(value: RungValue.avoid), because: reason)
         }

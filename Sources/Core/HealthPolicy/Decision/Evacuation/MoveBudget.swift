@@ -18,7 +18,8 @@ struct MoveBudget: Equatable, Sendable {
             input.age(of: move) < Self.window
         else { return nil }
         // A move from an earlier boot is dated to the start of this one.
-        return PeerStatement.Move(nonce: nonce, at: move.boot == input.boot ? UInt64(max(0, move.at.nanoseconds / 1_000_000)) : 0)
+        return PeerStatement.Move(
+            nonce: nonce, at: move.boot == input.boot ? UInt64(max(0, move.at.nanoseconds / 1_000_000)) : 0)
     }
 
     mutating func record(_ result: ActionResult, nonce: String?) {

@@ -51,7 +51,9 @@ struct OwnedStandby {
         }
     }
 
-    private func lift(_ reason: String) -> Proposal { context.act(.liftStandby(node: context.node, markID: id), reason) }
+    private func lift(_ reason: String) -> Proposal {
+        context.act(.liftStandby(node: context.node, markID: id), reason)
+    }
 
     private func keep(_ why: String) -> Proposal { .wait("Our standby is not lifted: \(why)") }
 
@@ -62,7 +64,9 @@ struct OwnedStandby {
         let maintenance = [context.keeper.notInMaintenance()]
         if !maintenance.isOpen, !elsewhere.isEmpty {
             return keep(maintenance.closedInWords).raising(
-                .standbyKept, "\(node) stays in standby until the maintenance has ended: what would come back to it cannot be told before")
+                .standbyKept,
+                "\(node) stays in standby until the maintenance has ended: what would come back to it cannot be told before"
+            )
         }
         let stays = "\(node) stays in standby, and serves only when nobody else does"
         let override = "to end it all the same: crm_standby -N \(node) -D"
@@ -73,15 +77,18 @@ struct OwnedStandby {
             let cause: String =
                 switch view.location(binding: moved, to: node)?.id {
                 // crm_resource --move leaves such names behind. Any other location is deliberate.
-                case let id? where id.hasPrefix("cli-"): "\(id) would bring \(moved) back; remove it with crm_resource --clear -r \(moved)"
-                case let id?: "\(id) would bring \(moved) back; with a score below INFINITY a node's health would decide"
+                case let id? where id.hasPrefix("cli-"):
+                    "\(id) would bring \(moved) back; remove it with crm_resource --clear -r \(moved)"
+                case let id?:
+                    "\(id) would bring \(moved) back; with a score below INFINITY a node's health would decide"
                 case nil: "its scores would bring \(moved) back (crm_simulate -Ls); \(override)"
                 }
             return keep("\(moved) would move").raising(.standbyKept, "\(stays): \(cause)")
         }
         guard let restarted = preview.restarts?.commaList else { return nil }
         return keep("\(restarted) would be restarted in place").raising(
-            .standbyKept, "\(stays): ending that would restart \(restarted) (clones without interleave=true do that); \(override)")
+            .standbyKept,
+            "\(stays): ending that would restart \(restarted) (clones without interleave=true do that); \(override)")
     }
 
     /// Nothing can move while nothing runs, and the last node has to serve (I1).

@@ -24,10 +24,13 @@ struct Recovery: Equatable, Sendable {
     private var needsClear: Bool { !configuration.recoversByItself && !isCleared }
 
     private func dwell(_ input: DecisionInput) -> Duration {
-        configuration.recoveryDwell(afterEvacuations: evacuations.count { input.age(of: $0) < DecisionConfiguration.relapseWindow })
+        configuration.recoveryDwell(
+            afterEvacuations: evacuations.count { input.age(of: $0) < DecisionConfiguration.relapseWindow })
     }
 
-    func isOver(_ input: DecisionInput) -> Bool { !needsClear && healthy.age(at: input.now).map { $0 >= dwell(input) } == true }
+    func isOver(_ input: DecisionInput) -> Bool {
+        !needsClear && healthy.age(at: input.now).map { $0 >= dwell(input) } == true
+    }
 
     /// Gives a waiting proposal the reason why the node stays evacuated.
     func explain(_ proposal: Proposal, _ context: DecisionContext) -> Proposal {
@@ -36,7 +39,9 @@ struct Recovery: Equatable, Sendable {
         return proposal.then(
             needsClear
                 ? .wait("\(start) and stays evacuated until forewarn clear \(context.node)")
-                : .wait("\(start) of its recovery dwell of \(dwell.inSeconds); it stays evacuated until then", until: healthy.since?.advanced(by: dwell)))
+                : .wait(
+                    "\(start) of its recovery dwell of \(dwell.inSeconds); it stays evacuated until then",
+                    until: healthy.since?.advanced(by: dwell)))
     }
 
     mutating func observe(_ input: DecisionInput) {

@@ -26,7 +26,8 @@ struct PeerPowerOff: Equatable, Sendable {
         refusedSince = record.refusedSince ?? [:]
         attempts = record.state.fenced.filter { $0.nonce.utf8.count <= DecisionState.longestNonce }.map {
             Attempt(
-                node: $0.node, nonce: $0.nonce, at: $0.at, phase: $0.succeeded ? .off : $0.isOpen == true ? .unconfirmed : .failed,
+                node: $0.node, nonce: $0.nonce, at: $0.at,
+                phase: $0.succeeded ? .off : $0.isOpen == true ? .unconfirmed : .failed,
                 isClosed: $0.standbyLifted)
         }
     }
@@ -66,10 +67,13 @@ struct PeerPowerOff: Equatable, Sendable {
         guard peer.hasLeftCleanly, attempt.phase == .off else { return nil }
         // What a location of INFINITY binds to the peer would return at its boot. That standby is left to its own agent.
         let devices = Set(context.view.resources.filter(\.isFenceDevice).map(\.id))
-        attempt.isClosed = context.view.constraints.contains { $0.kind == .prefer && $0.node == peer.name && !devices.isSuperset(of: $0.resources) }
+        attempt.isClosed = context.view.constraints.contains {
+            $0.kind == .prefer && $0.node == peer.name && !devices.isSuperset(of: $0.resources)
+        }
         guard !attempt.isClosed else { return nil }
         return context.act(
-            .liftStandby(node: peer.name, markID: attempt.nonce), "\(peer.name) is off; its standby is lifted so that it can serve if this node dies")
+            .liftStandby(node: peer.name, markID: attempt.nonce),
+            "\(peer.name) is off; its standby is lifted so that it can serve if this node dies")
     }
 
     private mutating func answer(_ peer: NodeView, _ context: DecisionContext) -> Proposal? {
@@ -88,7 +92,9 @@ struct PeerPowerOff: Equatable, Sendable {
         case .failed: return .wait("\(name) asks to be switched off; its one power-off was tried and did not succeed")
         case .unconfirmed, nil: break
         }
-        let isRepeat = attempts.contains { $0.node == name && $0.nonce != request.nonce && context.input.age(of: $0.at) < .seconds(3600) }
+        let isRepeat = attempts.contains {
+            $0.node == name && $0.nonce != request.nonce && context.input.age(of: $0.at) < .seconds(3600)
+        }
         let checked = PowerOffGate(context).check(request, of: peer, status, wasFencedRecently: isRepeat)
         guard checked.isWaiting else { return checked }
         if checked.gate.isOpen {
@@ -98,7 +104,9 @@ struct PeerPowerOff: Equatable, Sendable {
         }
         let since = refusedSince[name] ?? context.now
         refusedSince[name] = since
-        let isLasting = !checked.gate.closed.allSatisfy(PowerOffGate.isTransient) || since.age(at: context.now) > PowerOffGate.gracePeriod
+        let isLasting =
+            !checked.gate.closed.allSatisfy(PowerOffGate.isTransient)
+            || since.age(at: context.now) > PowerOffGate.gracePeriod
         let reason = "\(name) asks to be switched off (\(request.reason)); refused: \(checked.gate.closedInWords)"
         return checked.then(.wait(reason)).raising(.peerPowerOffRefused, subject: name, if: isLasting, reason)
     }
@@ -108,9 +116,11 @@ struct PeerPowerOff: Equatable, Sendable {
         var recheckAt = limit
         for attempt in attempts where !attempt.isClosed && attempt.phase != .off {
             guard context.view.node(named: attempt.node)?.hasLeftCleanly == true else { continue }
-            let kind = Action.Kind.fencePeer(node: attempt.node, nonce: attempt.nonce, reason: PeerStatement.PowerOffRequest.inquiry)
+            let kind = Action.Kind.fencePeer(
+                node: attempt.node, nonce: attempt.nonce, reason: PeerStatement.PowerOffRequest.inquiry)
             guard let due = context.retries.nextAttempt(of: kind, at: context.now) else {
-                let reason = "\(attempt.node) has left the cluster, and that it is off is not proved; the actuator's record is asked"
+                let reason =
+                    "\(attempt.node) has left the cluster, and that it is off is not proved; the actuator's record is asked"
                 return Proposal(step: .act(Action(kind, reason: reason)), recheckAt: recheckAt)
             }
             recheckAt = min(recheckAt ?? due, due)
@@ -124,19 +134,24 @@ struct PeerPowerOff: Equatable, Sendable {
         let outcome = result.outcome
         switch result.action.kind {
         // A refusal has changed nothing, and does not use up the attempt.
-        case .fencePeer(let node, let nonce, _) where outcome.status != .refused && nonce.utf8.count <= DecisionState.longestNonce:
-            let phase: Attempt.Phase = outcome.succeeded ? .off : outcome.status == .unconfirmed ? .unconfirmed : .failed
+        case .fencePeer(let node, let nonce, _)
+        where outcome.status != .refused && nonce.utf8.count <= DecisionState.longestNonce:
+            let phase: Attempt.Phase =
+                outcome.succeeded ? .off : outcome.status == .unconfirmed ? .unconfirmed : .failed
             attempts.removeAll { $0.node == node && $0.nonce == nonce }
             attempts = attempts.suffix(15) + [Attempt(node: node, nonce: nonce, at: result.stamp, phase: phase)]
         case .liftStandby(let node, let id) where outcome.succeeded:
-            if let index = attempts.firstIndex(where: { $0.node == node && $0.nonce == id }) { attempts[index].isClosed = true }
+            if let index = attempts.firstIndex(where: { $0.node == node && $0.nonce == id }) {
+                attempts[index].isClosed = true
+            }
         default: break
         }
     }
 
     /// Asking again about a power-off that may have been executed is not urgent.
     func retryPause(after result: ActionResult) -> Duration? {
-        guard case .fencePeer(_, let nonce, _) = result.action.kind, attempts.contains(where: { $0.nonce == nonce }) else { return nil }
+        guard case .fencePeer(_, let nonce, _) = result.action.kind, attempts.contains(where: { $0.nonce == nonce })
+        else { return nil }
         return .seconds(result.outcome.status == .refused ? 60 : 10)
     }
 

@@ -17,7 +17,9 @@ struct PowerOffObstacle {
     /// nil if there is none.
     init?(_ context: DecisionContext) {
         let (view, keeper) = (context.view, context.keeper)
-        let checks = [keeper.quorate(without: context.node), keeper.notInMaintenance(), keeper.fencePathProved(to: context.node)]
+        let checks = [
+            keeper.quorate(without: context.node), keeper.notInMaintenance(), keeper.fencePathProved(to: context.node),
+        ]
         // An empty node has passed no replication check, and a DRBD primary whose disk is behind reads from this one. The
         // standby stops the replica, so the check ends there.
         if !context.local.standby, let replica = [keeper.replicaInSync()].closed.first {
@@ -36,16 +38,22 @@ struct PowerOffObstacle {
 
     private static func of(_ peer: NodeView, _ context: DecisionContext) -> Self? {
         let name = peer.name
-        guard let status = context.status(of: name) else { return Self(.transient, "the agent on \(name) is not heard") }
+        guard let status = context.status(of: name) else {
+            return Self(.transient, "the agent on \(name) is not heard")
+        }
         if !status.acts { return Self(.lasting, "\(name) is in mode \(status.mode)") }
         // Pacemaker reports a joining node as in standby too.
         if peer.pending { return Self(.transient, "\(name) is still joining") }
         if peer.standby { return Self(.lasting, "\(name) is itself in standby") }
-        if status.ends == true, !(context.configuration.environmentPlan == .consolidate && context.assessment.endsBySharedCause) {
+        if status.ends == true,
+            !(context.configuration.environmentPlan == .consolidate && context.assessment.endsBySharedCause)
+        {
             return Self(.lasting, "\(name) is about to be stopped by heat or an empty battery")
         }
         // A node is unknown for a moment while it checks a suspicion.
-        if !status.isFitToFence { return Self(status.health == .unknown ? .transient : .lasting, "\(name) is \(status.health.rawValue)") }
+        if !status.isFitToFence {
+            return Self(status.health == .unknown ? .transient : .lasting, "\(name) is \(status.health.rawValue)")
+        }
         return status.hold == true ? Self(.lasting, "a person holds \(name); forewarn unhold on \(name) lifts it") : nil
     }
 }

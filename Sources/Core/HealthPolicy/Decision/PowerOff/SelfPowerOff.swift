@@ -24,10 +24,16 @@ struct SelfPowerOff: Equatable, Sendable {
         /// nil if none of its causes is among `ids`.
         func keeping(_ ids: [String]) -> Request? {
             let left = causes.filter(ids.contains)
-            return left.first.map { Request(nonce: nonce, cause: $0, otherCauses: Array(left.dropFirst()), rule: rule, since: since, phase: phase) }
+            return left.first.map {
+                Request(
+                    nonce: nonce, cause: $0, otherCauses: Array(left.dropFirst()), rule: rule, since: since,
+                    phase: phase)
+            }
         }
 
-        mutating func cover(_ findings: [Finding]) { otherCauses = Array(findings.map(\.id).filter { $0 != cause }.prefix(16)) }
+        mutating func cover(_ findings: [Finding]) {
+            otherCauses = Array(findings.map(\.id).filter { $0 != cause }.prefix(16))
+        }
     }
 
     private var current: Request?
@@ -42,7 +48,8 @@ struct SelfPowerOff: Equatable, Sendable {
     init(_ record: EngineCheckpoint) {
         func load(_ saved: DecisionState.OwnPowerOff) -> Request {
             Request(
-                nonce: saved.nonce, cause: saved.cause, otherCauses: saved.also ?? [], rule: saved.reason, since: saved.since,
+                nonce: saved.nonce, cause: saved.cause, otherCauses: saved.also ?? [], rule: saved.reason,
+                since: saved.since,
                 phase: saved.requested ? .sent : .preparing)
         }
         current = record.state.powerOff.map(load)
@@ -67,7 +74,9 @@ struct SelfPowerOff: Equatable, Sendable {
 
     /// Of the power-off under way, and the ID of its standby.
     var nonce: String? { current?.nonce }
-    var request: PeerStatement.PowerOffRequest? { current.flatMap { $0.phase == .sent ? .init(nonce: $0.nonce, reason: $0.rule) : nil } }
+    var request: PeerStatement.PowerOffRequest? {
+        current.flatMap { $0.phase == .sent ? .init(nonce: $0.nonce, reason: $0.rule) : nil }
+    }
     var answeredSharedCauses: [SharedCause] { answered.compactMap(SharedCause.init(id:)) }
 
     private func unanswered(_ findings: [Finding]) -> [String] { findings.map(\.id).filter { !answered.contains($0) } }
@@ -82,7 +91,8 @@ struct SelfPowerOff: Equatable, Sendable {
             return current.map { context.attempt(.withdrawPowerOffRequest, because: Self.obsolete($0)) }
         }
         let request = current ?? newRequest(for: cause, standbyID: standbyID, context)
-        let proposal = reasonToStayOn(cause.id, context) ?? postponement(request, context) ?? advance(request, cause, context)
+        let proposal =
+            reasonToStayOn(cause.id, context) ?? postponement(request, context) ?? advance(request, cause, context)
         current?.cover(causes)
         postponed?.cover(causes)
         return Proposal(wanted: .powerOff).then(proposal)
@@ -112,7 +122,8 @@ struct SelfPowerOff: Equatable, Sendable {
         }
         let stranded = PowerOffGate(context).stranded(on: context.node)
         guard case .unknown(let message) = stranded else { return stayOn(for: stranded, cause, context) }
-        return checkingDeadline(.wait("Whether anything that is stopped would run here cannot be told: \(message)"), context)
+        return checkingDeadline(
+            .wait("Whether anything that is stopped would run here cannot be told: \(message)"), context)
     }
 
     /// A node asks only if a peer would comply: waiting in standby leaves the peer with the only copy of the data. A request
@@ -120,7 +131,8 @@ struct SelfPowerOff: Equatable, Sendable {
     private mutating func postponement(_ request: Request, _ context: DecisionContext) -> Proposal? {
         let node = context.node
         let isAwaitingPeer =
-            request.phase == .sent && context.local.standby && !context.isLate(.powerOff, after: context.input.age(of: request.since))
+            request.phase == .sent && context.local.standby
+            && !context.isLate(.powerOff, after: context.input.age(of: request.since))
         let obstacle = isAwaitingPeer ? nil : PowerOffObstacle(context)
         obstructed.update(obstacle != nil, at: context.now)
         guard let obstacle, let age = obstructed.age(at: context.now) else { return nil }
@@ -141,7 +153,8 @@ struct SelfPowerOff: Equatable, Sendable {
             ? "see to that, or" : "only if corosync-quorumtool -s shows more total votes than the quorum,"
         return proposal.blocking(
             request.cause, context, if: hasLasted || obstacle.kind == .lasting,
-            "and nobody would do it: \(obstacle.evidence); \(remedy) switch it off by hand: stonith_admin --fence \(node)")
+            "and nobody would do it: \(obstacle.evidence); \(remedy) switch it off by hand: stonith_admin --fence \(node)"
+        )
     }
 
     private mutating func advance(_ request: Request, _ cause: Finding, _ context: DecisionContext) -> Proposal {
@@ -150,33 +163,41 @@ struct SelfPowerOff: Equatable, Sendable {
         let standby = context.standby(reason: cause.rule, id: request.nonce)
         guard local.standby else { return enter(standby, context) }
         if let earlier = local.agentStandbyID, earlier != request.nonce {
-            return checkingDeadline(context.act(standby, "The standby of an earlier cause gets the mark of this power-off"), context)
+            return checkingDeadline(
+                context.act(standby, "The standby of an earlier cause gets the mark of this power-off"), context)
         }
         guard local.standbyMark?.id == request.nonce else {
             return .wait("Somebody else holds this node in standby; it is not switched off").blocking(
                 cause.id, context, "but its standby is not ours; power it off by hand: stonith_admin --fence \(node)")
         }
         let running = context.view.running(on: node).map(\.id)
-        guard running.isEmpty else { return checkingDeadline(.wait("Waiting for \(running.commaList) to stop"), context) }
+        guard running.isEmpty else {
+            return checkingDeadline(.wait("Waiting for \(running.commaList) to stop"), context)
+        }
         switch request.phase {
         case .preparing:
             return context.act(
-                .requestPowerOff(.init(nonce: request.nonce, reason: request.rule)), "The peer is asked to switch this node off: \(request.rule)")
+                .requestPowerOff(.init(nonce: request.nonce, reason: request.rule)),
+                "The peer is asked to switch this node off: \(request.rule)")
         case .sent:
             let age = context.input.age(of: request.since)
             return .wait("The peer was asked to switch this node off").raising(
                 .powerOffOverdue, if: context.isLate(.powerOff, after: age),
-                "\(node) asked to be switched off \(age.inSeconds) ago (\(request.rule)) and is still on; ask forewarn explain on the peer why")
+                "\(node) asked to be switched off \(age.inSeconds) ago (\(request.rule)) and is still on; ask forewarn explain on the peer why"
+            )
         }
     }
 
     private func enter(_ standby: Action.Kind, _ context: DecisionContext) -> Proposal {
         let obstacle: String?
         switch context.preview(.standby(node: context.node)) {
-        case .needed(let request): return .preview(request, "What a standby of this node stops has to be simulated first")
+        case .needed(let request):
+            return .preview(request, "What a standby of this node stops has to be simulated first")
         case .failed(let message): obstacle = message
         case .ready(let preview):
-            obstacle = preview.leaving.first { $0.isWorkload || $0.node != context.node }.map { "it would stop or move \($0.resource)" }
+            obstacle = preview.leaving.first { $0.isWorkload || $0.node != context.node }.map {
+                "it would stop or move \($0.resource)"
+            }
         }
         return checkingDeadline(
             obstacle.map { .wait("No standby before the power-off: \($0)") }
@@ -189,7 +210,8 @@ struct SelfPowerOff: Equatable, Sendable {
         return proposal.raising(
             .powerOffOverdue, if: context.isLate(.powerOff, after: age),
             "\(context.node) should be switched off (\(current.rule)) for \(age.inMinutes). \(proposal.explanation); see to that "
-                + "(crm_mon -rn names what is unmanaged or failed), or switch it off by hand: stonith_admin --fence \(context.node)")
+                + "(crm_mon -rn names what is unmanaged or failed), or switch it off by hand: stonith_admin --fence \(context.node)"
+        )
     }
 
     // MARK: - Staying on
@@ -198,7 +220,9 @@ struct SelfPowerOff: Equatable, Sendable {
     /// health prevents that (I1).
     func cancelIfNeededInService(_ context: DecisionContext) -> Proposal? {
         guard let current, context.local.agentStandbyID == current.nonce else { return nil }
-        guard context.view.hasServingPeer else { return context.view.hasUncleanPeer ? nil : stayOnAlone(current.cause, context) }
+        guard context.view.hasServingPeer else {
+            return context.view.hasUncleanPeer ? nil : stayOnAlone(current.cause, context)
+        }
         guard context.view.transition == .idle else { return nil }
         return stayOn(for: PowerOffGate(context).stranded(on: context.node), current.cause, context)
     }
@@ -212,18 +236,26 @@ struct SelfPowerOff: Equatable, Sendable {
         case .nothing, .unknown: nil
         case .needed(let request): .preview(request, "Where what is stopped would run has to be simulated first")
         case .resources(let names):
-            stayOn("\(names) would run nowhere else", remedy: "; look for why it does not run on another node: crm_mon -rf", cause, context)
+            stayOn(
+                "\(names) would run nowhere else",
+                remedy: "; look for why it does not run on another node: crm_mon -rf", cause, context)
         }
     }
 
-    private func stayOn(_ why: String, remedy: String = "", withdraws: Bool = true, _ cause: String, _ context: DecisionContext) -> Proposal {
+    private func stayOn(
+        _ why: String, remedy: String = "", withdraws: Bool = true, _ cause: String, _ context: DecisionContext
+    ) -> Proposal {
         let reason = "\(context.node) is not switched off: \(why)"
         let proposal = current != nil && withdraws ? context.act(.withdrawPowerOffRequest, reason) : .wait(reason)
         return proposal.blocking(cause, context, "but \(why)\(remedy)")
     }
 
     func withdrawalAfterRecovery() -> Proposal? {
-        current.map { Proposal(step: .act(Action(.withdrawPowerOffRequest, reason: Self.obsolete($0))), reason: "The request to be switched off is withdrawn") }
+        current.map {
+            Proposal(
+                step: .act(Action(.withdrawPowerOffRequest, reason: Self.obsolete($0))),
+                reason: "The request to be switched off is withdrawn")
+        }
     }
 
     private static func obsolete(_ request: Request) -> String { "\(request.cause) no longer calls for a power-off" }
@@ -248,11 +280,15 @@ struct SelfPowerOff: Equatable, Sendable {
         let shared = answeredSharedCauses
         guard !shared.isEmpty else { return }
         // Heat that grows or eases is the same episode. Suspicions count, since the first pass after a boot has only those.
-        let active = input.assessment.findings.filter { $0.severity > .advisory && SharedCause(id: $0.id).map(shared.contains) == true }
+        let active = input.assessment.findings.filter {
+            $0.severity > .advisory && SharedCause(id: $0.id).map(shared.contains) == true
+        }
         answer(active.map(\.id))
         guard input.assessment.complete, active.isEmpty, let view = input.view else { return }
         // A cool minute on one node does not end the episode: every peer has to agree.
-        let isOver = view.peers.allSatisfy { peers.fresh($0.name, at: input.now).map { !shared.contains(where: $0.reports) } == true }
+        let isOver = view.peers.allSatisfy {
+            peers.fresh($0.name, at: input.now).map { !shared.contains(where: $0.reports) } == true
+        }
         if isOver { answered.removeAll(where: SharedCause.isOne) }
     }
 
@@ -288,7 +324,8 @@ struct SelfPowerOff: Equatable, Sendable {
 
 extension Proposal {
     fileprivate func blocking(
-        _ cause: String, _ context: DecisionContext, as code: Alarm.Code = .powerOffBlocked, if condition: Bool = true, _ obstacle: String
+        _ cause: String, _ context: DecisionContext, as code: Alarm.Code = .powerOffBlocked, if condition: Bool = true,
+        _ obstacle: String
     ) -> Proposal {
         raising(code, if: condition, "\(context.node) should be switched off (\(cause)), \(obstacle)")
     }

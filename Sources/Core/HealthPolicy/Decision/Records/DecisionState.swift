@@ -88,7 +88,8 @@ package struct DecisionState: Codable, Equatable, Sendable {
         /// The request stands in our statement.
         package var requested: Bool
 
-        package init(nonce: String, cause: String, also: [String]? = nil, reason: String, since: Stamp, requested: Bool) {
+        package init(nonce: String, cause: String, also: [String]? = nil, reason: String, since: Stamp, requested: Bool)
+        {
             self.nonce = nonce
             self.cause = cause
             self.also = also

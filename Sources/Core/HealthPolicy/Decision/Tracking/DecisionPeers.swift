@@ -63,7 +63,9 @@ struct PeerTrack: Equatable, Sendable {
     }
 
     var record: EngineCheckpoint.Peer {
-        .init(content: content, readAt: readAt, boot: boot, sequence: sequence, provedAt: provedAt, leftBoots: leftBoots, other: other)
+        .init(
+            content: content, readAt: readAt, boot: boot, sequence: sequence, provedAt: provedAt, leftBoots: leftBoots,
+            other: other)
     }
 
     init(_ reading: StatementReading, at: MonotonicInstant) {

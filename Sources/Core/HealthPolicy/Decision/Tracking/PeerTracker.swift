@@ -18,7 +18,8 @@ struct PeerTracker: Equatable, Sendable {
     }
 
     mutating func read(_ statement: NodeStatement) {
-        tracks[statement.node, default: PeerTrack(.absent, at: statement.readAt)].read(statement.reading, at: statement.readAt)
+        tracks[statement.node, default: PeerTrack(.absent, at: statement.readAt)].read(
+            statement.reading, at: statement.readAt)
     }
 
     func knowledge(of node: String, at now: MonotonicInstant) -> PeerKnowledge {
@@ -37,7 +38,9 @@ struct PeerTracker: Equatable, Sendable {
     }
 
     func isAnyLeaving(_ view: ClusterView, at now: MonotonicInstant) -> Bool {
-        func isLeaving(_ peer: PeerStatement) -> Bool { peer.powerOff != nil || peer.intent != nil || peer.rung == .evacuate }
+        func isLeaving(_ peer: PeerStatement) -> Bool {
+            peer.powerOff != nil || peer.intent != nil || peer.rung == .evacuate
+        }
         return anyReports(isLeaving) && view.peers.contains { fresh($0.name, at: now).map(isLeaving) == true }
     }
 
@@ -46,7 +49,8 @@ struct PeerTracker: Equatable, Sendable {
     func targets(from source: String, _ view: ClusterView, at now: MonotonicInstant) -> [String] {
         let others = view.nodes.filter { $0.name != source }
         let able = others.filter {
-            !$0.standby || $0.agentStandbyID != nil && $0.name != view.localNode && !($0.online && isFresh($0.name, at: now))
+            !$0.standby
+                || $0.agentStandbyID != nil && $0.name != view.localNode && !($0.online && isFresh($0.name, at: now))
         }
         return (able.isEmpty ? others : able).map(\.name)
     }

@@ -27,11 +27,13 @@ struct ReadinessWatch: Equatable, Sendable {
         for node in context.view.nodes {
             let isUnknown =
                 node.name == context.node
-                ? context.assessment.health == .unknown : node.online && !context.facts.peers.isFresh(node.name, at: now)
+                ? context.assessment.health == .unknown
+                : node.online && !context.facts.peers.isFresh(node.name, at: now)
             if isUnknown { unknown[node.name] = unknownSince[node.name] ?? now }
         }
         unknownSince = unknown
-        unfenceable.update(!Self.canBeFenced(context) && context.view.stonithEnabled && context.view.hasServingPeer, at: now)
+        unfenceable.update(
+            !Self.canBeFenced(context) && context.view.stonithEnabled && context.view.hasServingPeer, at: now)
         drained.update(local.standby && local.standbyMark != nil && local.agentStandbyID == nil, at: now)
     }
 
@@ -45,7 +47,11 @@ struct ReadinessWatch: Equatable, Sendable {
     func fencingAlarms(_ context: DecisionContext) -> [Alarm] {
         guard let age = unfenceable.age(at: context.now), age >= Self.gracePeriod else { return [] }
         let evidence = context.keeper.fencePathProved(to: context.node).evidence
-        return [Alarm(.fencingUnverified, .critical, "Nothing would be moved off \(context.node), because fencing it is not proved: \(evidence)")]
+        return [
+            Alarm(
+                .fencingUnverified, .critical,
+                "Nothing would be moved off \(context.node), because fencing it is not proved: \(evidence)")
+        ]
     }
 
     func silenceAlarms(_ context: DecisionContext) -> [Alarm] {
@@ -73,6 +79,10 @@ struct ReadinessWatch: Equatable, Sendable {
         guard let age = drained.age(at: context.now) else { return nil }
         let names = context.workload.map(\.id).commaList
         guard !names.isEmpty, context.isLate(.standby, after: age - context.view.migrationAllowance) else { return [] }
-        return [Alarm(.drainOverdue, .critical, "\(context.node) was drained and still runs \(names); crm_mon -rfj shows what hangs or has failed")]
+        return [
+            Alarm(
+                .drainOverdue, .critical,
+                "\(context.node) was drained and still runs \(names); crm_mon -rfj shows what hangs or has failed")
+        ]
     }
 }

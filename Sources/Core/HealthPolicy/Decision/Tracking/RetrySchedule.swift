@@ -10,7 +10,9 @@ struct RetrySchedule: Equatable, Sendable {
 
     init(_ record: EngineCheckpoint) { (notBefore, streaks) = (record.retryAfter, record.failing ?? [:]) }
 
-    func save(to record: inout EngineCheckpoint) { (record.retryAfter, record.failing) = (notBefore, streaks.nilIfEmpty) }
+    func save(to record: inout EngineCheckpoint) {
+        (record.retryAfter, record.failing) = (notBefore, streaks.nilIfEmpty)
+    }
 
     /// nil if the action may be attempted now.
     func nextAttempt(of kind: Action.Kind, at now: MonotonicInstant) -> MonotonicInstant? {
