@@ -50,6 +50,10 @@ def environment():
     }
 
 
+def chassis(name: str) -> pathlib.Path:
+    return profile.LAB / "bmc" / ("trivial-chassis.sh" if name == "bmc-z" else "chassis.sh")
+
+
 def prepare(name):
     """Writes the configuration of a BMC and the nominal value of each of its sensors."""
     place = directory(name)
@@ -64,7 +68,7 @@ def prepare(name):
             profile.BMCS[name],
             "623",
             str(profile.CONSOLE_PORT),
-            profile.LAB / "bmc" / ("trivial-chassis.sh" if name == "bmc-z" else "chassis.sh"),
+            chassis(name),
         ]
     )
     shutil.copytree(place / "sensors", place / "nominal", dirs_exist_ok=True)

@@ -1,6 +1,6 @@
 """The first CIB: what the product would set up on this pair, and the lab's service."""
 
-from . import bmc, profile
+from . import bmc, profile, redfish
 
 OPTIONS = {
     "stonith-enabled": "true",
@@ -33,6 +33,8 @@ def fence_device(node, agent, extra, delay=True, interval="10s"):
     }
     if agent == "fence_forewarn":
         values["bmc_identity"] = bmc.identity(node)
+        if profile.TRANSPORT == "redfish":
+            values.update(redfish.enrolment(node))
     if delay and node == profile.NODES[0]:
         values["pcmk_delay_base"] = "3s"
     meta = {"allow-unhealthy-nodes": "true", "failure-timeout": "300s"}

@@ -6,7 +6,7 @@ import shutil
 import signal
 import time
 
-from . import applog, bmc, cib, cluster, network, preflight, profile
+from . import applog, bmc, cib, cluster, network, preflight, profile, redfish
 from . import node as nodes
 from .shell import LabError, run, say
 
@@ -40,6 +40,8 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
     """
     if found := preflight.problem():
         raise LabError(found)
+    if profile.TRANSPORT not in ("ipmi", "redfish"):
+        raise LabError("FOREWARN_LAB_TRANSPORT must be ipmi or redfish")
     if owner := foreign_owner():
         raise LabError(f"a lab of {owner} is up; end it there, or set FOREWARN_LAB_PREFIX for a second one")
     if STATE.exists() and not network.exists(profile.SWITCH):
@@ -60,6 +62,8 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
     for name in profile.BMCS:
         bmc.prepare(name)
         bmc.start(name)
+        if profile.TRANSPORT == "redfish" and name in profile.NODES:
+            redfish.start(name)
     compile_tools()
     # docs/guide/install.md has a minute.
     document = cib.document(fence, "60s" if schedules == "shipped" else "10s")
@@ -101,6 +105,7 @@ def down(keep_logs=True):
         record.end()
     for name in profile.BMCS:
         bmc.stop(name)
+        redfish.stop(name)
     if foreign_owner() is None:
         network.down()
         OWNER.unlink(missing_ok=True)
@@ -129,7 +134,7 @@ def save_logs():
         if console.exists():
             shutil.copy2(console, last / name / "console.log")
     for name in profile.BMCS:
-        for file in ("chassis.log", "sim.log"):
+        for file in ("chassis.log", "sim.log", "redfish.log"):
             source = bmc.directory(name) / file
             if source.exists():
                 (last / name).mkdir(parents=True, exist_ok=True)

@@ -10,6 +10,8 @@ EXAMPLES = ROOT / "integrations/pacemaker"
 PREFIX = os.environ.get("FOREWARN_LAB_PREFIX", "fwlab")
 RUN = pathlib.Path(os.environ.get("FOREWARN_LAB_RUN", LAB / "run")).absolute()
 REPORT = pathlib.Path(os.environ.get("FOREWARN_LAB_REPORT", LAB / "report.json")).absolute()
+# How fence_forewarn reaches the BMCs: ipmi, or redfish for sushy-tools over TLS.
+TRANSPORT: str = os.environ.get("FOREWARN_LAB_TRANSPORT", "ipmi")
 
 SWITCH = f"{PREFIX}-sw"
 NODES = ("node-a", "node-b")
@@ -58,6 +60,7 @@ LAB_PROFILE = {
     "policy.acknowledge": "no-budget",
     "cluster.heartbeat_interval": "2s",
     "cluster.peer_time_to_live": "6s",
+    "fence transport": TRANSPORT,
     "fence device monitor": "10s",
     "corosync token, consensus": "1s, 1.2s",
     "dc-deadtime": "2s",
