@@ -21,7 +21,9 @@ struct RedfishSensor {
             sensor.type = "Voltage"
             reading = volts
             sensor.unit = .volts
-        } else if path == "Fans" || type.has("#Thermal.v1") && type.hasSuffix(".Fan") || object["FanName"] != nil {
+        } else if path == "Fans" || type.has("#Fan.") || type.has("#Thermal.v1") && type.hasSuffix(".Fan")
+            || object["FanName"] != nil
+        {
             sensor.type = "Fan"
             let speed = object["SpeedPercent"]?.first("Reading", "SpeedRPM")
             reading = object.first("Reading", "CurrentReading", "ReadingRPM") ?? speed
@@ -138,11 +140,28 @@ struct RedfishStatus {
 enum RedfishPart {
     /// What it says, and beside it what is in doubt; empty if the object is no part.
     static func readings(_ object: JSON, path: String, type: String) -> [Reading] {
+        if type.has("#MemoryMetrics.") { return memoryAlarms(object) }
         guard let part = part(object, path: path, type: type) else { return [] }
         guard RedfishStatus(object).isNonsense else { return [.measurement(part)] }
         var doubts = Doubts(about: part.component)
         doubts.add("its health is no word of the schema")
         return [.measurement(part)] + doubts.readings
+    }
+
+    /// Reported for the module that the metrics belong to.
+    private static func memoryAlarms(_ metrics: JSON) -> [Reading] {
+        guard let alarms = metrics["HealthData", "AlarmTrips"]?.object, let link = metrics["@odata.id"]?.string else {
+            return []
+        }
+        let names: [String] = link.words(separatedBy: "/").dropLast()
+        var part: Measurement = Measurement(
+            component: Component(.memory, id: "/" + names.joined(separator: "/"), name: names.last ?? link))
+        for name in alarms.keys.sorted() where alarms[name]?.bool == true {
+            part.say(name == "UncorrectableECCError" ? .reportedCritical : .reportedWarning)
+            part.note("Its \(name) alarm has tripped")
+        }
+        if part.states.isEmpty { part.say(.working) }
+        return [.measurement(part)]
     }
 
     private static func part(_ object: JSON, path: String, type: String) -> Measurement? {
@@ -152,7 +171,11 @@ enum RedfishPart {
         guard let kind = kind(path: path, type: type) else { return nil }
         let name = object.first("Name", "DeviceLocator", "MemberId", "Id")?.text ?? path
         let id = object.first("@odata.id", "MemberId", "Id")?.text ?? name
-        var part = Measurement(component: Component(kind, id: id, name: name))
+        // Many drives share a name; the operator needs the bay.
+        let bay: String? = (object["PhysicalLocation", "PartLocation"]?["ServiceLabel"] ?? object["Location"])?.string
+        let label: String =
+            if kind == .drive, let bay, !bay.isEmpty, !name.has(bay) { "\(name) (\(bay))" } else { name }
+        var part = Measurement(component: Component(kind, id: id, name: label))
         if let model = object["Model"]?.text { part.identity["model"] = Printable.clean(model) }
         switch judged.health?.lowercased() {
         case "ok", "good": part.say(.working)
@@ -172,7 +195,21 @@ enum RedfishPart {
 
     private static func special(_ object: JSON, _ kind: ComponentKind, _ part: inout Measurement) {
         if object["FailurePredicted"]?.bool == true { part.say(.drivePredictiveFailure) }
-        if let left = object["PredictedMediaLifeLeftPercent"]?.number {
+        if kind == .array {
+            // Some BMCs call a volume critical while it still serves.
+            let states: [JSON?] = [object["Status", "State"], object["Oem", "Dell"]?["DellVolume", "RaidStatus"]]
+            let operations: [JSON] =
+                object["Operations"]?.array.compactMap { $0.first("Operation", "OperationName") } ?? []
+            let isRebuilding: Bool = operations.contains { $0.text?.lowercased().has("rebuild") == true }
+            if isRebuilding || states.contains(.string("Degraded")) {
+                part.states = [isRebuilding ? .arrayRebuilding : .arrayDegraded]
+            }
+        }
+        if let used = object["SSDEnduranceUtilizationPercentage"]?.number, used <= 100 {
+            part.add(.enduranceUsed, used, .percent)
+        }
+        // A healthy drive with 0 is one whose wear the BMC cannot read, such as a hard disk or one behind a Dell BOSS.
+        if let left = object["PredictedMediaLifeLeftPercent"]?.number, left != 255, left != 0 || !part.says(.working) {
             part.add(.enduranceUsed, 100 - left, .percent)
         }
         // HPE says more than the standard in its own member.
@@ -189,10 +226,17 @@ enum RedfishPart {
 
     private static func kind(path: String, type: String) -> ComponentKind? {
         let rows: [(words: [String], kind: ComponentKind)] = [
-            (["PowerSupplies", "PowerSupply"], .powerSupply), (["Redundancy"], .power),
-            (["Drives", "#Drive."], .drive), (["#Memory.", "Memory"], .memory),
-            (["#Processor.", "Processors"], .processor), (["#Volume.", "Volumes"], .array),
-            (["StorageControllers", "#Storage."], .storageController),
+            (["PowerSupplies", "PowerSupply", "#PowerSupply."], .powerSupply), (["Redundancy"], .power),
+            (["Drives", "#Drive.", "#HpeSmartStorageDiskDrive.", "#HpSmartStorageDiskDrive."], .drive),
+            (["#Memory.", "Memory"], .memory),
+            (["#Processor.", "Processors"], .processor),
+            (["#Volume.", "Volumes", "#HpeSmartStorageLogicalDrive.", "#HpSmartStorageLogicalDrive."], .array),
+            (
+                [
+                    "StorageControllers", "#Storage.", "#StorageController.", "#HpeSmartStorageArrayController.",
+                    "#HpSmartStorageArrayController.",
+                ], .storageController
+            ),
             (["#EthernetInterface", "#NetworkAdapter"], .nic),
             (["#Battery", "Batteries"], .battery), (["#ComputerSystem.", "#Chassis."], .chassis),
         ]

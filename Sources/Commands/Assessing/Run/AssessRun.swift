@@ -80,14 +80,21 @@ package struct AssessRun {
     private func assess(path: String) -> PathTally {
         var tally = PathTally()
         var source = DocumentSource()
+        var recordings: RedfishRecordings = RedfishRecordings()
         source.forEachEntry(at: path) { entry in
             guard case .found(let found, let role) = entry else {
                 tally.isCollection = true
                 return tally.addSkipped()
             }
             if role != .named { tally.isCollection = true }
+            if role == .member, case .document(let document) = found, recordings.hold(document) { return }
             take(found, role: role, into: &tally)
         }
+        let loose: [ForeignDocument] = recordings.release { server in
+            tally.add(server.verdict, role: .member)
+            show(server)
+        }
+        for document in loose { take(.document(document), role: .member, into: &tally) }
         if tally.reportCount + tally.unreadCount == 0 { complain("\(path) holds no file that could be judged.") }
         if tally.unreadCount > Self.complaintLimit {
             complain(
