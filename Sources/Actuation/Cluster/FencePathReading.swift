@@ -69,7 +69,7 @@ struct FencePathReading {
     /// Those of fence-agents and ours that talk to one BMC, at `ip`.
     private static let agentsOfOneBMC: Set<String> = [
         "fence_forewarn", "fence_idrac", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_imm", "fence_ipmilan",
-        "fence_ipmilanplus",
+        "fence_ipmilanplus", "fence_redfish",
     ]
 
     /// The BMC that a device talks to; nil if it has one for each node, or none.
@@ -78,8 +78,28 @@ struct FencePathReading {
         let names = PacemakerBoolean.holds(parameters["port_as_ip"]) ? ["plug", "port"] : ["ip", "ipaddr"]
         guard agentsOfOneBMC.contains(device["type"] ?? ""), let host = names.compactMap({ parameters[$0] }).first
         else { return nil }
+        if isRedfish(device) {
+            // fence_redfish takes host:port as its address.
+            let hasPort: Bool = host.count { $0 == ":" } == 1
+            return host.lowercased() + (hasPort ? "" : ":\(parameters["ipport"] ?? "443")")
+        }
         // `target` of fence_ipmilan is a controller behind the one that answers.
         return "\(host.lowercased()) \(parameters["ipport"] ?? "623") \(parameters["target"] ?? "")"
+    }
+
+    /// The rule of the fence agent's `TransportKind`; the actuator does not link the fence agent.
+    private static func isRedfish(_ device: XMLTree) -> Bool {
+        guard device["type"] == "fence_forewarn" else { return device["type"] == "fence_redfish" }
+        let parameters: [String: String] = CIBReading.parameters(of: device).filter { !$0.value.isEmpty }
+        return parameters["transport"].map { $0.lowercased() == "redfish" }
+            ?? parameters.keys.contains { $0.hasPrefix("ssl") || $0.hasSuffix("uri") || $0 == "tls_pin" }
+    }
+
+    /// One Redfish service can manage several systems; two devices are distinct only if both name theirs.
+    private static func nameDifferentSystems(_ devices: XMLTree...) -> Bool {
+        let paths: [String] = devices.filter(isRedfish).map { CIBReading.parameters(of: $0) }
+            .compactMap { $0["systems_uri"] ?? $0["systems-uri"] }
+        return Set(paths.map { $0.lowercased().split(separator: "/") }).count > 1
     }
 
     /// Why a device switches no node off, or perhaps the wrong one, although its monitor succeeds; nil for any other.
@@ -91,7 +111,9 @@ struct FencePathReading {
     /// A BMC has one machine behind it: of two nodes it would switch off the same one each time.
     private static func sharedBMC(_ device: XMLTree, in cib: CIBReading, of cluster: [String]) -> String? {
         guard let bmc = Self.bmc(of: device) else { return nil }
-        let sharing = cib.primitives.filter { $0["class"] == "stonith" && Self.bmc(of: $0) == bmc }
+        let sharing = cib.primitives.filter {
+            $0["class"] == "stonith" && Self.bmc(of: $0) == bmc && !nameDifferentSystems($0, device)
+        }
         let named = sharing.compactMap { Self.targets(CIBReading.parameters(of: $0)) }
         let nodes = cluster.filter { name in named.contains { $0.contains(name) } }
         guard nodes.count > 1 else { return nil }

@@ -11,7 +11,6 @@ package struct BMCTarget: Sendable {
 
     /// Name or address.
     package var host: String
-    /// UDP port.
     package var port: UInt16 = BMCTarget.standardPort
     package var username: String
     package var password: Secret
@@ -23,6 +22,8 @@ package struct BMCTarget: Sendable {
     package var workarounds: Set<WorkaroundFlag> = []
     /// Whether cipher suite 3 may be used where the BMC refuses `cipherSuite`. Who can forge that refusal chooses then.
     package var allowsCipherDowngrade = false
+    /// nil for IPMI.
+    package var redfish: RedfishOptions?
 
     /// What libfreeipmi implements (ipmipower(8), --cipher-suite-id), without 0 and `unsignedCipherSuites`.
     package static let cipherSuites: [UInt8] = [2, 3, 7, 8, 11, 12, 16, 17]
@@ -43,9 +44,14 @@ package struct BMCTarget: Sendable {
         self.password = password
     }
 
+    func transport(note: @escaping (String) -> Void = { _ in }) -> any PowerTransport {
+        if let redfish { return RedfishPowerTransport(target: self, options: redfish) }
+        return LANPowerTransport(target: self, note: note)
+    }
+
     /// Host and port as FreeIPMI and a reader take them; the port only where it is not the standard one.
     package var address: String {
-        guard port != Self.standardPort else { return host }
+        guard port != (redfish == nil ? TransportKind.ipmi : .redfish).standardPort else { return host }
         let isBareIPv6 = host.contains(":") && !host.hasPrefix("[")
         return isBareIPv6 ? "[\(host)]:\(port)" : "\(host):\(port)"
     }

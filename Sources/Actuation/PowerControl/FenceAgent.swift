@@ -83,7 +83,7 @@ package struct FenceAgent {
         if let path = request.debugFile {
             let step = HardDeadline.Step(
                 action: "opening or writing the debug file \(Printable.clean(path, limit: 256))",
-                advice: "the state of the node is not proven: leave debug_file out, its disk hangs")
+                advice: "the power state is not confirmed: leave debug_file out, its disk hangs")
             try deadline.during(step) {
                 try open(debugFile: path, isVital: request.action == .validateAll)
                 deadline.words(to: report.debugFile)
@@ -120,9 +120,10 @@ package struct FenceAgent {
 
     /// Everything that the action would look at before it asks the BMC; a script is not run.
     private func validate(_ login: FenceRequest.Login, deadline: HardDeadline) throws {
+        try login.redfish?.validate()
         switch login.password {
         case .given: break
-        case .file: _ = try password(login.password, timeout: .zero, deadline)
+        case .file: _ = try password(login, timeout: .zero, deadline)
         case .script(let path): try PasswordScript(path: path).check()
         }
     }
@@ -132,7 +133,7 @@ package struct FenceAgent {
     private func control(
         _ request: FenceRequest, _ login: FenceRequest.Login, _ deadline: HardDeadline
     ) throws -> ExitCode {
-        let password = try password(login.password, timeout: request.timing.loginTimeout, deadline)
+        let password = try password(login, timeout: request.timing.loginTimeout, deadline)
         let target = login.target(password: password)
         let delay = Self.delay(request)
         if delay > .zero {
@@ -152,8 +153,7 @@ package struct FenceAgent {
     private func transport(
         _ request: FenceRequest, _ target: BMCTarget, _ pin: BMCPin?, _ device: String
     ) -> any PowerTransport {
-        var transport: any PowerTransport = LANPowerTransport(
-            target: target, note: { [report] in report.step($0) })
+        var transport: any PowerTransport = target.transport(note: { [report] in report.step($0) })
         if pin?.systemGUID == nil {
             // Pacemaker has a node switch itself off where no other is left: that is meant. To the letter: "db.west" is not "db".
             let isMeant = request.plug != nil && request.plug == KernelFile.line("/proc/sys/kernel/hostname")
@@ -172,8 +172,8 @@ package struct FenceAgent {
             report.step(words)
             if isLogged { report.log(words) }
         }
-        if pin.systemGUID == nil {
-            tell("The BMC \(device) was enrolled without a GUID: it is told from others by its model alone.")
+        if pin.systemGUID == nil, target.redfish == nil {
+            tell("The BMC \(device) was enrolled without a GUID: it is identified only by its model.")
         }
         return IdentityLock(pin, transport, device: device, note: tell)
     }
@@ -228,7 +228,10 @@ package struct FenceAgent {
             at: clock.now().advanced(by: Self.delay(request) + Self.longest(request)),
             HardDeadline.Step(
                 action: "asking the BMC \(login.host)",
-                advice: "the state of the node is not proven: check the name server and the network"),
+                advice: "the power state is not confirmed: "
+                    + (InternetAddress.parse(login.host) == nil
+                        ? "check the name server and the network"
+                        : "the BMC answers too slowly, so raise login_timeout and power_timeout")),
             report: report)
     }
 
@@ -241,33 +244,34 @@ package struct FenceAgent {
         let timing = request.timing
         let power =
             switch request.action {
-            case .on, .off: timing.powerTimeout
-            case .reboot: timing.powerTimeout + timing.loginTimeout
-            default: timing.loginTimeout
+            case .on, .off: timing.powerTimeout + timing.powerWait
+            case .reboot: timing.powerTimeout + timing.loginTimeout + timing.loginAllowance + timing.powerWait * 2
+            default: timing.loginTimeout + timing.loginAllowance
             }
         let script: Duration = if case .script = request.login?.password { timing.loginTimeout } else { .zero }
         return power + script + .seconds(2)
     }
 
     /// - Parameter deadline: is told what hangs, should it hang: not the BMC.
-    private func password(_ source: PasswordSource, timeout: Duration, _ deadline: HardDeadline) throws -> Secret {
+    private func password(_ login: FenceRequest.Login, timeout: Duration, _ deadline: HardDeadline) throws -> Secret {
+        let source: PasswordSource = login.password
         switch source {
         case .given(let secret): return secret
         case .file(let path):
             return try deadline.during(
                 HardDeadline.Step(
                     action: "reading the password file \(path)",
-                    advice: "the BMC was not asked, and nothing was done: check the disk that it is on")
+                    advice: "the BMC was not contacted, and nothing was done: check the disk that it is on")
             ) {
-                try source.secret(timeout: timeout, isQuiet: report.isQuiet)
+                try source.secret(for: login.kind, timeout: timeout, isQuiet: report.isQuiet)
             }
         case .script(let path):
             return try deadline.during(
                 HardDeadline.Step(
                     action: "waiting for \(PasswordScript(path: path).name)",
-                    advice: "the BMC was not asked, and nothing was done: run the script by hand to see why")
+                    advice: "the BMC was not contacted, and nothing was done: run the script by hand to see why")
             ) {
-                try source.secret(timeout: timeout, isQuiet: report.isQuiet)
+                try source.secret(for: login.kind, timeout: timeout, isQuiet: report.isQuiet)
             }
         }
     }

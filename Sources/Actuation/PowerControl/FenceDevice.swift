@@ -12,12 +12,19 @@ package struct FenceDevice {
 
     /// Judges the options as the agent does, and gets the password from where they say.
     ///
-    /// - Parameter options: `name=value` lines, as Pacemaker gives them to the agent.
     /// - Throws: a sentence for the first thing that cannot be used.
-    package init(options: UnsafeRawBufferPointer) throws {
-        let request = try FenceRequest(FenceInput(standardInput: options))
+    package init(options: [String: [UInt8]], action: String = "status") throws {
+        var lines: [UInt8] = []
+        defer { lines.withUnsafeMutableBytes(Secret.wipe) }
+        for (name, value) in options {
+            lines += "\(name)=".utf8
+            lines += value
+            lines += "\n".utf8
+        }
+        lines += "action=\(action)".utf8
+        let request = try FenceRequest(lines.withUnsafeBytes { FenceInput(standardInput: $0) })
         guard let login = request.login else { throw FenceUsageError("These options are for no BMC.") }
-        let password = try login.password.secret(timeout: request.timing.loginTimeout, isQuiet: false)
+        let password = try login.password.secret(for: login.kind, timeout: request.timing.loginTimeout, isQuiet: false)
         target = login.target(password: password)
         pin = login.pin
         timing = request.timing
@@ -37,13 +44,40 @@ package struct FenceDevice {
 
     /// Opens one session, with whichever BMC answers.
     package func open() throws(PowerError) -> any PowerSession {
-        try LANPowerTransport(target: target).openSession(budget: timing.loginTimeout / 2)
+        try target.transport().openSession(budget: timing.loginTimeout / 2)
+    }
+
+    package struct Reading {
+        package let identity: BMCIdentity
+        package let power: ChassisPowerState
+        /// The options that tie a fence device to this BMC.
+        package let enrolment: [String: String]
+    }
+
+    /// Reads whichever BMC answers.
+    package func read() throws(PowerError) -> Reading {
+        let session: any PowerSession = try open()
+        defer { session.close() }
+        let identity: BMCIdentity = try session.readIdentity()
+        var enrolment: [String: String] = ["bmc_identity": identity.pin.description]
+        enrolment["systems_uri"] = (session as? RedfishPowerSession)?.path
+        enrolment["tls_pin"] = target.redfish?.pinnedKey
+        return Reading(identity: identity, power: try session.readPower(), enrolment: enrolment)
+    }
+
+    /// For enrolment: pins the TLS key of a Redfish BMC that is not verified in another way.
+    ///
+    /// - Parameter replaces: also if a key is pinned already.
+    package mutating func trustPresentKey(replaces: Bool) throws(PowerError) {
+        guard var options = target.redfish else { return }
+        options.trust = try options.trustToEnrol(target, replaces: replaces, timeout: timing.loginTimeout)
+        target.redfish = options
     }
 
     /// Switches the chassis as the agent does: only that of the BMC that was enrolled, if one was.
     package func controller(note: @escaping (String) -> Void) -> PowerController {
         let clock = SystemPowerClock()
-        let transport = LANPowerTransport(target: target, note: note)
+        let transport = target.transport(note: note)
         let lock = pin.map { IdentityLock($0, transport, device: target.address, note: note) }
         return PowerController(
             device: target.address, transport: lock ?? transport, clock: clock, timing: timing, note: note)
@@ -52,7 +86,7 @@ package struct FenceDevice {
 
 extension PasswordSource {
     /// The password, from wherever it is; a script may take `timeout`.
-    func secret(timeout: Duration, isQuiet: Bool) throws -> Secret {
+    func secret(for kind: TransportKind, timeout: Duration, isQuiet: Bool) throws -> Secret {
         let secret: Secret
         switch self {
         case .given(let given): return given
@@ -63,11 +97,11 @@ extension PasswordSource {
                     "password_file names no file; give the absolute path of one that holds the password.")
             }
             secret = try SecretFile.read(path)
-            try FenceValues.check(password: secret, of: "password_file \(Printable.clean(path, limit: 256))")
+            try FenceValues.check(password: secret, of: "password_file \(Printable.clean(path, limit: 256))", for: kind)
         case .script(let path):
             let script = PasswordScript(path: path, isQuiet: isQuiet)
             secret = try script.run(timeout: timeout)
-            try FenceValues.check(password: secret, of: script.name)
+            try FenceValues.check(password: secret, of: script.name, for: kind)
         }
         return secret
     }

@@ -1,12 +1,12 @@
 /// The agent's description for Pacemaker and pcs (Fence Agent API, metadata.rng of fence-agents).
 enum FenceMetadata {
     static let name = "fence_forewarn"
-    static let version = "0.1.0"
-    static let shortDescription = "Fence agent for IPMI 2.0 that believes only what it reads back"
+    static let version = "0.2.0"
+    static let shortDescription = "Fence agent for IPMI 2.0 and Redfish with confirmed power-off"
     static let longDescription = """
-        fence_forewarn switches a node on and off through its BMC with IPMI 2.0 over LAN. It speaks the protocol itself \
-        (libfreeipmi): no child process, no password in an argument list. Off is a hard power-off, and is successful only \
-        when the BMC has said off twice, at least 100 ms apart, the second time in a new session. A timeout is a failure.
+        fence_forewarn powers a node on and off through its BMC, using IPMI 2.0 over LAN or Redfish over HTTPS. It passes \
+        no password to other programs. Off is a hard power-off. It succeeds only when the BMC has reported off twice, at \
+        least 100 ms apart and in different sessions. A timeout is a failure.
         """
     static let vendorURL = "https://www.gnu.org/software/freeipmi/"
 
@@ -87,7 +87,7 @@ enum FenceMetadata {
         }
         lines += [
             "", "Without arguments the same options are read as name=value lines from standard input, with _ for -.",
-            "Exit code: 0 done (status: on), 2 the power is off (status only), 1 failed or not proven.", "",
+            "Exit code: 0 done (status: on), 2 the power is off (status only), 1 failed or not confirmed.", "",
         ]
         return lines.joined(separator: "\n")
     }

@@ -10,7 +10,7 @@ extension FenceOption {
         all.first { $0.letter == letter }
     }
 
-    static let all: [FenceOption] = login + session + power + output + compatibility
+    static let all: [FenceOption] = login + session + redfish + power + output + compatibility
 
     private static let login: [FenceOption] = [
         FenceOption(
@@ -22,15 +22,16 @@ extension FenceOption {
             name: "ip", deprecatedNames: ["ipaddr"], letter: "a", kind: .string, placeholder: "ip",
             summary: "Address or name of the BMC"),
         FenceOption(
-            name: "ipport", letter: "u", kind: .integer, placeholder: "port", defaultValue: "623",
-            summary: "UDP port of the BMC"),
+            name: "ipport", letter: "u", kind: .integer, placeholder: "port",
+            summary: "Port of the BMC: by default 623 for IPMI, 443 for Redfish"),
         FenceOption(
             name: "username", deprecatedNames: ["login"], letter: "l", kind: .string, placeholder: "name",
-            summary: "User of the BMC, at most 16 bytes; needs the privilege operator and nothing more"),
+            summary: "BMC account with operator privilege; at most 16 bytes for IPMI"),
         FenceOption(
             name: "password", deprecatedNames: ["passwd"], letter: "p", kind: .string, placeholder: "password",
             isSecret: true,
-            summary: "The user's password, at most 20 bytes; on a command line others can read it: use password_file"),
+            summary: "Password, at most 20 bytes for IPMI; other users can read a command line, so prefer password_file"
+        ),
         FenceOption(
             name: "password_file", kind: .string, placeholder: "file",
             summary: "File whose first line is the password; readable by its owner only"),
@@ -49,20 +50,19 @@ extension FenceOption {
     private static let session: [FenceOption] = [
         FenceOption(
             name: "bmc_identity", kind: .string, placeholder: "identity",
-            summary: "The one BMC to talk to: GUID/MANUFACTURER/PRODUCT/DEVICE; any other one is refused"),
+            summary: "Refuse every BMC but this one; set by forewarn bmc enrol"),
         FenceOption(
             name: "cipher", letter: "C", kind: .integer, placeholder: "cipher", defaultValue: "17",
             summary: "IPMI 2.0 cipher suite; 17 (SHA-256) or, for older BMCs, 3 (SHA-1); 0 is refused"),
         FenceOption(
             name: "allow_cipher_downgrade", kind: .boolean, defaultValue: "0",
-            summary: "Go on with cipher suite 3 if the BMC refuses the one of cipher; who can forge its answers can"
-                + " bring that about"),
+            summary: "Fall back to cipher suite 3 if the BMC rejects cipher; a forged rejection can force this"),
         FenceOption(
             name: "privlvl", letter: "L", kind: .select(["user", "operator", "administrator"]), placeholder: "level",
             defaultValue: "operator", summary: "Privilege of the session"),
         FenceOption(
             name: "workaround_flags", letter: "W", kind: .string, placeholder: "flags",
-            summary: "Departures from the specification that the BMC needs, separated by commas, by FreeIPMI's names:"
+            summary: "FreeIPMI workarounds, separated by commas:"
                 + " authcap, intel20, supermicro20, sun20, opensesspriv, integritycheckvalue, nochecksumcheck"),
         FenceOption(
             name: "lanplus", letter: "P", kind: .boolean, defaultValue: "1",
@@ -74,6 +74,36 @@ extension FenceOption {
             name: "port_as_ip", kind: .boolean, defaultValue: "0", summary: "Take plug as the address of the BMC"),
     ]
 
+    private static let redfish: [FenceOption] = [
+        FenceOption(
+            name: "transport", kind: .select(TransportKind.allCases.map(\.rawValue)), placeholder: "protocol",
+            summary: "ipmi or redfish; by default ipmi, unless a URI, ssl or tls option is set"),
+        FenceOption(
+            name: "redfish_uri", deprecatedNames: ["redfish-uri"], kind: .string, placeholder: "uri",
+            defaultValue: "/redfish/v1", summary: "Redfish: path of the service root"),
+        FenceOption(
+            name: "systems_uri", deprecatedNames: ["systems-uri"], kind: .string, placeholder: "uri",
+            summary: "Redfish: path of the system; required if the BMC manages several"),
+        FenceOption(
+            name: "tls_pin", kind: .string, placeholder: "pin",
+            summary: "Redfish: the BMC's public key as sha256//BASE64; set by forewarn bmc enrol"),
+        FenceOption(
+            name: "ssl_ca_file", kind: .string, placeholder: "file",
+            summary: "Redfish: PEM file of the authority that signed the BMC's certificate"),
+        FenceOption(name: "ssl", letter: "z", kind: .boolean, summary: "Redfish: use TLS; always on"),
+        FenceOption(name: "ssl_secure", kind: .boolean, summary: "Redfish: verify the certificate; on by default"),
+        FenceOption(
+            name: "ssl_insecure", kind: .boolean,
+            summary: "Redfish: accept any certificate, unless tls_pin or ssl_ca_file is set"),
+        FenceOption(
+            name: "power_cache_time", kind: .second, placeholder: "seconds",
+            summary: "Redfish: how long the BMC may report an outdated power state; by default 30, or two thirds of"
+                + " power_timeout if that is less"),
+        FenceOption(
+            name: "chassis_check", kind: .boolean, defaultValue: "1",
+            summary: "Redfish: the system is off only if its own chassis is off too"),
+    ]
+
     private static let power: [FenceOption] = [
         FenceOption(
             name: "method", letter: "m", kind: .select(["onoff", "cycle"]), placeholder: "method",
@@ -83,40 +113,39 @@ extension FenceOption {
             summary: "Wait this long before off and reboot"),
         FenceOption(
             name: "power_timeout", kind: .second, placeholder: "seconds", defaultValue: "20",
-            summary: "Off and on must be done, and off confirmed, within this time; else the action fails"),
+            summary: "Time limit for off or on, including confirmation; 45 by default for Redfish"),
         FenceOption(
             name: "power_wait", kind: .second, placeholder: "seconds", defaultValue: "0",
-            summary: "Wait this long after a power command before the power is read"),
+            summary: "Wait this long after a power command before the power is read; added to the time limits"),
         FenceOption(
             name: "login_timeout", kind: .second, placeholder: "seconds", defaultValue: "5",
-            summary: "Longest wait for an answer of the BMC, and the whole time of status, of monitor, and of the"
-                + " power-up of a reboot"),
+            summary: "Time limit for one answer, for status and monitor, and for the power-on of a reboot;"
+                + " 10 by default for Redfish"),
         FenceOption(
             name: "retry_on", kind: .integer, placeholder: "attempts", defaultValue: "1",
-            summary: "How often a power-up that shows no effect is given again"),
+            summary: "Retries of a power-on that has no effect"),
     ]
 
     private static let output: [FenceOption] = [
-        FenceOption(name: "verbose", letter: "v", kind: .boolean, summary: "Tell every step on standard error"),
+        FenceOption(name: "verbose", letter: "v", kind: .boolean, summary: "Log every step on standard error"),
         FenceOption(
             name: "quiet", letter: "q", kind: .boolean,
-            summary: "Say nothing on standard error; the system log and debug_file are not affected"),
+            summary: "Print nothing on standard error; the system log and debug_file are not affected"),
         FenceOption(
             name: "debug_file", deprecatedNames: ["debug"], letter: "D", kind: .string, placeholder: "file",
             summary: "Append every step to this file"),
         FenceOption(
             name: "version", letter: "V", kind: .boolean,
-            summary: "Print the version and end; on a command line without an action only"),
+            summary: "Print the version and exit; only on a command line without an action"),
         FenceOption(
             name: "help", letter: "h", kind: .boolean,
-            summary: "Print the help and end; on a command line without an action only"),
+            summary: "Print the help and exit; only on a command line without an action"),
     ]
 
     private static let compatibility: [FenceOption] = [
         FenceOption(
-            name: "auth", letter: "A", kind: .string, placeholder: "auth",
-            standing: .refused("it chooses the authentication of IPMI 1.5, which is not spoken here: leave it out"),
-            summary: "Refused: IPMI 1.5 only"),
+            name: "auth", letter: "A", kind: .string, placeholder: "auth", standing: .withoutEffect,
+            summary: "Ignored: applies only to IPMI 1.5"),
         FenceOption(
             name: "target", kind: .string, placeholder: "address",
             standing: .refused("bridged requests are not supported: give the address of the node's own BMC as ip"),
@@ -131,6 +160,7 @@ extension FenceOption {
         ignored("ipmitool_timeout", .string, "timeout"),
         ignored("use_sudo", .boolean, "", deprecatedNames: ["sudo"]),
         ignored("sudo_path", .string, "path"),
+        ignored("gnutlscli_path", .string, "path"),
     ]
 
     private static func ignored(
@@ -138,6 +168,6 @@ extension FenceOption {
     ) -> FenceOption {
         FenceOption(
             name: name, deprecatedNames: deprecatedNames, kind: kind, placeholder: placeholder,
-            standing: .withoutEffect, summary: "Accepted for fence_ipmilan's sake, without effect")
+            standing: .withoutEffect, summary: "Ignored: accepted for compatibility with other fence agents")
     }
 }

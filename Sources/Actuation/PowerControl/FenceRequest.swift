@@ -54,6 +54,9 @@ struct FenceRequest {
         var workarounds: Set<WorkaroundFlag>
         /// The only BMC to talk to; nil for any.
         var pin: BMCPin?
+        var redfish: RedfishOptions?
+
+        var kind: TransportKind { redfish == nil ? .ipmi : .redfish }
 
         func target(password: Secret) -> BMCTarget {
             var target = BMCTarget(host: host, username: username, password: password)
@@ -63,6 +66,7 @@ struct FenceRequest {
             target.cipherSuite = cipherSuite
             target.allowsCipherDowngrade = allowsCipherDowngrade
             target.workarounds = workarounds
+            target.redfish = redfish
             return target
         }
     }
@@ -84,14 +88,21 @@ struct FenceRequest {
         try values.refuseWhatIsRefused()
         plug = values.text("plug")
         delay = try values.seconds("delay", 0...3600) ?? .zero
+        let kind: TransportKind = try values.transport()
+        if kind == .redfish { (timing.powerTimeout, timing.loginTimeout) = (.seconds(45), .seconds(10)) }
         timing.powerTimeout = try values.timeout("power_timeout") ?? timing.powerTimeout
         timing.loginTimeout = try values.timeout("login_timeout") ?? timing.loginTimeout
         timing.powerWait = try values.seconds("power_wait", 0...3600) ?? timing.powerWait
         timing.powerUpRetries = try values.integer("retry_on", 0...1000) ?? timing.powerUpRetries
-        guard timing.powerWait < timing.powerTimeout else {
-            throw FenceUsageError("power_wait must be shorter than power_timeout; nothing could be read in time.")
+        if kind == .redfish {
+            let cacheTime: Duration =
+                try values.seconds("power_cache_time", 0...3600) ?? min(.seconds(30), timing.powerTimeout * 2 / 3)
+            guard cacheTime < timing.powerTimeout else {
+                throw FenceUsageError("power_cache_time must be shorter than power_timeout; raise power_timeout.")
+            }
+            timing.cacheTime = cacheTime
         }
-        login = try values.login()
+        login = try values.login(kind)
         // Also monitor: a device that can only look would be found to be well until the day on which it has to fence.
         let needsPower: Set<FenceAction> = [.on, .off, .reboot, .monitor, .validateAll]
         guard login?.privilege != .user || !needsPower.contains(action) else {

@@ -66,21 +66,32 @@ struct FenceValues {
         if try flag("lanplus") == false {
             throw FenceUsageError("lanplus=0 is refused: IPMI 1.5 sends power commands that anyone can forge.")
         }
+        if text("auth")?.lowercased() == "none", text("lanplus") == nil {
+            throw FenceUsageError("auth=none is refused: IPMI 1.5 without a password is not supported; remove auth.")
+        }
         let method = text("method")?.lowercased() ?? "onoff"
         if method == "cycle" {
             throw FenceUsageError(
-                "method=cycle is refused: the power comes back before anybody could see that it was off; use onoff.")
+                "method=cycle is refused: a power cycle cannot be confirmed; use onoff.")
         }
         guard method == "onoff" else {
             throw FenceUsageError("method must be onoff, not \"\(Printable.clean(method, limit: 32))\".")
         }
     }
 
-    func login() throws(FenceUsageError) -> FenceRequest.Login {
+    func transport() throws(FenceUsageError) -> TransportKind {
+        guard let kind = TransportKind(options: input.values) else {
+            throw FenceUsageError("transport must be ipmi or redfish.")
+        }
+        return kind
+    }
+
+    func login(_ kind: TransportKind) throws(FenceUsageError) -> FenceRequest.Login {
         let plugIsHost = try flag("port_as_ip") ?? false
-        guard let host = plugIsHost ? text("plug") ?? text("ip") : text("ip") else {
+        guard let ip = plugIsHost ? text("plug") ?? text("ip") : text("ip") else {
             throw FenceUsageError("ip is missing; give the address of the BMC.")
         }
+        let (host, port) = kind.endpoint(ip, port: try integer("ipport", 1...65535).map { UInt16($0) })
         guard InternetAddress.isHost(host) else {
             throw FenceUsageError(
                 "\(plugIsHost && text("plug") != nil ? "plug" : "ip") must be a name or an address without port or scope"
@@ -89,21 +100,22 @@ struct FenceValues {
         guard let username = text("username") else {
             throw FenceUsageError("username is missing; give the BMC's user.")
         }
-        guard username.utf8.count <= BMCTarget.longestUsername else {
-            throw FenceUsageError("username is longer than the \(BMCTarget.longestUsername) bytes of IPMI 2.0.")
+        let longest: Int = kind == .ipmi ? BMCTarget.longestUsername : RedfishOptions.longestCredential
+        guard username.utf8.count <= longest else {
+            throw FenceUsageError("username is longer than \(Self.limit(longest, kind)).")
         }
         return FenceRequest.Login(
-            host: host, port: UInt16(try integer("ipport", 1...65535) ?? Int(BMCTarget.standardPort)),
-            username: username, password: try passwordSource(), key: try key(), privilege: try privilege(),
+            host: host, port: port,
+            username: username, password: try passwordSource(kind), key: try key(), privilege: try privilege(),
             cipherSuite: try cipherSuite(), allowsCipherDowngrade: try flag("allow_cipher_downgrade") ?? false,
-            workarounds: try workarounds(), pin: try pin())
+            workarounds: try workarounds(), pin: try pin(), redfish: kind == .redfish ? try RedfishOptions(self) : nil)
     }
 }
 
 // MARK: - Parts of the login
 
 extension FenceValues {
-    private func passwordSource() throws(FenceUsageError) -> PasswordSource {
+    private func passwordSource(_ kind: TransportKind) throws(FenceUsageError) -> PasswordSource {
         var sources: [PasswordSource] = []
         if let secret = input.secrets["password"], secret.count > 0 { sources.append(.given(secret)) }
         if let path = text("password_file") { sources.append(.file(path)) }
@@ -114,17 +126,24 @@ extension FenceValues {
         guard sources.count == 1 else {
             throw FenceUsageError("Give only one of password, password_file and password_script.")
         }
-        if case .given(let secret) = source { try FenceValues.check(password: secret, of: "the option password") }
+        if case .given(let secret) = source {
+            try FenceValues.check(password: secret, of: "the option password", for: kind)
+        }
         return source
     }
 
+    private static func limit(_ bytes: Int, _ kind: TransportKind) -> String {
+        kind == .ipmi ? "the \(bytes) bytes of IPMI 2.0" : "\(bytes) bytes"
+    }
+
     /// - Parameter place: where a person has to correct it.
-    /// - Throws: if IPMI 2.0 has no room for it.
-    static func check(password: Secret, of place: String) throws(FenceUsageError) {
+    /// - Throws: if the transport has no room for it.
+    static func check(password: Secret, of place: String, for kind: TransportKind) throws(FenceUsageError) {
         guard password.count > 0 else { throw FenceUsageError("The password is empty; correct \(place).") }
-        guard password.count <= BMCTarget.longestPassword else {
+        let longest: Int = kind == .ipmi ? BMCTarget.longestPassword : RedfishOptions.longestCredential
+        guard password.count <= longest else {
             throw FenceUsageError(
-                "The password is longer than the \(BMCTarget.longestPassword) bytes of IPMI 2.0; correct \(place).")
+                "The password is longer than \(limit(longest, kind)); correct \(place).")
         }
         // A NUL would end it for FreeIPMI, and nobody types the others; `SecretFile` refuses them as well.
         guard password.withUnsafeBytes({ !$0.contains(where: FenceInput.isControl) }) else {
@@ -215,7 +234,7 @@ extension FenceValues {
             if let flag = WorkaroundFlag(rawValue: name) {
                 flags.insert(flag)
             } else if WorkaroundFlag.namesForIPMI15.contains(name) {
-                throw FenceUsageError("workaround_flags: \(name) concerns IPMI 1.5, which is not spoken here.")
+                throw FenceUsageError("workaround_flags: \(name) concerns IPMI 1.5, which is not supported.")
             } else {
                 let all = WorkaroundFlag.allCases.map(\.rawValue).joined(separator: ", ")
                 throw FenceUsageError(

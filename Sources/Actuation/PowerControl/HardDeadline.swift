@@ -91,7 +91,7 @@ final class HardDeadline: Sendable {
         let step = step.withLock { $0 }
         let text =
             wasTold
-            ? "The agent was told to end, but is still \(step.action); \(step.advice)."
+            ? "The agent was interrupted, but is still \(step.action); \(step.advice)."
             : "The agent was still \(step.action) long after its deadline; \(step.advice)."
         SystemLog().send(FenceReport.clean(text), .error)
         let line = FenceReport.line(text)

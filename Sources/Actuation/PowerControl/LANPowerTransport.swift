@@ -116,7 +116,8 @@ package final class LANPowerTransport: PowerTransport {
     /// timeout, and waits one for the answer to a closing: both stay inside the budget.
     private func interval(budget: Duration) -> UInt32 {
         let wanted = isPatient ? max(retransmission, Self.patientRetransmission) : retransmission
-        return min(UInt32(clamping: wanted.wholeMilliseconds), max(1, Self.timeout(budget: budget) / 5))
+        return min(
+            UInt32(clamping: wanted.wholeMilliseconds), max(1, Self.timeout(budget: budget) / (isPatient ? 3 : 5)))
     }
 
     /// Calls `body` with the C form of the target, which is valid within `body` only.

@@ -99,40 +99,36 @@ struct PasswordScript {
         var ends: [Int32] = [-1, -1]
         guard pipe(&ends) == 0 else { throw FenceUsageError("\(name): no pipe could be made (errno \(errno)).") }
         defer { close(ends[1]) }
-        // Read end: not for the child. Write end: only as its standard output.
-        for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
-        posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO)
-        if isQuiet { posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0) }
-        var attributes = posix_spawnattr_t()
-        posix_spawnattr_init(&attributes)
-        defer { posix_spawnattr_destroy(&attributes) }
-        Self.prepare(&attributes)
-        var process: pid_t = 0
-        let argument = strdup(path)
-        defer { free(argument) }
-        var argv: [UnsafeMutablePointer<CChar>?] = [argument, nil]
-        let code = posix_spawn(&process, path, &actions, &attributes, &argv, environ)
-        guard code == 0 else {
+        let errors: Int32 = isQuiet ? open("/dev/null", O_WRONLY) : dup(STDERR_FILENO)
+        defer { close(errors) }
+        do {
+            return (
+                try Spawn.start(absolutePath, [], environment: Self.environment, output: ends[1], errors: errors),
+                ends[0]
+            )
+        } catch {
             close(ends[0])
-            throw unrunnable(code)
+            throw unrunnable(error.errno)
         }
-        return (process, ends[0])
     }
 
-    /// Signals as a shell gives them, and a process group of its own, so that what it starts there can be killed with it.
-    private static func prepare(_ attributes: inout posix_spawnattr_t) {
-        var signals = sigset_t()
-        sigemptyset(&signals)
-        posix_spawnattr_setsigmask(&attributes, &signals)
-        sigfillset(&signals)
-        posix_spawnattr_setsigdefault(&attributes, &signals)
-        posix_spawnattr_setpgroup(&attributes, 0)
-        posix_spawnattr_setflags(
-            &attributes, Int16(POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
+    /// The child starts in "/".
+    private var absolutePath: String {
+        guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }
+        defer { free(directory) }
+        return "\(String(cString: directory))/\(path)"
+    }
+
+    private static var environment: [String: String] {
+        var variables: [String: String] = [:]
+        var index: Int = 0
+        while let entry = environ[index] {
+            let parts: [Substring] = String(cString: entry).split(
+                separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            if parts.count == 2 { variables[String(parts[0])] = String(parts[1]) }
+            index += 1
+        }
+        return variables
     }
 
     // MARK: - Following it
@@ -214,7 +210,7 @@ struct PasswordScript {
         let killed = isGone ? "was killed" : "cannot be killed"
         return switch end {
         case .interrupted:
-            FenceUsageError("The agent was told to end while \(name) ran, which \(killed); nothing was done.")
+            FenceUsageError("The agent was interrupted while \(name) ran, which \(killed); nothing was done.")
         case .overlong:
             FenceUsageError("\(name) printed more than \(Self.limit) bytes, and \(killed); it should print one line.")
         case .late(hasEnded: true):

@@ -47,9 +47,12 @@ package struct PowerController {
     /// - Throws: `PowerError` when that cannot be read within the login timeout.
     package func status(isToBeBelieved: Bool = true) throws(PowerError) -> ChassisPowerState {
         var isDoubted = false
-        return try persistence(timing.loginTimeout).run { (session, _) throws(PowerError) in
+        var reason: String?
+        return try persistence(timing.loginTimeout, allowance: timing.loginAllowance).run {
+            (session, _) throws(PowerError) in
             let state = try session.readPower()
             note("chassis power reads \(state.rawValue)")
+            reason = session.unknownPowerReason
             isDoubted = false
             if state == .off, isToBeBelieved { isDoubted = try session.isStarting() }
             guard state == .unknown || isDoubted else { return .done(state) }
@@ -58,7 +61,7 @@ package struct PowerController {
         } overdue: {
             PowerError(
                 .notConfirmed, device: device,
-                detail: isDoubted ? Self.doubt : "it does not say whether the power is on or off")
+                detail: isDoubted ? Self.doubt : reason ?? "it does not say whether the power is on or off")
         }
     }
 
@@ -66,13 +69,15 @@ package struct PowerController {
     ///
     /// - Throws: `PowerError` whenever off was not confirmed before the deadline, for whatever reason.
     package func off() throws(PowerError) -> OffOutcome {
-        try off(within: timing.powerTimeout, isToBeCut: false)
+        try off(within: timing.powerTimeout + timing.powerWait, isToBeCut: false)
     }
 
     /// - Parameter isToBeCut: the power-down is given also where the chassis reads off already, because that was refuted.
     private func off(within timeout: Duration, isToBeCut: Bool) throws(PowerError) -> OffOutcome {
         var confirmation = PowerConfirmation()
         var command = RepeatedCommand()
+        var cache: CachedPowerGuard? = timing.cacheTime.map { CachedPowerGuard(cacheTime: $0) }
+        var reason: String?
         var lastState: ChassisPowerState?
         // Some say for ever that they are starting, and know the power all the same: those that said it beside "on" too, and
         // have answered ever since, so that they did not restart in between.
@@ -105,6 +110,14 @@ package struct PowerController {
                 note(Self.doubt)
                 state = .unknown
             }
+            reason = session.unknownPowerReason
+            if cache?.doubts(state, at: sentAt) == true {
+                reason = "that may be a cached state; see power_cache_time"
+                guard cache?.needsCommand == true else {
+                    return .again(notBefore: receivedAt.advanced(by: .milliseconds(500)), inNewSession: false)
+                }
+                state = .unknown
+            }
             let mayHide = sentAt.age(at: receivedAt) >= session.repeatsAfter
             if mayHide { note("the question was repeated: an earlier answer may be lost") }
             switch confirmation.observed(
@@ -112,7 +125,7 @@ package struct PowerController {
             {
             case .confirmed:
                 guard isToBeCut, command.givenAt == nil else {
-                    return .done(command.wasGiven ? .poweredOff : .alreadyOff)
+                    return .done(cache?.hasSeenOn ?? command.wasGiven ? .poweredOff : .alreadyOff)
                 }
                 do throws(PowerError) {
                     try cut(session, &command)
@@ -130,16 +143,20 @@ package struct PowerController {
                 guard command.isDue(at: receivedAt) else {
                     return .again(notBefore: receivedAt.advanced(by: command.poll()), inNewSession: false)
                 }
+                let pause: Duration = command.givenAt == nil ? powerWait : .zero
                 try cut(session, &command)
-                return .again(notBefore: clock.now().advanced(by: powerWait), inNewSession: false)
+                cache?.commandAccepted()
+                return .again(notBefore: clock.now().advanced(by: pause), inNewSession: false)
             }
         } failed: { error in
+            cache?.failed(error)
             confirmation.failed()
             // An error code is an answer, and normal while the chassis changes.
             if error.code != .bmcError, error.code != .busy { startsWhileOn = nil }
         } overdue: {
             isDoubted
-                ? PowerError(.notConfirmed, device: device, detail: Self.doubt) : overdue(wanted: .off, lastState)
+                ? PowerError(.notConfirmed, device: device, detail: Self.doubt)
+                : overdue(wanted: .off, lastState, reason)
         }
     }
 
@@ -164,7 +181,7 @@ package struct PowerController {
     ///
     /// - Throws: `PowerError` when off was not confirmed; the power-up is not even tried then.
     package func reboot() throws(PowerError) -> RebootOutcome {
-        let deadline = clock.now().advanced(by: timing.powerTimeout)
+        let deadline = clock.now().advanced(by: timing.powerTimeout + timing.powerWait)
         var isRefuted = false
         for _ in 0..<2 {
             let remaining = clock.now().remaining(until: deadline)
@@ -173,12 +190,12 @@ package struct PowerController {
             note("off is confirmed, powering up")
             var failure: PowerError?
             do throws(PowerError) {
-                _ = try on(within: timing.loginTimeout, isOnUntold: &isRefuted)
+                _ = try on(within: timing.loginTimeout, allowance: timing.loginAllowance, isOnUntold: &isRefuted)
             } catch {
                 failure = error
             }
             guard isRefuted else { return RebootOutcome(powerUpFailure: failure) }
-            note("it reads on, and was not told to power up: either it never was off, or it does not stay so")
+            note("it reads on, and no power-on was sent: it was never off, or does not stay off")
         }
         throw PowerError(
             .notConfirmed, device: device, detail: Self.contradiction
@@ -189,17 +206,20 @@ package struct PowerController {
 // MARK: - Parts
 
 extension PowerController {
-    private static let contradiction = "it reads on right after \"off\", and nobody has told it to power up"
+    private static let contradiction = "it reads on right after \"off\", without a power-on command"
     /// It may not have found out yet how the chassis is.
     private static let doubt =
-        "it says \"off\" while it is starting or being updated, which is not believed; restart the BMC if that does not end"
+        "it says \"off\" while it is starting or being updated, which is not trusted; restart the BMC if that does not end"
 
     /// - Parameter isOnUntold: whether it read on before a power-up was given, also if that came after the deadline.
-    private func on(within timeout: Duration, isOnUntold: inout Bool) throws(PowerError) -> OnOutcome {
+    private func on(within timeout: Duration, allowance: Duration = .zero, isOnUntold: inout Bool) throws(PowerError)
+        -> OnOutcome
+    {
         isOnUntold = false
         var command = RepeatedCommand(limit: 1 + timing.powerUpRetries)
         var lastState: ChassisPowerState?
-        return try persistence(timeout).run { (session, number) throws(PowerError) in
+        return try persistence(timeout + timing.powerWait, allowance: allowance).run {
+            (session, number) throws(PowerError) in
             let state = try session.readPower()
             lastState = state
             note("chassis power reads \(state.rawValue) (session \(number))")
@@ -210,26 +230,29 @@ extension PowerController {
                 return .again(notBefore: now.advanced(by: command.poll()), inNewSession: false)
             }
             try clock.endIfInterrupted(device)
+            let pause: Duration = command.givenAt == nil ? timing.powerWait : .zero
             command.willGive()
             try session.powerUp()
             note("power-up accepted")
             command.given(at: clock.now())
-            return .again(notBefore: clock.now().advanced(by: timing.powerWait), inNewSession: false)
+            return .again(notBefore: clock.now().advanced(by: pause), inNewSession: false)
         } failed: { _ in
         } overdue: {
             overdue(wanted: .on, lastState)
         }
     }
 
-    private func persistence(_ timeout: Duration) -> PowerPersistence {
+    private func persistence(_ timeout: Duration, allowance: Duration = .zero) -> PowerPersistence {
         PowerPersistence(
             device: device, transport: transport, clock: clock, timing: timing,
-            deadline: clock.now().advanced(by: timeout), note: note)
+            deadline: clock.now().advanced(by: timeout), note: note, loginAllowance: allowance)
     }
 
-    private func overdue(wanted: ChassisPowerState, _ last: ChassisPowerState?) -> PowerError {
+    private func overdue(wanted: ChassisPowerState, _ last: ChassisPowerState?, _ reason: String? = nil) -> PowerError {
         let read = last.map { "it last read \($0.rawValue)" } ?? "it was never read"
-        return PowerError(.notConfirmed, device: device, detail: "wanted \(wanted.rawValue), \(read)")
+        return PowerError(
+            .notConfirmed, device: device,
+            detail: "wanted \(wanted.rawValue), \(read)" + (reason.map { ": \($0)" } ?? ""))
     }
 }
 

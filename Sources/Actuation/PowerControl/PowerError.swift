@@ -30,6 +30,12 @@ package struct PowerError: Error, Equatable, Sendable {
         package static let identityUnproven = Code(rawValue: "identity-unproven")
         /// The BMC speaks no IPMI 2.0 over LAN.
         package static let protocolUnavailable = Code(rawValue: "protocol-unavailable")
+        /// The HTTPS connection failed.
+        package static let unreachable: Code = Code(rawValue: "unreachable")
+        package static let untrustedCertificate: Code = Code(rawValue: "untrusted-certificate")
+        package static let tlsKeyChanged: Code = Code(rawValue: "tls-key-changed")
+        /// The BMC rejected a power command, possibly because the power is already in that state.
+        package static let commandRejected: Code = Code(rawValue: "command-rejected")
         /// No answer in time.
         package static let timeout = Code(rawValue: "timeout")
         /// The BMC says that it is busy, or has no session left.
@@ -55,6 +61,8 @@ package struct PowerError: Error, Equatable, Sendable {
     package let detail: String
     /// The BMC has started and is not busy, but ignored or rejected Get System GUID.
     var withholdsGUID: Bool = false
+    /// Selects the remedy in the message.
+    var transport: TransportKind = .ipmi
 
     package init(_ code: Code, device: String, detail: String = "") {
         self.code = code
@@ -67,7 +75,7 @@ package struct PowerError: Error, Equatable, Sendable {
     package var isTransient: Bool {
         switch code {
         case .timeout, .busy, .sessionRefused, .passwordUnverified, .bmcError, .system, .identityUnproven,
-            .mayBeOwnMachine:
+            .mayBeOwnMachine, .unreachable, .commandRejected:
             true
         default: false
         }
@@ -82,6 +90,23 @@ extension PowerError: CustomStringConvertible {
         let said = detail.isEmpty ? "" : " (\(detail))"
         let bmc = "The BMC \(device)"
         return switch code {
+        case .passwordRejected where transport == .redfish:
+            "\(bmc) does not accept the user name or password\(said); check both, and that the account is not locked."
+        case .privilegeInsufficient where transport == .redfish:
+            "\(bmc) denies this user access\(said); give the account the Operator role, and check the BMC's licence."
+        case .timeout where transport == .redfish:
+            "\(bmc) gave no answer in time\(said); check its address and network, or raise login_timeout."
+        case .busy where transport == .redfish:
+            "\(bmc) is busy or starting\(said); try again, close other sessions, or restart the BMC."
+        case .unreachable:
+            "\(bmc) cannot be reached over HTTPS\(said); check ip, ipport and that Redfish is enabled."
+        case .untrustedCertificate:
+            "\(bmc) has an untrusted TLS certificate\(said); pin its key with forewarn bmc enrol, or set ssl_ca_file."
+        case .tlsKeyChanged:
+            "\(bmc) does not have the pinned TLS key\(said); check the cable and the address. If its certificate was"
+                + " replaced, run forewarn bmc enrol NODE --replace."
+        case .commandRejected:
+            "\(bmc) rejected the power command\(said); the node's power state is not confirmed: check the BMC's event log."
         case .usernameRejected:
             "\(bmc) does not accept the user name\(said); check username, and that this user may log in over LAN."
         case .passwordRejected:
@@ -96,17 +121,17 @@ extension PowerError: CustomStringConvertible {
         case .cipherRejected:
             "\(bmc) does not support the cipher suite\(said); try cipher=3, or enable the suite in the BMC."
         case .anotherBMC:
-            "\(bmc) is not the one that was enrolled\(said); it was given no command, and the state of the node is not"
-                + " proven: check the cable and the address, and enrol it again if the board was replaced."
+            "\(bmc) is not the one that was enrolled\(said); it was given no command, and the power state is not"
+                + " confirmed: check the cable and the address, and enrol it again if the board was replaced."
         case .ownMachine:
-            "\(bmc) is that of this machine\(said), which would switch itself off; it was given no command: check the cables of"
-                + " the BMCs, and ip of the fence devices; where that is meant, enrol the BMC, or give its host name (uname -n) as plug."
+            "\(bmc) belongs to this machine\(said), which would switch itself off; it was given no command: check the cables of"
+                + " the BMCs, and ip of the fence devices; if that is intended, enrol the BMC, or give its host name (uname -n) as plug."
         case .mayBeOwnMachine:
             "\(bmc) is starting and reports no GUID, so it may belong to this machine; it was given no command:"
                 + " wait until it has started, or set bmc_identity=\(detail) if it never has a GUID."
         case .identityUnproven:
-            "\(bmc) does not prove that it is the one that was enrolled\(said); it was given no command, and the state of the"
-                + " node is not proven: wait until it has started, and enrol it again if the board was replaced."
+            "\(bmc) does not prove that it is the one that was enrolled\(said); it was given no command, and the power"
+                + " state is not confirmed: wait until it has started, and enrol it again if the board was replaced."
         case .protocolUnavailable:
             "\(bmc) offers no IPMI 2.0 over LAN\(said); enable it in the BMC's network settings."
         case .timeout:
@@ -117,16 +142,16 @@ extension PowerError: CustomStringConvertible {
             "\(bmc) refuses to open a session\(said); it has no free session, or does not support the cipher suite:"
                 + " close other IPMI sessions, or try cipher=3."
         case .bmcError:
-            "\(bmc) answered with an error\(said); look into its event log, or restart it."
+            "\(bmc) answered with an error\(said); check its event log, or restart it."
         case .badConfiguration:
             "\(bmc) cannot be used as configured\(said); check ip, ipport and the other options."
         case .system:
-            "\(bmc) could not be asked\(said); check this computer's memory and network."
+            "\(bmc) could not be contacted\(said); check this computer's memory and network."
         case .interrupted:
-            "The agent was told to end\(said); what the BMC \(device) did until then is not proven."
+            "The agent was interrupted\(said); the power state at the BMC \(device) is not confirmed."
         case .notConfirmed:
-            "\(bmc) answered, but the power did not become what was asked\(said);"
-                + " the state of the node is not proven: look at the machine itself."
+            "\(bmc) answered, but did not reach the requested power state\(said);"
+                + " the power state is not confirmed: inspect the machine."
         default:
             "\(bmc) failed: \(code.rawValue)\(said)."
         }

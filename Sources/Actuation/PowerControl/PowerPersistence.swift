@@ -18,6 +18,8 @@ struct PowerPersistence {
     let note: (String) -> Void
     /// Refusals that are tried again too, without haste.
     var awaited: Set<PowerError.Code> = []
+    /// The first successful login postpones the deadline by its duration, up to this.
+    var loginAllowance: Duration = .zero
 
     private struct Open {
         let session: any PowerSession
@@ -33,6 +35,8 @@ struct PowerPersistence {
         step: (any PowerSession, Int) throws(PowerError) -> Next<Result>, failed: (PowerError) -> Void,
         overdue: () -> PowerError
     ) throws(PowerError) -> Result {
+        var deadline: MonotonicInstant = deadline
+        var allowance: Duration = loginAllowance
         var open: Open?
         defer { open?.session.close() }
         var lastFailure: PowerError?
@@ -43,10 +47,19 @@ struct PowerPersistence {
         var backoff = Backoff(from: PowerTiming.shortestBackoff, to: PowerTiming.longestBackoff)
         while true {
             do {
+                // A session would expire during a long pause.
+                if let budget = open?.budget, clock.now().remaining(until: notBefore) > max(budget / 2, .seconds(0.5)) {
+                    close(&open)
+                    wait(until: min(notBefore, deadline))
+                    guard clock.now() < deadline else { break }
+                }
                 try clock.endIfInterrupted(device)
                 isShort = clock.now().remaining(until: deadline) < PowerTiming.shortestBudget
-                let current = try session(&open, &sessions)
-                wait(until: notBefore)
+                let loginAt: MonotonicInstant = clock.now()
+                let current = try session(&open, &sessions, deadline: deadline)
+                deadline = deadline.advanced(by: min(allowance, loginAt.age(at: clock.now())))
+                allowance = .zero
+                wait(until: min(notBefore, deadline))
                 try clock.endIfInterrupted(device)
                 guard clock.now() < deadline else { break }
                 let next = try step(current.session, current.number)
@@ -69,7 +82,7 @@ struct PowerPersistence {
                 if !(isShort && error.code == .timeout && (isAnswered || lastFailure != nil)) { lastFailure = error }
                 let pause = error.isTransient ? backoff.advance() : PowerTiming.longestBackoff
                 note("\(error.description) Trying again in \(pause.wholeMilliseconds) ms.")
-                wait(until: clock.now().advanced(by: pause))
+                wait(until: min(clock.now().advanced(by: pause), deadline))
                 notBefore = clock.now()
             }
             guard clock.now() < deadline else { break }
@@ -78,7 +91,9 @@ struct PowerPersistence {
     }
 
     /// The open session, or a new one: also when the open one may wait longer than there is time left.
-    private func session(_ open: inout Open?, _ sessions: inout Int) throws(PowerError) -> Open {
+    private func session(_ open: inout Open?, _ sessions: inout Int, deadline: MonotonicInstant) throws(PowerError)
+        -> Open
+    {
         let remaining = clock.now().remaining(until: deadline)
         if let current = open {
             guard current.budget > remaining else { return current }
@@ -97,8 +112,7 @@ struct PowerPersistence {
         open = nil
     }
 
-    private func wait(until instant: MonotonicInstant) {
-        let end = min(instant, deadline)
+    private func wait(until end: MonotonicInstant) {
         guard clock.now() < end else { return }
         clock.sleep(until: end)
     }

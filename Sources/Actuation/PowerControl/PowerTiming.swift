@@ -5,12 +5,18 @@ package struct PowerTiming: Hashable, Sendable {
     /// Longest wait of one call for the BMC, and the whole of a status reading; also what the power-up of a reboot may
     /// take, because the node counts as fenced by then and recovery waits for the end of the agent.
     package var loginTimeout: Duration = .seconds(5)
-    /// Pause between a power command and the first reading.
+    /// Pause between a power command and the first reading. It is added to the timeouts.
     package var powerWait: Duration = .zero
     /// How often an accepted power-up that shows no effect is given again.
     package var powerUpRetries = 1
 
+    /// How long the BMC may report an outdated power state; nil if it never does.
+    package var cacheTime: Duration?
+
     package init() {}
+
+    /// How much of the first login is not counted against `loginTimeout`: a login takes up to seven answers.
+    var loginAllowance: Duration { loginTimeout * 2 }
 
     /// Pauses between readings while the chassis has not followed yet: doubling, to this.
     static let longestPoll: Duration = .milliseconds(250)

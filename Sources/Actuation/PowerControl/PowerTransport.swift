@@ -12,6 +12,8 @@ package protocol PowerTransport {
 package protocol PowerSession: AnyObject {
     /// A question that was not answered for so long is asked again. What comes then may hide an answer to the first one.
     var repeatsAfter: Duration { get }
+    /// Why the last reading was `.unknown`, if the protocol says.
+    var unknownPowerReason: String? { get }
     /// Asks the BMC who it is.
     func readIdentity() throws(PowerError) -> BMCIdentity
     /// Whether the BMC says that it is starting or being updated (IPMI 2.0, 20.1, "device available"): it may not know yet how
@@ -25,6 +27,10 @@ package protocol PowerSession: AnyObject {
     func powerUp() throws(PowerError)
     /// Tells the BMC that the session is over. Nothing may be called afterwards but `close`.
     func close()
+}
+
+extension PowerSession {
+    package var unknownPowerReason: String? { nil }
 }
 
 /// Time as power control sees it: monotonic, and a parameter.

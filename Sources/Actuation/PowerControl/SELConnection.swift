@@ -30,6 +30,12 @@ package final class SELConnection: SELAccess {
 
     /// The BMC of a fence device. If one is enrolled, any other is refused.
     package init(_ device: FenceDevice) throws {
+        guard device.target.redfish == nil else {
+            throw Failure(
+                description:
+                    "Clearing the SEL needs IPMI, and this fence device uses Redfish; run forewarn bmc clear-sel"
+                    + " on that node, without a node name.")
+        }
         let session: any PowerSession = try device.open()
         if let pin: BMCPin = device.pin {
             try IdentityLock.prove(session.readIdentity(), is: pin, device: device.target.address)

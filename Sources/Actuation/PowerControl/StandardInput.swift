@@ -37,7 +37,7 @@ struct StandardInput {
     private func waitForMore(until deadline: MonotonicInstant?) throws(FenceUsageError) {
         while true {
             guard !isInterrupted() else {
-                throw FenceUsageError("The agent was told to end while its options were read; nothing was done.")
+                throw FenceUsageError("The agent was interrupted while its options were read; nothing was done.")
             }
             if let deadline, MonotonicClock.now() >= deadline {
                 throw FenceUsageError(

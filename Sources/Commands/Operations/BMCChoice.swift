@@ -64,20 +64,8 @@ package struct BMCChoice: Sendable {
                 options[name] = try secret(written, of: found.id)
             }
         }
-        options["action"] = Array("status".utf8)
-        var lines: [UInt8] = []
-        for (name, value) in options {
-            lines += name.utf8
-            lines.append(UInt8(ascii: "="))
-            lines += value
-            lines.append(UInt8(ascii: "\n"))
-        }
-        return try lines.withUnsafeMutableBytes { buffer in
-            defer { Secret.wipe(buffer) }
-            return Resolved(
-                id: found?.id, device: try FenceDevice(options: UnsafeRawBufferPointer(buffer)),
-                nodes: found?.targets ?? [], devices: devices)
-        }
+        return Resolved(
+            id: found?.id, device: try FenceDevice(options: options), nodes: found?.targets ?? [], devices: devices)
     }
 
     private func secret(_ name: String, of device: String) throws(OperationsError) -> [UInt8] {
@@ -115,7 +103,7 @@ package struct BMCChoice: Sendable {
         }
         // Everybody on this machine can read a command line.
         guard !FenceDevice.isSecret(name) else {
-            throw OperationsError("--set \(name) would show a secret to everybody; give password_file instead.")
+            throw OperationsError("--set \(name) would show a secret in the process list; give password_file instead.")
         }
         return (FenceDevice.present(name), Array(parts[1].utf8))
     }

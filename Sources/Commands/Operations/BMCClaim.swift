@@ -28,7 +28,7 @@ struct BMCClaim {
                         reason:
                             "It is enrolled for \(other), with the fence device \(device.id); if the maker gave two boards"
                             + " one GUID, give both devices bmc_identity=\(pin): the cluster fences with that, and"
-                            + " this command, which cannot tell them apart, goes on refusing.")
+                            + " this command, which cannot tell them apart, still refuses.")
                 }
             }
         }

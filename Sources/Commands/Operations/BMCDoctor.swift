@@ -6,6 +6,11 @@ struct BMCDoctor {
     struct Settings: Hashable {
         var cipherSuite: UInt8
         var workarounds: Set<WorkaroundFlag>
+
+        var options: [String: String] {
+            let flags: String = workarounds.map(\.rawValue).sorted().joined(separator: ",")
+            return ["cipher": String(cipherSuite), "workaround_flags": flags].filter { !$0.value.isEmpty }
+        }
     }
 
     /// Every login that was tried, with its outcome.
@@ -36,6 +41,23 @@ struct BMCDoctor {
 
     /// Most passwords that are sent in vain: three are what many BMCs allow before they lock an account.
     private static let rejectionLimit = 2
+
+    /// Examines an IPMI device, starting with its configured settings.
+    static func examine(_ device: FenceDevice, risksLockout: Bool = false) -> Finding {
+        let start: Settings = Settings(cipherSuite: device.target.cipherSuite, workarounds: device.target.workarounds)
+        return examine(start, risksLockout: risksLockout) { (settings: Settings) throws(PowerError) in
+            var device: FenceDevice = device
+            device.target.cipherSuite = settings.cipherSuite
+            device.target.workarounds = settings.workarounds
+            device.target.allowsCipherDowngrade = false
+            let session: any PowerSession = try device.open()
+            defer { session.close() }
+            if let pin = device.pin {
+                try IdentityLock.prove(try session.readIdentity(), is: pin, device: device.target.address)
+            }
+            _ = try session.readPower()
+        }
+    }
 
     /// - Parameter attempt: logs in and reads the power.
     static func examine(

@@ -23,10 +23,10 @@ package struct BMCOperations {
     ///
     /// - Throws: a sentence if the BMC cannot be asked, or is another one than was enrolled.
     package func status(_ choice: BMCChoice) throws {
-        let (found, identity, power) = try look(choice)
+        let (found, identity, power, _) = try look(choice)
         tell(row("login", login(found.device.target)))
         tell(row("identity", identity.pin.description + standing(found.device.pin, choice.node)))
-        tell(row("firmware", firmware(identity)))
+        if found.device.target.redfish == nil { tell(row("firmware", firmware(identity))) }
         tell(row("power", power.rawValue))
         try refuseAnother(found, identity)
     }
@@ -45,8 +45,8 @@ package struct BMCOperations {
         guard let enrolment = try enrolment(choice, replaces: replaces, isUnproven: isUnproven) else { return }
         guard enrolment.isCompared || isUnproven else {
             throw OperationsError(
-                "Nothing was recorded, because the BMC could not be compared with the machine \(choice.node). Run this there; where"
-                    + " that cannot be or does not help, check with the BMC's identify light, and repeat this with --unproven."
+                "Nothing was recorded, because the BMC could not be compared with the machine \(choice.node). Run this on that node. If"
+                    + " that is impossible or fails, check with the BMC's identify light, and repeat this with --unproven."
             )
         }
         try await enrolment.record()
@@ -64,14 +64,14 @@ package struct BMCOperations {
     package func enrol(_ choice: BMCChoice, replaces: Bool, isUnproven: Bool) throws {
         guard let enrolment = try enrolment(choice, replaces: replaces, isUnproven: isUnproven) else { return }
         tell("To enrol it, run on one node:")
-        tell("  \(enrolment.command)")
+        for attribute in enrolment.attributes { tell("  \(attribute.command)") }
         tell("or, with pcs:")
-        tell("  pcs stonith update \(enrolment.device) bmc_identity=\(enrolment.pin)")
+        tell("  pcs stonith update \(enrolment.device) \(enrolment.assignments)")
     }
 
     /// nil if all options are a person's, so that there is no fence device to record it in.
     private func enrolment(_ choice: BMCChoice, replaces: Bool, isUnproven: Bool) throws -> Enrolment? {
-        let (found, identity, _) = try look(choice)
+        let (found, identity, _, options) = try look(choice) { try $0.trustPresentKey(replaces: replaces) }
         let pin = identity.pin
         guard !identity.isStarting else {
             throw OperationsError(
@@ -93,14 +93,16 @@ package struct BMCOperations {
             )
         }
         tell(row("identity", pin.description + (found.device.pin == pin ? " (enrolled already)" : "")))
-        tell(row("firmware", firmware(identity)))
+        if found.device.target.redfish == nil { tell(row("firmware", firmware(identity))) }
+        if let key = options["tls_pin"] { tell(row("TLS key", key)) }
         tell(row("machine", try comparison(pin, choice.node, isUnproven: isUnproven)))
         guard let id = found.id else {
-            tell("Give the fence device of \(choice.node) the option bmc_identity=\(pin)")
+            let assignments: String = Enrolment(device: "", options: options).assignments
+            tell("Give the fence device of \(choice.node) the option\(options.count > 1 ? "s" : "") \(assignments)")
             return nil
         }
         let isCompared = pin.systemGUID != nil && machine.names(choice.node) && SystemUUID.read(uuidFile) != nil
-        return Enrolment(device: id, pin: pin.description, isCompared: isCompared)
+        return Enrolment(device: id, options: options, isCompared: isCompared)
     }
 
     /// Finds the cipher suite and the workaround flags that the BMC needs, and looks at what helps where no BMC does.
@@ -115,20 +117,11 @@ package struct BMCOperations {
     private func findLogin(_ choice: BMCChoice, risksLockout: Bool) throws {
         let found = try choice.resolve()
         let target = found.device.target
-        let start = BMCDoctor.Settings(cipherSuite: target.cipherSuite, workarounds: target.workarounds)
-        let finding = BMCDoctor.examine(start, risksLockout: risksLockout) {
-            (settings: BMCDoctor.Settings) throws(PowerError) in
-            var device = found.device
-            device.target.cipherSuite = settings.cipherSuite
-            device.target.workarounds = settings.workarounds
-            device.target.allowsCipherDowngrade = false
-            let session = try device.open()
-            defer { session.close() }
-            if let pin = device.pin {
-                try IdentityLock.prove(try session.readIdentity(), is: pin, device: target.address)
-            }
-            _ = try session.readPower()
+        guard target.redfish == nil else {
+            try testFence(choice, powerOff: nil)
+            return tell("The BMC \(target.address) can be used as it is configured.")
         }
+        let finding = BMCDoctor.examine(found.device, risksLockout: risksLockout)
         for (settings, outcome) in finding.tries {
             tell(
                 row(
@@ -144,23 +137,24 @@ package struct BMCOperations {
             return
         }
         try refuseReader(found, choice.node)
-        if settings == start {
+        if finding.tries.count == 1 {
             tell("The BMC \(target.address) can be used as it is configured.")
             return
         }
         tell("The BMC \(target.address) needs \(options(settings)).")
         guard let id = found.id else { return }
         tell("To set that, run on one node:")
-        for option in options(settings).split(separator: " ") {
-            let parts = option.split(separator: "=")
-            tell("  crm_resource --resource \(id) --set-parameter \(parts[0]) --parameter-value \(parts[1])")
+        for (name, value) in settings.options.sorted(by: <) {
+            tell("  \(DeviceAttribute(device: id, name: name, value: value).command)")
         }
     }
 
     /// Proves everything that fencing needs but the power-off, and that only if `powerOff` is the name of the node.
     ///
     /// - Throws: a sentence for the first thing that fails.
-    package func testFence(_ choice: BMCChoice, powerOff: String?) throws {
+    /// - Returns: the measured time, if a running node was powered off.
+    @discardableResult
+    package func testFence(_ choice: BMCChoice, powerOff: String?) throws -> PowerOffTime? {
         if let powerOff, powerOff != choice.node {
             throw OperationsError(
                 "--power-off \(Printable.clean(powerOff, limit: 64)) is not the node \(choice.node); nothing was done.")
@@ -169,7 +163,7 @@ package struct BMCOperations {
             throw OperationsError(
                 "This is \(choice.node) itself; nothing was done. Run it on the other node, which would switch it off.")
         }
-        let (found, identity, power) = try look(choice)
+        let (found, identity, power, _) = try look(choice)
         tell(row("login", login(found.device.target)))
         try refuseReader(found, choice.node)
         try refuseAnother(found, identity)
@@ -178,7 +172,7 @@ package struct BMCOperations {
         tell(row("power", power.rawValue))
         guard !identity.isStarting || power == .on else {
             throw OperationsError(
-                "The BMC \(found.device.target.address) is starting or updating itself, and its \"off\" is not believed"
+                "The BMC \(found.device.target.address) is starting or updating itself, and its \"off\" is not trusted"
                     + " meanwhile; repeat this in a minute, and restart the BMC if it still says so.")
         }
         guard power != .unknown else {
@@ -187,41 +181,57 @@ package struct BMCOperations {
         }
         if power == .off {
             tell(
-                "If \(choice.node) runs, this BMC is another server's or lies, and must not fence it: check cable and address."
+                "If \(choice.node) runs, this BMC is another server's or reports a wrong state, and must not fence it: check cable and address."
             )
         }
         guard powerOff != nil else {
             tell("\(choice.node) could be fenced. Nothing was switched.")
-            return
+            return nil
         }
         let startedAt = MonotonicClock.now()
         let outcome = try found.device.controller(note: { _ in }).off()
         let took = startedAt.age(at: MonotonicClock.now()).wholeMilliseconds
         tell("\(choice.node) \(outcome == .alreadyOff ? "was off already" : "is off"), read twice, after \(took) ms.")
+        guard outcome == .poweredOff, choice.settings.isEmpty, let id = found.id else { return nil }
+        return PowerOffTime(device: id, milliseconds: Int(took))
+    }
+
+    /// Stores a measurement in the cluster. The fence test has passed whether or not that works.
+    package func record(_ time: PowerOffTime, _ choice: BMCChoice) async {
+        guard choice.configuration == nil else { return tell("To record this time, run: \(time.attribute.command)") }
+        do {
+            tell("The longest measured power-off is \(try await time.record()) ms.")
+            tell("Run forewarn setup to derive the fencing delays from it.")
+        } catch {
+            tell("\(error)")
+        }
     }
 }
 
 // MARK: - Parts
 
 extension BMCOperations {
-    private typealias Look = (found: BMCChoice.Resolved, identity: BMCIdentity, power: ChassisPowerState)
+    private typealias Look = (
+        found: BMCChoice.Resolved, identity: BMCIdentity, power: ChassisPowerState, enrolment: [String: String]
+    )
 
     /// One session, with whichever BMC answers.
-    private func look(_ choice: BMCChoice) throws -> Look {
-        let found = try choice.resolve()
+    private func look(_ choice: BMCChoice, prepare: (inout FenceDevice) throws -> Void = { _ in }) throws -> Look {
+        var found = try choice.resolve()
         let device = found.id.map { ", fence device \($0)" } ?? ""
         tell("\(choice.node): BMC \(found.device.target.address)\(device)")
-        let session: any PowerSession
+        try prepare(&found.device)
         do throws(PowerError) {
-            session = try found.device.open()
+            let reading: FenceDevice.Reading = try found.device.read()
+            return (found, reading.identity, reading.power, reading.enrolment)
         } catch {
-            if [.cipherRejected, .privilegeInsufficient, .passwordUnverified].contains(error.code) {
+            if found.device.target.redfish == nil,
+                [.cipherRejected, .privilegeInsufficient, .passwordUnverified].contains(error.code)
+            {
                 tell("  `forewarn bmc doctor \(choice.node)` finds out what this BMC needs.")
             }
             throw error
         }
-        defer { session.close() }
-        return (found, try session.readIdentity(), try session.readPower())
     }
 
     /// Of the cluster as a whole; nothing where its configuration cannot be read.
@@ -234,7 +244,7 @@ extension BMCOperations {
         check.totem = .read()
         for device in check.sbd?.devices ?? [] { check.disks[device] = SBDDisk.read(device) }
         check.watchdogs = SBDSettings.watchdogs()
-        tell("When the BMC does not help:")
+        tell("Fencing delays and fallbacks:")
         for row in check.rows(for: choice.node) {
             tell("  \(row.isGood ? "good" : "mend")   \(row.text)")
             for command in row.commands { tell("           \(command)") }
@@ -257,7 +267,7 @@ extension BMCOperations {
         _ node: String, _ found: BMCChoice.Resolved, _ identity: BMCIdentity, isToBeSwitched: Bool = false
     ) throws(OperationsError) {
         let target = found.device.target
-        let address = BMCAddress(host: target.host, port: target.port)
+        let address = BMCAddress(host: target.host, port: target.port, system: target.redfish?.system)
         // Only where the machine's name is that of another node: a cluster may call this one otherwise than its kernel does.
         let neighbour = machine.names(node) ? nil : (found.devices ?? []).flatMap(\.targets).first(where: machine.names)
         let isOwn = identity.pin.systemGUID.map { SystemUUID.read(uuidFile)?.order(in: $0) != nil } ?? false
@@ -269,7 +279,7 @@ extension BMCOperations {
             }
         if let claim {
             throw OperationsError(
-                "The BMC \(target.address) is not that of \(node) alone: fencing \(node) could switch off \(claim.node)."
+                "The BMC \(target.address) is not exclusive to \(node): fencing \(node) could switch off \(claim.node)."
                     + " \(claim.reason) Check the cables, and address and bmc_identity of both fence devices.")
         }
         guard !isOwn || !isToBeSwitched else {
@@ -287,7 +297,7 @@ extension BMCOperations {
                     ? "." : ", or enrol the BMC of \(node) first: forewarn bmc enrol \(node)"
                 throw OperationsError(
                     "The host name of the BMC of \(names) cannot be looked up here, so \(target.address) may be that BMC too;"
-                        + " nothing was switched. Mend the name" + enrolment)
+                        + " nothing was switched. Correct the name" + enrolment)
             }
             tell(row("cluster", "not compared with \(names), whose host name cannot be looked up here"))
         }
@@ -303,7 +313,7 @@ extension BMCOperations {
         }
         guard machine.names(node) else { return "not compared: run this on \(node), which knows its own UUID" }
         guard let uuid = SystemUUID.read(uuidFile) else {
-            return "not compared: \(node) has no UUID of its own, or tells it to root only"
+            return "not compared: \(node) has no UUID of its own, or only root can read it"
         }
         if let order = uuid.order(in: guid) { return "the UUID of \(node), \(uuid) (\(order.rawValue))" }
         guard isUnproven else {
@@ -320,7 +330,8 @@ extension BMCOperations {
     }
 
     private func login(_ target: BMCTarget) -> String {
-        "\(target.username), privilege \(target.privilege.rawValue), cipher suite \(target.cipherSuite)"
+        if let redfish = target.redfish { return "\(target.username), Redfish, \(redfish.trustDescription)" }
+        return "\(target.username), privilege \(target.privilege.rawValue), cipher suite \(target.cipherSuite)"
     }
 
     private func firmware(_ identity: BMCIdentity) -> String {
@@ -329,8 +340,7 @@ extension BMCOperations {
     }
 
     private func options(_ settings: BMCDoctor.Settings) -> String {
-        let flags = settings.workarounds.map(\.rawValue).sorted().joined(separator: ",")
-        return "cipher=\(settings.cipherSuite)" + (flags.isEmpty ? "" : " workaround_flags=\(flags)")
+        settings.options.sorted(by: <).map { "\($0.key)=\($0.value)" }.joined(separator: " ")
     }
 
     private func row(_ name: String, _ text: String) -> String {

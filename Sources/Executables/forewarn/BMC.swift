@@ -6,17 +6,17 @@ extension Forewarn {
     struct BMC: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "bmc",
-            abstract: "Looks at the BMC of a node, pins it to its fence device, or clears its event log.",
-            discussion: "Needs no daemon, and a running cluster only to enrol; run it as root on a node.",
+            abstract: "Inspects or enrols a node's BMC, or clears its event log.",
+            discussion: "Run as root on a node. Only enrol needs a running cluster.",
             subcommands: [Look.self, Enrol.self, Doctor.self, ClearSEL.self])
 
         struct Choice: ParsableArguments {
             @Argument(help: "The cluster node behind the BMC.") var node: String
-            @Option(help: "The fence device, if several are for the node.") var device: String?
-            @Option(help: "An option of fence_forewarn, as name=value, instead of the configured one; may be repeated.")
+            @Option(help: "The fence device, if the node has several.") var device: String?
+            @Option(help: "Override a fence_forewarn option, as name=value. May be repeated.")
             var set: [String] = []
             @Option(
-                help: "The cluster's configuration; default: the one that Pacemaker keeps on this node.",
+                help: "Read this CIB file instead of the node's own.",
                 completion: .file())
             var cib: String?
 
@@ -46,7 +46,7 @@ extension Forewarn {
 
         struct Look: AsyncParsableCommand {
             static let configuration = CommandConfiguration(
-                commandName: "status", abstract: "Who the BMC is, and whether the power is on.")
+                commandName: "status", abstract: "Shows the BMC's identity and power state.")
             @OptionGroup var choice: Choice
 
             func run() async throws { try await choice.run { try $0.status($1) } }
@@ -54,11 +54,11 @@ extension Forewarn {
 
         struct Enrol: AsyncParsableCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Compares the BMC with the machine, and pins it in its fence device.")
+                abstract: "Stores the BMC's identity and TLS key in its fence device.", aliases: ["enroll"])
             @OptionGroup var choice: Choice
-            @Flag(help: "The board was replaced: enrol this one instead.") var replace = false
-            @Flag(help: "It is the right BMC although the machine's UUID does not prove it.") var unproven = false
-            @Flag(help: "Change nothing, and print the command that would pin it.") var dryRun = false
+            @Flag(help: "Accept a new board or TLS key.") var replace = false
+            @Flag(help: "Enrol even if the machine's UUID does not confirm the BMC.") var unproven = false
+            @Flag(help: "Print the commands and change nothing.") var dryRun = false
 
             func run() async throws {
                 try await choice.run {
@@ -69,9 +69,9 @@ extension Forewarn {
 
         struct Doctor: AsyncParsableCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Finds the cipher suite and the workaround flags that the BMC needs.")
+                abstract: "Diagnoses the BMC login, and checks fencing delays and fallbacks.")
             @OptionGroup var choice: Choice
-            @Flag(help: "Go on after two refusals of the password, which can lock the account.") var riskLockout = false
+            @Flag(help: "Continue after two rejected logins. May lock the account.") var riskLockout = false
 
             func run() async throws { try await choice.run { try $0.doctor($1, risksLockout: riskLockout) } }
         }

@@ -5,13 +5,20 @@ extension Forewarn {
     struct TestFence: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "test-fence",
-            abstract: "Proves login, privilege, identity and power state of a node's BMC, and switches nothing.")
+            abstract: "Checks that a node can be fenced: BMC login, identity and power state.")
         @OptionGroup var choice: BMC.Choice
         @Option(
             help: ArgumentHelp(
-                "Then really cut its power, behind the cluster's back; give the node's name again.", valueName: "node"))
+                "Also cut the power, bypassing the cluster, and record how long it takes. Repeat the node's name.",
+                valueName: "node"))
         var powerOff: String?
 
-        func run() async throws { try await choice.run { try $0.testFence($1, powerOff: powerOff) } }
+        func run() async throws {
+            try await choice.run { operations, choice in
+                if let time = try operations.testFence(choice, powerOff: powerOff) {
+                    await operations.record(time, choice)
+                }
+            }
+        }
     }
 }

@@ -142,6 +142,25 @@ import Testing
         #expect(paths.allSatisfy { $0.evidence.contains("its BMC is set for node-a and node-b (fence-a)") })
     }
 
+    @Test(
+        arguments: ["fence_redfish", "fence_forewarn"],
+        [("/S/1/", false), ("/S/2", true), (nil, false)] as [(String?, Bool)])
+    func twoNodesMustNotShareARedfishSystem(agent: String, second: (system: String?, isDistinct: Bool)) async throws {
+        let text = [
+            #"name="systems_uri" value="/S/1""#,
+            second.system.map { #"name="systems-uri" value="\#($0)""# } ?? #"name="ssl" value="1""#,
+        ]
+        let paths = try await paths("healthy") { cib in
+            var index = 0
+            return cib.replacing(/type="fence_\w+"/) { _ in #"type="\#(agent)""# }.replacing(/name="ip" value="[^"]*"/)
+            { _ in
+                defer { index += 1 }
+                return #"name="ip" value="192.0.2.1"/><nvpair id="system\#(index)" \#(text[index % 2])"#
+            }
+        }
+        #expect(paths.map { $0.evidence.contains("its BMC is set for") } == [!second.isDistinct, !second.isDistinct])
+    }
+
     /// A monitor is given no plug: it asks `ip`, wherever an "off" would go.
     @Test(arguments: [
         (#"name="pcmk_host_list" value="node-a""#, false),

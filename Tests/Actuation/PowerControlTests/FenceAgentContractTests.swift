@@ -25,9 +25,11 @@ import Testing
         #expect(!metadata.output.contains("on_target"))
     }
 
-    /// A configuration for fence_ipmilan can be taken over: every parameter that it has is known here.
-    @Test func theParametersOfFenceIPMILANAreKnown() async throws {
-        let theirs = try await AgentProcess.run("fence_ipmilan", ["-o", "metadata"])
+    /// A configuration for either agent can be taken over: every parameter that it has is known here.
+    @Test(arguments: ["fence_ipmilan", "fence_redfish"]) func theParametersOfOtherAgentsAreKnown(agent: String)
+        async throws
+    {
+        let theirs = try await AgentProcess.run(agent, ["-o", "metadata"])
         try #require(theirs.code == 0, "install the package fence-agents")
         let names = theirs.output.split(separator: "\n").compactMap { line -> Substring? in
             guard let start = line.firstRange(of: "<parameter name=\"") else { return nil }

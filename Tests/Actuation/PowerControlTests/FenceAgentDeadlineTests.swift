@@ -6,8 +6,8 @@ import Testing
 @Suite(.enabled(if: Namespaces.areAvailable, "no user namespaces here (unshare(1)), or no ip(8)"))
 struct FenceAgentDeadlineTests {
     private let late =
-        "fence_forewarn: The agent was still asking the BMC bmc.example long after its deadline; the state of the node is"
-        + " not proven: check the name server and the network.\n"
+        "fence_forewarn: The agent was still asking the BMC bmc.example long after its deadline; the power state is"
+        + " not confirmed: check the name server and the network.\n"
 
     /// Runs the agent where names are asked for in vain.
     private func start(
@@ -82,7 +82,7 @@ struct FenceAgentDeadlineTests {
         for process in children(of: agent.process) { kill(process, SIGTERM) }
         let result = await agent.wait()
         #expect(result.code == 1)
-        #expect(result.errors.contains("The agent was told to end, but is still asking the BMC bmc.example;"))
+        #expect(result.errors.contains("The agent was interrupted, but is still asking the BMC bmc.example;"))
         #expect(result.output.isEmpty)
     }
 }

@@ -170,7 +170,7 @@ import Testing
     @Test func aBMCThatAcceptsOffAndStaysOnIsAFailure() async throws {
         try await WireBMC.with(script { $0.obeys = false }) { bmc in
             expectFailure(
-                try await run(bmc, "off", "power_timeout=2"), bmc, "the power did not become what was asked")
+                try await run(bmc, "off", "power_timeout=2"), bmc, "did not reach the requested power state")
             #expect(bmc.isOn)
         }
     }
@@ -188,7 +188,7 @@ import Testing
             }
         ) { bmc in
             expectFailure(
-                try await run(bmc, "off", "power_timeout=2"), bmc, "the power did not become what was asked")
+                try await run(bmc, "off", "power_timeout=2"), bmc, "did not reach the requested power state")
         }
     }
 
@@ -223,7 +223,7 @@ import Testing
                 #expect(bmc.isOn)
                 let result = try await run(bmc, "off", "bmc_identity=none/674/256/32\nverbose=1")
                 expectOff(result, bmc)
-                #expect(result.errors.contains("told from others by its model alone"))
+                #expect(result.errors.contains("identified only by its model"))
             }
         }
     }

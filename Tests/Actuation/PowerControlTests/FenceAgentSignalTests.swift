@@ -50,7 +50,7 @@ import Testing
             #expect(result.output.isEmpty)
             #expect(
                 result.errors
-                    == "fence_forewarn: The agent was told to end while its options were read; nothing was done.\n")
+                    == "fence_forewarn: The agent was interrupted while its options were read; nothing was done.\n")
         }
     }
 
@@ -76,8 +76,8 @@ import Testing
             let result = try await end(bmc, after: .readPower)
             #expect(result.code == 1)
             #expect(result.output.isEmpty)
-            #expect(result.errors.hasPrefix("fence_forewarn: The agent was told to end"))
-            #expect(result.errors.contains("is not proven"))
+            #expect(result.errors.hasPrefix("fence_forewarn: The agent was interrupted"))
+            #expect(result.errors.contains("is not confirmed"))
             #expect(bmc.isOn && !bmc.requests.contains(.powerDown))
             #expect(bmc.requests.contains(.closeSession))
         }
@@ -149,7 +149,7 @@ import Testing
             kill(agent.process, SIGTERM)
             let result = await agent.wait()
             #expect(result.code == 1)
-            #expect(result.errors.hasPrefix("fence_forewarn: The agent was told to end"))
+            #expect(result.errors.hasPrefix("fence_forewarn: The agent was interrupted"))
             let script = try #require(Int32(contents(bmc.directory + "/pid").dropLast()))
             #expect(!isRunning(script))
             #expect(bmc.chassisCalls.isEmpty)

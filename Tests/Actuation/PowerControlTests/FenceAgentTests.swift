@@ -155,7 +155,7 @@ import Testing
                 kill(agent.process, signal)
                 let result = await agent.wait()
                 #expect(result.code == 1)
-                #expect(result.errors.hasPrefix("fence_forewarn: The agent was told to end"))
+                #expect(result.errors.hasPrefix("fence_forewarn: The agent was interrupted"))
             }
             let delayed = try AgentProcess(AgentProcess.agent, input: options(bmc, "off", more: "delay=600\nverbose=1"))
             while !delayed.errorsSoFar.contains("waiting"), delayed.isRunning { await breathe() }

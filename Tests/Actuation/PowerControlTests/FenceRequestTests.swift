@@ -82,7 +82,7 @@ import Testing
             ("lanplus=0", "lanplus=0 is refused: IPMI 1.5 sends power commands that anyone can forge."),
             (
                 "method=cycle",
-                "method=cycle is refused: the power comes back before anybody could see that it was off; use onoff."
+                "method=cycle is refused: a power cycle cannot be confirmed; use onoff."
             ),
             ("cipher=0", "cipher=0 is refused: with it anyone can log in without a password; use 17 or 3."),
             (
@@ -92,8 +92,7 @@ import Testing
             ),
             ("cipher=1", nil), ("cipher=6", nil),
             (
-                "auth=md5",
-                "auth is refused: it chooses the authentication of IPMI 1.5, which is not spoken here: leave it out."
+                "auth=none", nil
             ),
             ("action=cycle", nil), ("action=soft", nil), ("action=diag", nil), ("target=0x24", nil),
             ("method=other", nil),
@@ -106,11 +105,13 @@ import Testing
             ("hexadecimal_kg=123", nil), ("hexadecimal_kg=zz", nil),
             ("hexadecimal_kg=0000000000000000000000000000000000000000ff", nil), ("delay=-1", nil), ("delay=1e3", nil),
             ("delay=x", nil), ("power_timeout=0.5", nil),
-            ("power_timeout=99999999999999999999", nil), ("power_wait=20", nil), ("retry_on=-1", nil),
+            ("power_timeout=99999999999999999999", nil), ("power_wait=x", nil), ("retry_on=-1", nil),
             ("username=12345678901234567", nil), ("password=123456789012345678901", nil), ("password=a\u{0}b", nil),
             ("password_file=/x", nil), ("password_script=/x", nil), ("ip=a b", nil), ("ip=", nil),
             ("ip=192.0.2.1:99999", nil), ("ip=bmc:623", nil), ("ip=..", nil), ("ip=fe80::1%lo", nil),
-            ("ip=[::1]", nil), ("ip=1.2.3.456", nil), ("ip=-bmc", nil), ("username=", nil),
+            ("ip=[::1]", nil), ("transport=ssh", nil), ("tls_pin=/etc/key", nil), ("systems_uri=1", nil),
+            ("ssl=1\npower_cache_time=45", nil), ("ssl=1\nip=bmc/x", nil), ("ip=1.2.3.456", nil), ("ip=-bmc", nil),
+            ("username=", nil),
             ("password=", nil),
         ] as [(String, String?)])
     func isRefused(line: String, sentence: String?) throws {

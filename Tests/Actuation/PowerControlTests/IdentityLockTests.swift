@@ -85,7 +85,7 @@ import Testing
         #expect(
             error?.description
                 == "The BMC bmc-test is not the one that was enrolled (enrolled 0102030405060708090a0b0c0d0e0f10/4753/3842/35,"
-                + " found 02030405060708090a0b0c0d0e0f1011/4753/3842/35); it was given no command, and the state of the node is not proven: check the"
+                + " found 02030405060708090a0b0c0d0e0f1011/4753/3842/35); it was given no command, and the power state is not confirmed: check the"
                 + " cable and the address, and enrol it again if the board was replaced.")
     }
 

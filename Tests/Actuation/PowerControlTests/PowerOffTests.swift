@@ -159,8 +159,8 @@ import Testing
         let error = #expect(throws: PowerError.self) { try ScriptedBMC(.on).controller.off() }
         #expect(
             error?.description
-                == "The BMC bmc-test answered, but the power did not become what was asked (wanted off, it last read on);"
-                + " the state of the node is not proven: look at the machine itself.")
+                == "The BMC bmc-test answered, but did not reach the requested power state (wanted off, it last read on);"
+                + " the power state is not confirmed: inspect the machine.")
     }
 
     @Test func unknownIsNeverOff() {

@@ -1,7 +1,8 @@
 import Glibc
 import HealthTestKit
-import Operations
 import Testing
+
+@testable import Operations
 
 /// With Pacemaker's own crm_resource, on a CIB in a file.
 @Suite struct EnrolmentTests {
@@ -13,6 +14,19 @@ import Testing
         <constraints/></configuration><status/></cib>
         """
 
+    @Test func theLongestPowerOffTimeIsKept() async throws {
+        let tree = try FixtureTree()
+        try tree.write(cib, to: "cib.xml")
+        for (measured, kept) in [(120, 120), (5000, 5000), (90, 5000)] {
+            let time = PowerOffTime(device: "fence-a", milliseconds: measured)
+            #expect(try await time.record(environment: ["CIB_file": tree.root + "/cib.xml"]) == kept)
+        }
+    }
+
+    @Test func aPathFromABMCStaysOneShellWord() {
+        #expect(Enrolment(device: "d", options: ["systems_uri": "/a;b'c"]).assignments == #"'systems_uri=/a;b'\''c'"#)
+    }
+
     @Test(arguments: ["fence-a", "fence-z"])
     func thePinIsRecordedOrTheCommandIsTold(device: String) async throws {
         let tree = try FixtureTree()
@@ -20,7 +34,7 @@ import Testing
         let path = tree.root + "/cib.xml"
         var failure: String?
         do {
-            try await Enrolment(device: device, pin: pin).record(environment: ["CIB_file": path])
+            try await Enrolment(device: device, options: ["bmc_identity": pin]).record(environment: ["CIB_file": path])
         } catch {
             failure = "\(error)"
         }

@@ -1,0 +1,19 @@
+/// How long a fence device took from login to confirmed power-off. The fencing delays are derived from it.
+package struct PowerOffTime: Sendable {
+    let device: String
+    let milliseconds: Int
+
+    /// A meta attribute, so that setting it does not restart the device.
+    var attribute: DeviceAttribute {
+        DeviceAttribute(device: device, name: "forewarn-power-off-ms", value: String(milliseconds), isMeta: true)
+    }
+
+    /// Stores the time unless a longer one is stored, and returns the longer.
+    func record(environment: [String: String] = [:]) async throws -> Int {
+        if let stored = try? await Int(attribute.stored(environment: environment)), stored >= milliseconds {
+            return stored
+        }
+        try await attribute.record(environment: environment)
+        return milliseconds
+    }
+}
