@@ -6,7 +6,8 @@ package enum ConfigurationKeys {
         + MonitorKeys.all + NotifyKeys.all
 
     static let sections: [String] = [
-        "node", "bmc", "disk", "sensors", "nic", "memory", "system", "extensions", "raid", "policy", "cluster", "paths",
+        "node", "bmc", "disk", "sensors", "nic", "memory", "system", "extensions", "raid", "redfish", "policy",
+        "cluster", "paths",
         "access", "monitor", "notify",
     ]
 }

@@ -10,6 +10,7 @@ extension Configuration {
         package var system: System
         package var extensions: Extensions
         package var raid: RAID = RAID()
+        package var redfish: Redfish?
     }
 
     /// How often a sense looks, and how long it may take.
@@ -94,6 +95,7 @@ extension Configuration.Senses {
                 interval: reader.value(SenseKeys.extensionsInterval),
                 deadline: reader.value(SenseKeys.extensionsDeadline)))
         raid = Configuration.RAID(&reader)
+        redfish = Configuration.Redfish(&reader)
         reader.require(
             disk.closeInterval <= disk.interval,
             [SenseKeys.diskCloseInterval.path, SenseKeys.diskInterval.path],

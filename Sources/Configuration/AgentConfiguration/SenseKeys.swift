@@ -68,17 +68,18 @@ enum SenseKeys {
         "extensions", "deadline", .seconds(10), .seconds(1)...(.seconds(300)),
         "Default timeout.")
 
-    static let all = [
-        diskInterval.description, diskCloseInterval.description, diskDeadline.description, diskIgnored.description,
-        diskAlso.description, diskReplication.description, diskControllerDrives.description,
-        diskNeededMounts.description, diskUnneededMounts.description,
-        sensorsInterval.description, sensorsDeadline.description, nicInterval.description,
-        nicDeadline.description, nicReplication.description, nicService.description, nicCorosync.description,
-        memoryInterval.description, memoryDeadline.description, systemInterval.description,
-        systemDeadline.description, systemWrites.description, extensionsDirectory.description,
-        extensionsInterval.description, extensionsDeadline.description,
-        RAIDKeys.tools.description, RAIDKeys.interval.description, RAIDKeys.deadline.description,
-    ]
+    static let all =
+        [
+            diskInterval.description, diskCloseInterval.description, diskDeadline.description, diskIgnored.description,
+            diskAlso.description, diskReplication.description, diskControllerDrives.description,
+            diskNeededMounts.description, diskUnneededMounts.description,
+            sensorsInterval.description, sensorsDeadline.description, nicInterval.description,
+            nicDeadline.description, nicReplication.description, nicService.description, nicCorosync.description,
+            memoryInterval.description, memoryDeadline.description, systemInterval.description,
+            systemDeadline.description, systemWrites.description, extensionsDirectory.description,
+            extensionsInterval.description, extensionsDeadline.description,
+            RAIDKeys.tools.description, RAIDKeys.interval.description, RAIDKeys.deadline.description,
+        ] + RedfishKeys.all
 
     private static func interval(_ section: String, _ seconds: Int, most: Int) -> Key<Duration> {
         .duration(

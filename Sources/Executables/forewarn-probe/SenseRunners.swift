@@ -21,6 +21,7 @@ extension AgentConfiguration.Configuration {
         configuration.replication = disk.replication
         configuration.controllerDrives = disk.controllerDrives
         configuration.raidTools = senses.raid.tools
+        configuration.hasRedfishProbe = senses.redfish != nil
         let sense = DiskSense(
             configuration: configuration, reader: OwnProgramReader(), smartctl: SmartctlReader.installed(),
             drbdsetup: DRBDReader.installed(), replicationEvents: ReplicationEvents.installed())
