@@ -61,7 +61,8 @@ struct StatusMessage {
             return peer.reason.map { StatusMessage(.warning, "\(peer.node) last reported: \($0.asSentence)") }
         }
         guard peer.health == .yellow || peer.health == .red else { return nil }
-        let why: String = peer.reason ?? "health is \(peer.health.rawValue)"
+        // The reason starts with the escalation level, which adds nothing to a warning.
+        let why: String = String((peer.reason ?? "health is \(peer.health.rawValue)").trimmingPrefix("avoid: "))
         return StatusMessage(
             peer.health == .red ? .critical : .warning, "\(peer.node): \(why.asSentence) Run forewarn status there.")
     }

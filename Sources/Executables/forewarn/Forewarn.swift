@@ -21,7 +21,7 @@ struct Forewarn: AsyncParsableCommand {
             CommandGroup(
                 name: "Maintenance", subcommands: [Drain.self, Undrain.self, Hold.self, Unhold.self, Clear.self]),
             CommandGroup(name: "Review", subcommands: [Explain.self, Report.self, Verdict.self, Replay.self]),
-            CommandGroup(name: "Setup", subcommands: [BMC.self, TestFence.self]),
+            CommandGroup(name: "Setup", subcommands: [BMC.self, TestFence.self, Notify.self]),
         ])
 
     @Option(help: "The daemon's socket.", completion: .file())
