@@ -84,7 +84,7 @@ class Drill(Record):
 
     def refuses(self, done, *words):
         """A command of the product refused, and for one of these reasons: any other failure proves nothing."""
-        said = (done.stdout + done.stderr).strip()[-400:]
+        said = (done.stdout + done.stderr).strip()
         self.check(done.returncode == 1, f"ended with {done.returncode} where it was to refuse: {said}")
         self.check(any(word in said for word in words), f"refused, and not because it {' or '.join(words)}: {said}")
 

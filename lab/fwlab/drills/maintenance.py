@@ -197,9 +197,9 @@ def refuse(drill, source, cause):
 
 
 def reason(done):
-    lines = [line.strip() for line in (done.stderr + "\n" + done.stdout).splitlines() if line.strip()]
+    lines = [line for line in done.stdout.splitlines() if not line.startswith(" ")]
     return (lines[0] if lines else "")[:110]
 
 
 def words(done):
-    return (done.stdout + done.stderr).strip()[-400:]
+    return (done.stdout + done.stderr).strip()

@@ -165,8 +165,8 @@ def readiness(drill, target, works):
     what = f"fencing.lost {'ended' if works else 'confirmed'} on {peer}"
     drill.until(what, lambda: is_lost() != works, 480, 5)
     drill.mark(what)
-    told = agent.command(peer, "status").stdout
-    for words in ("could NOT switch it off", f"{peer} could not switch {target} off"):
+    told = agent.command(peer, "status", "--verbose").stdout
+    for words in (f"test of {target} FAILED", f"{target} cannot be fenced"):
         drill.check((words in told) != works, f'"{words}" is {"still" if works else "not"} in the status: {told}')
 
 

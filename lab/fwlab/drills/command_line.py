@@ -1,0 +1,102 @@
+"""The command line as an operator uses it: on a terminal, against a real pair."""
+
+import json
+import signal
+
+from .. import agent, bmc, cluster, placement, profile, terminal
+from .. import node as nodes
+from ..drill import Drill
+from ..shell import say
+from .steps import wait_alarm, wait_plan
+
+ESCAPE: str = "\x1b"
+# Between the warning and critical thresholds of CPU Temp.
+WARM: int = 85
+# Keeps a drain busy long enough to interrupt it or let it time out.
+STOP_SECONDS: int = 6
+
+
+def command_line(drill: Drill) -> None:
+    """status, sensors, check and scan; a drain interrupted by Ctrl-C; a drain that times out and is rolled back."""
+    source: str = drill.active()
+    status(drill, source)
+    warning(drill, profile.other(source))
+    interrupted_drain(drill, source)
+    rolled_back_drain(drill, profile.other(source))
+
+
+def screen(drill: Drill, node: str, code: int, *words: str) -> str:
+    with terminal.run(node, *words) as command:
+        result = command.finish()
+    say(f"  $ forewarn {' '.join(words)}\n{command.text}")
+    drill.check(result == code, f"{words[0]} exited with {result} instead of {code}")
+    drill.check(ESCAPE not in command.text, f"{words[0]} ignores NO_COLOR")
+    return command.text
+
+
+def status_screen(drill: Drill, node: str, start: str) -> str:
+    drill.until(f"status to say {start}", lambda: agent.status_text(node).startswith(start), 30, 0.5)
+    text = screen(drill, node, 0, "status")
+    lines = text.splitlines()
+    drill.check(len(lines) < terminal.ROWS and max(map(len, lines)) <= terminal.COLUMNS, "status overflows 80x24")
+    return text
+
+
+def status(drill: Drill, node: str) -> None:
+    status_screen(drill, node, "PROTECTED")
+    drill.check("protected=1" in screen(drill, node, 0, "check"), "check has no performance data")
+    with terminal.run(node, "status", "--watch", "--interval", "1", colour=True) as watch:
+        watch.expect(f"{ESCAPE}[H{ESCAPE}[J{ESCAPE}[32mPROTECTED", count=2)
+        watch.press_ctrl_c()
+        drill.check(watch.finish() == -signal.SIGINT, "Ctrl-C did not end status --watch")
+    # Must end when its reader does.
+    pipeline = f"forewarn --socket {agent.SOCKET} status --watch --interval 1 -o json | head -1"
+    drill.check(json.loads(nodes.enter(node, ["sh", "-c", pipeline]).stdout)["node"] == node, "--watch gave no JSON")
+
+
+def warning(drill: Drill, node: str) -> None:
+    drill.inject(f"CPU Temp of {node}: {WARM} celsius")
+    bmc.set_sensor(node, "CPU Temp", WARM)
+    for viewer in (node, profile.other(node)):
+        drill.until("a warning", lambda viewer=viewer: f"WARNING   {node}: " in agent.status_text(viewer), 30, 0.5)
+        drill.check("CPU Temp" in status_screen(drill, viewer, "PROTECTED"), f"{viewer} does not name the sensor")
+    drill.check(f"{WARM} C" in screen(drill, node, 0, "sensors"), "sensors lacks the reading")
+    drill.check(f"'CPU Temp'={WARM};" in screen(drill, node, 1, "check", "--sensors"), "check lacks the reading")
+    saved = f"/run/scan-{drill.t0}.json"
+    for words in (("scan", "--save", saved), ("assess", saved)):
+        drill.check("temperature.upper-non-critical" in screen(drill, node, 1, *words), f"{words[0]} missed the heat")
+    drill.check(agent.command(node, "scan", "--save", saved).returncode == 74, "scan replaced a file")
+    bmc.nominal(node)
+    drill.until(f"{node} green", lambda: agent.status(node).rung == "observe", 40, 0.5)
+
+
+def interrupted_drain(drill: Drill, node: str) -> None:
+    with placement.newcomer(prefers=node, stop_seconds=STOP_SECONDS):
+        wait_plan(drill, node, 0, placement.NAME)
+        drill.inject(f"Ctrl-C during a drain of {node}")
+        with terminal.run(node, "drain", "--reason", "firmware", "--for", "1s") as drain:
+            drain.expect("waiting")
+            drain.press_ctrl_c()
+            drill.check(drain.finish() == -signal.SIGINT, f"Ctrl-C did not end the drain: {drain.text}")
+        say(drain.text)
+        drill.check(drain.text.splitlines()[-1].startswith("NOT SAFE"), "the interrupted drain gave no warning")
+        drill.check(node in cluster.view().standby, "Ctrl-C cancelled the drain")
+        resumed = screen(drill, node, 0, "drain")
+        drill.check(resumed.splitlines()[-1].startswith(f"SAFE to power off {node}"), "the drain gave no all-clear")
+        drill.check(cluster.view().running.get(placement.NAME) == profile.other(node), "the all-clear came too early")
+        wait_alarm(drill, profile.other(node), "still drained")
+        status_screen(drill, node, f"NOT PROTECTED: {node} is drained")
+        refusal = " ".join(screen(drill, profile.other(node), 1, "drain").split())
+        drill.check(refusal.count("is in standby") == 1 and "NOT SAFE" in refusal, "the refusal is not stated once")
+        screen(drill, node, 0, "undrain", "--wait")
+
+
+def rolled_back_drain(drill: Drill, node: str) -> None:
+    with placement.newcomer(prefers=node, stop_seconds=STOP_SECONDS):
+        wait_plan(drill, node, 0, placement.NAME)
+        drill.inject(f"a drain of {node} times out")
+        result = agent.order(node, "drain", "--timeout", "3s", "--rollback-on-failure")
+        _, done = result.first("done")
+        drill.check(result.code == 1 and "rolled back" in done["message"], f"no rollback: {result.words()}")
+        drill.check(done is result.events[-1][1] and done["safeToPowerOff"] is False, f"wrong last line: {done}")
+        drill.check(node not in cluster.view().standby, f"{node} is still in standby")
