@@ -63,6 +63,11 @@ let package = Package(
         .target(name: "TerminalText", swiftSettings: strict),
         .target(name: "LinuxAccess", dependencies: ["CLinuxHardware", "HealthModel"], swiftSettings: strict),
         .target(name: "Curl", dependencies: ["CCurl", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(name: "RedfishClient", dependencies: ["Curl", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(
+            name: "RedfishProbe",
+            dependencies: ["Assessing", "Curl", "HealthModel", "LinuxAccess", "ProbeRuntime", "RedfishClient"],
+            swiftSettings: strict),
         .target(
             name: "AgentConfiguration",
             dependencies: ["HealthModel", "LinuxAccess", .product(name: "TOMLKit", package: "TOMLKit")],
@@ -82,7 +87,8 @@ let package = Package(
             ],
             swiftSettings: strict),
         .target(
-            name: "PowerControl", dependencies: ["CFreeIPMI", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+            name: "PowerControl", dependencies: ["CFreeIPMI", "Curl", "HealthModel", "LinuxAccess", "RedfishClient"],
+            swiftSettings: strict),
         // What a person does with BMCs and fence devices.
         .target(
             name: "Operations",
@@ -197,7 +203,7 @@ let package = Package(
             name: "forewarn-probe",
             dependencies: [
                 "AgentConfiguration", "BMCProbe", "DeviceEvents", "DiskProbe", "LinuxAccess", "MemoryProbe",
-                "NICProbe", "ProbeRuntime", "RAIDProbe", "SensorProbe", "SystemProbe", argumentParser,
+                "NICProbe", "ProbeRuntime", "RAIDProbe", "RedfishProbe", "SensorProbe", "SystemProbe", argumentParser,
             ],
             swiftSettings: strict),
         .executableTarget(
@@ -282,6 +288,12 @@ let package = Package(
             name: "CompatibilityTests",
             dependencies: ["AgentAPI", "AgentConfiguration", "AgentCore", "Cluster", "HealthStore", "Replay"],
             exclude: ["Fixtures"], swiftSettings: strict),
+        .testTarget(
+            name: "RedfishServerTests",
+            dependencies: [
+                "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess", "Operations", "PowerControl",
+                "ProbeRuntime", "RedfishProbe",
+            ], swiftSettings: strict),
         .testTarget(name: "SimulationTests", dependencies: ["Simulation"], swiftSettings: strict),
         .testTarget(
             name: "PowerControlTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "PowerControl"],

@@ -76,10 +76,12 @@ struct ControllerDrives {
 
     /// Of each controller whether the drives behind it are known. One that is well is told too, or it would be missed as
     /// soon as it is.
-    func measurements(tools: [RAIDTool] = []) -> [Measurement] {
+    func measurements(tools: [RAIDTool] = [], hasRedfishProbe: Bool = false) -> [Measurement] {
         // Nothing but smartctl reads them, also where the configuration names them.
         let known: Set<String> = smartctl == nil ? [] : Set((configured + (scanned ?? [])).map(\.family))
-        return controllers.map { $0.measurement(isRead: known.contains($0.family), trouble, tools: tools) }
+        return controllers.map {
+            $0.measurement(isRead: known.contains($0.family), trouble, tools: tools, hasRedfishProbe: hasRedfishProbe)
+        }
     }
 
     /// Kernel names of the disks whose monitoring is reported with their controller.

@@ -26,6 +26,8 @@ package struct DiskConfiguration: Sendable {
     package var controllerDrives: [ControllerDrive]
     /// The RAID probe monitors the controllers that these tools manage.
     package var raidTools: [RAIDTool] = []
+    /// The Redfish probe is configured, and is taken to cover every controller.
+    package var hasRedfishProbe: Bool = false
     package var tree: KernelTree
 
     package init(

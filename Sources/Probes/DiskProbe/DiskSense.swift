@@ -149,7 +149,9 @@ package actor DiskSense: Sense {
             .filter { !configuration.ignored.contains($0.identity["serial"] ?? "") }
         var readings = (kept + change.removed).map { Reading.measurement($0) }
         readings += layers.arrays.map { .measurement($0.measurement) }
-        readings += controllers.measurements(tools: configuration.raidTools).filter {
+        readings += controllers.measurements(
+            tools: configuration.raidTools, hasRedfishProbe: configuration.hasRedfishProbe
+        ).filter {
             !configuration.ignored.contains($0.component.id)
         }.map {
             .measurement($0)

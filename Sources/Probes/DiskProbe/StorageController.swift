@@ -87,9 +87,11 @@ struct StorageController: Hashable, Sendable {
     ///   - isRead: some drive behind it is known.
     ///   - trouble: why smartctl named none.
     ///   - tools: those of the RAID probe.
-    func measurement(isRead: Bool, _ trouble: ControllerDrives.Trouble?, tools: [RAIDTool] = []) -> Measurement {
+    func measurement(
+        isRead: Bool, _ trouble: ControllerDrives.Trouble?, tools: [RAIDTool] = [], hasRedfishProbe: Bool = false
+    ) -> Measurement {
         if isHandingThrough { return Measurement(component: component) }
-        if tools.contains(where: { $0.drivers.contains(driver) }) {
+        if hasRedfishProbe || tools.contains(where: { $0.drivers.contains(driver) }) {
             return Measurement(component: component, states: [.raidProbeExpected])
         }
         if isRead { return Measurement(component: component, states: [.volumesUnmonitored]) }
