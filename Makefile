@@ -5,11 +5,13 @@ SHELL := /bin/bash
 # What is built needs the packages that are installed before it.
 .NOTPARALLEL:
 .PHONY: help packages build programs deb check test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate latency footprint fuzz model oracle \
-	lint format clean release demo test-packages test-debian13 test-upgrade
+	lint format clean release recovery demo test-packages test-debian13 test-upgrade
 
 # One optimised build serves tests, drills and packages. `make release` has its own, without this machine's paths.
 BUILD := .build
 BUILD_FLAGS := -c release -debug-info-format none --scratch-path $(BUILD)
+# Huge pages for malloc save the compiler many page faults.
+SWIFT_BUILD := GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432 swift build
 # Of `make fuzz`, for each target.
 SECONDS ?= 60
 # Of `make chaos`; without SEED=n one is drawn and printed.
@@ -49,7 +51,7 @@ build: packages programs ## release build into .build
 
 programs:
 	@echo "== release build"
-	swift build $(BUILD_FLAGS) $(if $(REPRODUCIBLE),-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn -Xcc -ffile-prefix-map=$(CURDIR)=/forewarn)
+	$(SWIFT_BUILD) $(BUILD_FLAGS) $(if $(REPRODUCIBLE),-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn -Xcc -ffile-prefix-map=$(CURDIR)=/forewarn)
 
 deb: ## Debian packages into deb/ (as root: installs what that needs)
 	@lab/install-packages packaging
@@ -67,7 +69,7 @@ release: ## as deb, from a separate build that gives the same bytes on every mac
 	@REPRODUCIBLE=1 $(MAKE) --no-print-directory deb
 
 check: test-packages ## debug build, unit tests and scenarios, no lab; FILTER=regex picks tests, TARGETS=ATests,BTests what is built
-	FOREWARN_TARGETS='$(TARGETS)' swift build --build-tests $(CHECK_FLAGS)
+	FOREWARN_TARGETS='$(TARGETS)' $(SWIFT_BUILD) --build-tests $(CHECK_FLAGS)
 ifdef FILTER
 	$(RUN_CHECKS) --filter '$(value FILTER)'
 else
@@ -78,7 +80,7 @@ endif
 
 test: test-packages ## everything that must hold: tests, lint, the short drills without numbers
 	@echo "== build with tests ($(BUILD))"
-	swift build --build-tests $(BUILD_FLAGS)
+	$(SWIFT_BUILD) --build-tests $(BUILD_FLAGS)
 	@echo "== unit tests"
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(COMPUTING)'
 	@echo "== unit tests with processes, sockets and BMCs"
@@ -109,6 +111,11 @@ repetitions:
 	lab/kcs-check.sh .build/release/forewarn-probe
 	lab/units-check.sh .build/release
 	@$(MAKE) --no-print-directory soak endurance
+
+recovery: test-packages build ## the outage after a crash by phase, and 25 partitions with the derived fencing delays
+	lab/recovery.py .build/release crash
+	lab/recovery.py .build/release partitions
+	lab/recovery.py .build/release slow-bmc
 
 soak: build ## 10,000 polls of a BMC with random errors, and 1,000,000 readings for the daemon: all stays flat
 	lab/soak-bmc.sh
@@ -148,6 +155,10 @@ backtest: build ## the disk predictor against the time series of DATA=DIR, besid
 bench: build ## the benchmarks of docs/development/benchmarks.md that have no target of their own
 	@lab/install-packages bench
 	lab/bench_monitoring.py .build/release
+	lab/bench_defaults.py .build/release
+	lab/bench_status.py .build/release
+	lab/bench_doctor.py .build/release
+	lab/bench_fence.py .build/release
 	lab/bench_planning.py .build/release
 	lab/bench-assess.sh .build/release/forewarn
 	lab/bmc/check_profiles.py .build/release

@@ -14,6 +14,13 @@ if [ "$verb" = get ]; then
     done
     exit 0
 fi
+# A slow BMC accepts the command at once and cuts the power later.
+if [ "$*" = "power 0" ] && [ -z "${WAITED:-}" ] && read -r seconds 2>/dev/null <"$dir/power-off-seconds"; then
+    if [ "$(<"$dir/power.state")" = 1 ]; then
+        { flock -n 8 && sleep "$seconds" && WAITED=1 "$0" "$node" set power 0; } 8<"$dir/power-off-seconds" &>/dev/null &
+    fi
+    exit 0
+fi
 began=$EPOCHREALTIME
 orders="$*"
 while [ $# -ge 2 ]; do

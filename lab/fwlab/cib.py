@@ -1,6 +1,6 @@
 """The first CIB: what the product would set up on this pair, and the lab's service."""
 
-from . import bmc, profile, redfish
+from . import bmc, profile, quorum, redfish
 
 OPTIONS = {
     "stonith-enabled": "true",
@@ -35,7 +35,7 @@ def fence_device(node, agent, extra, delay=True, interval="10s"):
         values["bmc_identity"] = bmc.identity(node)
         if profile.TRANSPORT == "redfish":
             values.update(redfish.enrolment(node))
-    if delay and node == profile.NODES[0]:
+    if delay and not quorum.has_device() and node == profile.NODES[0]:
         values["pcmk_delay_base"] = "3s"
     meta = {"allow-unhealthy-nodes": "true", "failure-timeout": "300s"}
     return f"""
@@ -69,11 +69,12 @@ def document(agent, fence_interval="10s"):
         f'<rsc_location id="ban-fence-{node[-1]}" rsc="fence-{node[-1]}" node="{node}" score="-INFINITY"/>'
         for node in profile.NODES
     )
+    options = OPTIONS | {"priority-fencing-delay": "0s"} if quorum.has_device() else OPTIONS
     vip = {"ip": profile.VIP, "cidr_netmask": "24", "nic": "eth0"}
     return f"""<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">
 <configuration>
  <crm_config>
-  <cluster_property_set id="cib-bootstrap-options">{pairs("option", OPTIONS)}</cluster_property_set>
+  <cluster_property_set id="cib-bootstrap-options">{pairs("option", options)}</cluster_property_set>
  </crm_config>
  <nodes>{nodes}</nodes>
  <resources>{devices}

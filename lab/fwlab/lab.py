@@ -6,7 +6,7 @@ import shutil
 import signal
 import time
 
-from . import applog, bmc, cib, cluster, network, preflight, profile, redfish
+from . import applog, bmc, cib, cluster, network, preflight, profile, quorum, redfish
 from . import node as nodes
 from .shell import LabError, run, say
 
@@ -58,6 +58,7 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
     tell = (lambda _text: None) if quiet else say
     tell(f"lab: switch {profile.SWITCH} and three BMCs")
     network.up()
+    quorum.start()
     applog.PATH.touch()
     for name in profile.BMCS:
         bmc.prepare(name)
@@ -106,6 +107,7 @@ def down(keep_logs=True):
     for name in profile.BMCS:
         bmc.stop(name)
         redfish.stop(name)
+    quorum.stop()
     if foreign_owner() is None:
         network.down()
         OWNER.unlink(missing_ok=True)

@@ -4,7 +4,7 @@ import os
 import pathlib
 import shutil
 
-from . import product, profile
+from . import product, profile, quorum
 from .bmc import environment
 from .shell import LabError, Recorded, reap, run
 
@@ -29,9 +29,7 @@ nodelist {{
 {nodes}}}
 quorum {{
   provider: corosync_votequorum
-  two_node: 1
-  wait_for_all: 1
-}}
+{quorum}}}
 logging {{
   to_syslog: no
   to_stderr: no
@@ -180,7 +178,7 @@ def cluster_files(disk, cib):
         f"    ring1_addr: 10.62.0.{index}\n  }}\n"
         for name, index in profile.INDEX.items()
     )
-    (disk / "etc-corosync/corosync.conf").write_text(COROSYNC.format(nodes=nodes))
+    (disk / "etc-corosync/corosync.conf").write_text(COROSYNC.format(nodes=nodes, quorum=quorum.section()))
     key = profile.RUN / "authkey"
     if not key.exists():
         key.touch(mode=0o600)

@@ -97,6 +97,10 @@ for _ in $(seq 100); do
     corosync-cfgtool -s >/dev/null 2>&1 && break
     sleep 0.1
 done
+if grep -q "model: net" /etc/corosync/corosync.conf; then
+    mkdir /run/corosync-qdevice
+    LD_PRELOAD='' corosync-qdevice -f &
+fi
 # Killed, it is started again after a second, as by pacemaker.service, and adopts the daemons that it finds.
 while pacemakerd -f; [ $? = 137 ]; do sleep 1; done &
 trap '' HUP

@@ -77,9 +77,10 @@ off() {
 }
 
 # The kernel dies at a stroke and the links go silent; the BMC still says "on".
+# The links go first: a dead kernel closes no connection, so a quorum device has to time out.
 crash() {
+    printf "link set v$short%s down\n" 2 0 1 3 | ip -n "$switch" -force -batch - 2>/dev/null
     kill_init
-    for k in 0 1 2 3; do ip -n "$switch" link set "v$short$k" down 2>/dev/null; done
     rm -f "$run/init.pid"
 }
 

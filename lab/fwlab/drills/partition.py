@@ -2,7 +2,7 @@
 
 import time
 
-from .. import agent, bmc, cluster, health, network, profile
+from .. import agent, bmc, cluster, health, network, profile, quorum
 from .. import node as nodes
 from ..shell import LabError, Violation, boottime, say
 
@@ -13,6 +13,7 @@ def partition(drill):
     """The node that runs the service survives, whichever it is; the service was never active on both.
 
     The fixed delay is on the device of node-a: so the service is on node-b first, where that delay speaks against it.
+    With a quorum device its tie breaker chooses the survivor, and the service moves there.
     """
     rounds = 20 if drill.long else 1
     for turn in range(rounds):
@@ -20,7 +21,7 @@ def partition(drill):
             health.bring_about(drill.product)
         bring_service_to(profile.NODES[1 - turn % 2])
         once(drill)
-    drill.note(f"{rounds} partition{'s' if rounds > 1 else ''}, and each time the node of the service survived")
+    drill.note(f"{rounds} partition{'s' if rounds > 1 else ''}, and each time the expected node survived")
 
 
 def bring_service_to(node):
@@ -48,16 +49,17 @@ def succeeded(verb, done):
         raise LabError(f"forewarn {verb} ended with {done.returncode}: {last_words(done)}")
 
 
-def once(drill):
+def once(drill, delay=9.5):
     source = drill.active()
     drill.inject(f"both rings are cut; the service runs on {source}")
-    network.partition(profile.other(source))
+    winner = quorum.WINNER if quorum.has_device() else source
+    network.partition(profile.other(winner))
     drill.until("one of the two nodes to be off", lambda: any(bmc.power(name) == "off" for name in profile.NODES), 40)
     survivors = [name for name in profile.NODES if bmc.power(name) == "on"]
     if len(survivors) != 1:
         raise Violation("both nodes were switched off")
     (survivor,) = survivors
-    drill.check(survivor == source, f"{survivor} survived, and the service ran on {source}")
+    drill.check(survivor == winner, f"{survivor} survived, and the service ran on {source}")
     drill.power_confirmed(profile.other(survivor))
     drill.until(
         f"the service answering from {survivor}",
@@ -70,7 +72,6 @@ def once(drill):
     )
     # A second shot would come with the delayed device of the other side; wait longer than its delay and its timeout.
     since = boottime()
-    delay = 9.5
     drill.stays("one node survives", delay, lambda: bmc.power(survivor) == "on" and nodes.running(survivor))
     drill.check(drill.client.gap(since).milliseconds < 1000, f"{survivor} did not go on serving")
     drill.close_gap()

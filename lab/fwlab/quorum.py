@@ -1,0 +1,53 @@
+"""A quorum device for the pair: corosync-qnetd on the management network. FOREWARN_LAB_QUORUM=device turns it on."""
+
+import os
+import subprocess
+
+from . import profile
+from .shell import Recorded
+
+ADDRESS: str = "10.63.0.254"
+TWO_NODE: str = "  two_node: 1\n  wait_for_all: 1\n"
+# A dead node keeps its vote for 1.2 times the timeout. The default of 10 s is shortened here, as the token is.
+DEVICE: str = f"""  device {{
+    model: net
+    votes: 1
+    timeout: 2000
+    net {{
+      host: {ADDRESS}
+      algorithm: ffsplit
+      tls: off
+    }}
+  }}
+"""
+# ffsplit's default tie breaker is the lowest node ID.
+WINNER: str = profile.NODES[0]
+
+
+def has_device() -> bool:
+    return os.environ.get("FOREWARN_LAB_QUORUM") == "device"
+
+
+def section() -> str:
+    """The body of `quorum` in corosync.conf."""
+    return DEVICE if has_device() else TWO_NODE
+
+
+def start() -> None:
+    if not has_device():
+        return
+    files = f"lock_file={profile.RUN}/qnetd.lock,local_socket_file={profile.RUN}/qnetd.sock"
+    server = ["corosync-qnetd", "-f", "-s", "off", "-l", ADDRESS, "-S", files]
+    with (profile.RUN / "qnetd.log").open("ab") as log:
+        child = subprocess.Popen(
+            ["nsenter", f"--net=/run/netns/{profile.SWITCH}", *server],
+            stdin=subprocess.DEVNULL,
+            stdout=log,
+            stderr=log,
+            start_new_session=True,
+        )
+    Recorded(profile.RUN / "qnetd.pid").save(child.pid)
+
+
+def stop() -> None:
+    Recorded(profile.RUN / "qnetd.pid").end()

@@ -1,0 +1,152 @@
+#!/usr/bin/python3
+"""recovery.py BUILD crash|partitions|slow-bmc [COUNT]: the fencing delays that `forewarn doctor` derives, in the lab.
+
+crash       the outage after a crash by phase: fixed delays, derived delays, fence_ipmilan, a quorum device (3 each)
+partitions  the node that runs the service survives every split (20)
+slow-bmc    the same with BMCs that take 5 s to cut the power (5)
+"""
+
+import contextlib
+import json
+import math
+import os
+import pathlib
+import statistics
+import sys
+from collections.abc import Iterator
+
+sys.dont_write_bytecode = True
+
+from fwlab import agent, bmc, cluster, crash_pairs, health, lab, profile  # noqa: E402
+from fwlab import node as nodes  # noqa: E402
+from fwlab.drill import Drill  # noqa: E402
+from fwlab.drills import partition  # noqa: E402
+from fwlab.shell import LabError, say, wait_for  # noqa: E402
+
+ACTIVE, STANDBY = profile.NODES
+PHASES: tuple[str, ...] = ("detection", "scheduling", "delay", "power-off", "confirmation", "start", "total")
+# The longest time between the two nodes' fencing requests that the derivation allows for.
+SKEW_SECONDS: int = 2
+
+
+@contextlib.contextmanager
+def pair(build: pathlib.Path) -> Iterator[Drill]:
+    drill = Drill("recovery", True)
+    lab.up(build)
+    try:
+        drill.client.start()
+        yield drill
+        drill.one_writer()
+    finally:
+        drill.client.stop()
+        lab.down()
+
+
+def serve_on(node: str) -> None:
+    health.bring_about(True, 120)
+    partition.bring_service_to(node)
+
+
+def set_delays(base: int, priority: int) -> None:
+    for node, seconds in ((ACTIVE, 0), (STANDBY, base)):
+        nodes.enter(ACTIVE, ["crm_resource", "-r", f"fence-{node[-1]}", "-p", "pcmk_delay_base", "-v", f"{seconds}s"])
+    crash_pairs.priority_delay(f"{priority}s")
+
+
+def delay(node: str) -> int:
+    """Seconds that fencing this node waits while it runs the service."""
+    paths = ("//nvpair[@name='priority-fencing-delay']", f"//*[@id='fence-{node[-1]}']//*[@name='pcmk_delay_base']")
+    return sum(int(found.get("value").rstrip("s")) for found in map(cluster.query, paths) if found is not None)
+
+
+def measure_power_off(node: str) -> None:
+    peer = profile.other(node)
+    serve_on(peer)
+    agent.command(peer, "drain", node, check=True)
+    fenced = cluster.fenced(node, peer)
+    say(agent.command(peer, "test-fence", node, "--power-off", node, check=True).stdout.strip())
+    wait_for(f"the cluster to fence {node}", lambda: cluster.fenced(node, peer) > fenced, 60, 0.5)
+
+
+def derive_delays() -> None:
+    """As an operator does: measures both power-offs, then runs the commands that doctor prints."""
+    for node in profile.NODES:
+        measure_power_off(node)
+    serve_on(ACTIVE)
+    set_delays(0, 0)
+    cluster.wait_settled()
+    results = json.loads(agent.command(ACTIVE, "doctor", "-o", "json").stdout)["results"]
+    (result,) = [each for each in results if each["check"] == "fencing-delays"]
+    for command in result["commands"]:
+        say(f"  {command}")
+        nodes.enter(ACTIVE, ["sh", "-c", command])
+
+
+def crash(drill: Drill) -> dict[str, float]:
+    """Seconds of each phase of one crash of the active node."""
+    serve_on(ACTIVE)
+    waits = delay(ACTIVE)
+    drill.inject(f"{ACTIVE} crashes")
+    nodes.power(ACTIVE, "crash")
+    answered = drill.served_by(STANDBY, 60)
+    lost, requested, confirmed = (
+        cluster.log_events(STANDBY, pattern, drill.t0)[0][0]
+        for pattern in (f"{ACTIVE} state is now lost", "Requesting fencing", rf"Operation 'off'.* {ACTIVE} .*OK")
+    )
+    marks = [drill.t0, lost, requested, requested + waits * 10**9, drill.power_confirmed(ACTIVE)[0], confirmed]
+    spans = [after - before for before, after in zip(marks, [*marks[1:], answered], strict=True)]
+    return {phase: span / 1e9 for phase, span in zip(PHASES, [*spans, answered - drill.t0], strict=True)}
+
+
+def crashes(build: pathlib.Path, count: int) -> None:
+    runs: dict[str, list[dict[str, float]]] = {}
+    with pair(build) as drill:
+        runs["fixed delays"] = [crash(drill) for _ in range(count)]
+        derive_delays()
+        runs["derived delays"] = [crash(drill) for _ in range(count)]
+        serve_on(ACTIVE)
+        crash_pairs.swap_devices("fence_ipmilan")
+        set_delays(0, 0)
+        margin = math.ceil(SKEW_SECONDS + crash(drill)["power-off"])
+        serve_on(ACTIVE)
+        set_delays(margin, 2 * margin)
+        runs["fence_ipmilan"] = [crash(drill) for _ in range(count)]
+    os.environ["FOREWARN_LAB_QUORUM"] = "device"
+    with pair(build) as drill:
+        runs["quorum device"] = [crash(drill) for _ in range(count)]
+    baseline = statistics.median(run["total"] for run in runs["fixed delays"])
+    say(f"{'median seconds':16}" + "".join(f"{title:>13}" for title in (*PHASES, "ratio")))
+    for name, found in runs.items():
+        medians = [statistics.median(run[phase] for run in found) for phase in PHASES]
+        say(f"{name:16}" + "".join(f"{value:13.2f}" for value in (*medians, medians[-1] / baseline)))
+
+
+def partitions(build: pathlib.Path, count: int, power_off_seconds: int) -> None:
+    with pair(build) as drill:
+        for node in profile.NODES if power_off_seconds else ():
+            (bmc.directory(node) / "power-off-seconds").write_text(f"{power_off_seconds}\n")
+        derive_delays()
+        for turn in range(count):
+            serve_on(profile.NODES[turn % 2])
+            # The loser is off by then, so only a command that its peer's BMC has accepted can still take effect.
+            partition.once(drill, power_off_seconds + 2)
+    say(f"The node that ran the service survived {count} of {count} partitions.")
+
+
+def main(words: list[str]) -> None:
+    match words:
+        case [build, "crash", *count]:
+            crashes(pathlib.Path(build).absolute(), int(count[0]) if count else 3)
+        case [build, "partitions", *count]:
+            partitions(pathlib.Path(build).absolute(), int(count[0]) if count else 20, 0)
+        case [build, "slow-bmc", *count]:
+            partitions(pathlib.Path(build).absolute(), int(count[0]) if count else 5, 5)
+        case _:
+            sys.exit(__doc__)
+
+
+if __name__ == "__main__":
+    try:
+        main(sys.argv[1:])
+    except LabError as error:
+        sys.exit(f"recovery: {error}")
