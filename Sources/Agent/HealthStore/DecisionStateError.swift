@@ -56,20 +56,20 @@ extension DecisionStateError: CustomStringConvertible {
         switch code {
         case .damaged:
             return
-                "\(file) is damaged in both of its copies; it is written anew with the next change, and \(detail). Check the"
+                "\(file) is damaged in both of its copies; it is rewritten with the next change, and \(detail). Check the"
                 + " disk."
         case .newerVersion:
             return
                 "\(file) was written by a newer version (\(detail)): install that version again, or move the file away"
-                + " to begin anew."
+                + " to start afresh."
         case .undecodable:
             return
-                "\(file) holds something that this version does not understand, so it is written anew with the next change"
+                "\(file) holds something that this version does not understand, so it is rewritten with the next change"
                 + " (\(detail))."
         case .foreign:
             return
                 "\(file) is not a regular file of \(2 * StateSlot.size) bytes: put the file back as it was, or move away"
-                + " what stands there to begin anew."
+                + " what is there to start afresh."
         case .tooLarge: return "\(file) has room for \(StateSlot.capacity) bytes, not for \(detail)."
         case .unread: return "\(file) can be read again, and is left as it is: run systemctl restart forewarnd."
         case .inUse: return "\(file) is held by another process: is a second agent running?"

@@ -39,7 +39,7 @@ package actor DriveHistoryFile {
         }
         guard let bytes else { return nil }
         guard bytes.count >= DriveHistoryFile.frameSize, bytes.starts(with: DriveHistoryFile.magic) else {
-            throw DriveHistoryError(.damaged, path: path, detail: "it has no beginning of ours")
+            throw DriveHistoryError(.damaged, path: path, detail: "its header is invalid")
         }
         let content = bytes[DriveHistoryFile.frameSize...]
         guard number(bytes[12..<16]) == UInt64(content.count),
@@ -51,7 +51,7 @@ package actor DriveHistoryFile {
             throw DriveHistoryError(.newerVersion, path: path, detail: "format \(version)")
         }
         guard let ledger = DriveLedger(bytes: Array(content)) else {
-            throw DriveHistoryError(.damaged, path: path, detail: "its content means nothing")
+            throw DriveHistoryError(.damaged, path: path, detail: "its content is invalid")
         }
         return ledger
     }
@@ -101,7 +101,7 @@ package struct DriveHistoryError: Error, Equatable, Sendable, CustomStringConver
         let file = "The history of the drives \(path)"
         return switch code {
         case .damaged:
-            "\(file) is damaged (\(detail)); it begins anew, and the growth of the drives' counters is judged again as "
+            "\(file) is damaged (\(detail)); it starts afresh, and the growth of the drives' counters is evaluated again as "
                 + "days go by. Check the disk."
         case .newerVersion:
             "\(file) was written by a newer version (\(detail)) and is left alone: growth is judged by what is read "

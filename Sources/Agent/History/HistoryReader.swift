@@ -73,7 +73,7 @@ package struct HistoryReader {
             }
             expected = count &+ 1
             if !events(text[text.index(after: blank)...], take) {
-                gap("line \(place) of \(name) means nothing", take)
+                gap("line \(place) of \(name) is invalid", take)
             }
         }
     }
@@ -89,7 +89,7 @@ package struct HistoryReader {
     /// The number of the file.
     private static func header(_ line: ArraySlice<UInt8>, _ name: String) throws(Refusal) -> Int {
         guard let text = HistoryLine.unframed(line), text.hasPrefix(HistoryLine.magic) else {
-            throw Refusal(description: "\(name) is no history of forewarnd.")
+            throw Refusal(description: "\(name) is not a Forewarn history file.")
         }
         let words = text.dropFirst(HistoryLine.magic.count).split(separator: " ")
         guard words.first == "\(HistoryLine.currentVersion)" else {
@@ -100,7 +100,7 @@ package struct HistoryReader {
                 isOtherFormat: true)
         }
         guard words.count == 2, let number = Int(words[1]) else {
-            throw Refusal(description: "\(name) is no history of forewarnd.")
+            throw Refusal(description: "\(name) is not a Forewarn history file.")
         }
         return number
     }

@@ -22,7 +22,7 @@ enum ReplayRecord {
             if difference.assumedPlacement {
                 lines.append(
                     String(repeating: " ", count: 28)
-                        + "nobody had simulated that then: everything is taken to go where it should")
+                        + "no simulation was recorded: the placement is assumed to succeed")
             }
             return lines
         case .gap(let sentence): return ["(gap) \(Printable.clean(sentence, limit: 512))"]

@@ -93,7 +93,7 @@ import Testing
         await stage.loop.wake()
         let explain = await stage.loop.explain()
         #expect(
-            explain.changes.first?.alternatives == [["the agent on b said that it is green with at least 50 points"]],
+            explain.changes.first?.alternatives == [["the agent on b reported green with at least 50 points"]],
             "\(explain.changes.map(\.sentence))")
         stage.cluster.change {
             $0.peer?.health = .green

@@ -84,7 +84,7 @@ import Testing
         await stage.pass(.seconds(30))
         #expect(!moved(stage))
         let status = await stage.loop.status()
-        #expect(status.decision.gate.first { $0.question == "no-hold" }?.evidence.contains("a person holds b") == true)
+        #expect(status.decision.gate.first { $0.question == "no-hold" }?.evidence.contains("an operator holds b") == true)
         #expect(status.peer.first?.held == true)
         stage.cluster.change { $0.peer?.hold = nil }
         await stage.pass(.seconds(10))
@@ -168,6 +168,6 @@ import Testing
         await stage.pass(.seconds(30))
         #expect(stage.cluster.ownStatement?.powerOff == nil)
         #expect(!moved(stage))
-        #expect(await stage.loop.status().alarms.contains { $0.contains("should be switched off") })
+        #expect(await stage.loop.status().alarms.contains { $0.contains("should be powered off") })
     }
 }

@@ -92,7 +92,7 @@ import Testing
             }
         }
         #expect(said.last?.result == .unknown)
-        #expect(said.last?.message == "The cluster cannot be asked: forewarn-actuator does not run.")
+        #expect(said.last?.message == "The cluster is unreachable: forewarn-actuator does not run.")
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("preview") }, "what cannot be read is not simulated")
     }
 

@@ -45,7 +45,7 @@ import Testing
             try directory.overwrite([0xA5], at: offset, of: "drives.history")
             let error = await #expect(throws: DriveHistoryError.self) { try await file().load() }
             #expect(error?.code == .damaged, "byte \(offset)")
-            #expect(error?.description.contains("begins anew") == true)
+            #expect(error?.description.contains("starts afresh") == true)
         }
         for bytes in [[], [1, 2, 3], Array("FWDRIVES".utf8), [UInt8](repeating: 255, count: 5000)] as [[UInt8]] {
             try directory.write(bytes, to: "drives.history")

@@ -320,7 +320,7 @@ import Testing
         world.a.assessment = Assessments.of(.red)
         world.a.run(&world.pair, at: world.now)
         #expect(world.pair.service == "node-a")
-        #expect(world.a.decisions.last?.gate.closed.first?.evidence.contains("has not been heard") == true)
+        #expect(world.a.decisions.last?.gate.closed.first?.evidence.contains("no new heartbeat") == true)
         world.rounds(2)
         #expect(world.pair.service == "node-b")
     }

@@ -116,7 +116,7 @@ import Testing
             preview: .failed(.unstandby(node: "node-b"), at: MonotonicInstant(nanoseconds: 1), message: "no scheduler.")
         )
         #expect(!refused.allowed && refused.action == nil && refused.gate.map(\.verdict) == [.unknown])
-        #expect(refused.verdict.contains("no scheduler. To lift it all the same: crm_standby -N node-b -D"))
+        #expect(refused.verdict.contains("no scheduler. To lift it anyway: crm_standby -N node-b -D"))
         #expect(undrain(Self.mark, standby: true).action?.kind == .liftStandby(node: "node-b", markID: "d1"))
         #expect(undrain(nil, standby: true).action == nil)
         let agents = StandbyMark(owner: "agent", reason: "memory", since: 0, until: nil, id: "n")

@@ -13,8 +13,8 @@ import Testing
         var words: String {
             switch self {
             case .shadow: "node-b is in mode shadow"
-            case .held: "a person holds node-b"
-            case .silent: "the agent on node-b is not heard"
+            case .held: "an operator holds node-b"
+            case .silent: "the agent on node-b sends no heartbeat"
             case .yellow: "node-b is yellow"
             case .quorum: "quor"
             case .quorumDevice: "unless the quorum device votes"
@@ -68,7 +68,7 @@ import Testing
         #expect(world.pair.standby["node-a"] == nil && world.pair.statements["node-a"]?.powerOff == nil)
         #expect(world.pair.online["node-a"] == true)
         #expect(last?.reason.contains(objection.words) == true, "\(last?.reason ?? "")")
-        #expect(last?.alarms.contains { $0.contains("nobody would do it") } == true)
+        #expect(last?.alarms.contains { $0.contains("no peer would do it") } == true)
         #expect(last?.alarms.contains { $0.contains("only if corosync-quorumtool") } == (objection == .quorumDevice))
         set(objection, false, &world)
         world.rounds(6)

@@ -101,7 +101,7 @@ import Testing
         well.observe(pair, at: later)
         for _ in 0..<3 { well.turn(&pair, at: later) }
         #expect(pair.online["node-a"] == true)
-        #expect(well.decisions.contains { $0.alarms.contains { $0.contains("by its own newest tests") } })
+        #expect(well.decisions.contains { $0.alarms.contains { $0.contains("failed its latest fencing test") } })
     }
 
     /// An outage can be mended; what bad memory writes into the data cannot.

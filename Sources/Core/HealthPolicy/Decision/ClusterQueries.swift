@@ -10,8 +10,8 @@ extension ClusterKnowledge {
     /// Why there is no view that lists this node.
     var whyUnusable: String {
         switch self {
-        case .never: "The cluster has not been asked yet"
-        case .unreachable(let message): "The cluster cannot be asked: \(message)"
+        case .never: "The cluster has not been read yet"
+        case .unreachable(let message): "The cluster is unreachable: \(message)"
         case .view(let view): "The cluster does not know this node, \(view.localNode)"
         }
     }

@@ -76,7 +76,7 @@ package struct DecisionEngine: Equatable, Sendable {
         if let lift = standby(context)?.lift(), !lift.isWaiting { return lift }
         if let cancel = selfPowerOff.cancelIfNeededInService(context) { return cancel }
         guard let choice else {
-            return Proposal.wait("Nothing is changed: the health of this node is unknown").then(
+            return Proposal.wait("No action: the health of this node is unknown").then(
                 evacuation.handshake.withdrawal("the health of this node became unknown")?.unexplained
                     ?? LastServingNode(context).relaxWhileUnknown())
         }
@@ -118,7 +118,7 @@ package struct DecisionEngine: Equatable, Sendable {
     private mutating func stayInService(
         _ rung: Rung, _ choice: LadderChoice, after blocked: Proposal = Proposal(), _ context: DecisionContext
     ) -> Proposal {
-        if let stop = evacuation.handshake.cancel("The announced move is no longer called for") ?? mark.block(context) {
+        if let stop = evacuation.handshake.cancel("The announced move is no longer needed") ?? mark.block(context) {
             return blocked.then(stop)
         }
         switch avoidance.evaluate(rung, causes: choice.causes, after: blocked, context) {

@@ -40,8 +40,7 @@ extension Proposal {
     func raisingSimulationFailure(_ consequence: String, _ failure: String) -> Proposal {
         raising(
             .simulationFailed,
-            "\(consequence), because what a change would move cannot be simulated; see to it that crm_simulate -LS works: \(failure)"
-        )
+            "\(consequence), because the change cannot be simulated; check that crm_simulate -LS works: \(failure)")
     }
 }
 

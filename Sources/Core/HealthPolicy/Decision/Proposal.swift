@@ -24,7 +24,7 @@ struct Proposal {
     var isWaiting: Bool { if case .wait = step { true } else { false } }
 
     var explanation: String {
-        (reason ?? "") + (awaitsRetry ? " (the last attempt did not succeed; the next one is due)" : "")
+        (reason ?? "") + (awaitsRetry ? " (the last attempt failed; waiting to retry)" : "")
     }
 
     /// Without reason and gate, which are left to another proposal.

@@ -26,7 +26,7 @@ struct EvacuationGate {
     func route() -> Route {
         var gate = answers()
         if gate.isOpen, case .needed(let request) = preview {
-            return route(gate, .preview(request, "Where everything would go has to be simulated first"))
+            return route(gate, .preview(request, "Simulating the evacuation"))
         }
         if let placement = incompletePlacement(gate) {
             if let standby = standbyRoute(gate, placement) { return standby }
@@ -79,7 +79,7 @@ struct EvacuationGate {
         {
             gate.append(
                 GateAnswer(
-                    .causeStands, .no, "the newest reading of \(cause.component.name) was a good one",
+                    .causeStands, .no, "the latest reading of \(cause.component.name) was normal",
                     ageMilliseconds: cause.lastSeen.age(at: context.now).wholeMilliseconds))
         }
         // A simulation costs a scheduler run, so it comes last.
@@ -110,8 +110,7 @@ struct EvacuationGate {
         else { return nil }
         switch context.preview(.standby(node: node)) {
         case .failed: return nil
-        case .needed(let request):
-            return route(gate, .preview(request, "Where everything would go from a standby has to be simulated first"))
+        case .needed(let request): return route(gate, .preview(request, "Simulating an evacuation by standby"))
         case .ready(let placement):
             var answers = PlacementCheck(placement, context.keeper).answers()
             guard answers[0].verdict == .yes else { return nil }
@@ -137,7 +136,7 @@ struct EvacuationGate {
             guard let constraint = context.keeper.binding(of: resource) else { continue }
             let effect =
                 constraint.kind == .stickiness ? "has stickiness INFINITY" : "binds \(resource) to \(context.node)"
-            return "\(constraint.id) \(effect), so that no health value moves it"
+            return "\(constraint.id) \(effect), so no health value moves it"
         }
         // Colocation scores add up to INFINITY, and the health of a host does not reach a role inside a bundle.
         let pins = PinnedWorkload(on: context.node, in: context.view)

@@ -57,9 +57,9 @@ struct GateFacts {
                 ageMilliseconds: age?.wholeMilliseconds)
         }
         return switch peers.knowledge(of: node, at: now) {
-        case .absent: silent("the agent on \(node) has said nothing")
-        case .malformed(let why): silent("what the agent on \(node) says cannot be read: \(why)")
-        case .unproven: silent("the agent on \(node) has not been heard to go on speaking since this agent looked")
+        case .absent: silent("the agent on \(node) has published no status")
+        case .malformed(let why): silent("the status of the agent on \(node) cannot be read: \(why)")
+        case .unproven: silent("the agent on \(node) has sent no new heartbeat yet")
         case .stale(_, let age): silent("the agent on \(node) has been silent for \(age.wholeMilliseconds) ms", age)
         case .fresh(let status, let age):
             GateKeeper.Target(

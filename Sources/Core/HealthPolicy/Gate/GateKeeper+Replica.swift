@@ -48,7 +48,7 @@ extension GateKeeper {
         }
         for replica in unnamed {
             let verdict = ReplicaJudge.verdict(of: replica, away: source == view.localNode, at: now)
-            let evidence = "\(replica.name), which no resource of the cluster names: \(verdict.evidence)"
+            let evidence = "\(replica.name), which the cluster does not manage: \(verdict.evidence)"
             oldest = max(oldest, verdict.age?.wholeMilliseconds ?? 0)
             guard verdict.verdict == .yes else {
                 return GateAnswer(.replicaInSync, verdict.verdict, evidence, ageMilliseconds: oldest)
@@ -72,8 +72,8 @@ extension GateKeeper {
             let isProved = replica.verdict == .yes
             return GateAnswer(
                 .replicationLinkHealthy, isProved ? .yes : .unknown,
-                "none is named (nic.replication), and "
-                    + (isProved ? "no replica is behind" : "no replica in sync proves one"),
+                "no link is configured (nic.replication), and "
+                    + (isProved ? "no replica is behind" : "no replica is known to be in sync"),
                 ageMilliseconds: replica.ageMilliseconds)
         }
         func age(_ link: ReplicationLink) -> Int64? { link.observedAt?.age(at: now).wholeMilliseconds }
@@ -119,7 +119,7 @@ extension GateKeeper {
     private func unanswered(_ resource: ReplicatedResource) -> GateAnswer {
         GateAnswer(
             .replicaInSync, .unknown,
-            "whether the replica of \(resource.id) (\(resource.why)) is in sync cannot be told",
+            "whether the replica of \(resource.id) (\(resource.why)) is in sync is unknown",
             ageMilliseconds: viewAge)
     }
 }

@@ -89,7 +89,7 @@ package struct GateKeeper: Sendable {
     ) -> [GateAnswer] {
         questions.map { question in
             special(question) ?? answer(question)
-                ?? GateAnswer(question, .unknown, "nothing is known that would answer it")
+                ?? GateAnswer(question, .unknown, "no evidence is available")
         }
     }
 
@@ -156,7 +156,7 @@ package struct GateKeeper: Sendable {
         switch view.transition {
         case .idle: GateAnswer(.noTransition, .yes, "the DC is idle", ageMilliseconds: viewAge)
         case .active: GateAnswer(.noTransition, .no, "a transition is running", ageMilliseconds: viewAge)
-        case .unknown: GateAnswer(.noTransition, .unknown, "the DC did not say what it does", ageMilliseconds: viewAge)
+        case .unknown: GateAnswer(.noTransition, .unknown, "the DC did not report its state", ageMilliseconds: viewAge)
         }
     }
 
@@ -188,7 +188,7 @@ package struct GateKeeper: Sendable {
             }
         }
         let oldest = targets.compactMap(\.ageMilliseconds).max()
-        return GateAnswer(.peerAgentFresh, .yes, "the peer's agent speaks", ageMilliseconds: oldest)
+        return GateAnswer(.peerAgentFresh, .yes, "the peer's heartbeat is fresh", ageMilliseconds: oldest)
     }
 
     /// - Parameter ahead: the source is about to stop by itself, so that a sick peer is still better than none, unless it can
@@ -221,7 +221,7 @@ package struct GateKeeper: Sendable {
             }
             if target.evacuated && !ahead {
                 return GateAnswer(
-                    .peerBetter, .no, "\(target.node) says that it is itself evacuating",
+                    .peerBetter, .no, "\(target.node) is itself evacuating",
                     ageMilliseconds: target.ageMilliseconds)
             }
             let worth = target.health == .red ? other : max(other, ScoreTable.leastUnlessRed)
@@ -242,7 +242,7 @@ package struct GateKeeper: Sendable {
     func danger(of node: String) -> String? {
         let isDangerous =
             targets.contains { $0.node == node && $0.corrupts } || view.node(named: node)?.carriesMark == true
-        return isDangerous ? "\(node) can corrupt data, and is no target until forewarn clear \(node)" : nil
+        return isDangerous ? "\(node) can corrupt data, so nothing is moved there until forewarn clear \(node)" : nil
     }
 
     /// A node is no target while it has a critical inlet temperature or UPS that the source does not share.
@@ -303,7 +303,7 @@ package struct GateKeeper: Sendable {
             let words = "\(target.node) is \(target.health.rawValue)"
             guard target.health != .red, !target.evacuated, !evacuationStands(on: target.node) else {
                 return GateAnswer(
-                    .peerBetter, .no, "\(words)\(target.evacuated ? " and leaves itself" : "")",
+                    .peerBetter, .no, "\(words)\(target.evacuated ? " and is itself evacuating" : "")",
                     ageMilliseconds: target.ageMilliseconds)
             }
         }
@@ -326,7 +326,7 @@ package struct GateKeeper: Sendable {
             let names = targets.map(\.node).joined(separator: ", ")
             return GateAnswer(
                 .fencePathProved, .no,
-                "\(names) could not switch \(node) off by its own newest tests; its status says why",
+                "\(names) failed its latest fencing test of \(node); see forewarn status there",
                 ageMilliseconds: targets.compactMap(\.ageMilliseconds).max())
         }
         if let way = (paths.count == 1 ? [paths] : paths.fencingLevels(\.level)).first(where: {
@@ -344,7 +344,7 @@ package struct GateKeeper: Sendable {
         guard let (last, age) = ages.min(by: { $0.age < $1.age }) else {
             return GateAnswer(.moveInterval, .yes, "no planned move is on record")
         }
-        let evidence = "the last planned move was that of \(last.node), \(age.wholeMilliseconds / 1000) s ago"
+        let evidence = "the last planned move was from \(last.node), \(age.wholeMilliseconds / 1000) s ago"
         return GateAnswer(
             .moveInterval, age >= configuration.moveInterval ? .yes : .no,
             "\(evidence); the interval is \(configuration.moveInterval.wholeMilliseconds / 1000) s",
@@ -358,7 +358,7 @@ package struct GateKeeper: Sendable {
         let recent = moves.map { $0.age(at: now, boot: boot) }.filter { $0 < .seconds(86400) }
         // The age is that of the move which leaves the count next.
         return GateAnswer(
-            .budget, recent.count < limit ? .yes : .no, "\(recent.count) of \(limit) moves of 24 hours are used",
+            .budget, recent.count < limit ? .yes : .no, "\(recent.count) of \(limit) moves in 24 hours are used",
             ageMilliseconds: recent.max()?.wholeMilliseconds)
     }
 
@@ -369,7 +369,7 @@ package struct GateKeeper: Sendable {
                 ageMilliseconds: hold.since.age(at: now, boot: boot).wholeMilliseconds)
         }
         if let peer = heldPeers.first {
-            return GateAnswer(.noHold, .no, "a person holds \(peer); forewarn unhold on \(peer) lifts it")
+            return GateAnswer(.noHold, .no, "an operator holds \(peer); forewarn unhold on \(peer) lifts it")
         }
         return GateAnswer(.noHold, .yes, "no hold is set")
     }

@@ -37,7 +37,7 @@ struct PowerOffGate {
             case .fencePathProved:
                 context.facts.keeper(context.input, context.view, source: name).fencePathProved(to: name)
             case .causeNotAnswered where wasFencedRecently:
-                GateAnswer(question, .no, "\(name) was switched off at our hand less than an hour ago")
+                GateAnswer(question, .no, "\(name) was powered off by this node less than an hour ago")
             case .causeNotAnswered: GateAnswer(question, .yes, "no power-off of \(name) in the last hour")
             default: nil
             }
@@ -48,11 +48,10 @@ struct PowerOffGate {
         switch gate.isOpen ? stranded(on: name) : .nothing {
         case .nothing: break
         case .needed(let request):
-            return Proposal(gate: gate).then(
-                .preview(request, "Whether anything would run on \(name) has to be simulated first"))
+            return Proposal(gate: gate).then(.preview(request, "Simulating whether a stopped resource needs \(name)"))
         case .unknown(let message): gate.append(GateAnswer(.targetVacated, .unknown, message))
         case .resources(let names):
-            gate.append(GateAnswer(.targetVacated, .no, "\(names) is stopped, and would run on \(name) alone"))
+            gate.append(GateAnswer(.targetVacated, .no, "\(names) is stopped, and can run only on \(name)"))
         }
         return Proposal(gate: gate)
     }
@@ -72,20 +71,17 @@ struct PowerOffGate {
     private func selfGreen(excusing excused: Set<String>) -> GateAnswer {
         let own = context.assessment
         if context.local.standby { return GateAnswer(.selfGreen, .no, "this node is itself in standby") }
-        if own.suspectsFailure {
-            return GateAnswer(.selfGreen, .unknown, "this node suspects that something of its own is failing")
-        }
+        if own.suspectsFailure { return GateAnswer(.selfGreen, .unknown, "this node suspects a fault of its own") }
         if own.health == .yellow, own.complete {
             if context.configuration.environmentPlan == .consolidate, !context.sharedCauses.isEmpty,
                 !own.hasOwnFault(beside: context.sharedCauses, excusing: excused)
             {
-                return GateAnswer(
-                    .selfGreen, .yes, "the plan is to stay here, and nothing else speaks against this node")
+                return GateAnswer(.selfGreen, .yes, "the plan is to stay here, and this node has no other fault")
             }
             if !own.findings.contains(where: {
                 $0.confidence == .confirmed && $0.severity > .advisory && !excused.contains($0.rule)
             }) {
-                return GateAnswer(.selfGreen, .yes, "this node misses nothing but the replica of the node in standby")
+                return GateAnswer(.selfGreen, .yes, "this node lacks only the replica of the node in standby")
             }
         }
         return GateAnswer(
@@ -104,8 +100,8 @@ struct PowerOffGate {
 
     private func vacated(_ peer: NodeView, _ status: PeerStatement, nonce: String) -> GateAnswer {
         func no(_ evidence: String) -> GateAnswer { GateAnswer(.targetVacated, .no, "\(peer.name) \(evidence)") }
-        guard peer.online, !peer.unclean else { return no("is not online: fencing it is Pacemaker's own affair") }
-        guard status.acts else { return no("is in mode \(status.mode), and asks for nothing in it") }
+        guard peer.online, !peer.unclean else { return no("is not online: fencing it is left to Pacemaker") }
+        guard status.acts else { return no("is in mode \(status.mode), so its request is out of date") }
         guard peer.agentStandbyID == nonce else { return no("is not in standby with the mark of its request") }
         let running = context.view.running(on: peer.name).map(\.id)
         guard running.isEmpty else { return no("still runs \(running.commaList)") }
@@ -121,11 +117,11 @@ struct PowerOffGate {
             let isConfirmed = lost.contains { $0.confidence == .confirmed }
             return GateAnswer(
                 .causeStands, isConfirmed ? .no : .unknown,
-                "this node \(isConfirmed ? "has" : "may have") lost its mains, and the one that asks has not")
+                "this node \(isConfirmed ? "has" : "may have") lost mains power, and the peer has not")
         }
         let isShared = context.assessment.findingsForThePlan.contains {
             $0.isReceding != true && SharedCause.of($0).map(status.reports) == true
         }
-        return isShared ? nil : GateAnswer(.causeStands, .no, "the newest reading of it on this node was a good one")
+        return isShared ? nil : GateAnswer(.causeStands, .no, "the latest reading on this node was normal")
     }
 }

@@ -46,8 +46,8 @@ package enum SharedCause: String, Codable, Sendable, CaseIterable {
 
     var words: String {
         switch self {
-        case .heat: "the air that comes in is too warm"
-        case .mains: "the mains are lost"
+        case .heat: "the inlet temperature is too high"
+        case .mains: "mains power is lost"
         }
     }
 }
@@ -113,7 +113,7 @@ extension GateKeeper {
             let others = targets.filter { $0.environment.contains(where: shared.contains) }
             let names = others.map(\.node).joined(separator: ", ")
             return GateAnswer(
-                .notEnvironment, .no, "on \(names) as well \(words(shared)), and nothing else speaks against \(source)",
+                .notEnvironment, .no, "\(words(shared)) on \(names) as well, and \(source) has no other fault",
                 ageMilliseconds: others.compactMap(\.ageMilliseconds).max())
         }
         func age(of cause: SharedCause) -> Duration? {
@@ -127,7 +127,7 @@ extension GateKeeper {
         if !awaited.isEmpty {
             return GateAnswer(
                 .notEnvironment, .unknown,
-                "\(words(awaited)), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to say the same",
+                "\(words(awaited)), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to report the same",
                 ageMilliseconds: awaited.compactMap(age).max()?.wholeMilliseconds)
         }
         if let age = cooledFor, age < SharedCause.coolingDown,
@@ -135,10 +135,10 @@ extension GateKeeper {
         {
             return GateAnswer(
                 .notEnvironment, .unknown,
-                "the air that comes in was too warm on the peer as well, and \(source) has "
+                "the inlet temperature was too high on the peer as well, and \(source) has "
                     + "\(SharedCause.coolingDown.wholeMilliseconds / 1000) s to cool down",
                 ageMilliseconds: age.wholeMilliseconds)
         }
-        return GateAnswer(.notEnvironment, .yes, "what speaks against \(source) is its own")
+        return GateAnswer(.notEnvironment, .yes, "the fault is specific to \(source)")
     }
 }

@@ -54,15 +54,15 @@ extension Prospect {
         let closed = gate.closed.map(\.question.rawValue).joined(separator: ", ")
         let stopped =
             wanted.isEvacuation && !held.isEvacuation && !gate.closed.isEmpty
-            ? "; \(wanted.rawValue) would be called for, and the gate would stop it (\(closed))" : ""
+            ? "; \(wanted.rawValue) would be needed, but blocked (\(closed))" : ""
         guard let does else {
             if !stopped.isEmpty { return "would do nothing (\(colour))\(stopped)" }
-            return "would stay on rung \(held.rawValue) (\(colour))"
+            return "would stay at level \(held.rawValue) (\(colour))"
         }
-        let end = wanted == .powerOff ? ", and ask to be switched off after that" : ""
+        let end = wanted == .powerOff ? ", and ask to be powered off after that" : ""
         switch does {
         case .announces: return "would announce a move"
-        case .withdraws: return "would take the announced move back"
+        case .withdraws: return "would withdraw the announced move"
         case .publishes(let value) where value <= RungValue.evacuate:
             return moves.isEmpty
                 ? "would mark itself as evacuated (\(colour))\(end)"
@@ -72,7 +72,7 @@ extension Prospect {
         case .publishes: return "would be a target for resources again (\(colour))"
         case .records(let value):
             return value == RungValue.permanentAtRest
-                ? "would take the mark of a dangerous finding away"
+                ? "would remove the mark of a dangerous finding"
                 : "would mark the dangerous finding for after a reboot\(end)"
         case .standby:
             return moves.isEmpty
@@ -80,9 +80,9 @@ extension Prospect {
                 : "would evacuate \(moves.joined(separator: ", ")) by going into standby (\(colour))\(end)"
         case .retries(let guest): return "would retry the live migration of \(guest)"
         case .lifts(let node): return "would lift the standby of \(node)"
-        case .requests: return "would ask to be switched off"
-        case .takesBack: return "would take its request to be switched off back"
-        case .fences(let node): return "would switch \(node) off at its own request"
+        case .requests: return "would ask to be powered off"
+        case .takesBack: return "would withdraw its power-off request"
+        case .fences(let node): return "would power \(node) off at its own request"
         }
     }
 }

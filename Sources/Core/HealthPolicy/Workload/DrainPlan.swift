@@ -95,7 +95,7 @@ enum DrainPlanner {
             }
             plan.verdict =
                 target.standbyMark.map { "\(node) is in standby already: set by \($0.displayName), \($0.reason)" }
-                ?? "\(node) is in standby already, set by somebody else"
+                ?? "\(node) is in standby already, set outside Forewarn"
             return plan
         }
         let keeper = facts.keeper(input, view, source: node)
@@ -124,11 +124,11 @@ enum DrainPlanner {
         }
         let stopping = plan.moves.filter { $0.method == .stops }.map(\.resource).joined(separator: ", ")
         guard plan.gate.isOpen else {
-            plan.verdict = "Refused: \(plan.gate.closedInWords)"
+            plan.verdict = plan.gate.closedInWords
             if plan.gate.closed.map(\.question) == [.fencePathProved] {
                 plan.verdict +=
-                    ". To empty it all the same, for a repair of its BMC say, add --skip-check fence-path-proved; if something "
-                    + "does not stop there, nobody can switch the node off"
+                    ". To drain it anyway (to repair its BMC, for example), add --skip-check fence-path-proved; if a resource "
+                    + "then fails to stop, the node cannot be fenced"
             } else if plan.gate.closed.map(\.question) == [.everythingMoves], !stopping.isEmpty, !options.allowsStops {
                 plan.verdict += ". To stop \(stopping) until the undrain, add --allow-stop"
             }
@@ -179,20 +179,20 @@ enum DrainPlanner {
                 + (view.hasDrainBan(on: node) ? "the ban of its unfinished drain is removed" : "nothing to do")
             if let mark = target.standbyMark, mark.owner != StandbyMark.agentOwner {
                 plan.verdict =
-                    "\(node) is not in standby; the mark that \(mark.displayName) left (\(mark.reason)) is taken away"
+                    "\(node) is not in standby; the mark that \(mark.displayName) left (\(mark.reason)) is removed"
                 plan.action = Action(.liftStandby(node: node, markID: mark.id), reason: reason)
             }
             return plan
         }
         guard let mark = target.standbyMark else {
             plan.verdict =
-                "Refused: the standby of \(node) was not set by forewarn; whoever set it lifts it "
+                "The standby of \(node) was not set by forewarn; lift it with the tool that set it "
                 + "(crm_standby -N \(node) -D)"
             return plan
         }
         guard mark.owner != StandbyMark.agentOwner else {
             plan.verdict =
-                "Refused: \(node) is in standby because of its hardware (\(mark.reason)); "
+                "\(node) is in standby because of its hardware (\(mark.reason)); "
                 + "repair it and run forewarn clear \(node)"
             return plan
         }
@@ -205,17 +205,17 @@ enum DrainPlanner {
             plan.gate = [GateAnswer(.everythingMoves, .unknown, message)]
             plan.allowed = false
             plan.verdict =
-                "\(node) stays in standby: what lifting it moves could not be simulated: \(message) "
-                + "To lift it all the same: crm_standby -N \(node) -D"
+                "\(node) stays in standby: the undrain could not be simulated: \(message) "
+                + "To lift it anyway: crm_standby -N \(node) -D"
             return plan
         case .preview(let preview):
             plan.moves = WorkloadPlan(preview, source: node).others
             if !plan.moves.isEmpty {
                 let names = plan.moves.map { "\($0.resource) (to \($0.to))" }.joined(separator: ", ")
-                plan.verdict += ", and by the cluster's constraints this moves: \(names)"
+                plan.verdict += ", and the cluster's constraints move: \(names)"
             }
             if let restarts = preview.restarts {
-                plan.verdict += ", and this is restarted where it runs: \(restarts.joined(separator: ", "))"
+                plan.verdict += ", and these restart in place: \(restarts.joined(separator: ", "))"
             }
         }
         plan.action = Action(.liftStandby(node: node, markID: mark.id), reason: reason)

@@ -86,7 +86,7 @@ extension ConstraintView {
         return switch kind {
         case .ban: "\(id) bans it from \(node ?? "")\(remedy)"
         case .prefer: "\(id) binds it to \(node ?? "")\(remedy)"
-        case .stickiness: "\(id) has stickiness INFINITY, so that no health moves it; standby would"
+        case .stickiness: "\(id) has stickiness INFINITY, so only a standby can move it"
         case .apart: "\(id) keeps it apart from \(other ?? "another resource")"
         case .together: "\(id) keeps it with \(other ?? "another resource")"
         }

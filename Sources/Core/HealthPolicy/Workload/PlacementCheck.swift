@@ -52,7 +52,7 @@ struct PlacementCheck: Sendable {
         // Pacemaker chooses among several peers. A single one was checked by `peerBetter`.
         for move in plan.moving where keeper.targets.count > 1 {
             if let danger = keeper.danger(of: move.to) {
-                return "\(move.resource) would go where it must not: \(danger)"
+                return "\(move.resource) would move to an unsafe node: \(danger)"
             }
         }
         return nil

@@ -18,18 +18,18 @@ package enum SettingsCheck {
         if !view.stonithEnabled {
             wrong(
                 FencingOption.enabled.name(renamed: view.renamedFencingOptions), is: "false", wanted: "true",
-                "nothing is moved and no node switched off")
+                "nothing is moved and no node powered off")
         }
         if view.stonithAction != "off" {
             wrong(
                 FencingOption.action.name(renamed: view.renamedFencingOptions),
                 is: view.stonithAction ?? "not set (reboot)",
-                wanted: "off", "no node is switched off at its own request")
+                wanted: "off", "no node is powered off at its own request")
         }
         if view.healthStrategy != "progressive" {
             wrong(
                 "node-health-strategy", is: view.healthStrategy, wanted: "progressive",
-                "Pacemaker moves nothing by a node's health")
+                "Pacemaker does not act on Forewarn's health values")
         }
         if !(90_000..<1_000_000).contains(view.healthBase ?? 0) {
             wrong(
@@ -71,7 +71,7 @@ package enum SettingsCheck {
             }
             return Alarm(
                 .leftoverConstraint, subject: constraint.id, .critical,
-                "\(name) cannot leave \(view.localNode) when that fails, because \(constraint.id) was left behind; remove it "
+                "\(name) cannot leave \(view.localNode) if that node fails, because \(constraint.id) was left behind; remove it "
                     + "with crm_resource --clear -r \(name)")
         }
     }
@@ -91,8 +91,7 @@ package enum SettingsCheck {
         return [
             Alarm(
                 .serviceDown, .critical,
-                "\(names) runs nowhere: every node that is there is in standby. \(remedy) lets it start on \(node.name)"
-            )
+                "\(names) runs nowhere: every online node is in standby. \(remedy) lets it start on \(node.name)")
         ]
     }
 }

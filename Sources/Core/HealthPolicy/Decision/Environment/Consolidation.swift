@@ -31,9 +31,7 @@ struct Consolidation {
         guard let (choice, status) = plan(.wanted(by: own)), !status.acts, let peer = choice.consolidatesOn else {
             return nil
         }
-        return (
-            choice.causes, "\(peer) is in mode \(status.mode); with both in mode act the plan switches this node off"
-        )
+        return (choice.causes, "\(peer) is in mode \(status.mode); with both in mode act the plan powers this node off")
     }
 
     /// Regardless of the peer's mode. A fault of the node's own takes precedence.
@@ -108,12 +106,11 @@ struct Consolidation {
         }
         let node = context.node
         guard context.view.isIntactPair else {
-            return
-                "stay, because consolidation takes a pair of which both nodes are online and not in a person's standby"
+            return "stay, because consolidation needs exactly two nodes, both online and neither in a manual standby"
         }
         guard own.sharedCausesForThePlan.contains(cause) else {
             return
-                "stay, because on \(node) only an extension or a demoted rule says so, whose word switches nothing off"
+                "stay, because on \(node) only an extension or a demoted rule reports it, which never causes a power-off"
         }
         guard status.consolidates == true else {
             return "stay, because environment_plan is \"consolidate\" on \(node) only; set it on both"
@@ -122,7 +119,7 @@ struct Consolidation {
         let ends = own.endsBySharedCause
         if ends != (status.ends == true) {
             if own.replicas.contains(where: { $0.isSource == ends }) {
-                return "stay, because the node that is about to stop has the only whole copy of the data"
+                return "stay, because the node that is about to stop has the only complete copy of the data"
             }
             if (ends ? status.rung : context.held).isEvacuation {
                 return "stay for as long as the node that is not about to stop is evacuated"
@@ -137,24 +134,24 @@ struct Consolidation {
             status.health == .red
             ? !status.rung.isEvacuation : !hasBegun && status.health == .yellow && !status.isFitToFence && !isSyncSource
         if isUnfit, dueFor != nil, !peer.standby {
-            return "stay, because the other node is failing or would not switch this one off"
+            return "stay, because the other node is failing or would not power this one off"
         }
         if (context.sharedCauses + [cause]).contains(where: answered.contains) {
             return
-                "stay, because \(node) was switched off \(answered.contains(cause) ? "for it " : "")once, and a person has switched it on again"
+                "stay, because \(node) was powered off \(answered.contains(cause) ? "for it " : "")once, and an operator has powered it on again"
         }
-        let goal = "run everything on one of them and switch the other off"
+        let goal = "run everything on one of them and power the other off"
         if let dueFor, context.isLate(.evacuate, after: dueFor) {
             if status.rung == .evacuate, status.intent == nil, !peer.standby,
                 context.view.workload(on: peer.name).isEmpty
             {
                 return
-                    "stay, because the other node is empty and does not ask to be switched off; forewarn explain there says why"
+                    "stay, because the other node is empty and does not ask to be powered off; run forewarn explain there"
             }
             if !hasBegun {
                 return status.reports(.mains) == own.sharedCauses.contains(.mains)
-                    ? "\(goal), which is overdue; forewarn explain on each says why"
-                    : "stay for now: only one of them has mains, and that one is not switched off; forewarn explain on the other says more"
+                    ? "\(goal), which is overdue; run forewarn explain on both"
+                    : "stay for now: only one of them has mains, and that one is not powered off; run forewarn explain on the other"
             }
         }
         return "\(goal), once it has lasted for \(context.configuration.consolidateAfter.inSeconds)"

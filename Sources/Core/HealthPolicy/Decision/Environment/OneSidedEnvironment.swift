@@ -32,7 +32,7 @@ struct OneSidedEnvironment: Equatable, Sendable {
     func alarm(on node: String) -> Alarm {
         Alarm(
             .environmentLocal, .critical,
-            "\(node) is the only node whose \(causes.map(\.criticalWords).joined(separator: " and whose ")), which calls for "
+            "\(node) is the only node whose \(causes.map(\.criticalWords).joined(separator: " and whose ")), which requires "
                 + "its evacuation; restore its cooling or power")
     }
 }

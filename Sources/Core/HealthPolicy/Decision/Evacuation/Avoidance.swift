@@ -33,7 +33,7 @@ struct Avoidance: Equatable, Sendable {
         }
         if rung == .observe, let wait = budgetWait(context) {
             let reason =
-                "\(node) is well and stays avoided for \((wait + .seconds(60)).inMinutes), or until forewarn "
+                "\(node) is healthy but stays avoided for \((wait + .seconds(60)).inMinutes), or until forewarn "
                 + "clear \(node): its health value has changed \(Self.changesPerDay) times in 24 hours"
             return evaluate(.avoid, causes: causes, after: .wait(reason), context)
         }
@@ -44,8 +44,7 @@ struct Avoidance: Equatable, Sendable {
         guard blocking.isEmpty else { return .pending(base.then(.wait("\(refusal): \(blocking.closedInWords)"))) }
         let next: Proposal
         switch context.preview(.health(node: node, value: value)) {
-        case .needed(let request):
-            next = .preview(request, "Whether publishing \(value) moves anything has to be simulated first")
+        case .needed(let request): next = .preview(request, "Simulating health value \(value)")
         case .failed(let message):
             next = .wait("\(refusal): \(message)").raisingSimulationFailure(
                 "The health value of \(node) is not set to \(value)", message)
@@ -55,8 +54,8 @@ struct Avoidance: Equatable, Sendable {
             let moved = preview.leaving.map(\.resource).commaList
             next = .wait("\(refusal), because it would move \(moved)").raising(
                 .recoveryBlocked, if: context.held.isEvacuation,
-                "\(node) no longer fails and stays evacuated, so that nothing is moved there by itself: ending "
-                    + "that would move \(moved); raise resource-stickiness, or change what draws it there")
+                "\(node) has recovered but stays evacuated, so nothing is moved there automatically: ending "
+                    + "that would move \(moved); raise resource-stickiness, or change its location constraints")
         }
         return .pending(base.then(next))
     }
@@ -89,7 +88,7 @@ struct Avoidance: Equatable, Sendable {
         case .ready(let preview):
             preview.changesNothing ? nil : "it would now move \(preview.leaving.map(\.resource).commaList)"
         case .failed(let message): context.view.isAlone ? nil : message
-        case .needed: "crm_simulate took too long to say whether it would move anything"
+        case .needed: "crm_simulate took too long to show whether it would move anything"
         }
     }
 

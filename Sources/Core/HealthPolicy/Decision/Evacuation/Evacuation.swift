@@ -96,7 +96,7 @@ struct Evacuation: Equatable, Sendable {
     }
 
     private mutating func withdraw(_ route: EvacuationGate.Route) -> Proposal? {
-        handshake.cancel("The announced move is taken back: \(route.proposal.gate.closedInWords)").map(
+        handshake.cancel("The announced move is withdrawn: \(route.proposal.gate.closedInWords)").map(
             route.proposal.then)
     }
 
@@ -110,7 +110,7 @@ struct Evacuation: Equatable, Sendable {
         // An empty node matters too if its power-off is held up.
         return Proposal.wait(reason).raising(
             .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
-            "\(context.node) is sick (\(choice.causes.map(\.id).commaList)) and "
+            "\(context.node) is unhealthy (\(choice.causes.map(\.id).commaList)) and "
                 + (names.isEmpty ? "is not marked as evacuated: \(failed)" : reason)
                 + (isOnlyRateLimited && isDangerous ? remedy : ""))
     }
@@ -119,7 +119,7 @@ struct Evacuation: Equatable, Sendable {
 
     private mutating func awaitStandby(_ context: DecisionContext) -> Proposal {
         let rest = context.workload.isEmpty ? nil : "; still here: \(context.workload.map(\.id).commaList)"
-        let proposal = Proposal.wait("In standby" + (rest ?? "; what ran here has yet to find its place"))
+        let proposal = Proposal.wait("In standby" + (rest ?? "; waiting for the workload to start elsewhere"))
         let age = startedAt.map(context.input.age) ?? .zero
         guard context.isLate(.standby, after: age - context.view.migrationAllowance) else { return proposal }
         // An intent that never ends would make both agents poll the cluster every second.
@@ -127,14 +127,14 @@ struct Evacuation: Equatable, Sendable {
         return proposal.raising(
             .standbyOverdue,
             "\(context.node) went into standby \(age.inSeconds) ago to be evacuated, and the cluster has "
-                + "not come to rest\(rest ?? ""); look at crm_mon -rf")
+                + "not settled\(rest ?? ""); see crm_mon -rf")
     }
 
     private mutating func vacated(_ context: DecisionContext) -> Stage {
         // With the value published, nothing returns when the standby ends.
         if rung == .standby, context.view.transition == .idle { rung = .evacuate }
         let due = handshake.endOnceSettled(at: context.now)
-        return .vacated(.wait("Evacuated; nothing but fence devices and clone instances runs here", until: due))
+        return .vacated(.wait("Evacuated; only fence devices and clone instances run here", until: due))
     }
 
     private mutating func occupied(_ choice: LadderChoice, _ context: DecisionContext) -> Stage {
@@ -149,7 +149,7 @@ struct Evacuation: Equatable, Sendable {
         guard context.view.hasServingPeer else {
             handshake.end()
             let message =
-                "\(node) should be empty and runs \(remaining.commaList), because no other node can serve; bring one back"
+                "\(node) should be empty but runs \(remaining.commaList), because no other node can serve; bring one back"
             return .occupied(proposal.raising(.lastNodeServing, message))
         }
         guard pinned.count < remaining.count else {
@@ -174,10 +174,10 @@ struct Evacuation: Equatable, Sendable {
         handshake.end()
         let advice =
             proposal.gate.closed.isEmpty
-            ? "look for constraints with crm_simulate -LS, and for what is unmanaged or failed on the peer with crm_mon -rf"
-            : "it is bound here, and a standby waits for this: \(proposal.gate.closedInWords)"
+            ? "look for constraints with crm_simulate -LS, and for unmanaged or failed resources on the peer with crm_mon -rf"
+            : "it is bound here, and a standby is blocked by \(proposal.gate.closedInWords)"
         let message =
-            "\(node) was to be evacuated \(age.inSeconds) ago and still runs \(remaining.commaList); \(advice)"
+            "\(node) began its evacuation \(age.inSeconds) ago and still runs \(remaining.commaList); \(advice)"
         return .occupied(proposal.raising(.evacuationOverdue, message))
     }
 
@@ -201,8 +201,8 @@ struct Evacuation: Equatable, Sendable {
         ).raising(
             // Never advise how to keep a workload on a node that corrupts it.
             .holdTooLate, severity: .warning, if: isHeld && !context.assessment.corruptsData && !context.isMarked,
-            "The hold does not take back the evacuation of \(node): Pacemaker moves \(names) as soon as it can; "
-                + "to keep that from happening, use its maintenance mode"
+            "The hold does not cancel the evacuation of \(node): Pacemaker moves \(names) as soon as it can; "
+                + "to prevent that, use its maintenance mode"
         ).alarms
     }
 

@@ -71,7 +71,7 @@ struct Handshake: Equatable, Sendable {
         if let own = announcement, own.intent.value == route.value {
             guard rivals.isEmpty else { return contend(own, with: rivals, context) }
             let verb = !isMove ? "Marked as evacuated" : route.usesStandby ? "Evacuating by standby" : "Evacuating"
-            let causes = choice.causes.isEmpty ? "what it is recovering from" : choice.causes.map(\.id).commaList
+            let causes = choice.causes.isEmpty ? "an earlier fault" : choice.causes.map(\.id).commaList
             return context.act(order(own.intent.nonce), "\(verb) because of \(causes)", isMove: isMove)
         }
         if case .yielding(let until) = phase, context.now < until { return .wait("The peer goes first", until: until) }
@@ -79,7 +79,7 @@ struct Handshake: Equatable, Sendable {
         if let rival = rivals.first(where: { $0.status.rung.isEvacuation && $0.status.intent?.nonce == yieldedTo }) {
             return Proposal.wait("The evacuation of \(rival.name) is still under way").raising(
                 .evacuationQueued, if: choice.rung == .powerOff,
-                "\(context.node) is to be switched off, and is not marked as evacuated until that of \(rival.name) has ended; "
+                "\(context.node) must be powered off, but waits until the evacuation of \(rival.name) has ended; "
                     + "crm_mon -rfj shows what hangs")
         }
         // A repeated order keeps its nonce, so that the peer counts one move.
@@ -88,7 +88,7 @@ struct Handshake: Equatable, Sendable {
         let mayFollow = context.retries.nextAttempt(of: order(nonce), at: context.now) == nil
         let intent = PeerStatement.Intent(nonce: nonce, value: route.value, moves: isMove)
         return context.act(
-            mayFollow ? .announce(intent) : order(nonce), "Everything that runs here is to move to the peer")
+            mayFollow ? .announce(intent) : order(nonce), "The workload of this node should move to the peer")
     }
 
     private typealias Rival = (name: String, status: PeerStatement)
@@ -101,7 +101,7 @@ struct Handshake: Equatable, Sendable {
             yieldedTo = rivals.first?.status.intent?.nonce
             return Self.withdraw("\(names) announced a move at the same time")
         }
-        let reason = "Waiting for \(names) to take its intent back"
+        let reason = "Waiting for \(names) to withdraw its announcement"
         let due = own.at.advanced(by: settleTime)
         return context.now < due ? .wait(reason, until: due) : context.act(.announce(own.intent), reason)
     }

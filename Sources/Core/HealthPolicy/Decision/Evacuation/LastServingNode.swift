@@ -23,9 +23,8 @@ struct LastServingNode {
         }
         return avoid(
             isReplicated
-                ? "what runs on \(context.node) may have the only good copy of its data: a node that takes over is to be in sync"
-                : "\(context.node) is the only node that serves: one that comes back gets its workload only through the gate"
-        )
+                ? "\(context.node) may have the only good copy of its data: a node that takes over must be in sync"
+                : "\(context.node) is the only serving node: a returning peer must pass the safety checks first")
     }
 
     func relaxWhileUnknown() -> Proposal? {

@@ -36,18 +36,18 @@ struct OwnedStandby {
         guard context.view.transition == .idle || !context.view.hasServingPeer else {
             return Proposal().raising(
                 .standbyKept, if: context.isLate(.standby, after: context.transitionAge),
-                "\(context.node) stays in standby and takes over nothing, because the DC has not come to rest for "
+                "\(context.node) stays in standby and takes over nothing, because the DC has been busy for "
                     + "\(context.transitionAge.inMinutes); crm_mon -rfj shows what hangs or is stopped")
         }
         switch context.preview(.unstandby(node: context.node)) {
-        case .needed(let request): return .preview(request, "What lifting our standby moves has to be simulated first")
+        case .needed(let request): return .preview(request, "Simulating the end of the standby")
         case .failed(let message): return liftWithoutPreview(message)
         case .ready(let preview):
             if preview.revived(on: context.node).isEmpty {
                 if phase == .awaitingValue { return nil }
                 if let obstacle = obstacle(preview) { return obstacle }
             }
-            return lift("The standby that we set has no cause any more")
+            return lift("The automatic standby is no longer needed")
         }
     }
 
@@ -55,7 +55,7 @@ struct OwnedStandby {
         context.act(.liftStandby(node: context.node, markID: id), reason)
     }
 
-    private func keep(_ why: String) -> Proposal { .wait("Our standby is not lifted: \(why)") }
+    private func keep(_ why: String) -> Proposal { .wait("The automatic standby is not lifted: \(why)") }
 
     private func obstacle(_ preview: PlacementPreview) -> Proposal? {
         let (node, view) = (context.node, context.view)
@@ -65,11 +65,10 @@ struct OwnedStandby {
         if !maintenance.isOpen, !elsewhere.isEmpty {
             return keep(maintenance.closedInWords).raising(
                 .standbyKept,
-                "\(node) stays in standby until the maintenance has ended: what would come back to it cannot be told before"
-            )
+                "\(node) stays in standby until the maintenance has ended: its return cannot be simulated before")
         }
-        let stays = "\(node) stays in standby, and serves only when nobody else does"
-        let override = "to end it all the same: crm_standby -N \(node) -D"
+        let stays = "\(node) stays in standby, and serves only when no other node does"
+        let override = "to end it anyway: crm_standby -N \(node) -D"
         let moved =
             preview.leaving.first { $0.isWorkload && $0.node != nil && $0.node != node }?.resource
             ?? elsewhere.first { !$0.managed && view.location(binding: $0.id, to: node) != nil }?.id
@@ -96,11 +95,11 @@ struct OwnedStandby {
         let (node, view) = (context.node, context.view)
         let stopped = view.resources.filter { $0.isWorkload && $0.nodes.isEmpty && $0.isOff != true }.map(\.id)
         if view.isAlone || !stopped.isEmpty && view.nothingRunsElsewhere {
-            return lift("Nothing runs on another node, so the standby that we set is lifted without a simulation")
+            return lift("Nothing runs on another node, so the automatic standby is lifted without a simulation")
         }
         return keep(failure).raisingSimulationFailure("\(node) stays in standby", failure).raising(
             .serviceDown, subject: node, if: !stopped.isEmpty,
-            "\(stopped.commaList) runs nowhere, and may need \(node); to end its standby, whatever else then moves: "
+            "\(stopped.commaList) runs nowhere, and may need \(node); to end its standby, even if other resources move: "
                 + "crm_standby -N \(node) -D")
     }
 }

@@ -34,7 +34,7 @@ struct Recovery: Equatable, Sendable {
 
     /// Gives a waiting proposal the reason why the node stays evacuated.
     func explain(_ proposal: Proposal, _ context: DecisionContext) -> Proposal {
-        let start = "The node has been well for \((healthy.age(at: context.now) ?? .zero).inSeconds)"
+        let start = "The node has been healthy for \((healthy.age(at: context.now) ?? .zero).inSeconds)"
         let dwell = dwell(context.input)
         return proposal.then(
             needsClear

@@ -15,22 +15,22 @@ struct DangerMark: Equatable, Sendable {
     func update(for dangerous: [Finding], _ context: DecisionContext) -> Proposal? {
         let value = dangerous.isEmpty && !context.isMarked ? RungValue.permanentAtRest : RungValue.permanentDangerous
         guard context.local.permanentHealth != .integer(value) else { return nil }
-        let reason = dangerous.first.map { "\($0.id) must outlive a reboot" } ?? "no dangerous finding is latched"
+        let reason = dangerous.first.map { "\($0.id) must survive a reboot" } ?? "no dangerous finding is latched"
         return context.attempt(.recordPermanentHealth(value: value), because: reason)
     }
 
     func reset(_ context: DecisionContext) -> Proposal? {
-        update(for: [], context).map(Proposal.wait("The permanent value is set to rest").then)
+        update(for: [], context).map(Proposal.wait("Resetting the permanent health value").then)
     }
 
     /// Keeps a marked node out of service although its agent knows of no fault.
     func block(_ context: DecisionContext) -> Proposal? {
         guard context.isMarked else { return nil }
         let (node, value) = (context.node, context.local.permanentHealth.words)
-        return .wait("The nodes section says \(value), so a dangerous finding was latched here").raising(
+        return .wait("The permanent health value is \(value), so a dangerous finding was latched here").raising(
             .dangerMark,
-            "\(node) carries the mark of a dangerous finding that its agent does not remember; it stays no "
-                + "target until it was looked at and forewarn clear \(node) was run")
+            "\(node) carries the mark of a dangerous finding that its agent has no record of, so nothing is moved "
+                + "there; check the hardware, then run forewarn clear \(node)")
     }
 
     mutating func cleared() { isCleared = true }

@@ -73,7 +73,7 @@ struct PeerPowerOff: Equatable, Sendable {
         guard !attempt.isClosed else { return nil }
         return context.act(
             .liftStandby(node: peer.name, markID: attempt.nonce),
-            "\(peer.name) is off; its standby is lifted so that it can serve if this node dies")
+            "\(peer.name) is off; its standby is lifted so that it can serve if this node fails")
     }
 
     private mutating func answer(_ peer: NodeView, _ context: DecisionContext) -> Proposal? {
@@ -84,12 +84,12 @@ struct PeerPowerOff: Equatable, Sendable {
             guard peer.online, let stale = knowledge.statement?.powerOff else { return nil }
             return Proposal().raising(
                 .peerPowerOffRefused, subject: name,
-                "\(name) asked to be switched off (\(stale.reason)), and its agent is not heard to go on speaking; look at "
-                    + "\(name), and switch it off by hand if need be: stonith_admin --fence \(name)")
+                "\(name) asked to be powered off (\(stale.reason)), but its heartbeats have stopped; check "
+                    + "\(name), and power it off manually if necessary: stonith_admin --fence \(name)")
         }
         switch attempts.last(where: { $0.nonce == request.nonce })?.phase {
         case .off: return nil
-        case .failed: return .wait("\(name) asks to be switched off; its one power-off was tried and did not succeed")
+        case .failed: return .wait("\(name) asks to be powered off; the attempt failed and is not repeated")
         case .unconfirmed, nil: break
         }
         let isRepeat = attempts.contains {
@@ -100,14 +100,14 @@ struct PeerPowerOff: Equatable, Sendable {
         if checked.gate.isOpen {
             refusedSince[name] = nil
             let fence = Action.Kind.fencePeer(node: name, nonce: request.nonce, reason: request.reason)
-            return checked.then(context.act(fence, "\(name) asked to be switched off: \(request.reason)"))
+            return checked.then(context.act(fence, "\(name) asked to be powered off: \(request.reason)"))
         }
         let since = refusedSince[name] ?? context.now
         refusedSince[name] = since
         let isLasting =
             !checked.gate.closed.allSatisfy(PowerOffGate.isTransient)
             || since.age(at: context.now) > PowerOffGate.gracePeriod
-        let reason = "\(name) asks to be switched off (\(request.reason)); refused: \(checked.gate.closedInWords)"
+        let reason = "\(name) asks to be powered off (\(request.reason)); refused: \(checked.gate.closedInWords)"
         return checked.then(.wait(reason)).raising(.peerPowerOffRefused, subject: name, if: isLasting, reason)
     }
 
@@ -120,7 +120,7 @@ struct PeerPowerOff: Equatable, Sendable {
                 node: attempt.node, nonce: attempt.nonce, reason: PeerStatement.PowerOffRequest.inquiry)
             guard let due = context.retries.nextAttempt(of: kind, at: context.now) else {
                 let reason =
-                    "\(attempt.node) has left the cluster, and that it is off is not proved; the actuator's record is asked"
+                    "\(attempt.node) has left the cluster, but its power-off is unconfirmed; checking the actuator's record"
                 return Proposal(step: .act(Action(kind, reason: reason)), recheckAt: recheckAt)
             }
             recheckAt = min(recheckAt ?? due, due)

@@ -32,14 +32,14 @@ struct PowerOffObstacle {
             let peers = view.peers.filter { $0.online && !$0.unclean }
             let obstacles = peers.compactMap { Self.of($0, context) }
             guard obstacles.count == peers.count else { return nil }
-            self = obstacles.first ?? Self(.transient, "no other node is there")
+            self = obstacles.first ?? Self(.transient, "no other node is online")
         }
     }
 
     private static func of(_ peer: NodeView, _ context: DecisionContext) -> Self? {
         let name = peer.name
         guard let status = context.status(of: name) else {
-            return Self(.transient, "the agent on \(name) is not heard")
+            return Self(.transient, "the agent on \(name) sends no heartbeat")
         }
         if !status.acts { return Self(.lasting, "\(name) is in mode \(status.mode)") }
         // Pacemaker reports a joining node as in standby too.
@@ -54,6 +54,7 @@ struct PowerOffObstacle {
         if !status.isFitToFence {
             return Self(status.health == .unknown ? .transient : .lasting, "\(name) is \(status.health.rawValue)")
         }
-        return status.hold == true ? Self(.lasting, "a person holds \(name); forewarn unhold on \(name) lifts it") : nil
+        return status.hold == true
+            ? Self(.lasting, "an operator holds \(name); forewarn unhold on \(name) lifts it") : nil
     }
 }

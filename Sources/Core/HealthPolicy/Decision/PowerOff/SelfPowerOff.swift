@@ -109,21 +109,20 @@ struct SelfPowerOff: Equatable, Sendable {
     /// A hold, or workload that is not safely running elsewhere (I1).
     private func reasonToStayOn(_ cause: String, _ context: DecisionContext) -> Proposal? {
         if let hold = context.facts.hold {
-            return .wait("Nothing goes on towards a power-off: \(hold.owner) holds this node (\(hold.reason))")
+            return .wait("The power-off is suspended: \(hold.owner) holds this node (\(hold.reason))")
                 .blocking(cause, context, "but \(hold.owner) holds it: \(hold.reason); forewarn unhold lifts the hold")
         }
         guard context.view.hasServingPeer else { return stayOnAlone(cause, context) }
         guard context.view.transition == .idle else {
             // In standby the request may go ahead: the peer checks the placement again once the DC is idle.
             if context.local.standby, current != nil || withdrawn == nil { return nil }
-            return .wait("Waiting until what left \(context.node) has its place (the DC is not idle)").blocking(
+            return .wait("Waiting until the workload of \(context.node) runs elsewhere (the DC is not idle)").blocking(
                 cause, context, if: context.isLate(.powerOff, after: context.transitionAge),
-                "but the DC has not come to rest for \(context.transitionAge.inMinutes); look at crm_mon -rf")
+                "but the DC has been busy for \(context.transitionAge.inMinutes); see crm_mon -rf")
         }
         let stranded = PowerOffGate(context).stranded(on: context.node)
         guard case .unknown(let message) = stranded else { return stayOn(for: stranded, cause, context) }
-        return checkingDeadline(
-            .wait("Whether anything that is stopped would run here cannot be told: \(message)"), context)
+        return checkingDeadline(.wait("Stopped resources may need this node: \(message)"), context)
     }
 
     /// A node asks only if a peer would comply: waiting in standby leaves the peer with the only copy of the data. A request
@@ -140,20 +139,20 @@ struct SelfPowerOff: Equatable, Sendable {
         if postponed?.cause != request.cause || request.phase == .sent { postponed = request }
 
         let hasLasted = age >= PowerOffGate.gracePeriod
-        let reason = "\(node) does not ask to be switched off: \(obstacle.evidence)"
+        let reason = "\(node) does not ask to be powered off: \(obstacle.evidence)"
         let proposal = current != nil && hasLasted ? context.act(.withdrawPowerOffRequest, reason) : .wait(reason)
         if obstacle.kind == .onlyGoodCopy {
             return proposal.blocking(
                 request.cause, context, as: .onlyGoodCopy, if: hasLasted,
-                "and stays on because it may have the only good copy of the data: \(obstacle.evidence); bring the replica in "
-                    + "sync before you switch it off")
+                "but stays on because it may have the only good copy of the data: \(obstacle.evidence); bring the replica in "
+                    + "sync before you power it off")
         }
         let remedy =
             context.view.quorumRisk(without: node) == nil
-            ? "see to that, or" : "only if corosync-quorumtool -s shows more total votes than the quorum,"
+            ? "fix that, or" : "only if corosync-quorumtool -s shows more total votes than the quorum,"
         return proposal.blocking(
             request.cause, context, if: hasLasted || obstacle.kind == .lasting,
-            "and nobody would do it: \(obstacle.evidence); \(remedy) switch it off by hand: stonith_admin --fence \(node)"
+            "but no peer would do it: \(obstacle.evidence); \(remedy) power it off manually: stonith_admin --fence \(node)"
         )
     }
 
@@ -163,12 +162,12 @@ struct SelfPowerOff: Equatable, Sendable {
         let standby = context.standby(reason: cause.rule, id: request.nonce)
         guard local.standby else { return enter(standby, context) }
         if let earlier = local.agentStandbyID, earlier != request.nonce {
-            return checkingDeadline(
-                context.act(standby, "The standby of an earlier cause gets the mark of this power-off"), context)
+            return checkingDeadline(context.act(standby, "Reusing the existing standby for this power-off"), context)
         }
         guard local.standbyMark?.id == request.nonce else {
-            return .wait("Somebody else holds this node in standby; it is not switched off").blocking(
-                cause.id, context, "but its standby is not ours; power it off by hand: stonith_admin --fence \(node)")
+            return .wait("An operator or another tool put this node in standby; it is not powered off").blocking(
+                cause.id, context,
+                "but the agent did not set its standby; power it off manually: stonith_admin --fence \(node)")
         }
         let running = context.view.running(on: node).map(\.id)
         guard running.isEmpty else {
@@ -178,12 +177,12 @@ struct SelfPowerOff: Equatable, Sendable {
         case .preparing:
             return context.act(
                 .requestPowerOff(.init(nonce: request.nonce, reason: request.rule)),
-                "The peer is asked to switch this node off: \(request.rule)")
+                "Asking the peer to power this node off: \(request.rule)")
         case .sent:
             let age = context.input.age(of: request.since)
-            return .wait("The peer was asked to switch this node off").raising(
+            return .wait("The peer was asked to power this node off").raising(
                 .powerOffOverdue, if: context.isLate(.powerOff, after: age),
-                "\(node) asked to be switched off \(age.inSeconds) ago (\(request.rule)) and is still on; ask forewarn explain on the peer why"
+                "\(node) asked to be powered off \(age.inSeconds) ago (\(request.rule)) and is still on; run forewarn explain on the peer"
             )
         }
     }
@@ -191,8 +190,7 @@ struct SelfPowerOff: Equatable, Sendable {
     private func enter(_ standby: Action.Kind, _ context: DecisionContext) -> Proposal {
         let obstacle: String?
         switch context.preview(.standby(node: context.node)) {
-        case .needed(let request):
-            return .preview(request, "What a standby of this node stops has to be simulated first")
+        case .needed(let request): return .preview(request, "Simulating the standby before the power-off")
         case .failed(let message): obstacle = message
         case .ready(let preview):
             obstacle = preview.leaving.first { $0.isWorkload || $0.node != context.node }.map {
@@ -209,8 +207,8 @@ struct SelfPowerOff: Equatable, Sendable {
         let age = context.input.age(of: current.since)
         return proposal.raising(
             .powerOffOverdue, if: context.isLate(.powerOff, after: age),
-            "\(context.node) should be switched off (\(current.rule)) for \(age.inMinutes). \(proposal.explanation); see to that "
-                + "(crm_mon -rn names what is unmanaged or failed), or switch it off by hand: stonith_admin --fence \(context.node)"
+            "\(context.node) should be powered off (\(current.rule)) and has waited for \(age.inMinutes). \(proposal.explanation); fix that "
+                + "(crm_mon -rn shows what is unmanaged or failed), or power it off manually: stonith_admin --fence \(context.node)"
         )
     }
 
@@ -234,18 +232,18 @@ struct SelfPowerOff: Equatable, Sendable {
     private func stayOn(for stranded: PowerOffGate.Stranded, _ cause: String, _ context: DecisionContext) -> Proposal? {
         switch stranded {
         case .nothing, .unknown: nil
-        case .needed(let request): .preview(request, "Where what is stopped would run has to be simulated first")
+        case .needed(let request): .preview(request, "Simulating where stopped resources would run")
         case .resources(let names):
             stayOn(
                 "\(names) would run nowhere else",
-                remedy: "; look for why it does not run on another node: crm_mon -rf", cause, context)
+                remedy: "; find out why it does not run on another node: crm_mon -rf", cause, context)
         }
     }
 
     private func stayOn(
         _ why: String, remedy: String = "", withdraws: Bool = true, _ cause: String, _ context: DecisionContext
     ) -> Proposal {
-        let reason = "\(context.node) is not switched off: \(why)"
+        let reason = "\(context.node) is not powered off: \(why)"
         let proposal = current != nil && withdraws ? context.act(.withdrawPowerOffRequest, reason) : .wait(reason)
         return proposal.blocking(cause, context, "but \(why)\(remedy)")
     }
@@ -254,19 +252,19 @@ struct SelfPowerOff: Equatable, Sendable {
         current.map {
             Proposal(
                 step: .act(Action(.withdrawPowerOffRequest, reason: Self.obsolete($0))),
-                reason: "The request to be switched off is withdrawn")
+                reason: "The request to be powered off is withdrawn")
         }
     }
 
-    private static func obsolete(_ request: Request) -> String { "\(request.cause) no longer calls for a power-off" }
+    private static func obsolete(_ request: Request) -> String { "\(request.cause) no longer requires a power-off" }
 
     /// The alarm for a node that was started again with the fault for which it was powered off.
     static func restartedWithFault(_ choice: LadderChoice, _ context: DecisionContext) -> Proposal {
         guard let cause = choice.dangerous.first else { return Proposal() }
         return Proposal().raising(
             .restartedWithFault,
-            "\(context.node) was to be switched off for \(cause.id), has been started since, and runs with it; nothing is "
-                + "moved there until it was repaired and forewarn clear \(context.node) was run")
+            "\(context.node) was restarted with a fault that required a power-off (\(cause.id)), so nothing is "
+                + "moved there; repair it, then run forewarn clear \(context.node)")
     }
 
     // MARK: - Events
@@ -327,6 +325,6 @@ extension Proposal {
         _ cause: String, _ context: DecisionContext, as code: Alarm.Code = .powerOffBlocked, if condition: Bool = true,
         _ obstacle: String
     ) -> Proposal {
-        raising(code, if: condition, "\(context.node) should be switched off (\(cause)), \(obstacle)")
+        raising(code, if: condition, "\(context.node) should be powered off (\(cause)), \(obstacle)")
     }
 }

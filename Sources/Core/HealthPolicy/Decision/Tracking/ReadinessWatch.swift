@@ -50,7 +50,7 @@ struct ReadinessWatch: Equatable, Sendable {
         return [
             Alarm(
                 .fencingUnverified, .critical,
-                "Nothing would be moved off \(context.node), because fencing it is not proved: \(evidence)")
+                "\(context.node) cannot be evacuated, because its fencing is not verified: \(evidence)")
         ]
     }
 
@@ -61,15 +61,15 @@ struct ReadinessWatch: Equatable, Sendable {
             guard node == context.node else {
                 return Alarm(
                     .peerSilent, subject: node, .critical,
-                    "The agent on \(node) has not been heard for \(age.inMinutes), so that nothing is moved there and it would not "
-                        + "switch this node off; on \(node), see systemctl status forewarnd forewarn-actuator")
+                    "The agent on \(node) has sent no heartbeat for \(age.inMinutes), so nothing is moved there and it would not "
+                        + "power this node off; on \(node), see systemctl status forewarnd forewarn-actuator")
             }
             let problems = context.assessment.senses.filter { $0.freshness != .fresh && $0.freshness != .nothingToSay }
                 .compactMap { $0.message.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 } }
-            let cause = problems.isEmpty ? "forewarn status says what is in doubt" : problems.joined(separator: "; ")
+            let cause = problems.isEmpty ? "forewarn status shows the cause" : problems.joined(separator: "; ")
             return Alarm(
                 .healthUnknown, .critical,
-                "The health of \(node) has been unknown for \(age.inMinutes), so that nothing is moved to or from it: "
+                "The health of \(node) has been unknown for \(age.inMinutes), so nothing is moved to or from it: "
                     + "\(cause); see journalctl -u 'forewarn-probe@*'")
         }
     }

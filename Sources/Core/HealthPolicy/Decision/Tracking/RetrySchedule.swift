@@ -29,7 +29,7 @@ struct RetrySchedule: Equatable, Sendable {
             let age = streak.since.age(at: context.now)
             return proposal.raising(
                 .actionFailing, subject: key, if: context.isLate(.avoid, after: age),
-                "\(action.reason): that has failed for \(age.inSeconds): \(streak.message)")
+                "\(action.reason): the action has failed for \(age.inSeconds): \(streak.message)")
         // Failed statements, power-offs and migrations have alarms of their own.
         default: return proposal
         }
