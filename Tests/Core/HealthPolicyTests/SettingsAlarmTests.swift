@@ -6,6 +6,16 @@ import Testing
 
 /// What the cluster is set to is said before it is needed.
 @Suite struct SettingsAlarmTests {
+    @Test(arguments: [true, false, nil]) func aQuorumDeviceCountsOnlyWhileItVotes(votes: Bool?) {
+        var view = SimulatedPair().view(of: "node-a", at: MonotonicInstant(nanoseconds: 0))
+        (view.hasQuorumDevice, view.quorumDeviceVotes) = (true, votes)
+        let keeper = GateKeeper(
+            view: view, now: view.observedAt, boot: "boot", configuration: DecisionConfiguration(), source: "node-a",
+            targets: [])
+        #expect(keeper.quorate(without: "node-b").verdict == (votes == true ? .yes : .no))
+        #expect(SettingsCheck.alarms(view).map(\.code) == (votes == false ? [.quorumDeviceDown] : []))
+    }
+
     /// The actuator refuses -70000 below 90000, and all values without a base.
     @Test(arguments: [(nil, true), (0, true), (89_999, true), (90_000, false), (100_000, false), (1_000_000, true)])
     func aHealthBaseThatLetsNoEvacuationThroughIsAnAlarm(base: Int?, isAlarm: Bool) {

@@ -26,6 +26,7 @@ extension Alarm.Code {
     static let peerSilent: Alarm.Code = Alarm.Code(rawValue: "peer-silent")
     static let powerOffBlocked: Alarm.Code = Alarm.Code(rawValue: "power-off-blocked")
     static let powerOffOverdue: Alarm.Code = Alarm.Code(rawValue: "power-off-overdue")
+    static let quorumDeviceDown: Alarm.Code = Alarm.Code(rawValue: "quorum-device-down")
     static let recoveryBlocked: Alarm.Code = Alarm.Code(rawValue: "recovery-blocked")
     static let restartedWithFault: Alarm.Code = Alarm.Code(rawValue: "restarted-with-fault")
     static let serviceDown: Alarm.Code = Alarm.Code(rawValue: "service-down")

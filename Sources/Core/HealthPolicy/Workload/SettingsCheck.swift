@@ -5,7 +5,18 @@ package enum SettingsCheck {
     package static func alarms(_ view: ClusterView) -> [Alarm] {
         options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view)
             + stoppedWorkload(view)
-            + leftoverConstraints(view)
+            + leftoverConstraints(view) + quorumDevice(view)
+    }
+
+    /// A joining node has yet to connect to the device.
+    private static func quorumDevice(_ view: ClusterView) -> [Alarm] {
+        guard view.quorumDeviceVotes == false, view.nodes.count == 2, view.nodes.allSatisfy(\.isMember) else {
+            return []
+        }
+        let message: String =
+            "The quorum device does not vote for both nodes, so losing one may stop everything; run "
+            + "`corosync-qdevice-tool -s` on each node, and check corosync-qnetd"
+        return [Alarm(.quorumDeviceDown, .critical, message)]
     }
 
     private static func options(_ view: ClusterView) -> [Alarm] {
