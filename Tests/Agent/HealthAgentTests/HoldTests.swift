@@ -84,7 +84,8 @@ import Testing
         await stage.pass(.seconds(30))
         #expect(!moved(stage))
         let status = await stage.loop.status()
-        #expect(status.decision.gate.first { $0.question == "no-hold" }?.evidence.contains("an operator holds b") == true)
+        #expect(
+            status.decision.gate.first { $0.question == "no-hold" }?.evidence.contains("an operator holds b") == true)
         #expect(status.peer.first?.held == true)
         stage.cluster.change { $0.peer?.hold = nil }
         await stage.pass(.seconds(10))

@@ -149,7 +149,7 @@ import Testing
         let next = await AgentStage(store: stage.store, clock: stage.clock, cluster: stage.cluster)
         await next.settle()
         #expect(await next.alarms.contains { $0.contains("was not seen to go off") })
-        #expect(await next.loop.status().decision.reason.contains("did not succeed"))
+        #expect(await next.loop.status().decision.reason.contains("the attempt failed"))
         stage.cluster.change { $0.peer?.powerOff = nil }
         await next.pass(.seconds(5))
         #expect(await next.alarms.isEmpty)
@@ -167,7 +167,7 @@ import Testing
         #expect(await stage.alarms.isEmpty)
         let decision = await stage.loop.status().decision
         #expect(decision.gate.contains { $0.question == "no-transition" && $0.verdict != .yes })
-        #expect(decision.reason.contains("asks to be switched off"))
+        #expect(decision.reason.contains("asks to be powered off"))
         await stage.pass(.seconds(20))
         #expect(await stage.alarms.contains { $0.contains("no-transition") })
         stage.cluster.change { $0.peer?.powerOff = nil }

@@ -17,7 +17,7 @@ import Testing
         #expect(announcements(world.a) == 1)
         #expect(world.pair.statements["node-a"]?.intent == nil && world.pair.service == "node-a")
         #expect(world.a.decisions.last?.recheckAt != nil)
-        #expect(world.a.decisions.last?.alarms.contains { $0.contains("that has failed for") } == true)
+        #expect(world.a.decisions.last?.alarms.contains { $0.contains("the action has failed for") } == true)
         world.a.isRefused = false
         world.rounds(10)
         #expect(announcements(world.a) == 2 && world.pair.service == "node-b")

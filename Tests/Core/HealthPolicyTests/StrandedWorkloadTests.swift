@@ -167,7 +167,7 @@ import Testing
     /// A node that was evacuated long ago becomes dangerous while a transition runs: that one has only begun.
     @Test func onlyADCThatStaysBusyIsAnAlarm() {
         func isToldOf(_ world: World) -> Bool {
-            world.a.decisions.last?.alarms.contains { $0.contains("has not come to rest for 2 min") } == true
+            world.a.decisions.last?.alarms.contains { $0.contains("has been busy for 2 min") } == true
         }
         var world = World()
         world.a.assessment = Assessments.of(.red)
@@ -178,7 +178,7 @@ import Testing
         world.pair.transition = .active
         world.rounds(3)
         #expect(world.pair.standby["node-a"] == nil)
-        #expect(!world.a.decisions.contains { $0.alarms.contains { $0.contains("has not come to rest") } })
+        #expect(!world.a.decisions.contains { $0.alarms.contains { $0.contains("has been busy") } })
         world.later(.seconds(125))
         world.rounds(1)
         #expect(isToldOf(world))

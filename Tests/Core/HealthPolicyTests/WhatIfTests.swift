@@ -65,7 +65,7 @@ import Testing
             said.contains {
                 $0.hasPrefix("would evacuate app") && $0.hasSuffix("if PSU2 Status (power-supply) failed as well")
             }, "\(said)")
-        #expect(said.contains { $0.contains("if PSU1 Status (power-supply.failed) were well again") }, "\(said)")
+        #expect(said.contains { $0.contains("if PSU1 Status (power-supply.failed) were healthy again") }, "\(said)")
         prove(stage)
     }
 

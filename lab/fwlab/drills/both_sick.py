@@ -110,7 +110,7 @@ def both_ask(drill, source, empty):
 
 def alarms_of_power():
     alarms = [text for name in profile.NODES for text in agent.status(name).raw.get("alarms") or []]
-    return [text for text in alarms if "switched off" in text]
+    return [text for text in alarms if "powered off" in text]
 
 
 def ask_at_once():
@@ -156,7 +156,7 @@ def write_statement(node, word):
 
 def has_refused(node, request, since):
     """For its own state, whatever else speaks against the request."""
-    refusal = re.compile(rf"switched off \({request['reason']}\); refused.*this node is (red|itself in standby)")
+    refusal = re.compile(rf"powered off \({request['reason']}\); refused.*this node is (red|itself in standby)")
     return any(refusal.search(entry["message"]) for entry in agent.journal(node, since))
 
 
