@@ -47,7 +47,8 @@ package struct ScanRedaction {
             return .selEntry(entry)
         case .measurement(var measurement):
             let component: Component = measurement.component
-            if [.drive, .array].contains(component.kind) || scrubbed(component.id) != component.id {
+            if probe == "redfish" || [.drive, .array].contains(component.kind) || scrubbed(component.id) != component.id
+            {
                 let key: [String] = [component.kind.rawValue, component.id]
                 let number: Int = numbers[key] ?? numbers.count + 1
                 numbers[key] = number

@@ -38,7 +38,8 @@ package struct ScanRun: Sendable {
         async let disk: [ScanReport.Source] = read("disk")
         async let host: [ScanReport.Source] = read("host")
         async let raid: [ScanReport.Source] = read("raid")
-        let report: ScanReport = ScanReport(sources: await bmc + disk + host + raid)
+        async let redfish: [ScanReport.Source] = read("redfish")
+        let report: ScanReport = ScanReport(sources: await [bmc, disk, host, raid, redfish].flatMap(\.self))
         let gaps: [String] = ScanText.gaps(in: report, isRoot: geteuid() == 0)
         let assessment: DocumentAssessment = DocumentAssessment(
             name: "scan", format: ScanReport.name, judgements: SnapshotJudge.judge(report.readings),
@@ -63,8 +64,9 @@ package struct ScanRun: Sendable {
         var problem: String =
             "The \(probe) probe gave no valid report. Run forewarn-probe \(probe) --once --pretty to see why."
         switch end {
-        // No RAID tool is configured. The other probes report an invalid file.
-        case .exited(EX_CONFIG, _) where probe == "raid": return []
+        // Optional probes. The others report an invalid file; Redfish also exits so for an unusable password file.
+        case .exited(EX_CONFIG, _) where probe == "raid" || probe == "redfish" && complaint.contains("not configured"):
+            return []
         case .exited(_, []): if !complaint.isEmpty { problem = complaint }
         case .exited(_, let output):
             let reports: [ProbeReport]? = try? output.split(separator: 0x0A).map {

@@ -53,7 +53,7 @@ enum ScanText {
                     "The kernel counts no memory errors. With ECC memory, load the EDAC driver or install rasdaemon.")
             }
             if measurements.contains(where: { $0.says(.volumesUnmonitored) }),
-                !report.sources.contains(where: { $0.probe == "raid" })
+                !report.sources.contains(where: { ["raid", "redfish"].contains($0.probe) })
             {
                 gaps.append(
                     "Hardware RAID volumes are not read. Install the vendor's tool and set raid.tools in forewarn.toml."
