@@ -2,6 +2,7 @@
 
 from . import (
     both_sick,
+    command_line,
     crash,
     database,
     enrol,
@@ -15,6 +16,7 @@ from . import (
     pinned,
     poison,
     secrets,
+    setup,
     silent_agent,
     stuck_device,
     virtual_machine,
@@ -36,8 +38,11 @@ TABLE = {
     "lying-bmc": lying_bmc.lying_bmc,
     "stuck-device": stuck_device.stuck_device,
     "maintenance": maintenance.maintenance,
+    "command-line": command_line.command_line,
     "secrets": secrets.secrets,
     "enrol": enrol.enrol,
+    "setup": setup.convert,
+    "setup-bad-input": setup.bad_input,
     "wrong-password": wrong_password.wrong_password,
     "idle": idle.idle,
     "override": override.override,
