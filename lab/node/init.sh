@@ -59,10 +59,12 @@ supervise() {
     local name=$1 user=$2 groups=$3 rights="--bounding-set -all --inh-caps -all"
     [ -z "$4" ] || rights="--bounding-set -all,$4 --inh-caps -all,$4 --ambient-caps $4"
     shift 4
+    local group=$user
+    [ "$user" != forewarn-actuator ] || group=haclient
     export HOME=/var/lib/$user
     while :; do
         while [ -e "/run/lab/$name.hold" ]; do sleep 0.2; done
-        setpriv --reuid "$user" --regid "$user" $groups --no-new-privs $rights "$@" \
+        setpriv --reuid "$user" --regid "$group" $groups --no-new-privs $rights "$@" \
             >>"/var/log/forewarn/$name.log" 2>&1 &
         echo $! >"/run/lab/$name.pid"
         wait $!
