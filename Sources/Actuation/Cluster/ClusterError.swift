@@ -46,7 +46,7 @@ extension ClusterError {
             self.init(
                 .noPermission,
                 "\(tool) may not speak to Pacemaker: this user is not in group haclient. Start forewarn-actuator "
-                    + "with that group (SupplementaryGroups=haclient).\(said)")
+                    + "with that group (Group=haclient).\(said)")
         case .exited(code: 102):
             self.init(
                 .noCluster,

@@ -37,6 +37,8 @@ package actor ClusterReader {
         async let monitorAnswer = runner.run(MonitorReading.command)
         async let cibAnswer = runner.run(CIBReading.command)
         async let statementsAnswer = runner.run(StatementReading.command)
+        let hasDevice: Bool = hasQuorumDevice()
+        async let deviceVotes: Bool? = hasDevice ? QuorumDevice.votes(runner) : nil
         let answers = (await monitorAnswer, await cibAnswer, await statementsAnswer)
         // crm_mon first: its exit codes tell "no cluster" and "no permission" apart.
         if let error = ClusterError(answers.0, of: MonitorReading.command) { throw error }
@@ -57,7 +59,7 @@ package actor ClusterReader {
         var view = ClusterView(
             cib: cib, monitor: monitor, statements: statements, local: local, observedAt: observedAt, wallTime: wall())
         view.transition = await transition(of: monitor.dc, since: observedAt)
-        view.hasQuorumDevice = hasQuorumDevice()
+        (view.hasQuorumDevice, view.quorumDeviceVotes) = (hasDevice, await deviceVotes)
         let layout = GuestLayout(cib: cib, view: view)
         view.guests = await guests?.observe(layout) ?? layout?.guests.map(\.view)
         let suffix = GuestWatch.revisionSuffix(of: view.guests)

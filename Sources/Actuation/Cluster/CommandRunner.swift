@@ -11,6 +11,7 @@ package struct PacemakerCommand: Hashable, Sendable {
         case crmNode = "crm_node"
         case stonithAdmin = "stonith_admin"
         case crmResource = "crm_resource"
+        case quorumtool = "corosync-quorumtool"
         /// For the guest checks, from /usr/bin.
         case virsh, stat, grep
     }

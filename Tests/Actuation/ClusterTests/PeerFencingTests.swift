@@ -121,9 +121,18 @@ import Testing
     }
 
     /// I1: a pair is quorate while its quorum device is down, and one node alone is not.
-    @Test func aQuorumDeviceIsNotCountedOn() async throws {
-        let view = try await Fixture.reader(runner(), hasQuorumDevice: true).observe()
-        #expect(FencingCheck.refusal(toFence: "node-b", nonce: "abc", in: view)?.contains("quorum device") == true)
+    /// The answers were recorded from two Corosync nodes and corosync-qnetd.
+    @Test(
+        arguments: [("voting", true), ("down", false), ("one-node", false), ("unregistered", false), (nil, nil)]
+            as [(String?, Bool?)])
+    func aQuorumDeviceCountsOnlyWhileItVotes(recording: String?, votes: Bool?) async throws {
+        let answer = try recording.map { CommandResult.printed(try Fixture.text("quorumtool-\($0).txt")) }
+        let runner = try runner().answer(
+            ["corosync-quorumtool", "-s"], answer ?? .failed(1, "Cannot initialize CMAP service"))
+        let view = try await Fixture.reader(runner, hasQuorumDevice: true).observe()
+        let refusal = FencingCheck.refusal(toFence: "node-b", nonce: "abc", in: view)
+        #expect(view.quorumDeviceVotes == votes)
+        #expect(votes == true ? refusal == nil : refusal?.contains("quorum device") == true)
     }
 
     @Test func oneForACause() async throws {
