@@ -7,15 +7,18 @@ adds it to one. A block without a comment is an error, so that no command gets i
 
 import dataclasses
 import re
+import shlex
 
-from fwlab.profile import ROOT
+from fwlab.profile import ROOT, other
 from fwlab.shell import LabError, say
 
 from .profile import TOKEN_MS
+from .server import Server
 
 GUIDE = ROOT / "docs/guide/install.md"
 PASSWORDS = {"node-a": "Kq7-metal-alpha", "node-b": "Zr4-metal-bravo"}
-# What ipmi_sim needs, given as the document says under "If it needs another option".
+HACLUSTER_PASSWORD: str = "Vt9-metal-cluster"
+# What ipmi_sim needs. Setup finds these by itself; the fence agent is given them when it is run by hand.
 BMC_OPTIONS = {"cipher": "3", "workaround_flags": "opensesspriv"}
 COMMENT = re.compile(r"<!-- lab: (both|node-[ab])(?:, (into|onto) (\S+))?(?:; then ([a-z-]+))? -->")
 
@@ -39,7 +42,7 @@ def blocks(text):
             found.append(Block(*comment.groups(), [line[4:] for line in lines]))
             comment = None
         else:
-            raise LabError(f"docs/guide/install.md does not say where `{lines[0].strip()}` is run; see lab/fwmetal/guide.py")
+            raise LabError(f"the guide does not say where `{lines[0].strip()}` is run; see lab/fwmetal/guide.py")
     return found
 
 
@@ -52,7 +55,7 @@ def follow(rack, steps, without):
         if block.then in without:
             continue
         if block.file:
-            text = adapted("\n".join(block.lines) + "\n")
+            text = "\n".join(block.lines) + "\n"
             on(rack, block.where, lambda server: server.write(block.file, text, append=block.how == "onto"))
         else:
             for line in block.lines:
@@ -67,19 +70,25 @@ def on(rack, where, work):
     return rack.both(work) if where == "both" else work(rack.named(where))
 
 
-def adapted(text):
-    """A file of the document with the two things in which this rack differs from a real one."""
-    text = text.replace("  transport: knet\n", f"  transport: knet\n  token: {TOKEN_MS}\n")
-    options = "".join(f'<nvpair id="\\1-{name}" name="{name}" value="{value}"/>' for name, value in BMC_OPTIONS.items())
-    return re.sub(r'<nvpair id="(fence-node-.)-username".*/>', "\\g<0>" + options, text)
+def set_up(server: Server, command: str) -> None:
+    """Runs `forewarn setup` in a terminal and answers its prompts, in their order."""
+    answers = [PASSWORDS[other(server.name)], "y"]
+    if "--node " in command:
+        command += f" --token {TOKEN_MS}"
+        answers += [HACLUSTER_PASSWORD, "y"]
+    terminal = f"SHELL=/bin/sh script --quiet --return --echo=never --command {shlex.quote(command)} /dev/null"
+    printed = server.run(terminal, 1200, typed="\n".join(answers))
+    if "Applied." not in printed:
+        raise LabError(f"setup on {server.name} applied nothing: {printed[-800:]}")
 
 
 def enter(server, line):
     """One line, and what a person types when it asks."""
     command = line.split(" # ")[0].strip()
-    if command.startswith("editor "):
-        for path in command.split()[1:]:
-            server.write(path, PASSWORDS[re.search(r"node-[ab]", path)[0]] + "\n")
+    if command.startswith("forewarn setup") and "--apply" not in command:
+        set_up(server, command)
+    elif command.startswith("passwd "):
+        server.run(f"setsid --wait {command}", typed=f"{HACLUSTER_PASSWORD}\n{HACLUSTER_PASSWORD}")
     elif command.startswith("fence_forewarn "):
         server.run(command + "".join(f" --{name.replace('_', '-')}={value}" for name, value in BMC_OPTIONS.items()))
     elif command.startswith("ipmitool user set password"):

@@ -13,10 +13,12 @@ tree=$work/tree
 packages=systemd-sysv,udev,dbus,kmod,iproute2,procps,util-linux,busybox-static
 packages=$packages,libipmimonitoring6,libfreeipmi17,libsensors5,libsqlite3-0,libxml2,libarchive13,libstdc++6,i2c-tools
 packages=$packages,openssh-server,openssh-client,drbd-utils,mdadm,dmsetup,e2fsprogs,python3-minimal,socat,pciutils
-packages=$packages,rasdaemon,sdparm
+packages=$packages,rasdaemon,sdparm,libcurl4
+# Installed here, because an emulated processor would compile its Python modules for minutes.
+packages=$packages,pcs
 # What a person installs. These go into an archive on the server's disk, and only what they depend on stays installed:
 # unpacking that would take an emulated processor many minutes, and prove nothing of ours.
-later="corosync pacemaker pacemaker-cli-utils resource-agents psmisc ipmitool sbd"
+later="corosync pacemaker pacemaker-cli-utils resource-agents ipmitool sbd"
 packages=$packages,${later// /,}
 # The archive that this machine uses; its apt knows the way there.
 sources=${SOURCES:-/etc/apt/sources.list.d/debian.sources}
@@ -117,7 +119,7 @@ RemainAfterExit=yes
 ExecStart=/usr/local/sbin/metal-network
 UNIT
 ln -s ../metal-network.service "$tree/etc/systemd/system/multi-user.target.wants/"
-# Root may go from one server to the other, as docs/guide/install.md asks.
+# Root may go from one server to the other, as cibsecret(8) needs.
 install -d -m 700 "$tree/root/.ssh"
 chroot "$tree" ssh-keygen -q -t ed25519 -N '' -C metal -f /root/.ssh/id_ed25519
 cp "$tree/root/.ssh/id_ed25519.pub" "$tree/root/.ssh/authorized_keys"
@@ -146,7 +148,12 @@ printf 'blacklist %s\n' kvm_amd pcspkr psmouse serio_raw evdev qemu_fw_cfg power
 printf '[Service]\nExecStart=\nExecStart=udevadm trigger --action=add%s\n' \
     "$(printf ' --subsystem-nomatch=%s' tty vc vtconsole wakeup bdi workqueue memory event_source input serio)" \
     >"$tree/etc/systemd/system/systemd-udev-trigger.service.d/metal.conf"
-chroot "$tree" systemctl -q disable ssh.service rasdaemon.service ras-mc-ctl.service
+chroot "$tree" systemctl -q disable ssh.service rasdaemon.service ras-mc-ctl.service pcsd.service pcsd-ruby.service
+echo PCSD_WORKER_COUNT=1 >>"$tree/etc/default/pcsd"
+for unit in pcsd pcsd-ruby; do
+    mkdir -p "$tree/etc/systemd/system/$unit.service.d"
+    printf '[Service]\nTimeoutStartSec=500\n' >"$tree/etc/systemd/system/$unit.service.d/metal.conf"
+done
 chroot "$tree" systemctl -q enable ssh.socket
 rm -rf "$tree"/var/cache/apt/*
 
@@ -178,7 +185,7 @@ chmod 755 "$initrd/init"
 (cd "$initrd" && find . | cpio -o -H newc --quiet) >"$out/initrd"
 
 echo "== metal: file system"
-truncate -s 2G "$work/root.img"
+truncate -s 3G "$work/root.img"
 # With a journal: these servers lose their power.
 mke2fs -q -t ext4 -O ^metadata_csum -L root -d "$tree" "$work/root.img"
 qemu-img convert -O qcow2 "$work/root.img" "$work/root.qcow2"

@@ -15,7 +15,7 @@ import time
 from fwlab.profile import INDEX, LAB
 from fwlab.shell import LabError, Recorded, run, start_ticks, wait_for
 
-MEMORY_MB = 512
+MEMORY_MB = 768
 # The third byte of an address: Corosync and the service; the replica; the BMCs.
 CLUSTER, REPLICATION, MANAGEMENT = NETWORKS = (0, 1, 9)
 # What a server keeps when its power is cut, beside its root and its BMC's users.

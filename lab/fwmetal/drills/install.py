@@ -1,5 +1,6 @@
-"""From two empty servers to a protected pair by docs/guide/install.md; and the package on one server, there and away."""
+"""From two empty servers to a protected pair by the install guide; and the package on one server, there and away."""
 
+import functools
 import re
 
 from fwlab.shell import boottime
@@ -57,11 +58,18 @@ def by_the_guide(drill, crash=True):
         every_sense(drill, rack.a)
         rack.both(profile.slow_down)
 
+    def protected() -> None:
+        # pcsd is needed only to create the cluster, and would take memory and processor time from the drills.
+        rack.both(lambda server: server.run("systemctl stop pcsd pcsd-ruby", 300))
+        rack.online()
+        rack.protected()
+
     def switch_on():
         drill.check(not rack.b.is_on(), "test-fence --power-off succeeded, and node-b is on")
         rack.offline(rack.b)
         drill.switch_on(rack.b)
         rack.online()
+        rack.protected()
 
     def services():
         workload.add(rack)
@@ -70,6 +78,12 @@ def by_the_guide(drill, crash=True):
         seconds = (boottime() - drill.began) / 1e9
         drill.note(f"protected, with a service on DRBD, after {seconds:.0f} s")
         drill.check(seconds < PROTECTED_SECONDS, f"the document's commands alone take more than {PROTECTED_SECONDS} s")
+        workload.in_sync(rack.a)
+        # DRBD's resource agent reports that at its next monitor.
+        for server in rack.servers:
+            drill.wait(f"doctor on {server.name}", functools.partial(server.run, "forewarn doctor", 300))
+
+    def checked() -> None:
         secrets.nowhere_else(rack.a)
         if crash:
             drill.inject("the kernel of node-a crashes")
@@ -85,7 +99,7 @@ def by_the_guide(drill, crash=True):
         workload.in_sync(rack.b)
 
     rack.both(unpack)
-    steps = {"assessed": installed, "online": rack.online, "protected": rack.protected}
+    steps = {"assessed": installed, "protected": protected, "checked": checked}
     steps |= {"switch-on": switch_on, "services": services, "failover": failover, "back": back}
     steps |= {"secrets": lambda: secrets.nowhere_else(rack.b), "act": lambda: rack.protected("act")}
     guide.follow(rack, steps, without=() if crash else ("failover", "back"))
@@ -199,12 +213,12 @@ def half_an_upgrade(drill):
     server.run("until [ -e /usr/bin/forewarn.dpkg-new ]; do sleep 0.1; done; kill -KILL $dpkg")
     state = server.run("dpkg-query -W -f '${db:Status-Status}' forewarn")
     drill.check("half-installed" in state, f"the kill came too late: the package is {state}")
-    drill.says(server, "Half an upgrade")
+    drill.says(server, "Incomplete upgrade")
     server.run("dpkg --unpack /mnt/next/*.deb && sync", 300)
     drill.inject("the power goes in the middle of an upgrade")
     server.power(False)
     drill.switch_on(server)
-    drill.says(server, "Half an upgrade")
+    drill.says(server, "Incomplete upgrade")
     server.run("dpkg --configure --pending", 300)
     every_sense(drill, server)
     drill.check(server.status()["mode"] == "act", "it only observes after the end of the upgrade")

@@ -93,7 +93,7 @@ def link(drill):
 
 
 def machine_check(drill):
-    """Without EDAC only rasdaemon counts a corrected one; docs/reference/probes/memory.md has the lines that it needs."""
+    """Without EDAC only rasdaemon counts a corrected one; docs/reference/probes/memory.md has its settings."""
     server = drill.rack.a
     server.run("echo 1 >/sys/devices/system/machinecheck/machinecheck0/check_interval")
     lines = (ROOT / "docs/reference/probes/memory.md").read_text().partition("    [Service]")[2].partition("\n\n")[0]

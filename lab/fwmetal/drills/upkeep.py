@@ -2,6 +2,7 @@
 
 from .. import guide, profile, secrets, workload
 from ..rack import SERVICES
+from ..server import Server
 
 
 def maintenance(drill):
@@ -49,6 +50,11 @@ def reboots(drill):
     drill.nothing_lost()
 
 
+def acts_with_warning(server: Server) -> bool:
+    status = server.status()
+    return status.get("mode") == "act" and any(alarm["code"] == "version-differs" for alarm in status["alarmDetails"])
+
+
 def upgrade(drill):
     """The standby first, with an interruption between unpacking and configuring. Its hold stands for the state."""
     active, standby = drill.serve()
@@ -66,7 +72,7 @@ def upgrade(drill):
 
     def in_two_halves():
         standby.run("dpkg --unpack /mnt/next/*.deb", 300)
-        drill.observes_only(standby, "Half an upgrade")
+        drill.observes_only(standby, "Incomplete upgrade")
         standby.run("dpkg --configure --pending", 300)
 
     standby.run("forewarn hold --reason upgrade")
@@ -74,9 +80,7 @@ def upgrade(drill):
     replace(standby, in_two_halves)
     drill.check(standby.status().get("hold", {}).get("reason") == "upgrade", "the hold was not kept")
     standby.run("forewarn unhold")
-    for server in drill.rack.servers:
-        drill.observes_only(server, "until both run the same")
-    drill.stays_in_the_heat(active)
+    drill.wait("mode act with a version warning", lambda: all(map(acts_with_warning, drill.rack.servers)))
     replace(active, lambda: active.run("apt-get install -y /mnt/next/*.deb", 300))
     drill.rack.protected("act")
     drill.nothing_moved(active)

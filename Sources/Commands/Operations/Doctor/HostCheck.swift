@@ -1,0 +1,95 @@
+internal import AgentAPI
+internal import AgentConfiguration
+internal import HealthModel
+internal import LinuxAccess
+
+/// What the CIB does not show: Corosync's rings, and the agents.
+enum HostCheck {
+    private static let unmonitoredRules: Set<String> = [
+        "drive.unmonitored", "raid.unmonitored", "controller.refused", "read.refused",
+    ]
+
+    static func corosync(_ file: CorosyncSection) -> [Diagnosis] {
+        let nodes = file.sections("nodelist", "node")
+        let edit = "editor \(CorosyncSection.standardPath)   # on both nodes, then: corosync-cfgtool -R"
+        var found: [Diagnosis] = []
+        if nodes.contains(where: { $0.ringAddresses.count < 2 }) {
+            found.append(
+                Diagnosis(
+                    .warn, "single-ring", "",
+                    "Corosync has one ring, so one failed network gets a node fenced. Give each node a ring1_addr.",
+                    run: [edit]))
+        }
+        // crm_simulate assumes that the survivor keeps quorum.
+        if nodes.count == 2, file.sections("quorum", "device").isEmpty, file.sections("quorum").last?["two_node"] != "1"
+        {
+            found.append(
+                Diagnosis(
+                    .fail, "quorum", "",
+                    "The survivor of a crash would lose quorum. Set two_node: 1 in the quorum section.", run: [edit]))
+        }
+        return found
+    }
+
+    static func notification(_ configuration: Configuration, path: String) -> [Diagnosis] {
+        guard configuration.channels.isEmpty else { return [] }
+        return [
+            Diagnosis(
+                .warn, "notification", "",
+                "No notification channel is configured, so nobody is told of a failing node.",
+                run: ["editor \(path.shellWord)", "forewarn notify test"])
+        ]
+    }
+
+    static func agent(_ status: StatusDocument) -> [Diagnosis] {
+        var found = status.typedAlarms.map(Diagnosis.init)
+        found += status.assessment.senses.filter { ![.fresh, .nothingToSay].contains($0.freshness) }.map {
+            Diagnosis(
+                .warn, "unmonitored", $0.probe,
+                "The \($0.probe) probe is not reporting, so its faults go unnoticed. \($0.message ?? "")",
+                run: ["forewarn scan"])
+        }
+        found += status.assessment.findings.filter { unmonitoredRules.contains($0.rule) }.map {
+            Diagnosis(
+                .warn, "unmonitored", $0.component,
+                "\($0.component) is not monitored, so its faults go unnoticed. \($0.advice)", run: ["forewarn scan"])
+        }
+        // The same obstacles as in `forewarn status`, so that the two never disagree.
+        return found
+            + Protection(status).reasons.filter { reason in !status.alarms.contains { reason.message.contains($0) } }
+            .map { Diagnosis($0.isPlanned ? .warn : .fail, "readiness", "", $0.message) }
+    }
+
+    static func agreement(_ statements: [String: PeerStatement], path: String) -> [Diagnosis] {
+        func list(_ values: [String: String]) -> String { values.map { "\($0): \($1)" }.sorted().listed }
+        let versions = statements.mapValues { $0.release ?? "unknown" }
+        let modes = statements.mapValues(\.mode)
+        var found: [Diagnosis] = []
+        if Set(versions.values).count > 1 {
+            found.append(
+                Diagnosis(
+                    .warn, "version", "",
+                    "The versions differ (\(list(versions))), so the nodes may rate the same fault differently.",
+                    run: ["apt install ./forewarn_*.deb ./forewarn-fence_*.deb   # on the older node"]))
+        }
+        if modes.values.contains(where: { $0 != "act" }) {
+            found.append(
+                Diagnosis(
+                    .warn, "mode", "",
+                    (Set(modes.values).count > 1 ? "The modes differ" : "Forewarn only monitors")
+                        + " (\(list(modes))). An unhealthy node is evacuated only with mode = \"act\" under [policy].",
+                    run: ["editor \(path.shellWord)", "systemctl reload forewarnd"]))
+        }
+        return found
+    }
+}
+
+extension Diagnosis {
+    /// A command at the end of the message gets its own line, where it is not wrapped.
+    init(_ alarm: Alarm) {
+        let remedy = alarm.message.wholeMatch(of: #/(.*)[;.] [Rr]un `([^`]+)`\.?/#)
+        self.init(
+            alarm.severity == .critical ? .fail : .warn, alarm.code.rawValue, alarm.subject,
+            remedy.map { "\($0.1)." } ?? alarm.message, run: remedy.map { [String($0.2)] } ?? [])
+    }
+}

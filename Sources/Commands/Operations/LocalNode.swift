@@ -1,0 +1,49 @@
+internal import Cluster
+internal import Glibc
+internal import LinuxAccess
+
+/// The cluster software on this machine.
+struct LocalNode {
+    let runner: SubprocessRunner = SubprocessRunner(
+        directory: "/usr/sbin", home: Environment.value("HOME") ?? "/root", callDeadline: .seconds(120))
+
+    var cluster: ClusterAccess { ClusterAccess(runner: runner) }
+
+    var corosync: CorosyncSection? {
+        (try? TextFile.read(CorosyncSection.standardPath)).map { CorosyncSection(String(decoding: $0, as: UTF8.self)) }
+    }
+
+    static func requireRoot(for command: String) throws(OperationsError) {
+        guard geteuid() != 0 else { return }
+        throw OperationsError("forewarn \(command) needs root to access the cluster and the BMCs. Run it with sudo.")
+    }
+
+    static func path(of program: String) -> String? {
+        ["/usr/sbin/", "/usr/bin/", "/sbin/"].map { $0 + program }.first(where: FileName.exists)
+    }
+
+    /// nil if Pacemaker is not running.
+    func readCIB() async throws -> CIBReading? {
+        do {
+            return try await cluster.read()
+        } catch {
+            guard error.code == .noCluster else { throw error }
+            return nil
+        }
+    }
+
+    /// Asks the running Corosync: one that has not reloaded its file still gives both sides of a split quorum.
+    func usesQuorumDevice() async -> Bool {
+        guard TotemTimes.read().hasQuorumDevice else { return false }
+        let lines = String(decoding: await run(["corosync-quorumtool", "-s"]).output, as: UTF8.self)
+        let flags = lines.split(separator: "\n").first { $0.hasPrefix("Flags:") } ?? ""
+        return flags.contains("Qdevice") && !flags.contains("2Node")
+    }
+
+    func run(_ words: [String], input: [UInt8]? = nil, deadline: Duration? = nil) async -> CommandResult {
+        guard let path = Self.path(of: words[0]) else {
+            return CommandResult(.notStarted("\(words[0]) is not installed."))
+        }
+        return await runner.run(path, Array(words.dropFirst()), input: input, deadline: deadline)
+    }
+}

@@ -1,0 +1,56 @@
+internal import Cluster
+
+/// What a node lacks for an enrolled fence_forewarn device.
+enum FenceTask {
+    case create
+    case convert(ConfiguredDevice)
+    case enrol(ConfiguredDevice)
+
+    /// nil if the node has such a device, or is fenced by means that setup leaves alone.
+    init?(for node: String, in cib: CIBReading) {
+        let own = Self.bmcDevices(of: node, in: cib)
+        if let device = own.first(where: { $0.type == "fence_forewarn" }) {
+            guard device.pin == nil else { return nil }
+            self = .enrol(device)
+        } else if let device = own.first {
+            self = .convert(device)
+        } else {
+            guard !ConfiguredDevice.devices(in: cib.tree).contains(where: { $0.switchesOff(node) }) else { return nil }
+            self = .create
+        }
+    }
+
+    /// Enabled devices for this node's BMC alone that are plain resources: not in a group or clone, not from a template.
+    static func bmcDevices(of node: String, in cib: CIBReading) -> [ConfiguredDevice] {
+        let plain = cib.section("resources").filter { $0["template"] == nil }.map { $0["id"] }
+        return ConfiguredDevice.devices(in: cib.tree).filter {
+            ["fence_forewarn", "fence_ipmilan", "fence_redfish"].contains($0.type) && plain.contains($0.id)
+                && Set($0.targets) == [node] && $0.switchesOff(node)
+        }
+    }
+
+    var device: ConfiguredDevice? {
+        switch self {
+        case .create: nil
+        case .convert(let device), .enrol(let device): device
+        }
+    }
+
+    var isConversion: Bool { if case .convert = self { true } else { false } }
+
+    /// Differs once the operator has pointed the device elsewhere, which makes an earlier check void.
+    var basis: String {
+        guard let device else { return "" }
+        return ([device.id] + ["ip", "ipport", "plug", "username", "systems_uri"].map { device.text($0) ?? "" })
+            .joined(separator: " ")
+    }
+
+    /// Replacements for options that fence_forewarn refuses or reads differently.
+    var adjustments: [String: String] {
+        guard case .convert(let device) = self else { return [:] }
+        var options: [String: String] = device.type == "fence_redfish" ? ["transport": "redfish"] : [:]
+        if device.text("method")?.lowercased() == "cycle" { options["method"] = "onoff" }
+        if !PacemakerBoolean.holds(device.text("lanplus") ?? "1") { options["lanplus"] = "1" }
+        return options
+    }
+}

@@ -1,0 +1,81 @@
+import LinuxAccess
+
+/// The description of a pair for `forewarn setup`: the content of pair.toml, or the same from flags.
+package struct PairFile: Equatable, Sendable {
+    package struct Node: Equatable, Sendable {
+        /// One for each Corosync ring.
+        package var addresses: [String] = []
+        /// Options of fence_forewarn for this node's BMC.
+        package var bmc: [String: String] = [:]
+
+        package init() {}
+    }
+
+    package struct Problem: Error, CustomStringConvertible {
+        package let description: String
+    }
+
+    package var clusterName: String?
+    package var nodes: [String: Node] = [:]
+    /// Options of fence_forewarn for both BMCs.
+    package var bmc: [String: String] = [:]
+
+    package init() {}
+
+    package init(path: String) throws {
+        let bytes = try TextFile.read(path, limit: 64 << 10)
+        guard !bytes.contains(0) else { throw Problem(description: "\(path) is not UTF-8 text. Save it as UTF-8.") }
+        switch TOMLDocument.parse(String(decoding: bytes, as: UTF8.self)) {
+        case .failure(let problem): throw ConfigurationError(file: path, problems: [problem])
+        case .success(let table):
+            do { try read(.table(table)) } catch { throw Problem(description: "\(path): \(error)") }
+        }
+    }
+
+    private mutating func read(_ file: ConfigurationValue) throws {
+        let top = try Self.table(file, "the file", keys: ["cluster_name", "bmc", "nodes"])
+        clusterName = try top["cluster_name"].map { try Self.text($0, "cluster_name") }
+        bmc = try Self.options(top["bmc"], "bmc")
+        for (name, value) in try Self.table(top["nodes"], "nodes") {
+            let entries = try Self.table(value, "nodes.\(name)", keys: ["addresses", "bmc"])
+            var node = Node()
+            node.bmc = try Self.options(entries["bmc"], "nodes.\(name).bmc")
+            if let value = entries["addresses"] {
+                let list = if case .list(let list) = value { list } else { [value] }
+                node.addresses = try list.map { try Self.text($0, "nodes.\(name).addresses") }
+            }
+            nodes[name] = node
+        }
+        guard !nodes.isEmpty else { throw Problem(description: "No node is described. Add [nodes.NAME] for each.") }
+    }
+
+    private static func table(
+        _ value: ConfigurationValue?, _ name: String, keys: [String]? = nil
+    ) throws -> [String: ConfigurationValue] {
+        guard let value else { return [:] }
+        guard case .table(let table) = value else {
+            throw Problem(description: "\(name) is \(value.typeName). Write it as a table: [\(name)].")
+        }
+        if let keys, let unknown = table.keys.sorted().first(where: { !keys.contains($0) }) {
+            let advice =
+                NearestName.of(unknown, among: keys).map { "Did you mean \($0)?" }
+                ?? "The keys are \(keys.joined(separator: ", ")); a node name with dots needs quotes."
+            throw Problem(description: "Unknown key \(Printable.clean(unknown)) in \(name). \(advice)")
+        }
+        return table
+    }
+
+    private static func options(_ value: ConfigurationValue?, _ name: String) throws -> [String: String] {
+        try table(value, name).reduce(into: [:]) { $0[$1.key] = try text($1.value, "\(name).\($1.key)") }
+    }
+
+    private static func text(_ value: ConfigurationValue, _ name: String) throws -> String {
+        switch value {
+        case .text(let text): text
+        case .integer(let number): String(number)
+        case .real(let number): String(number)
+        case .boolean(let isOn): isOn ? "1" : "0"
+        default: throw Problem(description: "\(name) is \(value.typeName). Write it as a string in quotes.")
+        }
+    }
+}

@@ -1,0 +1,30 @@
+internal import AgentAPI
+internal import ArgumentParser
+internal import Operations
+
+extension Forewarn {
+    struct Doctor: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Checks whether failover would work right now.",
+            discussion: """
+                Simulates the crash and the evacuation of each node, tests fencing and checks the configuration. It \
+                changes nothing. Exit codes: 0 ready, 1 not ready, 3 could not check.
+
+                EXAMPLES:
+                  forewarn doctor
+                  forewarn doctor --cib saved.xml -o json
+                """)
+
+        @OptionGroup var options: Options
+        @Option(help: .init("Check the saved output of cibadmin --query.", valueName: "file"), completion: .file())
+        var cib: String?
+        @Option(help: "The agent's configuration.", completion: .file())
+        var config: String = "/etc/forewarn/forewarn.toml"
+        @Flag(help: "Exit with 1 on warnings too.") var strict: Bool = false
+
+        func run() async throws {
+            let doctor = PairDoctor(socket: options.parent.socket, configurationPath: config)
+            throw ExitCode(await doctor.run(file: cib, asJSON: options.output == .json, isStrict: strict))
+        }
+    }
+}

@@ -1,0 +1,56 @@
+internal import ArgumentParser
+internal import Operations
+
+extension Forewarn {
+    struct Setup: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Configures a pair for failover and fencing, or creates its cluster.",
+            discussion: """
+                Run it as root on one node, then on the other. It shows a plan, and changes nothing until you confirm or \
+                add --apply. In a terminal it asks for what is missing.
+
+                EXAMPLES:
+                  forewarn setup --convert
+                  forewarn setup --bmc a=10.0.9.1 --bmc b=10.0.9.2 --bmc-user fence
+                  forewarn setup --from pair.toml --apply
+                  forewarn setup --undo
+                """)
+
+        @Flag(help: "Apply the plan without asking.") var apply: Bool = false
+        @Flag(help: "Revert the changes that setup made to the cluster's configuration.") var undo: Bool = false
+        @Flag(help: "Convert fence_ipmilan and fence_redfish devices to fence_forewarn.") var convert: Bool = false
+        @Option(help: .init("Read the pair's description from this file.", valueName: "file"), completion: .file())
+        var from: String?
+        @Option(help: .init("A node's BMC; once for each node.", valueName: "node=address")) var bmc: [String] = []
+        @Option(help: .init("The BMC user for fencing.", valueName: "name")) var bmcUser: String?
+        @Flag(help: "Use Redfish instead of IPMI.") var redfish: Bool = false
+        @Option(help: .init("An option of fence_forewarn for both BMCs.", valueName: "name=value"))
+        var set: [String] = []
+        @Flag(help: "Enrol a BMC that does not report its server's UUID.") var unproven: Bool = false
+        @Option(help: .init("New cluster: a node and its address on each ring.", valueName: "node=address,..."))
+        var node: [String] = []
+        @Option(help: .init("New cluster: its name (default: pair).", valueName: "name")) var clusterName: String?
+        @Option(help: "New cluster: the tool that creates it (default: pcs if installed).") var tool: SetupRequest.Tool?
+        @Option(help: .init("New cluster: Corosync's token timeout.", valueName: "ms")) var token: UInt32?
+
+        func run() async throws {
+            let options = set + (bmcUser.map { ["username=\($0)"] } ?? []) + (redfish ? ["transport=redfish"] : [])
+            var request: SetupRequest
+            do {
+                request = try SetupRequest(
+                    file: from, clusterName: clusterName, nodes: node, bmcs: bmc, options: options)
+            } catch {
+                throw ValidationError("\(error)")
+            }
+            request.applies = apply
+            request.undoes = undo
+            request.converts = convert
+            request.isUnproven = unproven
+            request.tool = tool
+            request.tokenMilliseconds = token
+            throw ExitCode(await PairSetup(request).run())
+        }
+    }
+}
+
+extension SetupRequest.Tool: ExpressibleByArgument {}

@@ -1,0 +1,101 @@
+import Cluster
+import FoundationEssentials
+import HealthModel
+import LinuxAccess
+import Testing
+
+@testable import Operations
+
+/// Pacemaker's real commands on the CIB file of a pair whose resources run on node-a.
+final class SavedPair: CommandRunner {
+    static let root = "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
+    static let service = "<primitive id='svc' class='ocf' provider='pacemaker' type='Dummy'/>"
+    static let bundle = """
+        <bundle id='bu'><docker image='i'/><network control-port='3122'/>
+        <primitive id='inner' class='ocf' provider='pacemaker' type='Dummy'/></bundle>
+        """
+    let directory = "/tmp/forewarn-pair-\(UUID().uuidString)"
+    var path: String { directory + "/cib.xml" }
+
+    /// Configured by the commands of the manual procedure, enrolled, and with a second fencing level.
+    static let correct = Task {
+        let options = ["pcmk_host_list": "node-a node-b", "pcmk_list_action": "monitor"]
+        let pair = try await SavedPair(
+            service + "<clone id='pdus'>\(device("pdu", "fence_apc", options, monitored: true))</clone>")
+        try await pair.shell(
+            blocks("sh", of: "manual-setup") + """
+                for n in a b; do
+                  crm_resource -r fence-node-$n -p bmc_identity -v none/1/2/3
+                  cibadmin -M -c -o configuration -X "<fencing-topology>
+                    <fencing-level id='l1$n' target='node-$n' index='1' devices='fence-node-$n'/>
+                    <fencing-level id='l2$n' target='node-$n' index='2' devices='pdu'/></fencing-topology>"
+                done
+                settle
+                """)
+        return try TextFile.read(pair.path)
+    }
+
+    static func blocks(_ language: String, of page: String) throws -> String {
+        String(decoding: try TextFile.read("\(root)/docs/reference/\(page).md"), as: UTF8.self).split(separator: "```")
+            .filter { $0.hasPrefix(language + "\n") }.map { $0.dropFirst(language.count) }.joined()
+    }
+
+    static func device(_ id: String, _ type: String, _ options: [String: String], monitored: Bool = false) -> String {
+        "<primitive id='\(id)' class='stonith' type='\(type)'><instance_attributes id='\(id)-i'>"
+            + options.map { "<nvpair id='\(id)-\($0)' name='\($0)' value='\($1)'/>" }.joined()
+            + "</instance_attributes>"
+            + (monitored ? "<operations><op id='\(id)-m' name='monitor' interval='60s'/></operations>" : "")
+            + "</primitive>"
+    }
+
+    init(document: [UInt8]) throws {
+        try PrivateFile.makeDirectory(directory)
+        try PrivateFile.replace(path, with: document)
+    }
+
+    convenience init(_ resources: String, constraints: String = "") async throws {
+        let text = """
+            <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"
+            have-quorum="1" dc-uuid="1"><configuration><crm_config><cluster_property_set id="cib-bootstrap-options">
+            <nvpair id="fencing" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+            <nodes><node id="1" uname="node-a"/><node id="2" uname="node-b"/></nodes>
+            <resources><!-- a remark -->\(resources)</resources><constraints>\(constraints)
+            <rsc_location id="home" rsc="svc" node="node-a" score="5"/></constraints></configuration><status/></cib>
+            """
+        try self.init(document: Array(text.utf8))
+        try await shell("settle -u node-a -u node-b")
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: directory) }
+
+    /// `settle` carries out the pending actions; crm_simulate records a bundle's guest node as a member.
+    func shell(_ script: String) async throws {
+        let prelude = #"""
+            cd \#(directory); export CIB_file=\#(path)
+            add() { cibadmin -C -o "$1" -X "$2"; }
+            settle() { crm_simulate -QS -x cib.xml -O next "$@"; sed 's/<node id="bu-0"/& type="remote"/' next >cib.xml; }
+
+            """#
+        let result = await LocalNode().runner.run("/bin/sh", ["-ec", prelude + script], input: nil, deadline: nil)
+        try #require(result.succeeded, "\(String(decoding: result.errorOutput, as: UTF8.self))")
+    }
+
+    func run(_ command: PacemakerCommand) async -> CommandResult {
+        await LocalNode().runner.run(
+            "/usr/bin/env", ["CIB_file=\(path)", command.tool.rawValue] + command.arguments, input: command.input,
+            deadline: nil)
+    }
+
+    func read() throws -> CIBReading { try CIBReading(XMLTree(parsing: TextFile.read(path))) }
+    func configuration() throws -> String { try #require(read().stored.child("configuration")).serialised }
+
+    func doctor() async throws -> DoctorReport {
+        DoctorReport(try await PairDoctor(socket: "", configurationPath: "").offline(path))
+    }
+}
+
+extension [Diagnosis] {
+    var problems: [String] {
+        filter { [.fail, .warn].contains($0.status) }.map { "\($0.status) \($0.check) \($0.subject)" }
+    }
+}

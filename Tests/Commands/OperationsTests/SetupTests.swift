@@ -1,0 +1,182 @@
+import AgentConfiguration
+import Cluster
+import LinuxAccess
+import Testing
+
+@testable import Operations
+
+/// Plans, proofs and patches against Pacemaker's own tools. The lab's setup drills add BMCs and prompts.
+@Suite struct SetupTests {
+    private func stock(_ type: String = "fence_ipmilan") -> String {
+        SavedPair.service
+            + ["a", "b"].map {
+                SavedPair.device(
+                    "ipmi-\($0)", type,
+                    [
+                        "ipaddr": $0 == "a" ? "192.0.2.1" : "192.0.2.2", "passwd": "s3&amp;cret",
+                        "pcmk_host_list": "node-\($0)", "method": "cycle", "pcmk_delay_base": "node-a:2s; node-b:2s",
+                    ])
+            }.joined()
+    }
+
+    /// Runs setup on node-a or node-b; `bmcOf` is the server whose BMC answers at the peer's address.
+    @discardableResult
+    private func run(
+        _ pair: SavedPair, on letter: String, converts: Bool = true, bmcOf: String? = nil, unproven: Bool = false
+    ) async throws -> SetupPlan {
+        let (cib, other) = (try pair.read(), letter == "a" ? "b" : "a")
+        var device: NodeReport.Device?
+        if let task = FenceTask(for: "node-\(other)", in: cib), converts || !task.isConversion {
+            var settings = task.adjustments
+            settings["bmc_identity"] = "a123456789abcdefa12345677f00000\(bmcOf ?? other)/1/2/3"
+            if task.device == nil { settings["ip"] = other == "a" ? "192.0.2.1" : "192.0.2.2" }
+            device = NodeReport.Device(basis: task.basis, settings: settings)
+        }
+        let facts = SetupPlan.Facts(
+            local: "node-\(letter)", peer: "node-\(other)",
+            report: NodeReport(uuid: "a1234567-89ab-cdef-a123-45677f00000\(letter)", peerDevice: device),
+            converts: converts, isUnproven: unproven)
+        let plan = try await PairSetup.provenPlan(for: cib, facts: facts, runner: pair)
+        if !plan.draft.steps.isEmpty {
+            try await ClusterAccess(runner: pair).change(from: cib, to: plan.draft.tree)
+            try await pair.shell("settle")
+        }
+        return plan
+    }
+
+    private func undo(_ pair: SavedPair) async throws -> [String] {
+        var draft = CIBDraft(try pair.read())
+        let kept = try draft.undo()
+        try await ClusterAccess(runner: pair).change(from: pair.read(), to: draft.tree)
+        return kept
+    }
+
+    private func expectRefusal(_ words: String, _ body: () async throws -> Void) async {
+        let error = await #expect(throws: (any Error).self) { try await body() }
+        #expect(error.map { "\($0)" }?.contains(words) == true, "\(String(describing: error))")
+    }
+
+    @Test(arguments: ["fence_ipmilan", "fence_redfish", nil])
+    func twoRunsProtectAPairAndUndoRestoresIt(type: String?) async throws {
+        let pair = try await SavedPair(type.map(stock) ?? SavedPair.service + SavedPair.bundle)
+        let original = try pair.configuration()
+        let first = try await run(pair, on: "a")
+        #expect(try first.deferred.count == 2 && !pair.configuration().contains("fence_forewarn"))
+        #expect(try await run(pair, on: "a").draft.steps == [])
+        let second = try await run(pair, on: "b")
+        #expect(second.deferred == [] && !(first.draft.steps + second.draft.steps).joined().contains("cret"))
+        #expect(try await pair.doctor().results.problems == ["warn second-level node-a", "warn second-level node-b"])
+        let devices = ConfiguredDevice.devices(in: try pair.read().tree)
+        #expect(devices.map(\.type) == ["fence_forewarn", "fence_forewarn"])
+        #expect(devices.allSatisfy { ($0.text("transport") == "redfish") == (type == "fence_redfish") })
+        #expect(try await run(pair, on: "a").draft.steps == [])
+        #expect(try await undo(pair) == [] && pair.configuration() == original)
+        try await pair.shell("grep -q 'a remark' cib.xml")
+    }
+
+    @Test func aMeasurementShortensTheDelaysAndUndoKeepsTheOperatorsChanges() async throws {
+        let pair = try await SavedPair(stock())
+        for node in ["a", "b"] { try await run(pair, on: node) }
+        #expect(try pair.read().options["priority-fencing-delay"] == "16s")
+        try await pair.shell(
+            "for n in a b; do crm_resource -r ipmi-$n --meta -p forewarn-power-off-ms -v 130; done; "
+                + "crm_attribute -n node-health-yellow -v 7")
+        try await run(pair, on: "a")
+        #expect(try pair.read().options["priority-fencing-delay"] == "6s")
+        #expect(try await undo(pair).count == 1)
+        #expect(try pair.read().options == ["stonith-enabled": "false", "node-health-yellow": "7"])
+    }
+
+    @Test func aConfiguredPairNeedsNothingAndConversionIsOnlyOffered() async throws {
+        #expect(try await run(SavedPair(document: SavedPair.correct.value), on: "a").draft.steps == [])
+        let plan = try await run(SavedPair(stock()), on: "a", converts: false)
+        #expect(plan.deferred == [] && plan.notes.count { $0.contains("--convert") } == 2)
+    }
+
+    @Test func aWrongBMCNeverBecomesADevice() async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        try await run(pair, on: "a", bmcOf: "c")
+        await expectRefusal("another server") { try await run(pair, on: "b") }
+        await expectRefusal("share one BMC") { try await run(pair, on: "b", bmcOf: "c", unproven: true) }
+        #expect(try await run(pair, on: "b", unproven: true).deferred == [])
+    }
+
+    @Test func aCheckIsVoidAfterTheDeviceWasChanged() async throws {
+        let pair = try await SavedPair(stock())
+        try await run(pair, on: "a")
+        try await pair.shell("crm_resource -r ipmi-b -p ipaddr -v 192.0.2.9; settle")
+        #expect(try await run(pair, on: "b").deferred == ["convert ipmi-b to fence_forewarn"])
+    }
+
+    @Test(arguments: [
+        ("would move svc", "crm_attribute -N node-a -n '#health-smart' -v red"),
+        (
+            "would move svc",
+            "crm_attribute -N node-a -n '#health-smart' -v red; crm_attribute -n maintenance-mode -v on"
+        ),
+        ("no longer fail over", "crm_attribute -N node-b -n '#health-smart' --update=-INFINITY"),
+        ("about to stop svc", "crm_resource -r svc --meta -p target-role -v Stopped"),
+        ("node-b is not online", "settle --node-down node-b"),
+        (
+            "would start svc",
+            #"for n in a b; do add constraints "<rsc_location id='$n' rsc='svc' node='node-$n' score='-50'/>"; done; settle"#
+        ),
+    ])
+    func aHarmfulPlanIsRefused(words: String, fault: String) async throws {
+        let pair = try await SavedPair(stock())
+        try await pair.shell(fault)
+        await expectRefusal(words) { try await run(pair, on: "a") }
+    }
+
+    @Test func anOptInClusterGetsNoHealthOptions() async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        try await pair.shell("crm_attribute -n symmetric-cluster -v false")
+        for node in ["a", "b"] { try await run(pair, on: node) }
+        #expect(try pair.read().options["node-health-base"] == nil)
+        #expect(try await !pair.doctor().results.problems.contains { $0.contains(" fencing ") })
+    }
+
+    @Test func aConcurrentChangeIsNotOverwritten() async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        let cib = try pair.read()
+        var draft = CIBDraft(cib)
+        draft.apply(ClusterSetting(.option, "stonith-action", "off"))
+        try await pair.shell("crm_attribute -n stonith-action -v reboot")
+        await expectRefusal("changed after") { try await ClusterAccess(runner: pair).change(from: cib, to: draft.tree) }
+    }
+
+    private func request(_ text: String, bmcs: [String] = []) throws -> SetupRequest {
+        let file = try SavedPair(document: Array(text.utf8))
+        defer { withExtendedLifetime(file) {} }
+        return try SetupRequest(file: file.path, clusterName: nil, nodes: [], bmcs: bmcs, options: [])
+    }
+
+    @Test func theDocumentedFileIsReadAlsoAsWindowsSavesIt() throws {
+        let text = try SavedPair.blocks("toml", of: "setup")
+        let read = try request("\u{FEFF}" + text.replacing("\n", with: "\r\n"), bmcs: ["node-a=bmc-a"])
+        #expect(read.bmcOptions(of: "node-b") == ["ip": "10.0.9.2", "username": "fence", "transport": "redfish"])
+        #expect(read.bmcOptions(of: "node-a")["ip"] == "bmc-a" && read.pair.nodes["node-a"]?.addresses.count == 2)
+    }
+
+    @Test(arguments: [
+        ("", "No node"), ("[nodes.a]\nadresses = []", "Did you mean addresses"), ("[nodes.a", "not valid TOML"),
+        ("[nodes.a]\nbmc.passwd = 'x'", "Use password_file"), ("[nodes.a]\nbmc.ipp = 'x'", "no option ipp"),
+        ("[nodes.a]\nbmc = 'x'", "as a table"), ("[nodes.a]\n[nodes.b]\n[nodes.c]", "two nodes"),
+        ("[nodes.a]\nbmc.password_file = 'x'", "absolute"), ("[nodes.a]\nbmc.ip = \"x\\naction=off\"", "line break"),
+    ])
+    func aBadFileIsExplained(text: String, words: String) async {
+        await expectRefusal(words) { _ = try request(text) }
+    }
+
+    @Test func anExistingClusterIsNeverReplaced() {
+        func obstacle(_ name: String, _ nodes: [String], isRunning: Bool = true) -> String {
+            let list = nodes.map { "node {\nname: \($0)\nring0_addr: 127.0.0.1\n}\n" }.joined()
+            let file = CorosyncSection("totem {\ncluster_name: \(name)\n}\nnodelist {\n\(list)}\n")
+            return ClusterCreation.obstacle(in: file, wanted: ["a", "b"], isRunning: isRunning)?.description ?? ""
+        }
+        #expect(obstacle("debian", ["node1"]).contains("example cluster"))
+        #expect(obstacle("erp", ["a", "c"]).contains("already in the cluster erp"))
+        #expect(obstacle("pair", ["a", "b"], isRunning: false).contains("systemctl start pacemaker"))
+        #expect(obstacle("pair", ["a", "b"]) == "")
+    }
+}

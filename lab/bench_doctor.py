@@ -1,0 +1,45 @@
+#!/usr/bin/python3
+"""Compares `forewarn doctor` on 50 guests with one bare crm_simulate of a crash. Needs no running cluster."""
+
+import argparse
+import json
+import statistics
+import subprocess
+import tempfile
+from pathlib import Path
+
+from bench_planning import CIB, GUEST, RESOURCES, SIMULATE, milliseconds
+from fwlab import cib, profile
+
+
+def prepare(path: Path) -> None:
+    """The lab's pair with guests on both nodes, at rest."""
+    guests = "".join(GUEST.format(n=n) for n in range(RESOURCES))
+    document = cib.document("fence_forewarn").replace("</resources>", guests + "</resources>")
+    document = CIB.partition("<configuration>")[0] + document[document.index("<configuration>") :]
+    online = [f"--node-up={node}" for node in profile.NODES]
+    subprocess.run([SIMULATE, "-QSp", *online, "-O", path], input=document, text=True, check=True)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", type=Path, help="the directory with forewarn")
+    program = parser.parse_args().build.resolve() / "forewarn"
+    if not program.is_file():
+        parser.error(f"{program} does not exist; build it first")
+    with tempfile.TemporaryDirectory() as directory:
+        path = Path(directory, "cib.xml")
+        prepare(path)
+        doctor = [str(program), "doctor", "--cib", str(path), "-o", "json"]
+        report = json.loads(subprocess.run(doctor, stdout=subprocess.PIPE, check=False).stdout)
+        if not report["ready"]:
+            raise SystemExit(f"The benchmark's pair is not ready: {report}")
+        bare = [SIMULATE, "--simulate", "--output-as=xml", f"--node-fail={profile.NODES[0]}", "--xml-file", str(path)]
+        pairs = [(milliseconds(doctor), milliseconds(bare)) for _ in range(9)]
+    ours, theirs = (statistics.median(times) for times in zip(*pairs, strict=True))
+    print(f"{RESOURCES} guests, median of {len(pairs)} runs: doctor {ours:.0f} ms, crm_simulate {theirs:.0f} ms")
+    print(f"time ratio: {ours / theirs:.2f} (target: at most 10)")
+
+
+if __name__ == "__main__":
+    main()
