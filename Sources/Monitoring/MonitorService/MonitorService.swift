@@ -2,6 +2,7 @@ internal import AgentAPI
 internal import AgentConfiguration
 internal import LinuxAccess
 internal import Notifications
+internal import StatusServer
 
 /// `forewarn-monitor`: everything that faces the network, in one unprivileged process that can only read the daemon.
 package enum MonitorService {
@@ -36,6 +37,7 @@ package enum MonitorService {
         let notifier: Notifier = Notifier(configuration, log: log)
         await withDiscardingTaskGroup { [listener] group in
             group.addTask { await notifier.run() }
+            group.addTask { await Observation.run(observation(configuration), log: log) }
             if let listener {
                 group.addTask {
                     await ChannelTest.serve(listener, notifier: notifier, running: configuration, path: path)
@@ -46,6 +48,14 @@ package enum MonitorService {
             group.cancelAll()
         }
         return 0
+    }
+
+    private static func observation(_ configuration: Configuration) -> ObservationSettings {
+        let monitor = configuration.monitor
+        return ObservationSettings(
+            apiSocket: Configuration.Paths.readOnlySocket(beside: configuration.paths.apiSocket),
+            listen: monitor.listen, allowedHosts: monitor.allowedHosts,
+            historyPath: monitor.keepsHistory ? "\(monitor.stateDirectory)/history.sqlite" : nil)
     }
 
     private static func log(_ line: String) { StandardStream.error.line(line) }
