@@ -151,7 +151,7 @@ async function poll() {
     render(overview, journal.entries);
     updatePlots(overview, sensors);
     updated = Date.now();
-    show("updated", `Live · ${date(updated / 1000)}`);
+    show("updated", `Live · ${new Date(updated).toTimeString().slice(0, 8)}`);
     document.body.classList.remove("stale");
     document.querySelector("main").hidden = false;
   } catch (error) {

@@ -5,6 +5,7 @@ import { badge, date, duration, get, html, show, svg } from "./common.js";
 
 const PAGE_SIZE = 6;
 const LIVE_SECONDS = 300;
+const LIVE_STEP = 10;
 const [LEFT, RIGHT, TOP, BOTTOM] = [38, 334, 6, 104];
 const UNITS = {
   celsius: "°C", volts: "V", amperes: "A", watts: "W", percent: "%", hours: "h", seconds: "s", count: "", none: "",
@@ -41,6 +42,8 @@ export function updatePlots({ status, time }, sensors) {
     probe: "forewarn", kind: "node", id: "score", name: "Health score", fresh: status.score != null,
     values: [{ name: "input", unit: "none", value: status.score }],
   };
+  // After a pause, the recorded history is more complete than what this tab saw.
+  if (time - view.now > LIVE_STEP) live.clear();
   view.now = time;
   view.readings = [score, ...sensors.components].flatMap((component) => component.values.map((value) => ({
     ...value, component,
@@ -49,7 +52,7 @@ export function updatePlots({ status, time }, sensors) {
   }))).sort((a, b) => rank(a) - rank(b));
   for (const { key, value, component } of view.readings) {
     const points = (live.get(key) ?? []).filter((point) => point.time > time - LIVE_SECONDS && point.time < time);
-    if (component.fresh) points.push({ time, min: value, mean: value, max: value, step: 10 });
+    if (component.fresh) points.push({ time, min: value, mean: value, max: value, step: LIVE_STEP });
     live.set(key, points);
   }
   draw();
@@ -112,7 +115,7 @@ function runs(points) {
  * @type {(values: number[]) => number[]} */
 function ticks(values) {
   const [low, high] = [Math.min(...values), Math.max(...values)];
-  const rough = (Math.max(high - low, Math.abs(high) / 20) || 3) / 3;
+  const rough = Math.max(high - low, Math.abs(high) / 20) / 3.5 || 1;
   const step = [1, 2, 5, 10].map((n) => n * 10 ** Math.floor(Math.log10(rough))).find((n) => n >= rough);
   const first = Math.floor(low / step);
   return Array.from({ length: Math.max(2, Math.ceil(high / step) - first + 1) }, (_, index) => (first + index) * step);
