@@ -31,7 +31,7 @@ import Testing
         ]
         let expected: [String: [Double]] = [
             "reading_celsius": [41], "threshold_celsius": [80, 90], "reading_ratio": [0.57], "threshold_ratio": [0.1],
-            "counter_seconds_total": [7200], "reading_bytes_per_second": [125e6],
+            "device_seconds_total": [7200], "reading_bytes_per_second": [125e6],
         ]
         for (name, wanted) in expected { #expect(values(name, in: text(entry)) == wanted) }
     }

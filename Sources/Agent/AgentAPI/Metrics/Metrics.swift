@@ -111,7 +111,7 @@ package struct Metrics {
         for value in entry.values {
             let labels: Exposition.Labels = component + ["quantity": value.name]
             let (unit, convert): (String, (Double) -> Double) = Metrics.baseUnit(value.unit)
-            let name: String = value.kind == .counter ? "counter_\(unit)_total" : "reading_\(unit)"
+            let name: String = value.kind == .counter ? "device_\(unit)_total" : "reading_\(unit)"
             out.add(name, "Newest reading of a component.", labels, convert(value.value))
             guard let limits: SensorThresholds = value.thresholds else { continue }
             let levels: KeyValuePairs<String, Double?> = [
