@@ -17,11 +17,13 @@ struct Forewarn: AsyncParsableCommand {
             """,
         version: AgentVersion.text,
         groupedSubcommands: [
-            CommandGroup(name: "Health", subcommands: [Status.self, Sensors.self, Check.self, Scan.self, Assess.self]),
+            CommandGroup(
+                name: "Health",
+                subcommands: [Status.self, Sensors.self, History.self, Check.self, Scan.self, Assess.self]),
             CommandGroup(
                 name: "Maintenance", subcommands: [Drain.self, Undrain.self, Hold.self, Unhold.self, Clear.self]),
             CommandGroup(name: "Review", subcommands: [Explain.self, Report.self, Verdict.self, Replay.self]),
-            CommandGroup(name: "Setup", subcommands: [BMC.self, TestFence.self, Notify.self]),
+            CommandGroup(name: "Setup", subcommands: [Setup.self, Doctor.self, BMC.self, TestFence.self, Notify.self]),
         ])
 
     @Option(help: "The daemon's socket.", completion: .file())

@@ -17,7 +17,7 @@ import Testing
         "AgentCore": ["HealthModel", "HealthPolicy"],
         "Curl": ["CCurl", "HealthModel", "LinuxAccess"],
         "Notifications": ["AgentAPI", "AgentConfiguration", "Curl", "HealthModel", "LinuxAccess"],
-        "MonitorService": ["AgentAPI", "AgentConfiguration", "LinuxAccess", "Notifications"],
+        "MonitorService": ["StatusServer", "AgentAPI", "AgentConfiguration", "LinuxAccess", "Notifications"],
         "forewarn-monitor": ["MonitorService"], "SensorHistory": ["AgentAPI", "CSQLite", "HealthModel", "LinuxAccess"],
         "StatusServer": ["AgentAPI", "LinuxAccess", "SensorHistory"],
         "RedfishClient": ["Curl", "HealthModel", "LinuxAccess"],
@@ -63,7 +63,7 @@ import Testing
         "Replay": [
             "AgentConfiguration", "HealthModel", "HealthPolicy", "History", "LinuxAccess", "PolicyConfiguration",
         ],
-        "forewarn": ["AgentAPI", "Assessing", "Operations", "Replay"],
+        "forewarn": ["Notifications", "SensorHistory", "AgentAPI", "Assessing", "Operations", "Replay"],
         "forewarn-measure": ["Measuring", "Simulation"],
         "forewarn-probe": [
             "RedfishProbe",
