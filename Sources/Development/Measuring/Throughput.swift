@@ -38,8 +38,7 @@ extension Throughput.Report {
         [
             "\(outcome.readings) readings in \(NumberText.fixed(Double(outcome.nanoseconds) / 1e9, 3)) s on one thread: "
                 + "\(NumberText.fixed(readingsPerSecond, 0)) a second (aim \(NumberText.fixed(Throughput.aim, 0)))",
-            "\(NumberText.fixed(outcome.rowsPerMeasurement, 1)) rows a measurement; \(outcome.findings) findings at the "
-                + "end",
+            "\(outcome.findings) findings at the end",
             "\(pace.components) components, \(pace.resources) resources: assessed in \(spread(pace.assessment)); decided "
                 + "in \(spread(pace.decision)) (aim 1 ms), up to \(pace.steps.joined(separator: ", "))",
         ]

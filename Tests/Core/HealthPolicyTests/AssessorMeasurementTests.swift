@@ -320,7 +320,7 @@ import Testing
         #expect(assessment.rules == ["read.too-many"])
         bench.found = ["new": Bench.drive("new")]
         bench.passes(3)
-        #expect(bench.assessor.measured["disk"]?.records.contains { $0.component.name == "new" } == true)
+        #expect(bench.assessor.measurements["disk"].records.contains { $0.component.name == "new" } == true)
     }
 
     @Test func aLookAtTheLogAloneMissesNoSensorAndKeepsItsBMCFreshForAWhile() {

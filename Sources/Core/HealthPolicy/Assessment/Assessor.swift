@@ -1,243 +1,324 @@
 package import HealthModel
 
-/// Judges a node's hardware from what its probes read: K of N, hysteresis both ways, plausibility, freshness, latches.
+/// Turns probe reports into findings, a score and the node's health.
 ///
-/// Pure: no clock, no input or output; the order of readings within a report makes no difference. `received` takes in,
-/// `assess` only looks.
+/// Each tracker owns the state of one kind of evidence; this type routes reports to them and combines their findings.
+/// It reads no clock and does no I/O, and the order of readings within a report makes no difference.
 package struct Assessor: Sendable {
-    package internal(set) var configuration: AssessorConfiguration
-    /// Kept across a restart together with `latches`.
-    package internal(set) var acknowledged: SELAcknowledgement
-    /// Senses that once told something of this node, kept across a restart: a node of which less is known than before is
-    /// not healthy for that. What was taken away for good is forgotten by `clear`.
-    package internal(set) var relied: Set<String>
-    /// Those of `relied` that were never heard (`AssessorMemory.awaiting`).
-    var awaited: Set<String> = []
-
-    /// Rules that were wrong too often: their findings are no more than degraded.
+    package private(set) var configuration: AssessorConfiguration
+    /// Rules that were wrong too often. Their findings are at most degraded.
     package private(set) var demoted: Set<String> = []
-    /// By finding id.
-    var latched: [String: LatchedFinding] = [:]
-    var suspicions: [String: LogSuspicion] = [:]
-    /// By probe.
-    var senses: [String: SenseLedger] = [:]
-    var sicknesses: [String: Sickness] = [:]
-    /// When a report of one extension too many was turned away last.
-    var turnedAway: MonotonicInstant?
-    var sensors: [SensorKey: SensorRecord] = [:]
-    var fittedFans: FittedFans = FittedFans()
-    /// By probe: how many sensors it has read, kept across a restart. Fewer are accepted by `clear`.
-    var sensorCounts: [String: Int] = [:]
-    /// By probe: how many of those it has not read since the start, from its first full pass on.
-    var unreadSensors: [String: (count: Int, since: MonotonicInstant)] = [:]
-    /// By probe: what everything but a BMC's sensors measures.
-    var measured: [String: MeasuredSense] = [:]
-    /// Replicated devices that were there, by name, kept across a restart: silence does not say that they are gone.
-    var knownReplicas: [String: AssessorMemory.Replica] = [:]
-    /// The drives of before the restart, until the first sweep.
-    var formerDrives: [KnownDrive] = []
-    let book: MeasurementBook
-    /// What drives counted on the days before, kept across a restart in a file of its own.
-    package var driveLedger = DriveLedger()
-    var today: NodeDay?
-    /// As the cluster said last; nil while it was never read.
+    /// From the newest cluster read; nil before the first.
     package private(set) var paths: WorkloadPaths?
-    var log = LogRecord()
+
+    private(set) var sensors: SensorTracker
+    private(set) var measurements: MeasurementTracker
+    private(set) var latchStore: LatchStore
+    private var probes: ProbeTracker
+    private var eventLog: EventLogTracker
+    private var replicas: ReplicaTracker
 
     package init(
         configuration: AssessorConfiguration = AssessorConfiguration(), latches: [LatchedFinding] = [],
         acknowledged: SELAcknowledgement = .none, relied: Set<String> = []
     ) {
         self.init(
-            configuration: configuration, latches: latches, acknowledged: acknowledged, relied: relied,
-            book: .standard)
+            configuration: configuration,
+            memory: AssessorMemory(latches: latches, acknowledged: acknowledged, relied: relied))
     }
 
-    init(
-        configuration: AssessorConfiguration, latches: [LatchedFinding] = [], acknowledged: SELAcknowledgement = .none,
-        relied: Set<String> = [], book: MeasurementBook
-    ) {
-        self.book = book
+    package init(configuration: AssessorConfiguration, memory: AssessorMemory) {
+        self.init(configuration: configuration, memory: memory, book: .standard)
+    }
+
+    init(configuration: AssessorConfiguration, memory: AssessorMemory = AssessorMemory(), book: MeasurementBook) {
         self.configuration = configuration
-        self.acknowledged = acknowledged
-        // No memory at all, be it a first installation or a lost file: what the log holds by now is history.
-        if acknowledged == .none, latches.isEmpty { self.acknowledged.firstLook = SELFirstLook() }
-        for latch in latches { latched[latch.id] = latch }
-        let extensions = relied.filter(ExtensionLimit.isExtension).sorted()
-        self.relied = relied.subtracting(configuration.optionalProbes)
-            .subtracting(extensions.dropFirst(ExtensionLimit.senses))
-        for probe in self.relied.union(configuration.requiredProbes) { senses[probe] = SenseLedger(probe: probe) }
+        probes = ProbeTracker(memory, configuration)
+        sensors = SensorTracker(memory, probes: probes.relied)
+        measurements = MeasurementTracker(memory, book: book)
+        latchStore = LatchStore(memory.latches)
+        eventLog = EventLogTracker(memory)
+        replicas = ReplicaTracker(memory)
     }
 
-    /// What stays until a person clears it, in order of id.
-    package var latches: [LatchedFinding] { latched.values.sorted { $0.id < $1.id } }
+    // MARK: - Stored state
 
-    /// From now on the findings of these rules, and of no others, only advise.
+    package var latches: [LatchedFinding] { latchStore.all }
+    package var acknowledged: SELAcknowledgement { eventLog.acknowledged }
+    package var relied: Set<String> { probes.relied }
+
+    package var memory: AssessorMemory {
+        var memory = AssessorMemory(latches: latches, acknowledged: acknowledged)
+        probes.save(to: &memory)
+        sensors.save(to: &memory)
+        replicas.save(to: &memory)
+        measurements.save(to: &memory, paths: paths, configuration)
+        return memory
+    }
+
+    /// Daily drive counters, which are stored in a file of their own.
+    package var driveLedger: DriveLedger {
+        get { measurements.forecaster.ledger }
+        set { measurements.forecaster.ledger = newValue }
+    }
+
+    // MARK: - Input
+
     package mutating func demote(_ rules: [String]) { demoted = Set(rules) }
+    package mutating func workloadUses(_ paths: WorkloadPaths?) { self.paths = paths }
+    /// Call before each report. Drives are not forecast without a day.
+    package mutating func dayIs(_ day: NodeDay?) { measurements.forecaster.today = day }
 
-    var overrides: OverrideSet { OverrideSet(all: configuration.overrides ?? []) }
-
-    /// A BMC sensor's finding ends at once if its last reading is inside the new thresholds. Beginning one takes readings.
     package mutating func setOverrides(_ entries: [HealthOverride]) {
-        let previous = overrides
+        sensors.overridesChanged(from: configuration.overrideSet, to: OverrideSet(all: entries))
         configuration.overrides = entries.isEmpty ? nil : entries
-        for (key, record) in sensors {
-            guard let raw = record.latest else { continue }
-            let reading = overrides.applied(to: raw)
-            guard reading != previous.applied(to: raw) else { continue }
-            let before = SensorVerdict(previous.applied(to: raw), wasPresent: record.wasPresent)
-            let after = SensorVerdict(reading, wasPresent: record.wasPresent)
-            sensors[key]?.tracks.remove { track in
-                let id = track.rule.id
-                return after.bad[id] == nil && (before.bad[id] != nil || !after.holding.contains(id))
-            }
-        }
     }
 
-    /// Every component's newest reading, sorted by kind, id and probe. Sensors that never gave anything are left out.
-    package func readings(at now: MonotonicInstant) -> [ComponentReading] {
-        let fresh = freshSenses(at: now)
-        var all: [ComponentReading] = []
-        for (key, record) in sensors where record.readAt != nil || record.suspects > 0 {
-            all.append(
-                ComponentReading(
-                    record, probe: key.probe, isRecent: fresh.contains(key.probe) && sicknesses[key.probe] == nil,
-                    overrides: overrides))
+    /// A repeated or late report is no second reading. Its log entries still count, because they are sent only once.
+    package mutating func received(_ report: ProbeReport, at now: MonotonicInstant) {
+        // A reading dated in the future would never age.
+        let pass = ProbePass(report, at: min(report.observedAt, now))
+        guard pass.probe != FencingTest.probe else {
+            measurements.receivedFencingTests(report, at: pass.instant, configuration, latches: &latchStore)
+            return
         }
-        for (probe, sense) in measured where probe != FencingTest.probe {
-            all += sense.records.map {
-                ComponentReading(
-                    $0, probe: probe,
-                    isRecent: fresh.contains(probe) && !$0.isOverdue(at: now, limit: configuration.longestTimeToLive))
+        guard makeRoom(for: pass.probe, at: now) else {
+            probes.rejectedExtension(at: pass.instant)
+            return
+        }
+        let isNew = probes.isNew(report, at: pass.instant)
+        if isNew {
+            let isPlausible = report.outcome.status == .failed || receivedSensors(pass)
+            var coverage = measurements.received(pass, configuration, latches: &latchStore)
+            coverage.hasSensors = sensors.hasUsableReading(in: pass)
+            replicas.received(pass, measurements, configuration)
+            probes.received(report, as: pass, isPlausible: isPlausible, coverage, configuration)
+        }
+        eventLog.received(pass, isNew: isNew, sensors, latches: &latchStore)
+    }
+
+    /// - Returns: false if the pass as a whole is implausible.
+    @discardableResult
+    private mutating func receivedSensors(_ pass: ProbePass) -> Bool {
+        let pace = probes.pace(of: pass.probe, at: pass.instant, measurements, configuration)
+        guard let accepted = sensors.received(pass, pace: pace, configuration, latches: &latchStore) else {
+            return false
+        }
+        eventLog.sensorsWereRead(accepted, configuration)
+        return true
+    }
+
+    /// At the limit of extensions, a silent one that would not be missed gives up its place.
+    private mutating func makeRoom(for probe: String, at now: MonotonicInstant) -> Bool {
+        guard !probes.hasRoom(for: probe) else { return true }
+        let idle = freshness(at: now).silent.first { ExtensionLimit.isExtension($0) && !isMissed($0) }
+        if let idle { forget(probe: idle) }
+        return idle != nil
+    }
+
+    /// Whether the probe's silence makes the node's health unknown.
+    private func isMissed(_ probe: String) -> Bool {
+        relied.contains(probe) || sensors.hasFault(from: probe) || measurements.hasFault(from: probe)
+    }
+
+    private mutating func forget(probe: String) {
+        probes.forget(probe)
+        sensors.forget(probe)
+        measurements.forget(probe)
+        eventLog.forget(probe)
+    }
+
+    // MARK: - Assessment
+
+    package func assess(at now: MonotonicInstant) -> Assessment { assess(at: now, without: []) }
+
+    /// - Parameter ended: IDs of findings to leave out.
+    func assess(at now: MonotonicInstant, without ended: Set<String>) -> Assessment {
+        let freshness = freshness(at: now)
+        let awaitingSweep = eventLog.waitingFindings(sensors)
+        let list = FindingList(
+            collectFindings(freshness, awaitingSweep), without: ended, demoted: demoted, configuration.overrideSet,
+            at: now)
+        let isComplete = freshness.isComplete
+        let mayBeFailing = awaitingSweep.contains {
+            configuration.overrideSet.mayFail($0.finding.rule, $0.finding.component)
+        }
+        let health = list.health(freshness, isObserved: isComplete && sensors.malfunctions.isEmpty && !mayBeFailing)
+        let findings = list.findings
+        var assessment = Assessment(
+            assessedAt: now, health: health, score: health == .unknown ? nil : ScoreTable.score(of: findings),
+            findings: findings, senses: freshness.statuses(isMissed: { isMissed($0) }), complete: isComplete,
+            replicas: replicas.states(measurements, freshness, configuration),
+            replicationLinks: ReplicationLinks.states(measurements, findings, freshness, configuration))
+        let monitored = SharedCause.allCases.filter { cause in
+            switch cause {
+            case .heat: sensors.monitorsInlet(freshness, configuration)
+            case .mains: measurements.monitorsMains(freshness, configuration)
             }
         }
+        if !monitored.isEmpty { assessment.monitoredEnvironment = monitored.map(\.rawValue) }
+        return assessment
+    }
+
+    private func freshness(at now: MonotonicInstant) -> ProbeFreshness {
+        ProbeFreshness(probes, measurements, configuration, at: now)
+    }
+
+    private func collectFindings(_ freshness: ProbeFreshness, _ awaitingSweep: [JudgedFinding]) -> [JudgedFinding] {
+        let reporter = TrackReporter(
+            overrides: configuration.overrideSet, demoted: demoted, latches: latchStore, suspicions: eventLog.suspicions
+        )
+        var all = SensorFindings.all(in: sensors, checkedAgainst: measurements, reporter, freshness, configuration)
+        all += latchStore.findings
+        all += eventLog.findings(sensors, latchStore)
+        all += probes.findings(at: freshness.now, configuration)
+        for entry in awaitingSweep where !all.contains(where: { $0.finding.id == entry.finding.id }) {
+            all.append(entry)
+        }
+        let measured = MeasurementFindings.all(in: measurements, reporter, freshness, configuration)
+        guard !measured.isEmpty else { return all }
+        return all + ImpactAnalysis(measurements, paths, freshness, configuration).weigh(measured)
+    }
+
+    // MARK: - Details for operators
+
+    /// Every component's newest reading, sorted by kind, ID and probe. Sensors that never gave a reading are left out.
+    package func readings(at now: MonotonicInstant) -> [ComponentReading] {
+        let freshness = freshness(at: now)
         let findings = Dictionary(grouping: assess(at: now).findings) { ComponentKey($0.component) }
+        var all = sensors.readings(freshness, configuration) + measurements.readings(freshness, configuration)
         for index in all.indices {
             all[index].findings = findings[ComponentKey(all[index].component)] ?? []
-            all[index].isIgnored = overrides.ignoresEntirely(all[index].component)
+            all[index].isIgnored = configuration.overrideSet.ignoresEntirely(all[index].component)
         }
         return all.sorted { (ComponentKey($0.component), $0.probe) < (ComponentKey($1.component), $1.probe) }
     }
 
-    /// The cluster was read.
-    package mutating func workloadUses(_ paths: WorkloadPaths?) { self.paths = paths }
-
-    /// Takes in one report. A report that is not newer than the one before is no second reading: only its log entries
-    /// are looked at, because an entry that is lost is lost for good.
-    package mutating func received(_ report: ProbeReport, at now: MonotonicInstant) {
-        // A probe cannot have seen the future; taken at its word its readings would never age.
-        let instant = min(report.observedAt, now)
-        guard report.probe != FencingTest.probe else {
-            receivedFencing(report, at: instant)
-            return
-        }
-        guard hasRoom(for: report.probe, at: now) else {
-            turnedAway = instant
-            return
-        }
-        var sense = senses[report.probe] ?? SenseLedger(probe: report.probe)
-        let isNews = sense.isNews(report, at: instant)
-        let readings = report.outcome.status == .failed ? [] : report.readings
-        let complete = report.outcome.status == .complete
-        if isNews {
-            let believable =
-                report.outcome.status == .failed
-                || receivedSensors(
-                    in: readings, of: report.probe, at: instant, sweep: report.isSweep, complete: complete)
-            let count = receivedMeasurements(
-                in: readings, of: report.probe, at: instant, sweep: complete && report.isSweep)
-            // A look at the log between two sweeps shows that the BMC answers; a sweep has to show its sensors.
-            let tells = readings.contains { reading in
-                guard case .sensor(let sensor) = reading else { return !report.isSweep && reading.isOfTheLog }
-                return reading.tellsOfASensor
-                    && sensors[SensorKey(probe: report.probe, component: sensor.component)]?.suspicion == nil
-            }
-            // A node may have no drive, but no BMC is without a sensor.
-            let asked = readings.isEmpty && report.isSweep && report.probe == "bmc" ? 1 : readings.count
-            // Only on a new node: later the replica's state has to stay fresh, to move away from drives that fell silent.
-            let isBlind = count.isBlind && awaited.contains(report.probe)
-            let read = (isBlind ? 0 : count.read) + (tells ? 1 : 0)
-            sense.received(
-                report, at: instant, goodFor: configuration.timeToLive(of: report), believable: believable,
-                read: (read, asked), isMute: ProbeReport.offersNothing(readings))
-            senses[report.probe] = sense
-            // It may find that this node has nothing for it. Devices that cannot be read are not nothing.
-            if complete, report.isSweep, !isBlind, awaited.remove(report.probe) != nil {
-                relied.remove(report.probe)
-            }
-            if sense.readCount > 0, !configuration.optionalProbes.contains(report.probe) {
-                relied.insert(report.probe)
-            }
-        }
-        // Somebody else's program has no say in the BMC's log.
-        guard !ExtensionLimit.isExtension(report.probe) else { return }
-        let waited = log.waiting[report.probe]?.entries.map(\.recordID) ?? []
-        receivedLog(
-            in: inTurn(readings, of: report.probe, at: instant, sweep: isNews && report.isSweep), of: report.probe,
-            at: instant, believable: sicknesses[report.probe] == nil, complete: complete, waited: waited)
+    /// How the finding's component drifts, in words; nil if no slope fits.
+    package func trend(of finding: Finding, at now: MonotonicInstant) -> String? {
+        let sets =
+            sensors.records.values.filter { $0.component == finding.component }.map(\.trends)
+            + measurements.records(of: ComponentKey(finding.component)).map(\.trends)
+        return sets.compactMap { $0.drift(at: now) }.min()
     }
 
-    /// No sense: it says nothing of this node's hardware. A sweep repeats what is known, without the peers that are gone.
-    private mutating func receivedFencing(_ report: ProbeReport, at instant: MonotonicInstant) {
-        guard report.isSweep else {
-            _ = receivedMeasurements(in: report.readings, of: report.probe, at: instant, sweep: false)
-            return
+    /// What is left of the group of the finding's component; nil if no group is known.
+    package func reserve(for finding: Finding) -> Reserve? {
+        let configured = Reserve(configuredFor: ComponentKey(finding.component), measurements, configuration) { part in
+            part.tracks.tracks.contains { $0.confirmed && $0.rule.severity >= .failing }
         }
-        var left: Set<Component> = []
-        for case .measurement(let measurement) in report.readings { left.insert(measurement.component) }
-        measured[report.probe]?.forget { !left.contains($0.component) }
+        return configured ?? SensorGroups(sensors.records, configuration).reserve(for: finding)
+            ?? Reserve(reportedFor: finding.component, measurements)
     }
 
-    /// Our own senses have a fixed number of names. Of the extensions one that is silent now, and never told anything that
-    /// would be missed, makes room for another.
-    private mutating func hasRoom(for probe: String, at now: MonotonicInstant) -> Bool {
-        guard ExtensionLimit.isExtension(probe), senses[probe] == nil else { return true }
-        let known = senses.keys.filter(ExtensionLimit.isExtension)
-        guard known.count >= ExtensionLimit.senses else { return true }
-        let fresh = freshSenses(at: now)
-        guard let idle = known.sorted().first(where: { !fresh.contains($0) && !isMissed($0) }) else { return false }
-        forget(idle)
-        return true
+    /// nil for anything but a drive that reports its power-on hours.
+    package func tests(of component: Component) -> DriveTests? {
+        measurements.records(of: ComponentKey(component)).compactMap(\.tests).first
+    }
+
+    func findingsWithoutOverrides(at now: MonotonicInstant) -> [Finding] {
+        var plain = self
+        plain.configuration.overrides = nil
+        return plain.assess(at: now).findings
+    }
+
+    // MARK: - Clearing
+
+    /// The operator reports a repair. Resets latches, acknowledges the event log, and accepts that missing components and
+    /// silent probes were removed. Faults that are still measured stay. Needs a fresh, complete pass.
+    package mutating func clear(at now: MonotonicInstant) -> ClearResult {
+        if let reason = reasonNotToClear(at: now) { return .refused("Nothing was cleared, because \(reason)") }
+        let active = (sensors.trackSets + measurements.records.filter { $0.missed == 0 }.map(\.tracks))
+            .flatMap(\.tracks).filter { $0.confirmed && $0.lastWasBad }.map(\.id)
+        var remaining = latches.map(\.id).filter(active.contains)
+        var lifted = latches.map(\.id).filter { !active.contains($0) }
+        for id in lifted { forget(finding: id) }
+        eventLog.acknowledge()
+        sensors.acceptRemovals(configuration)
+        measurements.acceptRemovals(configuration)
+        probes.forgetRejection()
+        // Known replicas stay: a hardware repair says nothing about them.
+        for probe in freshness(at: now).silent where !configuration.requiredProbes.contains(probe) && isMissed(probe) {
+            forget(probe: probe)
+            lifted.append("the silent sense \(probe)")
+        }
+        for finding in assess(at: now).findings
+        where finding.confidence == .confirmed && finding.severity > .advisory && !remaining.contains(finding.id) {
+            remaining.append(finding.id)
+        }
+        return .cleared(lifted: lifted, remaining: remaining)
+    }
+
+    private func reasonNotToClear(at now: MonotonicInstant) -> String? {
+        freshness(at: now).missingPass
+            ?? sensors.malfunctions.min { $0.key < $1.key }.map {
+                "the \($0) probe cannot be believed: \($1.evidence)."
+            }
+    }
+
+    private mutating func forget(finding id: String) {
+        latchStore.remove(id)
+        updateTracks { $0.remove { $0.id == id } }
+    }
+
+    private mutating func updateTracks(_ body: (inout TrackSet) -> Void) {
+        sensors.updateTracks(body)
+        measurements.updateTracks(body)
+    }
+
+    // MARK: - Hypotheses, which `explain` applies to a copy
+
+    mutating func suppose(_ part: Hypothesis.Part, failsAt now: MonotonicInstant) {
+        let failure = SupposedFailure(part)
+        let sensor = sensors.records[failure.sensorKey]
+        let readings = sensor.map(failure.readings(of:)) ?? failure.readings(in: measurements[part.probe])
+        let before = sensors
+        // Invented readings must feed neither forecasts nor trends.
+        dayIs(nil)
+        if sensor != nil { sensors.endMalfunction(of: part.probe) }
+        for instant in SupposedFailure.instants(after: now, configuration) {
+            let pass = ProbePass(
+                probe: part.probe, readings: readings, instant: instant, isSweep: true, isComplete: false)
+            if sensor == nil {
+                measurements.received(pass, configuration, latches: &latchStore)
+            } else {
+                receivedSensors(pass)
+            }
+        }
+        sensors.restoreTrends(of: failure.sensorKey, from: before)
+    }
+
+    mutating func supposeConfirmed(_ id: String, at now: MonotonicInstant) {
+        let patience = FindingPatience(configuration, confirmation: .readings)
+        for instant in SupposedFailure.instants(after: now, configuration) {
+            updateTracks { $0.update { if $0.id == id { $0.wasBad($0.evidence, at: instant, patience: patience) } } }
+        }
+    }
+
+    /// The component reads normally again, which also ends the milder findings of the same family, and is cleared.
+    mutating func supposeEnded(_ id: String) {
+        let family = (sensors.trackSets + measurements.records.map(\.tracks)).flatMap { $0.family(of: id) }
+        for id in family + [id] {
+            forget(finding: id)
+            eventLog.dismiss(id)
+        }
+        for (probe, malfunction) in sensors.malfunctions where malfunction.finding(of: probe).id == id {
+            sensors.endMalfunction(of: probe)
+        }
+    }
+
+    /// The probe makes a complete pass and finds everything unchanged.
+    mutating func supposeReport(of probe: String, at now: MonotonicInstant) {
+        probes.supposeReport(of: probe, at: now, configuration)
+        sensors.supposeUnchanged(probe, at: now)
+        measurements.supposeUnchanged(probe, at: now)
     }
 }
 
-extension ProbeReport {
-    /// Whether all that was measured says that there is nothing to be read of it.
-    fileprivate static func offersNothing(_ readings: [Reading]) -> Bool {
-        var count = 0
-        for reading in readings {
-            switch reading {
-            case .measurement(let measurement) where measurement.condition == .unsupported: count += 1
-            case .use: break
-            default: return false
-            }
-        }
-        return count > 0
-    }
-}
-
-/// A sensor's identity within one probe.
-struct SensorKey: Hashable, Comparable, Sendable {
-    let probe: String
-    let kind: String
-    let id: String
-
-    init(probe: String, component: Component) {
-        self.probe = probe
-        kind = component.kind.rawValue
-        id = component.id
-    }
-
-    func hash(into hasher: inout Hasher) { hasher.combine(id) }
-
-    static func < (left: SensorKey, right: SensorKey) -> Bool {
-        (left.probe, left.kind, left.id) < (right.probe, right.kind, right.id)
-    }
-}
-
-/// A BMC that talks nonsense: since when, until when, and what it said.
-struct Sickness: Sendable {
-    var sentence: String
-    var firstSeen: MonotonicInstant
-    var lastSeen: MonotonicInstant
+/// The result of `forewarn clear`.
+package enum ClearResult: Codable, Equatable, Sendable {
+    /// `lifted` lists finding IDs and describes dropped probes. `remaining` lists the findings that are still measured.
+    case cleared(lifted: [String], remaining: [String])
+    /// Nothing changed, for this reason.
+    case refused(String)
 }

@@ -1,4 +1,5 @@
-/// What the assessor still has to know after a restart.
+/// The assessor's storage record in `decision.state` and in history checkpoints, version 1. Property names are the file
+/// format, and new ones must be optional.
 package struct AssessorMemory: Codable, Equatable, Sendable {
     package var latches: [LatchedFinding]
     package var acknowledged: SELAcknowledgement
@@ -49,29 +50,5 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         var result = self
         (result.relied, result.awaited) = (senses, senses)
         return result
-    }
-}
-
-extension Assessor {
-    package var memory: AssessorMemory {
-        var memory = AssessorMemory(latches: latches, acknowledged: acknowledged, relied: relied)
-        if !knownReplicas.isEmpty { memory.replicas = knownReplicas }
-        if !sensorCounts.isEmpty { memory.sensorCounts = sensorCounts }
-        if !awaited.isEmpty { memory.awaited = awaited }
-        let drives = knownDrives
-        if !drives.isEmpty { memory.drives = drives }
-        if !fittedFans.isEmpty { memory.fans = fittedFans }
-        return memory
-    }
-
-    package init(configuration: AssessorConfiguration, memory: AssessorMemory) {
-        self.init(
-            configuration: configuration, latches: memory.latches, acknowledged: memory.acknowledged,
-            relied: memory.relied)
-        awaited = memory.awaited ?? []
-        fittedFans = memory.fans ?? FittedFans()
-        formerDrives = memory.drives ?? []
-        knownReplicas = memory.replicas ?? [:]
-        sensorCounts = (memory.sensorCounts ?? [:]).filter { relied.contains($0.key) }
     }
 }

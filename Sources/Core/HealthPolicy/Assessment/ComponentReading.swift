@@ -33,22 +33,22 @@ package struct ComponentReading: Equatable, Sendable {
         return worst >= .failing ? .failing : .warning
     }
 
-    init(_ record: SensorRecord, probe: String, isRecent: Bool, overrides: OverrideSet) {
-        let reading: SensorReading? = record.latest.map(overrides.applied(to:))
+    init(_ record: SensorRecord, probe: String, isFresh: Bool, overrides: OverrideSet) {
+        let reading: SensorReading? = record.latest.first.map(overrides.applied(to:))
         component = record.component
         self.probe = probe
         readAt = record.readAt
-        isFresh = isRecent && record.missed == 0 && record.suspects == 0
+        self.isFresh = isFresh
         values = reading.flatMap { Value($0, hasTurned: record.wasPresent) }.map { [$0] } ?? []
         states = values.isEmpty ? reading?.eventWords ?? [] : []
     }
 
-    init(_ record: MeasurementRecord, probe: String, isRecent: Bool) {
+    init(_ record: MeasurementRecord, probe: String, isFresh: Bool) {
         var names: Set<QuantityName> = []
         component = record.component
         self.probe = probe
         readAt = record.readAt
-        isFresh = isRecent && record.missed == 0 && record.condition == .answered
+        self.isFresh = isFresh
         values = record.quantities.filter { $0.value.isFinite && names.insert($0.name).inserted }.map(Value.init)
         states = record.states.map(\.rawValue)
     }

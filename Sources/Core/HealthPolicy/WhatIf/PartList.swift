@@ -34,16 +34,16 @@ struct PartList: Sendable {
 
     private static func supplies(_ assessor: Assessor) -> [Hypothesis.Part] {
         let all = sensors(of: assessor) { $0.isSupply && $0.readAt != nil }
-        let lost = all.filter { has($0.record, PowerSupplyRules.lost) }
-        return all.filter { !has($0.record, PowerSupplyRules.lost) && $0.record.wasPresent }
+        let lost = all.filter { $0.record.tracks.confirms(PowerSupplyRules.lost) }
+        return all.filter { !$0.record.tracks.confirms(PowerSupplyRules.lost) && $0.record.wasPresent }
             .map { part($0, .supplyFails, another: !lost.isEmpty) }
     }
 
     private static func fans(_ assessor: Assessor) -> [Hypothesis.Part] {
-        let lost: Set<String> = ["fan.lower-critical", "fan.lower-non-recoverable"]
+        let lost: Set<String> = SensorGroups.stoppedFan
         let all = sensors(of: assessor) { $0.isFan }
-        let slow = all.filter { has($0.record, lost) }
-        return all.filter { !has($0.record, lost) }.map { part($0, .fanStops, another: !slow.isEmpty) }
+        let slow = all.filter { $0.record.tracks.confirms(lost) }
+        return all.filter { !$0.record.tracks.confirms(lost) }.map { part($0, .fanStops, another: !slow.isEmpty) }
     }
 
     private static func others(_ assessor: Assessor) -> [[Hypothesis.Part]] {
@@ -58,21 +58,20 @@ struct PartList: Sendable {
                 if let manner = nextLevel(record) { warmer.append(part(sensor, manner)) }
             case .voltage where record.isAnalog:
                 let critical: Set<String> = ["voltage.lower-critical", "voltage.lower-non-recoverable"]
-                if !has(record, critical) { rails.append(part(sensor, .railFails)) }
+                if !record.tracks.confirms(critical) { rails.append(part(sensor, .railFails)) }
             default: break
             }
             switch record.component.kind {
             case .memory where !record.isAnalog:
-                if assessor.latched["memory.uncorrectable-error/memory/\(record.component.id)"] == nil {
+                if !assessor.latchStore.contains("memory.uncorrectable-error/memory/\(record.component.id)") {
                     modules.append(part(sensor, .losesBits))
                 }
-            case .driveSlot where !record.isAnalog && !has(record, ["drive-slot.fault"]):
+            case .driveSlot where !record.isAnalog && !record.tracks.confirms(["drive-slot.fault"]):
                 slots.append(part(sensor, .slotFails))
             default: break
             }
         }
-        for (probe, sense) in assessor.measured.sorted(by: { $0.key < $1.key })
-        where !ExtensionLimit.isExtension(probe) {
+        for (probe, sense) in assessor.measurements.sortedByProbe where !ExtensionLimit.isExtension(probe) {
             for record in sense.records where record.missed == 0 && record.readAt != nil {
                 let component = record.component
                 func made(_ manner: Hypothesis.Manner) -> Hypothesis.Part {
@@ -106,8 +105,8 @@ struct PartList: Sendable {
 
     private static func members(_ assessor: Assessor, at now: MonotonicInstant) -> [[Hypothesis.Part]] {
         var groups: [String: [Hypothesis.Part]] = [:]
-        for (probe, sense) in assessor.measured where !ExtensionLimit.isExtension(probe) {
-            let uses = assessor.withServices(sense.uses.mapValues { $0.use })
+        for (probe, sense) in assessor.measurements.byProbe where !ExtensionLimit.isExtension(probe) {
+            let uses = ServiceLinks.adding(assessor.paths, to: sense.uses.mapValues { $0.use })
             let isKnown = !uses.isEmpty
             for record in sense.records where !record.isDown && record.missed == 0 && record.readAt != nil {
                 let component = record.component
@@ -144,12 +143,8 @@ struct PartList: Sendable {
     private typealias Sensor = (key: SensorKey, record: SensorRecord)
 
     private static func sensors(of assessor: Assessor, where condition: (SensorRecord) -> Bool) -> [Sensor] {
-        assessor.sensors.filter { condition($0.value) && $0.value.missed == 0 }.sorted { $0.key < $1.key }
+        assessor.sensors.records.filter { condition($0.value) && $0.value.missed == 0 }.sorted { $0.key < $1.key }
             .map { ($0.key, $0.value) }
-    }
-
-    private static func has(_ record: SensorRecord, _ rules: Set<String>) -> Bool {
-        record.tracks.tracks.contains { $0.confirmed && rules.contains($0.rule.id) }
     }
 
     private static func part(_ sensor: Sensor, _ manner: Hypothesis.Manner, another: Bool = false) -> Hypothesis.Part {

@@ -1,0 +1,49 @@
+internal import HealthModel
+
+/// A log entry with its rule and its sensor, matched by name or number so that log and sensor raise the same finding.
+struct LogEvent {
+    let entry: SELEntry
+    let rule: Rule?
+    let component: Component
+    let sensor: SensorKey?
+
+    enum Age {
+        case new
+        /// Written while the agent was not running.
+        case old
+        /// Written before the agent first read the log.
+        case history
+        /// New, but with an old ID and no later time: it was unreadable before, or the log reuses IDs.
+        case ambiguous
+        /// Possibly written while the BMC malfunctioned.
+        case unverified
+
+        /// Why the entry is degraded at most; nil if it counts in full.
+        var caveat: String? {
+            switch self {
+            case .new, .old: nil
+            case .history: "older than Forewarn's first look"
+            case .ambiguous: "which cannot be told from an old entry"
+            case .unverified: "from a time in which the BMC could not be believed"
+            }
+        }
+    }
+
+    init(_ entry: SELEntry, of probe: String, _ sensors: SensorTracker) {
+        let named = SensorKey(probe: probe, component: entry.component)
+        let numbered = sensors.records.lazy.filter { key, record in
+            key.probe == probe && key.kind == named.kind && record.sensorNumber == entry.sensorNumber
+                && record.component.sensorOwner == entry.component.sensorOwner
+        }
+        self.entry = entry
+        sensor = sensors.records[named] != nil ? named : numbered.map(\.key).min()
+        let record = sensor.flatMap { sensors.records[$0] }
+        component = record?.component ?? entry.component
+        rule = RuleBook.rule(
+            for: entry, subject: record?.subject ?? SensorSubject(component: entry.component, entity: nil))
+    }
+
+    /// The entry latches without confirmation by a sensor.
+    var isFatal: Bool { rule?.logSuffices == true }
+    var isAssertion: Bool { entry.direction != .deassertion }
+}

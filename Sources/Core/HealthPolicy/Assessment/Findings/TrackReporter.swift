@@ -1,0 +1,35 @@
+internal import HealthModel
+
+/// Turns one component's tracks into findings: of each rule family the worst confirmed one, unless a latch reports it.
+struct TrackReporter {
+    let overrides: OverrideSet
+    let demoted: Set<String>
+    let latches: LatchStore
+    let suspicions: [String: LogSuspicion]
+
+    func findings(of set: TrackSet, limit: Duration) -> [JudgedFinding] {
+        set.tracks.compactMap { track in
+            let id = track.id
+            guard !set.tracks.contains(where: { hides($0, track) }), !latches.contains(id) else { return nil }
+            let corroboration = suspicions[id].map { [$0.evidence] } ?? []
+            var finding = Finding(
+                rule: track.rule, component: track.component, confidence: track.confirmed ? .confirmed : .suspected,
+                firstSeen: track.firstSeen, lastSeen: track.lastSeen, evidence: [track.evidence] + corroboration)
+            if track.isReceding { finding.isReceding = true }
+            return JudgedFinding(finding: finding, lastRead: track.lastRead, limit: limit, hasLapsed: track.lapsed)
+        }
+    }
+
+    /// A capped or demoted rule hides none that counts for more, or a worsening part would improve its node.
+    private func hides(_ higher: FindingTrack, _ lower: FindingTrack) -> Bool {
+        guard higher.confirmed || (higher.lapsed && !lower.confirmed), higher.rule.family == lower.rule.family,
+            higher.rule.rank > lower.rule.rank, let ceiling = overrides.ceiling(higher.rule.id, lower.component),
+            ceiling >= min(lower.rule.severity, overrides.ceiling(lower.rule.id, lower.component) ?? .advisory)
+        else { return false }
+        return !demoted.contains(higher.rule.id) || evacuates(higher.rule) || !evacuates(lower.rule)
+    }
+
+    private func evacuates(_ rule: Rule) -> Bool {
+        rule.severity > .degraded && (rule.consequence == .corruptsData || !demoted.contains(rule.id))
+    }
+}

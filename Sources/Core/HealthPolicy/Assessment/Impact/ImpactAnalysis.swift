@@ -1,0 +1,126 @@
+internal import HealthModel
+
+/// Adjusts the severity and points of measured faults to what the workload would lose.
+struct ImpactAnalysis {
+    /// Time to replug a cable or restart a switch.
+    private static let carrierGrace: Duration = .seconds(30)
+
+    private let measurements: MeasurementTracker
+    private let configuration: AssessorConfiguration
+    private let mounts: MountNeed?
+    private let now: MonotonicInstant
+    /// What depends on each component, by fresh reports.
+    private var uses: [ComponentKey: DeviceUse] = [:]
+
+    init(
+        _ measurements: MeasurementTracker, _ paths: WorkloadPaths?, _ freshness: ProbeFreshness,
+        _ configuration: AssessorConfiguration
+    ) {
+        (self.measurements, self.configuration, now) = (measurements, configuration, freshness.now)
+        mounts = paths.map { MountNeed($0, configuration) }
+        for (probe, sense) in measurements.sortedByProbe where freshness.isFresh(probe) {
+            for (key, known) in sense.uses where known.at.age(at: now) <= configuration.longestTimeToLive {
+                uses[key, default: DeviceUse(component: known.use.component, carries: [])].carries += known.use.carries
+                if let networks = known.use.networks { uses[key]?.networks = networks }
+            }
+        }
+        uses = ServiceLinks.adding(paths, to: uses)
+    }
+
+    func weigh(_ findings: [JudgedFinding]) -> [JudgedFinding] {
+        // True if the component is down already, false if it is failing but still works.
+        var failing: [ComponentKey: Bool] = [:]
+        for entry in findings where entry.isConfirmed && entry.finding.severity >= .degraded {
+            guard let key = entry.key else { continue }
+            let isDown = measurements.records(of: key).contains(where: \.isDown)
+            if isDown || entry.finding.severity >= .failing { failing[key] = isDown }
+        }
+        let gone = measurements.byProbe.values.flatMap { $0.records.filter { $0.missed > 0 } }
+        let need = DeviceNeed(
+            uses: uses, failing: failing, mounts: mounts, gone: Set(gone.map { ComponentKey($0.component) }))
+        var result = findings
+        for index in result.indices where result[index].finding.consequence != .corruptsData {
+            guard let key = result[index].key else { continue }
+            let reserve = Reserve(configuredFor: key, measurements, configuration) {
+                failing[ComponentKey($0.component)] != nil
+            }
+            if let reserve {
+                if reserve.suffices { result[index].finding.lower(to: .degraded, because: reserve.summary) }
+            } else {
+                weigh(&result[index].finding, by: need.need(of: key))
+            }
+        }
+        return chargedOnce(result)
+    }
+
+    private func weigh(_ finding: inout Finding, by need: DeviceNeed.Need) {
+        switch need {
+        // Most servers have unused ports, but nobody configures an unused bond.
+        case .unknown where finding.component.kind == .nic && finding.rule != LinkRules.bondDown:
+            finding.lower(
+                to: .degraded, because: "what it carries is not known; nic.service and nic.replication say it")
+        case .unknown: break
+        case .unused: finding.lower(to: .advisory, because: "nothing that is known to be used rests on it")
+        case .idle(let reason): finding.lower(to: .advisory, because: reason)
+        case .spare(let reason): finding.lower(to: .degraded, because: reason)
+        case .needed(let reason):
+            if finding.rule == LinkRules.carrierLost, isOnlyLinkOfAService(ComponentKey(finding.component)) {
+                finding.raise(to: .failing)
+            }
+            if finding.severity >= .failing { finding.evidence.append(reason) }
+        }
+        // The peer sees the suspicion, so neither of two nodes on one dead switch moves to the other. A hypothetical
+        // failure is dated in the future and gets no grace.
+        if finding.rule == LinkRules.carrierLost || finding.rule == LinkRules.bondDown, finding.severity >= .failing,
+            finding.firstSeen <= now, finding.firstSeen.age(at: now) < Self.carrierGrace
+        {
+            (finding.confidence, finding.penalty) = (.suspected, 0)
+        }
+    }
+
+    /// Whether the link carries a service that no working link carries.
+    private func isOnlyLinkOfAService(_ key: ComponentKey) -> Bool {
+        let carried = uses[key]?.carries ?? []
+        // A bond reports for its members.
+        if carried.contains(where: { $0.kind == .bond && $0.name != key.id }) { return false }
+        // A bridge keeps its carrier while one guest is attached, and so does a VLAN on it.
+        let above = Set(carried.filter { $0.kind == .bridge || $0.kind == .vlan }.map(\.name))
+        let others = uses.filter { other, _ in
+            other != key && !above.contains(other.id) && measurements.records(of: other).contains(where: \.isWorking)
+        }
+        let kept = Set(others.values.flatMap(\.carries).filter { $0.kind == .service }.map(\.name))
+        return carried.contains { $0.kind == .service && !kept.contains($0.name) }
+    }
+
+    /// A fault that several rules or probes see, or that also shows in its array, costs points once.
+    private func chargedOnce(_ findings: [JudgedFinding]) -> [JudgedFinding] {
+        let charged = findings.filter { $0.finding.penalty > 0 && $0.device != nil }
+        let worst = Dictionary(charged.map { ($0.device, $0.finding) }) {
+            ($0.penalty, $1.id) >= ($1.penalty, $0.id) ? $0 : $1
+        }
+        let carriers = charged.map { entry in
+            let key = ComponentKey(entry.finding.component)
+            let carried = measurements.byProbe.values.flatMap { $0.uses[key]?.use.carries ?? [] }
+            return (key: key, device: entry.device, groups: carried.filter { $0.redundancy != nil }.map(\.name))
+        }
+        var credit = worst.mapValues(\.penalty)
+        var result = findings
+        for (index, entry) in findings.enumerated().sorted(by: { $0.element.finding.id < $1.element.finding.id })
+        where entry.finding.penalty > 0 && entry.device != nil {
+            guard worst[entry.device]?.id == entry.finding.id else {
+                result[index].finding.penalty = 0
+                continue
+            }
+            // An array or bond is credited the points of its failing members. Each point is credited once, or another
+            // finding could raise the score.
+            let names = [entry.finding.component.name, entry.finding.component.id]
+            let members = carriers.filter { $0.key != entry.key && $0.groups.contains(where: names.contains) }
+            for member in members.compactMap(\.device).sorted() where member != entry.device {
+                let points = min(result[index].finding.penalty, credit[member, default: 0])
+                result[index].finding.penalty -= points
+                credit[member, default: 0] -= points
+            }
+        }
+        return result
+    }
+}

@@ -1,0 +1,29 @@
+internal import HealthModel
+
+/// Matches the cluster's service addresses to network links.
+enum ServiceLinks {
+    /// With the cluster's addresses on the links that carry them, and without links of which only networks are known.
+    static func adding(_ paths: WorkloadPaths?, to uses: [ComponentKey: DeviceUse]) -> [ComponentKey: DeviceUse] {
+        let networks = uses.values.flatMap { $0.networks ?? [] }
+        guard !networks.isEmpty else { return uses }
+        var result = uses
+        for service in paths?.addresses ?? [] {
+            guard let link = Self.link(of: service, among: networks) else { continue }
+            for (key, use) in uses where use.networks?.contains(where: { $0.link == link }) == true {
+                result[key]?.carries.append(Carried(kind: .service, name: service.name))
+            }
+        }
+        return result.filter { $0.value.networks == nil || !$0.value.carries.isEmpty }
+    }
+
+    /// The one that the resource names, or that has the narrowest network around the address. Of two that are as good neither,
+    /// also where one holds it: the standby could not tell, and would look better for the same dead switch.
+    private static func link(of service: ServiceAddress, among networks: [LinkNetwork]) -> String? {
+        if let link = service.link { return link }
+        let holding = networks.filter { $0.address == service.address }
+        let around = networks.filter { $0.address != service.address && $0.contains(service.address) }
+        let bits = around.map(\.bits).max()
+        let best = holding + around.filter { $0.bits == bits }
+        return Set(best.map(\.link)).count == 1 ? best.first?.link : nil
+    }
+}

@@ -1,0 +1,96 @@
+internal import HealthModel
+
+/// The findings that follow from measurements, before their impact on the workload is weighed.
+enum MeasurementFindings {
+    static func all(
+        in measurements: MeasurementTracker, _ reporter: TrackReporter, _ freshness: ProbeFreshness,
+        _ configuration: AssessorConfiguration
+    ) -> [JudgedFinding] {
+        let notable = measurements.byProbe.filter { _, sense in
+            sense.refused > 0 || !sense.records.allSatisfy { $0.isQuiet(at: freshness.now, configuration) }
+        }
+        guard !notable.isEmpty else { return [] }
+        let all = notable.sorted { $0.key < $1.key }.flatMap {
+            findings(of: $0, $1, reporter, freshness, configuration)
+        }
+        .filter { !RAIDRules.isResolved($0.finding, freshProbes: freshness.fresh) }
+        return configuration.overrideSet.applied(to: merged(all))
+    }
+
+    private static func findings(
+        of probe: String, _ sense: MeasuredSense, _ reporter: TrackReporter, _ freshness: ProbeFreshness,
+        _ configuration: AssessorConfiguration
+    ) -> [JudgedFinding] {
+        let limit = freshness.measurementLimit(of: probe)
+        let newest = freshness.lastReport(of: probe)
+        var all: [JudgedFinding] = []
+        for record in sense.records where !record.isQuiet(at: freshness.now, configuration) {
+            let first = all.count
+            all += reporter.findings(of: record.tracks, limit: limit)
+            all += record.trends.findings(on: record.component, subject: nil, at: freshness.now)
+            if let finding = absence(of: record, probe: probe, freshness, configuration) {
+                all.append(
+                    JudgedFinding(
+                        finding: finding, lastRead: record.seenAt, limit: max(limit, configuration.longestTimeToLive)))
+            }
+            let device = record.serial ?? "\(record.component.kind.rawValue)/\(record.component.id)"
+            for index in first..<all.count { all[index].device = device }
+        }
+        if probe == KnownDrive.probe, let finding = sense.noDriveRead {
+            all.append(JudgedFinding(finding: finding, lastRead: newest, limit: limit))
+        }
+        if sense.refused > 0, let newest {
+            let finding = Finding(
+                rule: ReadRules.tooMany, component: Component(kind: .other, id: probe, name: "\(probe) probe"),
+                firstSeen: newest, lastSeen: newest,
+                evidence: ["the \(probe) probe reports more than \(MeasuredSense.limit) components"])
+            all.append(JudgedFinding(finding: finding, lastRead: newest, limit: limit))
+        }
+        return all
+    }
+
+    /// The component is missing from sweeps, unread since a fault, or left out of reports for too long.
+    private static func absence(
+        of record: MeasurementRecord, probe: String, _ freshness: ProbeFreshness, _ configuration: AssessorConfiguration
+    ) -> Finding? {
+        let component = record.component
+        if let since = record.missedSince {
+            let isSure = record.missed >= configuration.confirmReadings || record.former?.fault != nil
+            return Finding(
+                rule: ReadRules.vanishedRule(for: component.kind).allowed(to: probe), component: component,
+                confidence: isSure ? .confirmed : .suspected, firstSeen: since, lastSeen: record.seenAt,
+                evidence: ["\(component.name) is not among what the last \(record.missed) sweeps found"])
+        }
+        if let finding = record.unreadFault { return finding }
+        let (age, limit) = (record.seenAt.age(at: freshness.now), configuration.longestTimeToLive)
+        guard freshness.isFresh(probe), age > limit else { return nil }
+        return Finding(
+            rule: ReadRules.overdue, component: component, firstSeen: record.seenAt.advanced(by: limit),
+            lastSeen: record.seenAt,
+            evidence: ["\(component.name) was last looked at \(age.wholeMilliseconds / 1000) seconds ago"])
+    }
+
+    /// The same finding from two probes becomes one, with the evidence of both.
+    private static func merged(_ all: [JudgedFinding]) -> [JudgedFinding] {
+        var places: [String: Int] = [:]
+        var merged: [JudgedFinding] = []
+        for other in all {
+            guard let place = places[other.finding.id] else {
+                places[other.finding.id] = merged.count
+                merged.append(other)
+                continue
+            }
+            let known = merged[place]
+            var both = !known.isConfirmed && other.isConfirmed ? other : known
+            both.finding.firstSeen = min(known.finding.firstSeen, other.finding.firstSeen)
+            both.finding.lastSeen = max(known.finding.lastSeen, other.finding.lastSeen)
+            if other.finding.isReceding != known.finding.isReceding { both.finding.isReceding = nil }
+            var seen: Set<String> = []
+            both.finding.evidence = (known.finding.evidence + other.finding.evidence).filter {
+                seen.insert($0).inserted
+            }
+            merged[place] = both
+        }
+        return merged
+    }
+}

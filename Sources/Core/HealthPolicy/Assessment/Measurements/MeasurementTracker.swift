@@ -1,0 +1,176 @@
+internal import HealthModel
+
+/// Follows every component that is not a BMC sensor: drives, arrays, links, memory and hwmon inputs.
+struct MeasurementTracker: Sendable {
+    let book: MeasurementBook
+    var forecaster: DriveForecaster = DriveForecaster()
+    private(set) var byProbe: [String: MeasuredSense] = [:]
+    /// The drives from before the restart, until the first sweep.
+    private var formerDrives: [KnownDrive]
+
+    init(_ memory: AssessorMemory, book: MeasurementBook) {
+        self.book = book
+        formerDrives = memory.drives ?? []
+    }
+
+    func save(to memory: inout AssessorMemory, paths: WorkloadPaths?, _ configuration: AssessorConfiguration) {
+        let drives =
+            formerDrives.isEmpty ? KnownDrive.all(in: self[KnownDrive.probe], paths, configuration) : formerDrives
+        if !drives.isEmpty { memory.drives = drives }
+    }
+
+    // MARK: - Reports
+
+    @discardableResult
+    mutating func received(_ pass: ProbePass, _ configuration: AssessorConfiguration, latches: inout LatchStore)
+        -> ProbePass.Coverage
+    {
+        // Taken out of the dictionary while it changes, to avoid a copy.
+        var sense = byProbe.removeValue(forKey: pass.probe) ?? MeasuredSense()
+        defer { byProbe[pass.probe] = sense }
+        var coverage = ProbePass.Coverage()
+        for case (let slot, let measurement?) in assignSlots(pass, &sense, configuration.overrideSet).enumerated() {
+            sense.update(slot) { record in
+                Self.evaluate(measurement, &record, pass, configuration, latches: &latches)
+                forecaster.received(measurement, &record, pass, configuration)
+                coverage.count(measurement, answeredBefore: record.readAt != nil)
+            }
+        }
+        if pass.isInventory {
+            sense.updateAll { if $0.seenAt < pass.instant { $0.wasMissed(at: pass.instant) } }
+            sense.forget(where: \.wasUnmountedWithoutFault)
+            if pass.probe == KnownDrive.probe {
+                for drive in formerDrives { drive.recall(in: &sense, book: book, at: pass.instant) }
+                formerDrives = []
+            }
+        }
+        if !pass.isFromExtension { sense.recordUses(in: pass) }
+        return coverage
+    }
+
+    /// A sweep of fencing tests is no new result: it only lists the peers that still exist.
+    mutating func receivedFencingTests(
+        _ report: ProbeReport, at instant: MonotonicInstant, _ configuration: AssessorConfiguration,
+        latches: inout LatchStore
+    ) {
+        guard report.isSweep else {
+            let pass = ProbePass(
+                probe: report.probe, readings: report.readings, instant: instant, isSweep: false, isComplete: false)
+            received(pass, configuration, latches: &latches)
+            return
+        }
+        var peers: Set<Component> = []
+        for case .measurement(let measurement) in report.readings { peers.insert(measurement.component) }
+        byProbe[report.probe]?.forget { !peers.contains($0.component) }
+    }
+
+    /// The measurements by slot. Two different ones of the same component count as garbled.
+    private func assignSlots(_ pass: ProbePass, _ sense: inout MeasuredSense, _ overrides: OverrideSet)
+        -> [Measurement?]
+    {
+        sense.makeRoom(for: pass.readings)
+        var slots = [Measurement?](repeating: nil, count: sense.records.count)
+        for case .measurement(let raw) in pass.readings where !raw.says(.unconnected) {
+            let measurement = overrides.applied(to: raw.believable)
+            guard let slot = sense.slot(of: measurement.component, book: book, at: pass.instant) else { continue }
+            if slot == slots.count { slots.append(nil) }
+            if let other = slots[slot], other != measurement {
+                slots[slot] = Measurement(
+                    component: measurement.component, condition: .garbled,
+                    message: "One report says two different things of it.")
+            } else {
+                slots[slot] = measurement
+            }
+        }
+        return slots
+    }
+
+    private static func evaluate(
+        _ measurement: Measurement, _ record: inout MeasurementRecord, _ pass: ProbePass,
+        _ configuration: AssessorConfiguration, latches: inout LatchStore
+    ) {
+        let verdict = record.received(measurement, at: pass.instant)
+        for (row, evidence) in verdict.bad {
+            let track = record.tracks.wasBad(
+                row.rule.allowed(to: pass.probe), component: record.component, evidence: evidence, at: pass.instant,
+                patience: FindingPatience(configuration, confirmation: row.confirmation))
+            latches.latchIfDue(track, on: record.component)
+        }
+        record.tracks.update { track in
+            let patience = FindingPatience(configuration, confirmation: .readings)
+            switch verdict.truth(of: track.rule.id) {
+            case .yes: break
+            case .holding: track.wasHolding(at: pass.instant, patience: patience)
+            case .no: track.wasClear(at: pass.instant, patience: patience)
+            case .unmeasured where measurement.condition != .answered: track.stands(at: pass.instant)
+            // The forecaster updates its own track.
+            case .unmeasured: if track.rule.id != ForecastRules.drive.id { track.wasUnreadable() }
+            }
+        }
+    }
+
+    // MARK: - Queries
+
+    subscript(probe: String) -> MeasuredSense { byProbe[probe] ?? MeasuredSense() }
+
+    var sortedByProbe: [(key: String, value: MeasuredSense)] { byProbe.sorted { $0.key < $1.key } }
+    var records: [MeasurementRecord] { byProbe.values.flatMap(\.records) }
+
+    /// One for each probe that measures the component.
+    func records(of key: ComponentKey) -> [MeasurementRecord] { byProbe.values.compactMap { $0.record(of: key) } }
+
+    func hasFault(from probe: String) -> Bool {
+        self[probe].records.contains { $0.tracks.hasFault || $0.former != nil }
+            || (probe == KnownDrive.probe && self[probe].noDriveRead != nil)
+    }
+
+    /// How old a probe's last sweep may be. BMC sensors arrive only with sweeps; other devices are read at their own pace.
+    func sweepLimit(of probe: String, _ configuration: AssessorConfiguration) -> Duration {
+        let longest = configuration.longestTimeToLive
+        return self[probe].records.isEmpty ? min(configuration.readingTimeToLive * 4, longest) : longest
+    }
+
+    /// Whether a current reading would show a mains failure. The batteries of other probes back a RAID cache.
+    func monitorsMains(_ freshness: ProbeFreshness, _ configuration: AssessorConfiguration) -> Bool {
+        freshness.fresh.contains { probe in
+            guard probe == "system" || ExtensionLimit.isExtension(probe) else { return false }
+            return self[probe].records.contains {
+                $0.component.kind == .battery && $0.isCurrent(at: freshness.now, configuration)
+                    && configuration.overrideSet.mayFail("battery.on-battery", $0.component)
+            }
+        }
+    }
+
+    func readings(_ freshness: ProbeFreshness, _ configuration: AssessorConfiguration) -> [ComponentReading] {
+        byProbe.filter { $0.key != FencingTest.probe }.flatMap { probe, sense in
+            sense.records.map {
+                ComponentReading(
+                    $0, probe: probe,
+                    isFresh: freshness.isFresh(probe) && $0.isCurrent(at: freshness.now, configuration))
+            }
+        }
+    }
+
+    // MARK: - Operator commands and hypotheses
+
+    mutating func acceptRemovals(_ configuration: AssessorConfiguration) {
+        for probe in byProbe.keys {
+            // A drive that was replaced while the node was off needs no second sweep.
+            byProbe[probe]?.forget { $0.missed >= ($0.former == nil ? configuration.confirmReadings : 1) }
+            byProbe[probe]?.updateAll { $0.former?.fault = nil }
+        }
+    }
+
+    mutating func forget(_ probe: String) {
+        byProbe[probe] = nil
+        if probe == KnownDrive.probe { formerDrives = [] }
+    }
+
+    mutating func updateTracks(_ body: (inout TrackSet) -> Void) {
+        for probe in byProbe.keys { byProbe[probe]?.updateAll { body(&$0.tracks) } }
+    }
+
+    mutating func supposeUnchanged(_ probe: String, at now: MonotonicInstant) {
+        byProbe[probe]?.updateAll { $0.isUnchanged(at: now) }
+    }
+}

@@ -1,0 +1,93 @@
+internal import HealthModel
+
+/// One sensor of a pass, compared with the rules but not yet recorded: the whole pass may still be discarded.
+struct EvaluatedSensor {
+    /// A change in Celsius between two passes that counts as a jump.
+    private static let leap: Double = 15
+
+    let key: SensorKey
+    /// Its history before this pass.
+    private(set) var record: SensorRecord
+    /// All readings under its name, before overrides.
+    let raw: [SensorReading]
+    /// The first of them, after overrides.
+    let reading: SensorReading
+    private(set) var verdict: SensorVerdict
+
+    /// - Parameter group: not empty.
+    init(
+        _ group: [SensorReading], key: SensorKey, record known: SensorRecord?, _ fans: FittedFans,
+        _ overrides: OverrideSet, hasNumbers: Bool
+    ) {
+        self.key = key
+        raw = group.count == 1 ? group : group.sorted { $0.order < $1.order }
+        let readings = overrides.all.isEmpty ? raw : raw.map(overrides.applied(to:))
+        reading = readings[0]
+        record = known ?? SensorRecord(readings[0])
+        record.wasSeen(reading)
+        if record.readAt == nil, fans.contains(key) { record.wasPresent = true }
+        verdict = SensorVerdict(reading, subject: record.subject, wasPresent: record.wasPresent)
+        for other in readings.dropFirst() { verdict.merge(SensorVerdict(other, wasPresent: record.wasPresent)) }
+        if hasNumbers, readings.count > 1 { verdict.suspectContradiction(in: readings, wasPresent: record.wasPresent) }
+    }
+
+    /// The record with this reading added.
+    func recorded(
+        in pass: ProbePass, readingLimit: Duration, _ configuration: AssessorConfiguration, latches: inout LatchStore
+    ) -> SensorRecord {
+        var record = record
+        let instant = pass.instant
+        let isSudden = jumpsNow && record.readAt.map { $0.age(at: instant) <= readingLimit } == true
+        record.jump = isSudden ? SensorRecord.Jump(from: record.value) : nil
+        guard verdict.quality == .plausible else {
+            if case .suspect(let evidence) = verdict.quality {
+                record.wasSuspect(evidence, isCritical: reading.isCalledCritical, at: instant)
+            } else if pass.isInventory {
+                record.wasMissed(at: instant)
+            }
+            record.tracks.update { $0.wasUnreadable() }
+            return record
+        }
+        var patience = FindingPatience(configuration)
+        // Consecutive passes of a slow BMC have no gap between them.
+        if record.missed == 0, record.suspects == 0 { patience.gap = max(patience.gap, readingLimit) }
+        record.wasRead(at: instant)
+        record.latest = raw
+        if verdict.isPresent { record.wasPresent = true }
+        record.trends.read(reading, at: instant)
+        if !verdict.bad.isEmpty { record.contradictedUpTo = raw.count == 1 ? SecondSource.ceiling(for: reading) : nil }
+        for (id, evidence) in verdict.bad.sorted(by: <) {
+            guard let rule = RuleBook.rule(id)?.allowed(to: key.probe) else { continue }
+            let track = record.tracks.wasBad(
+                rule, component: record.component, evidence: evidence, at: instant, patience: patience)
+            latches.latchIfDue(track, on: track.component)
+        }
+        record.tracks.update { track in
+            guard verdict.bad[track.rule.id] == nil else { return }
+            track.wasGood(byMargin: !verdict.holding.contains(track.rule.id), at: instant, patience: patience)
+        }
+        return record
+    }
+
+    /// It jumped now, or in the previous pass and stayed there: a malfunction may begin in the middle of a pass.
+    var hasJumped: Bool { jumpsNow || record.jump.map { isBad(orFarFrom: $0.from) } == true }
+
+    private var jumpsNow: Bool {
+        record.readAt != nil && record.suspects == 0 && record.tracks.tracks.isEmpty && isBad(orFarFrom: record.value)
+    }
+
+    private func isBad(orFarFrom before: Double?) -> Bool {
+        if case .suspect = verdict.quality { return true }
+        if reading.unit == .celsius, let value = reading.value, let before, abs(value - before) >= Self.leap {
+            return true
+        }
+        return verdict.bad.keys.contains { RuleBook.rule($0).map { $0.severity > .advisory } ?? false }
+    }
+}
+
+extension SensorReading {
+    /// Makes the evaluation of readings with one name independent of their order in the report.
+    fileprivate var order: (Int, Int, String, Int, Double) {
+        (sensorNumber, recordID, name, eventBits, value ?? -.infinity)
+    }
+}

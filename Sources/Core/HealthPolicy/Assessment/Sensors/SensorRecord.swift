@@ -1,0 +1,128 @@
+internal import HealthModel
+
+/// What is remembered of one sensor between passes, apart from what the rules make of it.
+struct SensorRecord: Sendable {
+    var component: Component
+    var sensorNumber: Int
+    var subject: SensorSubject?
+    var isAnalog: Bool
+    var isSupply: Bool
+    /// The power supply that it belongs to.
+    var supply: String?
+    /// Bits of the thresholds that it has (`ThresholdLevel.bit`); 0 where its BMC does not tell.
+    var levels = 0
+    /// The newest reading that could be judged; nil if there was none.
+    var readAt: MonotonicInstant?
+    /// Its value then, in the sensor's unit; nil for a discrete one.
+    var value: Double? { latest.first?.value }
+    /// Its newest reading was a jump (`JudgedSensor`); nil if it was none.
+    var jump: Jump?
+    /// Consecutive complete passes in which it was missing or gave nothing.
+    var missed = 0
+    var missedSince: MonotonicInstant?
+    /// Consecutive passes in which its value was implausible.
+    var suspects = 0
+    var suspectSince: MonotonicInstant?
+    var suspectSeen: MonotonicInstant?
+    var suspicion: String?
+    /// Consecutive implausible readings that the BMC called critical.
+    var criticalSuspects: Int = 0
+    /// Its presence bit was set in an earlier pass, the fan was seen turning, or the thermal margin was well below 0.
+    var wasPresent = false
+    /// Celsius up to which a `SecondSource` contradicts its newest bad reading; nil if none does.
+    var contradictedUpTo: Double?
+    /// It tells of mirrored or spare memory, and has said that there is some: without any, such a sensor sets no bit.
+    var tellsMemoryRedundancy = false
+    var tracks = TrackSet()
+    /// The readings under its name in the newest plausible pass, before overrides.
+    var latest: [SensorReading] = []
+    var trends = TrendSet()
+    private var name: String?
+    private var entity: String?
+
+    struct Jump: Sendable {
+        /// The value before it; nil for a discrete sensor.
+        var from: Double?
+    }
+
+    /// No finding comes of it.
+    var isQuiet: Bool { missed == 0 && suspects == 0 && tracks.tracks.isEmpty && trends.isQuiet }
+
+    init(_ reading: SensorReading) {
+        component = reading.component
+        sensorNumber = reading.sensorNumber
+        subject = reading.subject
+        isAnalog = reading.value != nil
+        isSupply = false
+    }
+
+    mutating func wasSeen(_ reading: SensorReading) {
+        // What its names mean is looked up when they change.
+        if name != reading.name || entity != reading.entity || component.name != reading.component.name {
+            (name, entity) = (reading.name, reading.entity)
+            subject = reading.subject
+            supply = SensorSubject.supply(name: reading.name, entity: reading.entity)
+        }
+        component = reading.component
+        sensorNumber = reading.sensorNumber
+        if let value = reading.value {
+            isAnalog = true
+            if !wasPresent, subject == .fan ? value > 0 : value <= -ThermalMargin.overshoot && reading.isMargin {
+                wasPresent = reading.quality == .plausible
+            }
+        }
+        if let thresholds = reading.thresholds { levels = thresholds.levels }
+        if reading.eventType == .sensorSpecific,
+            SensorType(words: reading.sensorType, kind: reading.component.kind) == .powerSupply
+        {
+            isSupply = true
+        }
+        if reading.eventType == .redundancy, reading.eventBits & 0xFF != 0,
+            SensorType(words: reading.sensorType, kind: reading.component.kind) == .memory
+        {
+            tellsMemoryRedundancy = true
+        }
+    }
+
+    /// One of the node's fans, and no header without one: it turns or has turned.
+    var isFan: Bool { subject == .fan && isAnalog && readAt != nil && wasPresent }
+
+    mutating func wasRead(at instant: MonotonicInstant) {
+        readAt = instant
+        missed = 0
+        missedSince = nil
+        forgetSuspicion()
+    }
+
+    mutating func forgetSuspicion() {
+        suspects = 0
+        criticalSuspects = 0
+        suspectSince = nil
+        suspicion = nil
+    }
+
+    mutating func wasSuspect(_ sentence: String, isCritical: Bool, at instant: MonotonicInstant) {
+        missed = 0
+        missedSince = nil
+        suspects += 1
+        criticalSuspects = isCritical ? criticalSuspects + 1 : 0
+        suspectSince = suspectSince ?? instant
+        suspectSeen = instant
+        suspicion = sentence
+    }
+
+    /// A sensor that never gave anything is not missed.
+    mutating func wasMissed(at instant: MonotonicInstant) {
+        guard readAt != nil else { return }
+        missed += 1
+        missedSince = missedSince ?? instant
+    }
+}
+
+extension SensorThresholds {
+    fileprivate var levels: Int {
+        var bits = 0
+        for level in ThresholdLevel.allCases where level.limit(in: self) != nil { bits |= level.bit }
+        return bits
+    }
+}
