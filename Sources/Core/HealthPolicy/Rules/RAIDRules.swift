@@ -29,6 +29,6 @@ enum RAIDRules {
 
     /// The disk probe knows that a controller is assigned to the RAID probe, but not whether that probe reports.
     static func isResolved(_ finding: Finding, freshProbes: Set<String>) -> Bool {
-        finding.rule == notReporting && freshProbes.contains("raid")
+        finding.rule == notReporting && !freshProbes.isDisjoint(with: ["raid", "redfish"])
     }
 }
