@@ -62,7 +62,7 @@ import Testing
         #expect(assessment.health == .red)
         #expect(
             assessment.finding("drive.smart-failed")?.evidence.last
-                == "md0 works with 1 of 2 members and needs 1, so that it cannot lose this one")
+                == "md0 works with 1 of 2 members and needs 1, so it cannot lose this one")
     }
 
     @Test func aMemberThatIsOutAlreadyIsNotCountedTwice() {
@@ -188,7 +188,7 @@ import Testing
         #expect(assessment.health == .green)
         #expect(assessment.finding("drive.smart-failed")?.severity == .advisory)
         #expect(
-            assessment.finding("drive.smart-failed")?.evidence.last == "nothing that is known to be used rests on it")
+            assessment.finding("drive.smart-failed")?.evidence.last == "no known workload depends on it")
     }
 
     @Test func oneUnprotectedLayerIsEnough() {

@@ -56,7 +56,7 @@ import Testing
         #expect(words?.contains("forewarn clear") == true, "\(words ?? "nothing")")
         #expect(
             bench.assessor.clear(at: bench.clock.now)
-                == .cleared(lifted: ["the silent sense x-room"], remaining: []))
+                == .cleared(lifted: ["the silent probe x-room"], remaining: []))
         #expect(bench.pass().health == .green)
         #expect(bench.assessor.memory.relied == ["bmc"])
     }
@@ -67,7 +67,7 @@ import Testing
         #expect(bench.passes(11).health == .unknown)
         #expect(
             bench.assessor.clear(at: bench.clock.now)
-                == .cleared(lifted: ["the silent sense x-room"], remaining: []))
+                == .cleared(lifted: ["the silent probe x-room"], remaining: []))
         #expect(bench.assessment.findings.isEmpty)
         #expect(bench.pass().health == .green)
     }
@@ -82,7 +82,7 @@ import Testing
         #expect(bench.passes(11).health == .unknown)
         #expect(
             bench.assessor.clear(at: bench.clock.now)
-                == .cleared(lifted: ["the silent sense x-room"], remaining: []))
+                == .cleared(lifted: ["the silent probe x-room"], remaining: []))
         #expect(bench.pass().health == .green)
     }
 

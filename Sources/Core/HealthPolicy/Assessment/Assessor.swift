@@ -240,7 +240,7 @@ package struct Assessor: Sendable {
         // Known replicas stay: a hardware repair says nothing about them.
         for probe in freshness(at: now).silent where !configuration.requiredProbes.contains(probe) && isMissed(probe) {
             forget(probe: probe)
-            lifted.append("the silent sense \(probe)")
+            lifted.append("the silent probe \(probe)")
         }
         for finding in assess(at: now).findings
         where finding.confidence == .confirmed && finding.severity > .advisory && !remaining.contains(finding.id) {
@@ -252,7 +252,7 @@ package struct Assessor: Sendable {
     private func reasonNotToClear(at now: MonotonicInstant) -> String? {
         freshness(at: now).missingPass
             ?? sensors.malfunctions.min { $0.key < $1.key }.map {
-                "the \($0) probe cannot be believed: \($1.evidence)."
+                "the \($0) probe reports implausible data: \($1.evidence)."
             }
     }
 

@@ -83,7 +83,7 @@ struct ReplicaJudge: Sendable {
         guard data == "STREAMING|SYNC" else {
             let asynchronous = data == "STREAMING|ASYNC" || data == "STREAMING|POTENTIAL"
             return ReplicaVerdict(
-                .no, asynchronous ? "\(words): what was committed last may not be there" : words)
+                .no, asynchronous ? "\(words): the latest commits may be missing" : words)
         }
         guard status == "HS:sync" else {
             return ReplicaVerdict(.no, "\(words), but its status is \(status ?? "not there")")
@@ -126,7 +126,7 @@ struct ReplicaJudge: Sendable {
         else {
             return ReplicaVerdict(
                 .unknown,
-                "ocf:heartbeat:mysql on \(question.target) does not tell how its replication is; look at it, and move it by hand"
+                "ocf:heartbeat:mysql on \(question.target) does not report its replication state; check it and move it by hand"
             )
         }
         return score >= full
@@ -140,7 +140,7 @@ struct ReplicaJudge: Sendable {
     private static let mariadb = ReplicaJudge(agents: ["mariadb"], isForPromotable: true) { question in
         ReplicaVerdict(
             .unknown,
-            "ocf:heartbeat:mariadb chooses its new primary only when the old one has stopped, so that nobody can tell beforehand; "
+            "ocf:heartbeat:mariadb chooses its new primary only when the old one has stopped, so the replica cannot be checked in advance; "
                 + "move it by hand")
     }
 
@@ -149,7 +149,7 @@ struct ReplicaJudge: Sendable {
     private static let redis = ReplicaJudge(agents: ["redis"], isForPromotable: true) { question in
         ReplicaVerdict(
             .unknown,
-            "ocf:heartbeat:redis does not tell whether \(question.target) still hears its primary (redis-cli info replication); move "
+            "ocf:heartbeat:redis does not report whether \(question.target) is connected to its primary (redis-cli info replication); move "
                 + "it by hand")
     }
 

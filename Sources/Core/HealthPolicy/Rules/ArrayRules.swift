@@ -11,27 +11,29 @@ enum ArrayRules {
             advice: "Move the workload away; restore this volume from its mirror or backup.", source: md),
         row(
             "array.degraded", .degraded, [.array], .says(.arrayDegraded), family: "array", rank: 3,
-            advice: "Replace the failed disk; until the array is rebuilt no other may fail.", source: md),
+            advice: "Replace the failed disk; redundancy is reduced until the array is rebuilt.", source: md),
         row(
             "array.rebuilding", .degraded, [.array], .says(.arrayRebuilding), family: "array", rank: 2,
-            advice: "Wait for the rebuild to end; until then no other disk may fail.", source: md),
+            advice: "Wait for the rebuild to end; redundancy is reduced until then.", source: md),
         row(
             "array.bad-blocks", .degraded, [.array], .says(.badBlocks), family: "array.blocks", rank: 1,
             advice: "Check the data of this volume against its mirror or backup; blocks of it could not be restored.",
             source: tools),
         row(
             "array.removed", .failing, [.array], .says(.removed), family: "array", rank: 5,
-            advice: "Find out why this array was stopped while it was in use.", source: md),
+            advice: "Check the kernel log and reassemble this array; it stopped while in use.", source: md),
         row(
             "controller.failed", .failing, [.storageController], .says(.deviceFailed), family: "controller", rank: 3,
             advice: "Move the workload away and replace the controller.", source: tools),
         row(
             "controller.memory-uncorrectable", .failing, [.storageController], .atLeast(.uncorrectedErrors, 1),
-            family: "controller.memory", rank: 2, advice: "Replace the controller; its cache loses bits.", source: tools
+            family: "controller.memory", rank: 2, advice: "Replace the controller; its cache has uncorrectable errors.",
+            source: tools
         ),
         row(
             "controller.memory-corrected", .degraded, [.storageController], .atLeast(.correctedErrors, 10),
-            family: "controller.memory", rank: 1, advice: "Plan to replace the controller; its cache errs.",
+            family: "controller.memory", rank: 1,
+            advice: "Plan to replace the controller; its cache has frequent corrected errors.",
             source: tools),
         row(
             "controller.cache-off", .degraded, [.storageController], .says(.cacheDisabled), family: "controller.cache",
@@ -42,11 +44,12 @@ enum ArrayRules {
             advice: "Replace the battery or capacitor of this controller.", source: tools),
         row(
             "battery.on-battery", .degraded, [.battery, .power], .says(.onBattery), family: "battery.mains", rank: 1,
-            advice: "Restore the mains; the supply runs from its battery.",
+            advice: "Restore mains power; the UPS is running on battery.",
             source: "NUT, upsc(8): ups.status OB", scope: .environment),
         row(
             "battery.low-on-battery", .failing, [.battery, .power], .all([.says(.onBattery), .says(.lowBattery)]),
-            family: "battery.mains", rank: 2, advice: "Shut down what depends on this supply; it is about to end.",
+            family: "battery.mains", rank: 2,
+            advice: "Restore mains power or shut down the load; the UPS battery is almost empty.",
             source: "NUT, upsc(8): ups.status LB", scope: .environment),
         row(
             "battery.low", .advisory, [.battery], .says(.lowBattery), family: "battery.state", rank: 1,

@@ -4,12 +4,12 @@ internal import HealthModel
 enum BMCRules {
     static let implausibleReport = Rule(
         id: "bmc.implausible", trigger: .derived, severity: .advisory,
-        advice: "Wait for one sensible answer; if none comes, reset the BMC.",
+        advice: "Reset the BMC if its readings do not return to normal.",
         source: "IPMI 2.0 section 35.14: readings of a BMC that initialises are undefined", family: "bmc.implausible",
         rank: 1)
     static let sensorsLost = Rule(
         id: "bmc.sensors-lost", trigger: .derived, severity: .advisory,
-        advice: "Reset the BMC, or clear the findings if the sensors are gone for good.",
+        advice: "Reset the BMC, or run forewarn clear if the sensors were removed.",
         source: "IPMI 2.0 section 33.12: the SDR repository may change", family: "bmc.sensors-lost", rank: 1)
     static let implausibleSensor = Rule(
         id: "sensor.implausible", trigger: .derived, severity: .advisory,
@@ -17,11 +17,11 @@ enum BMCRules {
         source: "IPMI 2.0 section 36.3: raw values 0 and FFh", family: "sensor.implausible", rank: 1)
     static let vanishedSensor = Rule(
         id: "sensor.vanished", trigger: .derived, severity: .advisory,
-        advice: "Check whether the part was taken out; clear the finding if it is gone for good.",
+        advice: "Check this part, or run forewarn clear if it was removed on purpose.",
         source: "IPMI 2.0 section 35.14 byte 3 bit 5: reading unavailable", family: "sensor.vanished", rank: 1)
     static let contradictedSensor = Rule(
         id: "sensor.contradicted", trigger: .derived, severity: .degraded,
-        advice: "Compare this sensor with another one; its BMC calls a threshold crossed that its value is far from.",
+        advice: "Check this sensor's thresholds in the BMC, or add an override; its alarm does not match its value.",
         source: "IPMI 2.0 section 35.14 bytes 2 and 4", family: "sensor.contradicted", rank: 1)
     static let logOverflow = Rule(
         id: "bmc.log-overflow", trigger: .derived, severity: .degraded,
@@ -57,19 +57,19 @@ enum BMCRules {
         generic(.limit, 1, "limit-exceeded", .degraded),
         Rule(
             id: "sensor.critical", trigger: .interpretation(known: true, .critical), severity: .degraded,
-            advice: "Look at this sensor in the BMC's own interface; no rule knows what it means.",
+            advice: "Check this sensor in the BMC's interface; Forewarn has no rule for this state.",
             source: "freeipmi_interpret_sensor.conf(5)", family: "sensor.state", rank: 2),
         Rule(
             id: "sensor.warning", trigger: .interpretation(known: true, .warning), severity: .degraded,
-            advice: "Look at this sensor in the BMC's own interface; no rule knows what it means.",
+            advice: "Check this sensor in the BMC's interface; Forewarn has no rule for this state.",
             source: "freeipmi_interpret_sensor.conf(5)", family: "sensor.state", rank: 1),
         Rule(
             id: "other.critical", trigger: .interpretation(known: false, .critical), severity: .advisory,
-            advice: "Look at this sensor in the BMC's own interface; no rule knows its type.",
+            advice: "Check this sensor in the BMC's interface; Forewarn has no rule for this sensor type.",
             source: "freeipmi_interpret_sensor.conf(5)", warns: true, family: "other.state", rank: 2),
         Rule(
             id: "other.warning", trigger: .interpretation(known: false, .warning), severity: .advisory,
-            advice: "Look at this sensor in the BMC's own interface; no rule knows its type.",
+            advice: "Check this sensor in the BMC's interface; Forewarn has no rule for this sensor type.",
             source: "freeipmi_interpret_sensor.conf(5)", warns: true, family: "other.state", rank: 1),
     ]
 
@@ -82,7 +82,8 @@ enum BMCRules {
     private static func log(_ offset: Int, _ name: String) -> Rule {
         Rule(
             id: "bmc.\(name)", trigger: .event(types: [.eventLogging], eventType: .sensorSpecific, offset: offset),
-            severity: .advisory, advice: "Save the SEL and clear it, so that new events are kept.",
+            severity: .advisory,
+            advice: "Archive and clear the SEL with forewarn bmc clear-sel, so that new events are recorded.",
             source: "IPMI 2.0 table 42-3 type 10h offset \(offset)",
             // A log that takes no more events is no witness that nothing happens; nearly full it still is.
             warns: offset != 0x05, family: "bmc.event-logging", rank: offset + 1)
@@ -94,7 +95,7 @@ enum BMCRules {
     private static func spareRow(_ offset: Int, _ name: String, rank: Int) -> Rule {
         Rule(
             id: "spare.\(name)", trigger: .event(types: spares, eventType: .severity, offset: offset),
-            severity: .degraded, advice: "Look at this part in the BMC's own interface and replace it.",
+            severity: .degraded, advice: "Confirm the fault in the BMC's interface and replace this part.",
             source: "IPMI 2.0 table 42-2 event type 07h offset \(offset)", family: "spare.severity", rank: rank)
     }
 
@@ -102,7 +103,7 @@ enum BMCRules {
     private static func summaryRow(_ offset: Int, _ name: String, rank: Int) -> Rule {
         Rule(
             id: "chassis.\(name)", trigger: .event(types: [.chassis], eventType: .severity, offset: offset),
-            severity: .degraded, advice: "Ask the BMC's own interface what it means.",
+            severity: .degraded, advice: "Find the faulty part in the BMC's interface or event log and repair it.",
             source: "IPMI 2.0 table 42-2 event type 07h offset \(offset)", condemns: true, family: "chassis.severity",
             rank: rank)
     }
@@ -111,14 +112,14 @@ enum BMCRules {
         let types = severity == .failing ? parts.filter { !spares.contains($0) } : parts
         return Rule(
             id: "part.\(name)", trigger: .event(types: types, eventType: .severity, offset: offset),
-            severity: severity, advice: "Look at this part in the BMC's own interface and replace it.",
+            severity: severity, advice: "Confirm the fault in the BMC's interface and replace this part.",
             source: "IPMI 2.0 table 42-2 event type 07h offset \(offset)", family: "part.severity", rank: rank)
     }
 
     private static func generic(_ type: EventType, _ offset: Int, _ name: String, _ severity: Severity) -> Rule {
         Rule(
             id: "part.\(name)", trigger: .event(types: parts, eventType: type, offset: offset), severity: severity,
-            advice: "Look at this part in the BMC's own interface.",
+            advice: "Check this part in the BMC's interface and replace it if the warning persists.",
             source: "IPMI 2.0 table 42-2 event type \(type.rawValue) offset \(offset)", family: "part.\(name)", rank: 1)
     }
 }

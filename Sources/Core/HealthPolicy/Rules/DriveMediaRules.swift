@@ -6,7 +6,7 @@ internal import HealthModel
 /// waits for a decision says more than a remapped one, because its data is already lost.
 enum DriveMediaRules {
     private static let backblaze =
-        "Backblaze Drive Stats: 30-day failure rate by value (docs/reference/rules-drives.md)"
+        "Backblaze Drive Stats: 30-day failure rate by value (docs/reference/rules.md)"
     private static let pinheiro = "Pinheiro et al., FAST 2007: 14 to 39 times the failure rate after the first one"
 
     static let rows: [MeasurementRule] = [

@@ -17,7 +17,7 @@ enum DriveRules {
             source: "smartctl(8), --attributes: a pre-failure attribute at its threshold means imminent failure"),
         row(
             "drive.old-age-threshold", .advisory, .atLeast(.oldAgeBelowThreshold, 1), family: "drive.old-age", rank: 1,
-            warns: true, advice: "Plan to replace this drive; an attribute of age or use has reached its threshold.",
+            warns: true, advice: "Plan to replace this drive; an old-age SMART attribute has reached its threshold.",
             source:
                 "smartctl(8), --attributes: an old-age attribute at its threshold means the end of product life"),
         row(
@@ -26,7 +26,8 @@ enum DriveRules {
             source: "smartmontools, smartctl(8) exit status bit 7: the self-test log holds failures not outdated"),
         row(
             "drive.interface-errors", .advisory, .atLeast(.interfaceErrors, 100), family: "drive.interface", rank: 1,
-            warns: true, advice: "Check and replace the cable or backplane slot of this drive; the medium may be well.",
+            warns: true,
+            advice: "Check and replace the cable or backplane slot of this drive; the drive itself may be healthy.",
             source:
                 "smartmontools drivedb.h, attribute 199; Backblaze Drive Stats 2019: fewer than 1 disk in 100 has any"),
         row(
@@ -41,7 +42,7 @@ enum DriveRules {
                 .inFile(.all([.identity("transport", contains: "SCSI"), .atLeast(.temperature, 85)])),
             ]),
             family: "drive.temperature", rank: 2,
-            advice: "Restore the cooling of this drive at once; it is beyond its own limit.",
+            advice: "Restore the cooling of this drive at once; it is above its critical temperature.",
             source: "NVM Express base specification: CCTEMP; SPC-4, temperature log page 0Dh: reference temperature"),
     ]
 

@@ -11,11 +11,14 @@ enum DriveSlotRules {
             advice: "Find the failed drive of this array and replace it.",
             family: "drive-slot.array"),
         event(
-            0x06, "in-failed-array", .degraded, rank: 2, advice: "Restore this array.", family: "drive-slot.array"),
+            0x06, "in-failed-array", .degraded, rank: 2,
+            advice: "Replace the failed drives and restore this array from a replica or backup.",
+            family: "drive-slot.array"),
         event(
             0x07, "rebuild", .advisory, rank: 1, advice: "Wait for the rebuild to end.", family: "drive-slot.rebuild"),
         event(
-            0x08, "rebuild-aborted", .degraded, rank: 2, advice: "Find out why the rebuild stopped.",
+            0x08, "rebuild-aborted", .degraded, rank: 2,
+            advice: "Check the RAID controller's log and restart the rebuild.",
             family: "drive-slot.rebuild"),
     ]
 

@@ -6,14 +6,15 @@ enum DriveStateRules {
     static let rows: [MeasurementRule] = [
         DriveRules.row(
             "drive.offline", .failing, .says(.driveOffline), family: "drive.presence", rank: 2,
-            advice: "Replace this drive; its controller or the kernel has given it up.",
+            advice: "Replace this drive; its controller or the kernel has taken it offline.",
             source: "storcli, ssacli and arcconf reference manuals: states of disks; Linux drivers/scsi/scsi_error.c"),
         DriveRules.row(
             "drive.removed", .failing, .says(.removed), family: "drive.presence", rank: 3,
-            advice: "Find out who took this drive out; it was in use.", source: "udev(7): ACTION=remove"),
+            advice: "Reseat or replace this drive; it disappeared while in use.", source: "udev(7): ACTION=remove"),
         DriveRules.row(
             "drive.path-lost", .degraded, .says(.pathLost), family: "drive.paths", rank: 1,
-            advice: "Restore the lost path (cable, port, adapter); restart the disk service if it was taken out.",
+            advice:
+                "Restore the lost path (cable, port, adapter); restart the disk probe if the path was removed on purpose.",
             source:
                 "multipath(8), multipath.conf(5): failed paths of a map; docs/reference/rules.md: loss of redundancy"),
         DriveRules.row(

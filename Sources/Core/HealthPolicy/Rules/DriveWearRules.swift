@@ -5,7 +5,7 @@ enum DriveWearRules {
     static let rows: [MeasurementRule] = [
         DriveRules.row(
             "drive.worn-out", .degraded, .atLeast(.enduranceUsed, 100), family: "drive.wear", rank: 2,
-            advice: "Replace this drive as planned work; its rated endurance is used up.",
+            advice: "Schedule a replacement of this drive; its rated endurance is used up.",
             source: "NVM Express base specification, percentage used: 100 is the rated endurance; JESD218"),
         DriveRules.row(
             "drive.nearly-worn-out", .advisory, .atLeast(.enduranceUsed, 90), family: "drive.wear", rank: 1,

@@ -12,12 +12,12 @@ enum FanRules {
         Rule(
             id: "fan.lower-critical",
             trigger: .threshold(.fan, .lowerCritical), severity: .degraded,
-            advice: "Replace this fan; the others carry its share.",
+            advice: "Replace this fan; cooling redundancy is reduced.",
             source: "IPMI 2.0 table 42-2 offset 02h", family: "fan.slow", rank: 2),
         Rule(
             id: "fan.lower-non-recoverable",
             trigger: .threshold(.fan, .lowerNonRecoverable), severity: .degraded,
-            advice: "Replace this fan; the others carry its share.",
+            advice: "Replace this fan; cooling redundancy is reduced.",
             source: "IPMI 2.0 table 42-2 offset 04h", family: "fan.slow", rank: 3),
         Rule(
             id: "fan.upper-non-critical",

@@ -11,6 +11,7 @@ enum FencingRules {
             advice: "Run forewarn bmc doctor for that node; if it died now, nothing would fail over.", source: source),
         ArrayRules.row(
             "fencing.device-lost", .advisory, [.fencing], .says(.fenceDeviceLost), family: "fencing", rank: 1,
-            advice: "Mend the fence device that forewarn status names; another way still works.", source: source),
+            advice: "Repair the fence device that forewarn status names; another fencing method still works.",
+            source: source),
     ]
 }

@@ -24,8 +24,8 @@ extension DrivePrediction {
         let signs = reasons.prefix(4).map(\.words).joined(separator: ", ")
         let basis =
             historyDays == 0
-            ? "judged by today's reading alone, so growth is not known"
-            : "judged over \(historyDays) \(historyDays == 1 ? "day" : "days")"
+            ? "based on today's reading alone, so growth is not known"
+            : "based on \(historyDays) \(historyDays == 1 ? "day" : "days")"
         let missing =
             unmeasured.isEmpty ? "" : "; it does not count \(unmeasured.map(\.words).joined(separator: ", "))"
         return

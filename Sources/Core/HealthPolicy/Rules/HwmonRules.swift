@@ -46,12 +46,12 @@ enum HwmonRules {
             family: "hwmon.fan", rank: 1, advice: "Plan to replace this fan."),
         row(
             "hwmon.fan-fault", .degraded, [.fan], .any([.says(.fault), .says(.criticalAlarm), .says(.alarm)]),
-            family: "hwmon.fan", rank: 2, advice: "Replace this fan; the others carry its share."),
+            family: "hwmon.fan", rank: 2, advice: "Replace this fan; cooling redundancy is reduced."),
         row(
             "hwmon.voltage-critical", .failing, [.voltage, .current, .power],
             .any([.beyond(.input, .lowerCritical), .beyond(.input, .upperCritical), .says(.criticalAlarm)]),
             family: "hwmon.supply", rank: 2,
-            advice: "Check power supply and board of this node; a rail outside its range makes it stop or err."),
+            advice: "Check power supply and board of this node; a rail outside its range can cause crashes or errors."),
         row(
             "hwmon.voltage-out-of-range", .degraded, [.voltage, .current, .power],
             .any([.beyond(.input, .lowerWarning), .beyond(.input, .upperWarning), .says(.alarm)]),
@@ -60,14 +60,14 @@ enum HwmonRules {
         row(
             "hwmon.sensor-fault", .advisory, [.temperature, .voltage, .current, .power, .humidity], .says(.fault),
             family: "hwmon.sensor", rank: 1,
-            advice: "Check this sensor's cable and diode; its value means nothing while it says so."),
+            advice: "Check this sensor's cable and diode; its value is invalid while it reports a fault."),
         row(
             "hwmon.humidity", .advisory, [.humidity],
             .any([.beyond(.input, .lowerWarning), .beyond(.input, .upperWarning), .says(.alarm)]),
             family: "hwmon.humidity", rank: 1, advice: "Check the humidity of the room.", scope: .environment),
         row(
             "hwmon.intrusion", .advisory, [.intrusion], .says(.alarm), family: "hwmon.intrusion", rank: 1,
-            advice: "Find out who opened the case, and close it; an open case is badly cooled."),
+            advice: "Close the chassis; an open chassis is poorly cooled."),
     ]
 
     private static func row(

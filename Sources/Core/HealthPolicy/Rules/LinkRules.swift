@@ -18,7 +18,7 @@ enum LinkRules {
             source: "Linux Documentation/networking/bonding.rst: MII Status of a member"),
         row(
             "bond.member-churned", .degraded, .says(.bondMemberChurned), family: "bond", rank: 1,
-            advice: "Check the aggregation of this member's switch port; LACP does not agree about it.",
+            advice: "Check the LACP configuration of this member's switch port; negotiation is failing.",
             source: "IEEE 802.1AX, churn detection; Linux drivers/net/bonding/bond_3ad.c"),
         row(
             carrierLost, .degraded, .all([.says(.carrierLost), .not(.says(.administrativelyDown))]),
@@ -54,7 +54,7 @@ enum LinkRules {
                 .all([.atLeast(.receiveCRCErrors, 1000), .not(.measured(.receiveErrorShare))]),
                 .grew(.receiveCRCErrors, by: 10, within: .seconds(3600)),
             ]), family: "link.errors", rank: 2,
-            advice: "Replace the cable or optic, then the switch port; frames arrive broken.",
+            advice: "Replace the cable or optic, then the switch port; frames have CRC errors.",
             source: "IEEE 802.3: bit error ratio 1e-12, which is one frame in about 80 million"),
         row(
             "link.receive-errors", .degraded,
@@ -73,7 +73,7 @@ enum LinkRules {
         row(
             "link.recoveries", .degraded,
             .any([.atLeast(.linkRecoveries, 255), .grew(.linkRecoveries, by: 2, within: .seconds(3600))]),
-            family: "link.recovery", rank: 1, advice: "Check cable and optic; the link had to be trained anew.",
+            family: "link.recovery", rank: 1, advice: "Check cable and optic; the link had to retrain.",
             source: "InfiniBand PortCounters, LinkErrorRecoveryCounter: 8 bits"),
         row(
             "link.transmit-timeout", .degraded,
@@ -81,7 +81,7 @@ enum LinkRules {
                 .inFile(.atLeast(.transmitTimeouts, 1)),
                 .grew(.transmitTimeouts, by: 1, within: .seconds(86_400)),
             ]), family: "link.transmit", rank: 1,
-            advice: "Update driver and firmware of this card; if it goes on, replace the card.",
+            advice: "Update driver and firmware of this card; if timeouts continue, replace the card.",
             source: "Linux net/sched/sch_generic.c: NETDEV WATCHDOG"),
         row(
             "link.device-failed", .failing, .says(.deviceFailed), family: "link.device", rank: 1,
@@ -89,12 +89,12 @@ enum LinkRules {
             source: "Linux drivers/net/ethernet: the driver gave the device up"),
         row(
             "link.removed", .failing, .says(.removed), family: "link.device", rank: 2,
-            advice: "Find out who took the card out; without it nothing that used it works.",
+            advice: "Check the kernel log, then reseat or replace the network card; the interface disappeared.",
             source: "Linux Documentation/ABI/testing/sysfs-class-net: the link is gone"),
         row(
             "link.drops", .advisory,
             .any([.grew(.receiveMissed, by: 10_000, within: .seconds(600))]), family: "link.drops", rank: 1,
-            advice: "Give the driver larger rings, or the node less traffic; frames are lost for want of room.",
+            advice: "Enlarge the receive ring (ethtool -G) or reduce the traffic; frames are being dropped.",
             source: "Linux Documentation/networking/statistics.rst: rx_missed_errors"),
     ]
 

@@ -11,7 +11,7 @@ enum MemoryRules {
         Rule(
             id: "memory.uncorrectable-error",
             trigger: .event(types: [.memory], eventType: .sensorSpecific, offset: 0x01), severity: .failed,
-            advice: "Replace the memory module, then clear the finding.",
+            advice: "Replace the memory module, then run forewarn clear.",
             source: "IPMI 2.0 table 42-3 type 0Ch offset 01h", consequence: .corruptsData, latches: true,
             logSuffices: true, family: "memory.uncorrectable", rank: 1),
         event(
@@ -22,7 +22,7 @@ enum MemoryRules {
             advice: "Replace the memory module; a bit is stuck.", family: "memory.scrub"),
         event(
             0x04, "disabled", .degraded, rank: 1,
-            advice: "Replace the memory module; the firmware runs without it.", family: "memory.disabled"),
+            advice: "Replace the memory module; the firmware has disabled it.", family: "memory.disabled"),
         event(
             0x05, "correctable-limit-reached", .degraded, rank: 2,
             advice: "Plan to replace the memory module; its corrected errors are no longer logged."),

@@ -16,13 +16,13 @@ enum NVMeRules {
                     .below(.enduranceUsed, 100), .below(.spareLeft, 50), .atLeast(.mediaErrors, 1),
                 ]),
             ]), family: "nvme.reliability", rank: 2,
-            advice: "Replace this drive now; it calls itself unreliable (media errors or internal errors).",
+            advice: "Replace this drive now; it reports degraded reliability (media errors or internal errors).",
             source: "\(base) bit 2", confirmation: .atOnce),
         DriveRules.row(
             "nvme.reliability-worn", .degraded, .says(.nvmeReliability), family: "nvme.reliability", rank: 1,
             condemns: true,
             advice:
-                "Replace this drive as planned work; it calls itself unreliable, and nothing but its wear says why.",
+                "Schedule a replacement of this drive; it reports degraded reliability because of wear.",
             source: "\(base) bit 2; smartmontools issue 537"),
         DriveRules.row(
             "nvme.read-only", .failing, .says(.nvmeReadOnly), family: "nvme.read-only", rank: 1,
@@ -35,7 +35,7 @@ enum NVMeRules {
             advice: "Check airflow and heat sink of this drive.", source: "\(base) bit 1"),
         DriveRules.row(
             "nvme.backup-failed", .degraded, .says(.nvmeBackupFailed), family: "nvme.backup", rank: 1,
-            advice: "Replace this drive as planned work; a power cut would lose what its cache holds.",
+            advice: "Schedule a replacement of this drive; a power cut would lose what its cache holds.",
             source: "\(base) bit 4"),
         DriveRules.row(
             "nvme.persistent-memory", .degraded, .says(.nvmePersistentMemory), family: "nvme.persistent-memory",
@@ -44,7 +44,7 @@ enum NVMeRules {
             source: "\(base) bit 5"),
         DriveRules.row(
             "nvme.media-errors", .degraded, .atLeast(.mediaErrors, 1), family: "nvme.media", rank: 1,
-            advice: "Check the data on this drive and plan to replace it; it could not correct errors of its medium.",
+            advice: "Check the data on this drive and plan to replace it; it has uncorrectable media errors.",
             source: "NVM Express base specification 2.0 figure 207, media and data integrity errors"),
     ]
 }

@@ -6,7 +6,7 @@ enum PowerSupplyRules {
     static let rows: [Rule] = [
         Rule(
             id: "power-supply.presence-lost", trigger: .presenceLost(.powerSupply), severity: .degraded,
-            advice: "Put the power supply back, or clear the finding if it was taken out for good.",
+            advice: "Reinsert the power supply, or run forewarn clear if it was removed on purpose.",
             source: "IPMI 2.0 table 42-3 type 08h offset 00h", family: "power-supply.lost", rank: 1),
         event(
             0x01, "failed", .degraded, rank: 3,

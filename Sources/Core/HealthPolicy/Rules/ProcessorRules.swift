@@ -6,12 +6,12 @@ enum ProcessorRules {
         // One log entry is enough for a failure: the processor stops with the event, so that nothing can assert it twice.
         Rule(
             id: "processor.internal-error", trigger: processor(0x00), severity: .failing,
-            advice: "Find out whether processor, board or firmware failed, then clear the finding.",
+            advice: "Find out whether processor, board or firmware failed, then run forewarn clear.",
             source: "IPMI 2.0 table 42-3 type 07h offset 00h (IERR)", latches: true, logSuffices: true,
             family: "processor.internal-error", rank: 1),
         Rule(
             id: "processor.thermal-trip", trigger: processor(0x01), severity: .failing,
-            advice: "Restore the cooling of this processor, then clear the finding.",
+            advice: "Restore the cooling of this processor, then run forewarn clear.",
             source: "IPMI 2.0 table 42-3 type 07h offset 01h", consequence: .corruptsData, latches: true,
             logSuffices: true, family: "processor.thermal-trip", rank: 1),
         event(0x02, "self-test-failed", .failing, advice: "Replace this processor."),
@@ -19,7 +19,7 @@ enum ProcessorRules {
         event(0x04, "did-not-start", .failing, advice: "Replace this processor."),
         event(0x05, "configuration-error", .degraded, advice: "Use processors that the board supports together."),
         event(0x06, "complex-error", .failing, advice: "Replace this processor."),
-        event(0x08, "disabled", .degraded, advice: "Find out why the firmware runs without this processor."),
+        event(0x08, "disabled", .degraded, advice: "Check the POST log, then reseat or replace this processor."),
         event(
             0x0A, "throttled", .degraded, advice: "Check heat sink, airflow and power limit of this processor.",
             isTransient: true),
@@ -61,7 +61,8 @@ enum ProcessorRules {
         Rule(
             id: "critical-interrupt.\(name)",
             trigger: .event(types: [.criticalInterrupt], eventType: .sensorSpecific, offset: offset),
-            severity: severity, advice: "Find the card or bridge that raised it in the SEL and the kernel's log.",
+            severity: severity,
+            advice: "Identify the card or bridge from the SEL and the kernel log, then reseat or replace it.",
             source: "IPMI 2.0 table 42-3 type 13h offset \(offset)", latches: latching,
             logSuffices: severity > .advisory,
             warns: severity == .advisory, family: "critical-interrupt.\(name)", rank: 1)

@@ -14,7 +14,7 @@ enum RAIDRules {
             advice: "Run a consistency check on its volume and plan to replace this drive.", source: source),
         ArrayRules.row(
             notReporting, .degraded, [.storageController], .says(.raidProbeExpected), family: "raid.coverage", rank: 3,
-            advice: "Run systemctl enable --now forewarn-probe@raid; if it is running, read its journal.",
+            advice: "Run systemctl enable --now forewarn-probe@raid (or @redfish); if it is running, read its journal.",
             source: source),
         ArrayRules.row(
             "raid.unmonitored", .advisory, [.storageController, .drive], .says(.volumesUnmonitored),

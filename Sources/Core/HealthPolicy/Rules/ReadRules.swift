@@ -10,14 +10,14 @@ enum ReadRules {
     static let rows: [MeasurementRule] = [
         row(
             "drive.silent", .silent, .degraded, kinds: [.drive, .array, .storageController],
-            advice: "Read the kernel's log for this device; if it stays silent replace it.",
+            advice: "Check the kernel log, and replace this device if it still does not respond.",
             source:
                 "Linux Documentation/scsi/scsi_eh.rst: a command that times out is retried, then the device is reset"),
         row(
             "controller.refused", .refused, .degraded, kinds: [.storageController],
             advice:
                 "Enable the RAID probe (docs/reference/probes/raid.md) or let smartctl read these drives (docs/reference/probes/disk.md), or, if "
-                + "they are watched otherwise, name it in disk.ignore.",
+                + "they are monitored another way, name it in disk.ignore.",
             source: "docs/reference/probe-protocol.md: condition refused"),
         row(
             "read.silent", .silent, .advisory,
@@ -25,18 +25,18 @@ enum ReadRules {
             source: "docs/reference/probe-protocol.md: condition silent"),
         row(
             garbled, .garbled, .advisory,
-            advice: "Read the device again with its vendor's tool; nothing of what it answered is believed.",
+            advice: "Read the device again with its vendor's tool; its response was invalid and is ignored.",
             source: "docs/reference/probe-protocol.md: condition garbled"),
         MeasurementRule(
             Rule(
                 id: "read.partly-garbled", trigger: .derived, severity: .advisory,
                 advice:
-                    "See with forewarn-probe disk (or sensors) --once --pretty which part it is, and ask the vendor's tool.",
+                    "Run forewarn-probe disk (or sensors) --once --pretty to find the invalid data, and compare with the vendor's tool.",
                 source: "docs/reference/probe-protocol.md: state partly-garbled", family: family, rank: 1),
             kinds: [.drive, .temperature, .fan, .voltage, .current, .power, .humidity], when: .says(.partlyGarbled)),
         row(
             refused, .refused, .advisory,
-            advice: "Give the probe the right that its message names, or leave this device out in the configuration.",
+            advice: "Grant the probe the missing permission, or exclude this device in the configuration.",
             source: "docs/reference/probe-protocol.md: condition refused"),
     ]
 
@@ -44,19 +44,21 @@ enum ReadRules {
     /// lying about unconnected.
     static let vanishedPart = derived(
         "read.part-vanished", .degraded, rank: 4,
-        "Find out where this part went; clear the finding if it was taken out.")
+        "Reseat or replace this part, or run forewarn clear if it was removed on purpose.")
     static let vanished = derived(
-        "read.vanished", .advisory, rank: 3, "Find out where this went; clear the finding if it is gone for good.")
+        "read.vanished", .advisory, rank: 3, "Check this component, or run forewarn clear if it was removed on purpose."
+    )
     static let overdue = derived(
-        "read.overdue", .advisory, rank: 2, "Look at the log of the probe; it reports, but leaves this out.")
+        "read.overdue", .advisory, rank: 2, "Check the probe's journal; its reports omit this component.")
     static let tooMany = derived(
-        "read.too-many", .advisory, rank: 1, "Look at what this probe reports; no node has so many components.")
+        "read.too-many", .advisory, rank: 1, "Check the probe's output; anything beyond the limit is not monitored.")
     static let noDriveRead = derived(
         "drive.none-read", .degraded, rank: 5,
-        "Do what the finding of each drive says, or, if the drives are watched otherwise, name them in disk.ignore.")
+        "Follow the advice for each drive, or, if the drives are monitored another way, name them in disk.ignore.")
     static let unreadSinceFault = derived(
         "drive.unread-since-fault", .degraded, rank: 6,
-        "See with forewarn-probe disk --once --pretty why this drive is not read; clear the finding if it was mended.")
+        "Run forewarn-probe disk --once --pretty to see why this drive is unreadable, or forewarn clear if it was repaired."
+    )
 
     static let derivedRows = [vanishedPart, vanished, overdue, tooMany, noDriveRead, unreadSinceFault]
 

@@ -32,7 +32,7 @@ enum RedundancyRules {
         rank: 1)
     static let mainsLost = Rule(
         id: "power-supply.mains-lost", trigger: .derived, severity: .failing,
-        advice: "Restore the mains; this concerns everything on the same feeds.",
+        advice: "Restore mains power; this affects everything on the same feeds.",
         source: "IPMI 2.0 table 42-3 type 08h offset 03h on every supply, or on more than may be lost",
         scope: .environment,
         family: "power-supply.all", rank: 1)

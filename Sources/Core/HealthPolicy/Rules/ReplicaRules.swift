@@ -17,7 +17,7 @@ enum ReplicaRules {
             source: source),
         ArrayRules.row(
             behind, .degraded, [.replica], .says(.resyncTarget), family: "replica", rank: 2,
-            advice: "This node's copy is being brought up to date; until that ends its peer has the only good one.",
+            advice: "Keep the peer running until the resynchronisation ends; it has the only current copy.",
             source: source),
         ArrayRules.row(
             outOfSync, .degraded, [.replica], .says(.replicaOutOfSync), family: "replica", rank: 1,
@@ -26,11 +26,11 @@ enum ReplicaRules {
         ArrayRules.row(
             "replica.primary-diskless", .failing, [.replica], .all([.says(.replicaDiskless), .says(.replicaPrimary)]),
             family: "replica.disk", rank: 2,
-            advice: "Replace the disk below this device; what uses it reads and writes over the network only.",
+            advice: "Replace the backing disk; all I/O of the workload now goes over the network.",
             source: source),
         ArrayRules.row(
             "replica.diskless", .degraded, [.replica], .says(.replicaDiskless), family: "replica.disk", rank: 1,
-            advice: "Replace the disk below this device; it goes on over the network only.", source: source),
+            advice: "Replace the backing disk; this node has no local copy.", source: source),
         ArrayRules.row(
             "replica.suspended", .degraded, [.replica], .says(.replicaSuspended), family: "replica.io", rank: 1,
             advice: "Find out why its writes are suspended (fencing, quorum) and resume them.", source: source),

@@ -10,7 +10,7 @@ enum ReportRules {
         row("reported.warning", .degraded, .says(.reportedWarning), rank: 1),
         ArrayRules.row(
             "power-supply.only-one-failed", .failing, [.powerSupply], .says(.supplyFailed), family: "reported", rank: 4,
-            advice: "Move the workload away and replace the power supply; nothing says that another carries the node.",
+            advice: "Move the workload away and replace the power supply; no redundant supply is known.",
             source: "vendors' service manuals: a node without a working supply stops"),
     ]
 
@@ -24,7 +24,7 @@ enum ReportRules {
                 .array, .storageController, .nic, .battery, .pciDevice, .bmc, .other, .power, .kernel, .intrusion,
                 .fileSystem,
             ], condition, family: "reported", rank: rank,
-            advice: "Look at this part in the tool that reported it, and replace it if that tool says so.",
+            advice: "Check this part with the tool that reported it, and replace it if the fault is confirmed.",
             source: source)
     }
 }

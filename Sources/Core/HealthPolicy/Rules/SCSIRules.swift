@@ -7,7 +7,7 @@ enum SCSIRules {
     static let rows: [MeasurementRule] = [
         DriveRules.row(
             "scsi.warning", .degraded, .says(.scsiWarning), family: "scsi.exception", rank: 1,
-            advice: "Read which warning this drive gives, and plan to replace it unless it is only warm.",
+            advice: "Read the warning with smartctl -a, and plan to replace it unless it is only warm.",
             source: "SPC-4, ASC 0Bh (warning)"),
         uncorrected("writes-many", .uncorrectedWrites, many: true),
         uncorrected("writes", .uncorrectedWrites),

@@ -8,12 +8,12 @@ enum SystemRules {
         ArrayRules.row(
             "memory-use.oom-kills", .degraded, [.kernel], .grew(.outOfMemoryKills, by: 1, within: .seconds(600)),
             family: "memory-use", rank: 2,
-            advice: "Find out what uses the memory; the kernel kills processes for want of it.",
+            advice: "Reduce memory use; the kernel's OOM killer is ending processes.",
             source: "Linux mm/vmstat.c: oom_kill of /proc/vmstat"),
         ArrayRules.row(
             "memory-use.stalls", .degraded, [.kernel],
             .all([.atLeast(.memoryStall, 20), .atLeast(.memoryStall60, 10)]), family: "memory-use", rank: 1,
-            advice: "Find out what uses the memory; all processes wait for it.", source: psi),
+            advice: "Reduce memory use; processes are stalling under memory pressure.", source: psi),
         ArrayRules.row(
             "io.stalls", .advisory, [.kernel], .all([.atLeast(.ioStall, 80), .atLeast(.ioStall60, 60)]),
             family: "io.stalls",

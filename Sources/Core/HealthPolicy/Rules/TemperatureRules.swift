@@ -51,12 +51,12 @@ enum TemperatureRules {
         Rule(
             id: "temperature.inlet-upper-non-critical",
             trigger: .threshold(.inletTemperature, .upperNonCritical), severity: .degraded,
-            advice: "Check the cooling of the room; both nodes breathe this air.",
+            advice: "Check the cooling of the room; both nodes may be affected.",
             source: "IPMI 2.0 table 42-2 offset 07h", scope: .environment, family: "inlet.high", rank: 1),
         Rule(
             id: "temperature.inlet-upper-critical",
             trigger: .threshold(.inletTemperature, .upperCritical), severity: .failing,
-            advice: "Restore the cooling of the room; both nodes breathe this air.",
+            advice: "Restore the cooling of the room; both nodes may be affected.",
             source: "IPMI 2.0 table 42-2 offset 09h", scope: .environment, family: "inlet.high", rank: 2),
         Rule(
             id: "temperature.inlet-upper-non-recoverable",

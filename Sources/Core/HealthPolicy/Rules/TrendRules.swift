@@ -3,9 +3,9 @@ internal import HealthModel
 /// Drifts that end at a threshold. A forecast moves nothing: what it warns of has thresholds of its own.
 enum TrendRules {
     static let temperature = rule(
-        "temperature", "Look at fans, filters and heat sinks before the threshold is reached.")
+        "temperature", "Check fans, filters and heat sinks before the threshold is reached.")
     static let inlet = rule(
-        "inlet", "Look at the cooling of the room; both nodes breathe this air.", scope: .environment)
+        "inlet", "Check the cooling of the room; both nodes may be affected.", scope: .environment)
     static let fan = rule("fan", "Plan to replace this fan.")
     static let voltage = rule("voltage", "Plan to replace power supply or board; a rail drifts.")
 

@@ -5,10 +5,10 @@ enum VoltageRules {
     static let rows: [Rule] =
         both(
             .voltage, name: "voltage", low: "under", high: "over",
-            advice: "Check power supply and board of this node; a rail outside its range makes it stop or err.")
+            advice: "Check power supply and board of this node; a rail outside its range can cause crashes or errors.")
         + both(
             .current, name: "current", low: "under", high: "over",
-            advice: "Check power supply and board of this node; a current outside its range makes it stop.")
+            advice: "Check power supply and board of this node; a current outside its range can shut it down.")
         + [
             Rule(
                 id: "battery.lower-non-critical",

@@ -23,8 +23,8 @@ struct LogEvent {
             switch self {
             case .new, .old: nil
             case .history: "older than Forewarn's first look"
-            case .ambiguous: "which cannot be told from an old entry"
-            case .unverified: "from a time in which the BMC could not be believed"
+            case .ambiguous: "which may be an old entry"
+            case .unverified: "possibly logged while the BMC malfunctioned"
             }
         }
     }

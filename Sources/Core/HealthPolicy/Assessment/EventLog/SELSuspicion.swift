@@ -24,7 +24,7 @@ struct LogSuspicion: Sendable {
         self.sensor = sensor
         self.entry = entry
         self.disbelieved = disbelieved
-        let doubt = disbelieved ? ", logged while its BMC talked nonsense" : ""
+        let doubt = disbelieved ? ", logged while the BMC malfunctioned" : ""
         evidence = Evidence.log(entry) + doubt
         firstSeen = instant
         lastSeen = instant

@@ -16,7 +16,7 @@ struct FindingList {
         where demoted.contains(entries[index].finding.rule) && entries[index].finding.consequence != .corruptsData {
             entries[index].finding.isDemoted = true
             entries[index].finding.lower(
-                to: .degraded, because: "its rule has been wrong more often than right, so that it only advises")
+                to: .degraded, because: "its rule is demoted after too many false alarms, so it only advises")
         }
         entries = overrides.applied(to: entries)
         // Many empty fan headers cost no more than one.

@@ -75,7 +75,7 @@ struct DeviceNeed: Sendable {
         var words: Set<String> = []
         for carried in used {
             guard let shields = shields(of: carried, in: use, depth: 0) else {
-                return .needed("\(carried.words) rests on it alone\(doubt)")
+                return .needed("\(carried.words) depends on it alone\(doubt)")
             }
             if let broken = shields.filter({ !survives($0) }).min(by: { $0.name < $1.name }) {
                 return .needed(brokenWords(broken) + doubt)
@@ -154,7 +154,7 @@ struct DeviceNeed: Sendable {
         let failing = legs[Group(carried)]?.count ?? 0
         return failing > 1
             ? "\(failing) members of \(carried.name) fail together"
-            : "\(shieldWords(carried)), so that it cannot lose this one"
+            : "\(shieldWords(carried)), so it cannot lose this one"
     }
 }
 

@@ -58,9 +58,9 @@ struct ImpactAnalysis {
         // Most servers have unused ports, but nobody configures an unused bond.
         case .unknown where finding.component.kind == .nic && finding.rule != LinkRules.bondDown:
             finding.lower(
-                to: .degraded, because: "what it carries is not known; nic.service and nic.replication say it")
+                to: .degraded, because: "its role is unknown; set nic.service or nic.replication")
         case .unknown: break
-        case .unused: finding.lower(to: .advisory, because: "nothing that is known to be used rests on it")
+        case .unused: finding.lower(to: .advisory, because: "no known workload depends on it")
         case .idle(let reason): finding.lower(to: .advisory, because: reason)
         case .spare(let reason): finding.lower(to: .degraded, because: reason)
         case .needed(let reason):

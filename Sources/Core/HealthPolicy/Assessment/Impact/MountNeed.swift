@@ -35,7 +35,7 @@ struct MountNeed: Sendable {
     /// Why a mount is not needed, and how to say otherwise.
     func words(ofIdle mount: String) -> String {
         isDisowned(mount)
-            ? "\(mount) is not needed by disk.unneeded_mounts; take it out there if the workload uses it"
+            ? "\(mount) is listed in disk.unneeded_mounts; remove it there if the workload uses it"
             : "no resource of the cluster names \(mount); put it in disk.needed_mounts if the workload uses it"
     }
 
@@ -46,7 +46,7 @@ struct MountNeed: Sendable {
             let mount = mounts.first(where: { !isDisowned($0) })
         else { return nil }
         return
-            "\(untold) does not say where all its data is: put \(mount) in disk.unneeded_mounts if no workload uses it"
+            "\(untold) may keep data on any mount: put \(mount) in disk.unneeded_mounts if no workload uses it"
     }
 
     private func isDisowned(_ mount: String) -> Bool { unneeded.contains { Self.path(mount).starts(with: $0) } }

@@ -98,6 +98,6 @@ extension MeasuredSense {
         return Finding(
             rule: ReadRules.noDriveRead, component: Component(kind: .other, id: "drives", name: "all drives"),
             confidence: .confirmed, firstSeen: since, lastSeen: seen,
-            evidence: ["the health of no drive of this node can be read"])
+            evidence: ["no drive's health data can be read"])
     }
 }

@@ -59,7 +59,7 @@ enum MeasurementFindings {
             return Finding(
                 rule: ReadRules.vanishedRule(for: component.kind).allowed(to: probe), component: component,
                 confidence: isSure ? .confirmed : .suspected, firstSeen: since, lastSeen: record.seenAt,
-                evidence: ["\(component.name) is not among what the last \(record.missed) sweeps found"])
+                evidence: ["\(component.name) was missing from the last \(record.missed) sweeps"])
         }
         if let finding = record.unreadFault { return finding }
         let (age, limit) = (record.seenAt.age(at: freshness.now), configuration.longestTimeToLive)
@@ -67,7 +67,7 @@ enum MeasurementFindings {
         return Finding(
             rule: ReadRules.overdue, component: component, firstSeen: record.seenAt.advanced(by: limit),
             lastSeen: record.seenAt,
-            evidence: ["\(component.name) was last looked at \(age.wholeMilliseconds / 1000) seconds ago"])
+            evidence: ["\(component.name) was last reported \(age.wholeMilliseconds / 1000) seconds ago"])
     }
 
     /// The same finding from two probes becomes one, with the evidence of both.

@@ -25,7 +25,8 @@ extension Measurement {
     /// A sentence about the first gauge that no hardware has; nil if there is none.
     var impossibility: String? {
         guard let first = quantities.first(where: { !Measurement.isPossible($0) }) else { return nil }
-        return "\(component.name) reads \(Evidence.number(first.value)) \(first.unit.rawValue), which no hardware has."
+        return
+            "\(component.name) reads \(Evidence.number(first.value)) \(first.unit.rawValue), which is physically implausible."
     }
 
     private static func isPossible(_ quantity: Quantity) -> Bool {

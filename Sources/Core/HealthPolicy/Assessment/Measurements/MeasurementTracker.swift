@@ -77,7 +77,7 @@ struct MeasurementTracker: Sendable {
             if let other = slots[slot], other != measurement {
                 slots[slot] = Measurement(
                     component: measurement.component, condition: .garbled,
-                    message: "One report says two different things of it.")
+                    message: "One report contains conflicting readings of it.")
             } else {
                 slots[slot] = measurement
             }

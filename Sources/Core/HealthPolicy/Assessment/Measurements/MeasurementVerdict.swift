@@ -35,7 +35,7 @@ extension MeasurementView {
     /// One sentence a condition that holds: "sda: pending sectors is 12 (at least 10)".
     func evidence(for condition: MeasurementCondition) -> String {
         let parts = words(for: condition)
-        let said = parts.isEmpty ? measurement.message ?? "it is so" : parts.joined(separator: ", ")
+        let said = parts.isEmpty ? measurement.message ?? "the rule's condition is met" : parts.joined(separator: ", ")
         return "\(measurement.component.name): \(said)"
     }
 
@@ -80,18 +80,18 @@ extension StateName {
     fileprivate var words: String { Self.sentences[self] ?? rawValue.replacingHyphens() }
 
     private static let sentences: [StateName: String] = [
-        .reportedWarning: "its own report calls it degraded (reported warning)",
-        .reportedCritical: "its own report calls it critical (reported critical)",
-        .reportedNonRecoverable: "its own report calls it beyond recovery (reported non-recoverable)",
-        .deviceFailed: "its driver says that the device failed", .smartFailed: "its own SMART judgement is FAILED",
-        .nvmeReliability: "its controller calls its reliability degraded (NVMe critical warning, bit 2)",
+        .reportedWarning: "reported warning status",
+        .reportedCritical: "reported critical status",
+        .reportedNonRecoverable: "reported non-recoverable status",
+        .deviceFailed: "its driver says that the device failed", .smartFailed: "SMART overall health is FAILED",
+        .nvmeReliability: "reliability degraded (NVMe critical warning, bit 2)",
         .nvmeReadOnly: "its controller made its media read-only (NVMe critical warning, bit 3)",
         .kernelMediumError: "the kernel reports that data could not be read from or written to its medium",
-        .kernelTransportError: "the kernel reports failed commands or resets of it",
-        .driveOffline: "the kernel or its controller gave it up (drive offline)",
-        .partlyGarbled: "a part of what it answered cannot be believed (partly garbled)",
-        .pathLost: "fewer paths lead to it than did (path lost)",
-        .carrierLost: "it is set up and has no carrier (carrier lost)",
+        .kernelTransportError: "the kernel reports failed commands or resets",
+        .driveOffline: "the kernel or its controller took the drive offline",
+        .partlyGarbled: "part of its response is invalid (partly garbled)",
+        .pathLost: "it has fewer paths than before (path lost)",
+        .carrierLost: "it is enabled but has no link (carrier lost)",
         .bondDown: "none of its members carries traffic (bond down)",
         .bondMemberDown: "one of its members is down (bond member down)",
         .busError: "it raised an error on its bus (bus error)",
@@ -103,11 +103,11 @@ extension ReadCondition {
     var words: String {
         switch self {
         case .answered: "it answered"
-        case .asleep: "it sleeps and was not woken"
+        case .asleep: "it is in standby and was not woken"
         case .silent: "it does not answer"
-        case .garbled: "it answered with nonsense"
-        case .unsupported: "it offers nothing of what was asked"
-        case .refused: "it may not be read"
+        case .garbled: "its response is invalid"
+        case .unsupported: "it provides no health data"
+        case .refused: "access to it was denied"
         }
     }
 }

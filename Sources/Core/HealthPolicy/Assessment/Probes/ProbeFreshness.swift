@@ -63,7 +63,7 @@ struct ProbeFreshness {
                 at: now, fresh: isFresh(ledger.probe), timeToLive: configuration.readingTimeToLive)
             let isSilent = status.freshness == .never || status.freshness == .stale
             if isSilent, isMissed(ledger.probe), !configuration.requiredProbes.contains(ledger.probe) {
-                status.message?.append(" If it was taken away for good, forewarn clear on this node lets it go.")
+                status.message?.append(" If it was removed on purpose, run forewarn clear on this node.")
             }
             return status
         }

@@ -92,7 +92,7 @@ struct ProbeTracker: Sendable {
         let finding = Finding(
             rule: ReadRules.tooMany, component: Component(kind: .other, id: "extensions", name: "extensions"),
             firstSeen: seen, lastSeen: seen,
-            evidence: ["more than \(ExtensionLimit.senses) extensions report; what the others say is not heard"])
+            evidence: ["more than \(ExtensionLimit.senses) extensions report; the others are ignored"])
         return [JudgedFinding(finding: finding)]
     }
 }

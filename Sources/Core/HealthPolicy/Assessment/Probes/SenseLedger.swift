@@ -106,14 +106,14 @@ struct SenseLedger: Sendable {
         }
         // Not for one that once had something to say: then it is missed.
         if newestIsMute, lastSweep == nil {
-            return (.nothingToSay, "The \(probe) probe reports; its devices offer nothing to judge their health by.")
+            return (.nothingToSay, "The \(probe) probe reports; its devices provide no health data.")
         }
         if newestStatus == .partial {
             return (.stale, newestMessage ?? "The \(probe) probe reads only a part of its device.")
         }
         if !newestTold { return (.stale, "The \(probe) probe reports, but none of its devices answers.") }
-        if lastSweep == nil { return (.stale, "The \(probe) probe has not gone over everything yet.") }
-        if lastGood == newest { return (.stale, "The \(probe) probe leaves out what it once read.") }
-        return (.stale, "The \(probe) probe reports, but nothing that can be believed.")
+        if lastSweep == nil { return (.stale, "The \(probe) probe has not completed a full pass yet.") }
+        if lastGood == newest { return (.stale, "The \(probe) probe omits components that it reported earlier.") }
+        return (.stale, "The \(probe) probe reports only implausible data.")
     }
 }

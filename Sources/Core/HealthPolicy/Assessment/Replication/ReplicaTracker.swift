@@ -40,7 +40,7 @@ struct ReplicaTracker: Sendable {
         }
         for (name, replica) in known where !found.contains(where: { $0.name == name }) {
             let evidence =
-                "\(name) was there, and the \(replica.probe) probe does not tell of it now; see to that probe"
+                "\(name) is no longer reported; check the \(replica.probe) probe"
             found.append(
                 ReplicaState(
                     name: name, sync: .unknown, evidence: evidence, observedAt: freshness.now,
@@ -64,7 +64,7 @@ extension MeasurementRecord {
             return ReplicaState(
                 name: component.id, sync: .unknown, evidence: "\(component.name) could not be read", observedAt: seenAt)
         }
-        let words = replicaWords.isEmpty ? "nothing said" : replicaWords.joined(separator: ", ")
+        let words = replicaWords.isEmpty ? "no state reported" : replicaWords.joined(separator: ", ")
         let isContradictory =
             isSaid(.replicaInSync)
             && [.replicaOutOfSync, .replicaDisconnected, .resyncSource, .resyncTarget].contains(where: isSaid)

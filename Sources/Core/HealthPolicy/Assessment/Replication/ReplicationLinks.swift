@@ -41,7 +41,7 @@ enum ReplicationLinks {
                 let carriers = carriers.sorted { $0.record.component.id < $1.record.component.id }
                 guard let observedAt = carriers.map(\.record.seenAt).min() else {
                     return ReplicationLink(
-                        name: name, condition: .unknown, evidence: "which link that is has not been told",
+                        name: name, condition: .unknown, evidence: "no probe has identified this link",
                         observedAt: nil)
                 }
                 let (condition, evidence) = state(of: carriers)
@@ -58,7 +58,7 @@ enum ReplicationLinks {
         if !broken.isEmpty { return (.fails, words(broken)) }
         if !legs.isEmpty, legs.allSatisfy({ $0.trouble != nil }) { return (.fails, words(legs)) }
         let silent = carriers.filter { !$0.isFresh }
-        guard silent.isEmpty else { return (.unknown, "nothing fresh is known of \(words(silent))") }
+        guard silent.isEmpty else { return (.unknown, "there is no current reading of \(words(silent))") }
         return (.works, "\(words(carriers)) works")
     }
 }

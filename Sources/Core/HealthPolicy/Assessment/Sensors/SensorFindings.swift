@@ -35,13 +35,13 @@ enum SensorFindings {
                     rule: isCritical ? SensorRules.implausibleCritical : BMCRules.implausibleSensor,
                     component: record.component,
                     confidence: record.suspects >= enough ? .confirmed : .suspected, firstSeen: since, lastSeen: seen,
-                    evidence: [evidence] + (isCritical ? ["its BMC calls it critical"] : [])))
+                    evidence: [evidence] + (isCritical ? ["the BMC reports it as critical"] : [])))
         }
         if record.missed >= enough, let since = record.missedSince, let readAt = record.readAt {
             findings.append(
                 Finding(
                     rule: BMCRules.vanishedSensor, component: record.component, firstSeen: since, lastSeen: readAt,
-                    evidence: ["\(record.component.name) gave nothing in the last \(record.missed) passes"]))
+                    evidence: ["\(record.component.name) gave no reading in the last \(record.missed) passes"]))
         }
         return findings
     }
@@ -66,10 +66,10 @@ enum SensorFindings {
             let since = gone.compactMap({ $0.missedSince ?? $0.suspectSince }).max() ?? unreadSince,
             let seen = gone.compactMap(\.readAt).max() ?? unreadSince
         else { return nil }
-        let detail = implausible.isEmpty ? "any more" : "that can be believed; nonsense ends by good readings alone"
+        let detail = implausible.isEmpty ? "missing" : "missing or implausible; implausible ones cannot be cleared"
         return Finding(
             rule: BMCRules.sensorsLost, component: Component(kind: .bmc, id: "sensors", name: "sensors"),
             firstSeen: since, lastSeen: seen,
-            evidence: ["\(gone.count + unread) of \(known.count + unread) sensors give nothing \(detail)"])
+            evidence: ["\(gone.count + unread) of \(known.count + unread) sensors are \(detail)"])
     }
 }

@@ -113,12 +113,12 @@ struct SensorGroups {
             // A temperature finding, because a hot room can cause it on both nodes.
             return group(
                 RedundancyRules.suppliesLost, kind: .temperature, name: "power supplies of the node", parts: hottest,
-                sentence: "no power supply is left that is not about to switch itself off")
+                sentence: "every remaining power supply is about to shut down")
         }
         return group(
             RedundancyRules.suppliesLost, kind: .powerSupply, name: "power supplies of the node", parts: lost + hottest,
             sentence:
-                "\(lost.count) of \(supplies.count) power supplies are lost and \(sound.count) of the others sound")
+                "\(lost.count) of \(supplies.count) power supplies are lost and \(sound.count) of the others healthy")
     }
 
     /// A part whose fault is overridden counts as working, so that an override never makes its group worse.

@@ -52,10 +52,10 @@ extension SensorReading {
         guard let range = PlausibleRange.row(for: unit ?? .unknown) else { return .plausible }
         if isStoppedFan, isCalledCritical { return .plausible }
         if value < range.lowest || value >= range.limit, !(isMargin && abs(value) < range.limit) {
-            return .suspect("\(name) reads \(Evidence.value(value, unit)), which no hardware has")
+            return .suspect("\(name) reads \(Evidence.value(value, unit)), which is physically implausible")
         }
         if range.sentinels.contains(value), !isMargin {
-            return .suspect("\(name) reads exactly \(Evidence.value(value, unit)), which a BMC gives for no value")
+            return .suspect("\(name) reads exactly \(Evidence.value(value, unit)), which BMCs use for a missing value")
         }
         return .plausible
     }
@@ -106,7 +106,8 @@ enum ReportPlausibility {
         let analog = readings.filter { $0.value != nil && $0.quality != .unreadable }
         let extreme = analog.filter(\.isExtreme)
         if extreme.count >= 3, extreme.count * 2 >= analog.count, Set(extreme.map(\.component.kind)) != [.fan] {
-            return "\(extreme.count) of \(analog.count) analog sensors read 0, all ones or the impossible in one pass"
+            return
+                "\(extreme.count) of \(analog.count) analog sensors read 0, all ones or impossible values in one pass"
         }
         let temperatures = analog.filter { $0.component.kind == .temperature && !$0.isMargin }.compactMap(\.value)
         if temperatures.count >= 3, let first = temperatures.first, temperatures.allSatisfy({ $0 == first }),

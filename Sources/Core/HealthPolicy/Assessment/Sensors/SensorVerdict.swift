@@ -58,7 +58,7 @@ struct SensorVerdict {
                 one.reading.sensorNumber == other.reading.sensorNumber,
                 one.verdict.quality != other.verdict.quality || one.verdict.bad.keys != other.verdict.bad.keys
             else { continue }
-            quality = .suspect("one report says two different things of \(one.reading.name)")
+            quality = .suspect("one report contains conflicting readings of \(one.reading.name)")
             return
         }
     }
@@ -76,8 +76,8 @@ struct SensorVerdict {
                 guard claimed else { continue }
                 if let limit = limits.limit(against: level, at: reading.value, unit: reading.unit) {
                     bad[BMCRules.contradictedSensor.id] =
-                        "\(reading.claim(level)), yet its thresholds are out of order, and one that it is not "
-                        + "seen to have reached is \(Evidence.value(limit, reading.unit))"
+                        "\(reading.claim(level)), yet its thresholds are out of order, and it has not "
+                        + "demonstrably reached \(Evidence.value(limit, reading.unit))"
                 } else {
                     bad[rule.id] = reading.claim(level)
                 }
@@ -109,10 +109,10 @@ struct SensorVerdict {
             return
         }
         if reading.isCalledCritical, reading.isAmbiguousMargin {
-            bad[SensorRules.implausibleCritical.id] = "\(reads); its BMC calls that critical"
+            bad[SensorRules.implausibleCritical.id] = "\(reads); the BMC reports that as critical"
         } else if reading.isJudgedByBits, reading.isCalledCritical {
             bad[SensorRules.discountedAlarm.id] =
-                "\(reads); its BMC calls that critical, by a threshold that is unset or harmless"
+                "\(reads); the BMC reports that as critical, by a threshold that is unset or harmless"
         } else if subject == .temperature, value == 0 || (wasPresent && value > 0),
             reading.thresholds ?? SensorThresholds() == SensorThresholds(), reading.isMargin
         {
@@ -146,8 +146,8 @@ struct SensorVerdict {
             !reading.isJudgedByBits
         else { return }
         let reads = reading.value.map { " while it reads \(Evidence.value($0, reading.unit))" } ?? ""
-        let words = reading.eventWords.isEmpty ? "it does not say why" : reading.eventWords.joined(separator: ", ")
-        bad[rule.id] = "\(reading.name) is \(reading.state.rawValue) by its BMC's own judgement\(reads): \(words)"
+        let words = reading.eventWords.isEmpty ? "no reason given" : reading.eventWords.joined(separator: ", ")
+        bad[rule.id] = "\(reading.name) is \(reading.state.rawValue) according to the BMC\(reads): \(words)"
     }
 }
 

@@ -82,7 +82,7 @@ private struct JudgementDraft {
             return
         }
         if !book.judges(component.kind) {
-            empty = empty ?? "No rule knows what a \(component.kind.rawValue) measures."
+            empty = empty ?? "No rule covers components of kind \(component.kind.rawValue)."
         } else if measurement.quantities.isEmpty, measurement.states.isEmpty {
             empty = empty ?? "\(component.name) answered, but nothing was measured."
         } else {
@@ -93,7 +93,7 @@ private struct JudgementDraft {
     /// - Parameter sickness: why nothing that this BMC reads can be believed; nil if it can.
     mutating func sensed(_ sensor: SensorReading, _ verdict: SensorVerdict, sickness: String?) {
         if let sickness {
-            disbelieved("The BMC cannot be believed: \(sickness).")
+            disbelieved("The BMC reports implausible data: \(sickness).")
             return
         }
         if case .suspect(let sentence) = verdict.quality {
@@ -101,7 +101,7 @@ private struct JudgementDraft {
             // Where the BMC itself raises an alarm about it, a dead rail cannot be told from an empty socket.
             if !sensor.readsSentinel || sensor.state == .critical { disbelieved("\(sentence).") }
             if sensor.isCalledCritical {
-                findings.append((SensorRules.implausibleCritical, "\(sentence); its BMC calls it critical"))
+                findings.append((SensorRules.implausibleCritical, "\(sentence); the BMC reports it as critical"))
             }
             return
         }
@@ -150,7 +150,7 @@ private struct JudgementDraft {
             return nil
         }
         return
-            "Failing by \(rule.id): by its own word it is to be replaced; a running agent calls it degraded while it serves."
+            "Failing by \(rule.id): the device reports that it needs replacement; the daemon rates it degraded while it works."
     }
 
     private func verdict(of rules: [Rule]) -> Verdict {
