@@ -58,7 +58,7 @@ import Testing
         let forecast = try #require(
             await second.read { machine, _ in machine.assessment }.findings.first { $0.rule == "drive.forecast" })
         #expect(forecast.evidence.joined().contains("38 more pending or uncorrectable sectors within 3 days"))
-        #expect(forecast.evidence.joined().contains("judged over 2 days"))
+        #expect(forecast.evidence.joined().contains("based on 2 days"))
     }
 
     @Test func whatCannotBeReadOrWrittenIsSaid() async throws {

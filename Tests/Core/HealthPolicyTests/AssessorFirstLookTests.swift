@@ -76,7 +76,7 @@ import Testing
         #expect(assessment.health == .red)
         #expect(assessment.findings.first?.consequence == .corruptsData)
         #expect(assessment.findings.first?.evidence.count == 2, "the new entry, and the old one that it confirms")
-        #expect(assessment.findings.first?.advice == "Replace the memory module, then clear the finding.")
+        #expect(assessment.findings.first?.advice == "Replace the memory module, then run forewarn clear.")
         var empty = try restarted(newcomer())
         #expect(empty.pass(entries: [old], status: .status(.first)).health == .red, "an empty log is a first look too")
     }
@@ -209,7 +209,7 @@ import Testing
         _ = bench.assessor.clear(at: bench.clock.now)
         let found = bench.pass(entries: [.uncorrectableMemoryError(2, timestamp: nil)], status: .status(.appended))
         #expect(found.health == .yellow)
-        #expect(found.findings.first?.evidence.first?.hasSuffix("cannot be told from an old entry") == true)
+        #expect(found.findings.first?.evidence.first?.hasSuffix("may be an old entry") == true)
     }
 
     @Test func aLogIsNoProofOfHealthWhereNoSensorCanBeRead() {

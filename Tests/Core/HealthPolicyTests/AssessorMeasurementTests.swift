@@ -159,7 +159,7 @@ import Testing
         bench.find(Bench.drive("vda", [], condition: .unsupported))
         bench.passes(2)
         #expect(bench.assessment.senses.first?.freshness == .nothingToSay)
-        #expect(bench.assessment.senses.first?.message?.contains("offer nothing") == true)
+        #expect(bench.assessment.senses.first?.message?.contains("no health data") == true)
         // Nothing was read: that is not healthy, and no finding either.
         #expect(bench.assessment.health == .unknown && bench.assessment.findings.isEmpty)
         // One that is silent is something else.

@@ -34,7 +34,7 @@ import Testing
         let words = try #require(finding.evidence.first)
         #expect(words.hasPrefix("sda: raised risk of failing within 30 days (chance about "))
         #expect(words.contains("800 reallocated sectors"))
-        #expect(words.contains("judged by today's reading alone, so growth is not known"))
+        #expect(words.contains("based on today's reading alone, so growth is not known"))
         #expect(words.contains("it does not count reported uncorrectable errors"))
     }
 
@@ -50,7 +50,7 @@ import Testing
         let finding = try #require(bench.pass().findings.first)
         let words = finding.evidence.joined()
         #expect(words.contains("more pending or uncorrectable sectors within 3 days"))
-        #expect(words.contains("judged over 5 days"))
+        #expect(words.contains("based on 5 days"))
     }
 
     @Test func itEndsOnceTheChanceIsWellBelow() {
@@ -98,6 +98,6 @@ import Testing
         after.find(drive(reallocated: 120, pending: 40))
         let words = after.passes(2).findings.flatMap(\.evidence).joined()
         #expect(words.contains("112 more reallocated sectors within 30 days"))
-        #expect(words.contains("judged over 2 days"))
+        #expect(words.contains("based on 2 days"))
     }
 }
