@@ -33,6 +33,7 @@ let package = Package(
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
+        .package(url: "https://github.com/apple/swift-numerics", from: "1.1.1"),
         .package(url: "https://github.com/LebJe/TOMLKit", .upToNextMinor(from: "0.6.0")),
     ],
     targets: [
@@ -49,9 +50,12 @@ let package = Package(
         .target(name: "CCurl", cSettings: strictC),
         .target(name: "CLinuxHardware", cSettings: strictC),
 
-        // Pure: the standard library only.
+        // Pure: no I/O and no clock.
         .target(name: "HealthModel", swiftSettings: strict),
-        .target(name: "HealthPolicy", dependencies: ["HealthModel"], swiftSettings: strict),
+        .target(
+            name: "HealthPolicy",
+            dependencies: ["HealthModel", .product(name: "RealModule", package: "swift-numerics")],
+            swiftSettings: strict),
         .target(name: "AgentCore", dependencies: ["HealthModel", "HealthPolicy"], swiftSettings: strict),
 
         // What entered a decision, kept to be run through the policy again.

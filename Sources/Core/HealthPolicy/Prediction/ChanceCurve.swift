@@ -1,3 +1,5 @@
+internal import RealModule
+
 /// Maps a score to the chance of failing within 30 days with a logistic curve.
 package struct ChanceCurve: Codable, Equatable, Sendable {
     /// The fit that `forewarn-measure backtest` prints for Backblaze's daily data of 2013 (docs/design/prediction.md).
@@ -14,6 +16,6 @@ package struct ChanceCurve: Codable, Equatable, Sendable {
     }
 
     package func chance(at score: Double) -> Double {
-        Logarithm.chance(ofLogOdds: intercept + slope * min(score, Self.highestScore))
+        1 / (1 + Double.exp(-intercept - slope * min(score, Self.highestScore)))
     }
 }
