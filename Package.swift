@@ -13,6 +13,7 @@ let strict: [SwiftSetting] = [
 ]
 let strictC: [CSetting] = [.treatAllWarnings(as: .error)]
 
+let numerics: Package.Dependency = .package(url: "https://github.com/apple/swift-numerics", from: "1.1.1")
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 
 let package = Package(
@@ -33,7 +34,7 @@ let package = Package(
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
-        .package(url: "https://github.com/apple/swift-numerics", from: "1.1.1"),
+        numerics,
         .package(url: "https://github.com/LebJe/TOMLKit", .upToNextMinor(from: "0.6.0")),
     ],
     targets: [
@@ -372,9 +373,9 @@ if Context.environment["FOREWARN_FUZZ"] != nil {
         "Assessing", "BMCProbe", "DeviceEvents", "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "History",
         "LinuxAccess", "NICProbe", "ProbeRuntime", "SystemProbe", "TerminalText",
     ]
-    let libraries = ["CArchive", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CUdev"]
+    let libraries = ["CArchive", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CUdev", "TerminalText"]
     package.products = []
-    package.dependencies = []
+    package.dependencies = [numerics]
     package.targets.removeAll { !(decoders + libraries).contains($0.name) }
     package.targets.append(
         .target(name: "Fuzzing", dependencies: decoders.map { .byName(name: $0) }, swiftSettings: strict))
