@@ -64,12 +64,13 @@ import Testing
         let document = try SourceTree.text("docs/reference/probe-protocol.md")
         let begin = try #require(document.firstRange(of: "<!-- \(mark) -->"))
         let end = try #require(document[begin.upperBound...].firstRange(of: "<!-- end -->"))
-        return document[begin.upperBound..<end.lowerBound].split(separator: "\n").compactMap { line in
+        let lines: [Substring] = document[begin.upperBound..<end.lowerBound].split(separator: "\n")
+        return lines.flatMap { line -> [(name: String, second: String)] in
             let cells = line.split(separator: "|").map { $0.drop { $0 == " " } }
-            guard let name = cells.first, name.hasPrefix("`"), cells.count >= 2 else { return nil }
+            guard let names = cells.first, names.hasPrefix("`"), cells.count >= 2 else { return [] }
             var second = cells[1]
             while second.last == " " { second = second.dropLast() }
-            return (String(name.dropFirst().prefix { $0 != "`" }), String(second))
+            return names.split(whereSeparator: { "`, ".contains($0) }).map { (String($0), String(second)) }
         }
     }
 }
