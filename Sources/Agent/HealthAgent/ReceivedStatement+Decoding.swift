@@ -83,6 +83,7 @@ extension PeerStatement {
         word.mode = Printable.clean(mode, limit: 64)
         word.why = why.map { Printable.clean($0, limit: PeerStatement.longestWhy) }
         word.release = release.map { Printable.clean($0, limit: 64) }
+        word.version = version.map { Printable.clean($0, limit: 64) }
         word.intent?.nonce = Printable.clean(intent?.nonce ?? "", limit: 64)
         word.moved?.nonce = Printable.clean(moved?.nonce ?? "", limit: 64)
         word.powerOff?.nonce = Printable.clean(powerOff?.nonce ?? "", limit: 64)

@@ -125,7 +125,9 @@ struct StatusBuilder {
                 node: node, freshness: freshness, health: health,
                 score: freshness == .fresh ? statement?.score : nil, mode: statement?.mode, rung: statement?.rung,
                 ageMilliseconds: age?.wholeMilliseconds, message: message, held: statement?.hold)
-            (peer.reason, peer.release) = (reason, statement?.release)
+            peer.reason = reason
+            // A power-off request leaves no room for the version.
+            if statement?.powerOff == nil { peer.release = statement?.version ?? statement?.release }
             return peer
         }
         switch knowledge {

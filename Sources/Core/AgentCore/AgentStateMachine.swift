@@ -118,6 +118,7 @@ package struct AgentStateMachine {
         all += derived.overdueDrains(wall: moment.wall) + powerOffs.alarms + fencing.alarms(of: node)
         all += [startup.alarm, modes.installationAlarm, derived.leftoverEvacuation, modes.observeOnlyAlarm]
         all += [derived.fullEventLog] + persistence.alarms(isObserveOnly: modes.observeOnlyAlarm != nil)
+        all += derived.otherVersions(than: run.release)
         // An unreachable cluster already explains a failed statement.
         if cluster.alarm == nil { all.append(channel.alarm) }
         if isStalled { all.append(derived.stalled(for: evaluatedAt.age(at: now))) }
@@ -343,7 +344,7 @@ package struct AgentStateMachine {
     private mutating func review() {
         assess()
         let (release, local, releases) = (run.release, node, cluster.statements.releases)
-        changeMode { $0.compare(release: release, of: local, with: releases) }
+        changeMode { $0.compare(version: release, of: local, with: releases) }
         expireHold()
         for (entry, verdict) in ledger.selfTestVerdicts(assessor, assessment) {
             _ = judge(entry, verdict, owner: "self-test")
@@ -525,7 +526,8 @@ package struct AgentStateMachine {
         var statement: PeerStatement = engine.statement(input, mode: mode, sequence: 0)
         statement.cannotFence = fencing.unable
         statement.nextValue = pending?.nextValue
-        statement.release = run.release
+        statement.release = AgentRun.compatibilityLevel
+        statement.version = run.release == statement.release ? nil : run.release
         return statement
     }
 

@@ -20,5 +20,6 @@ extension Alarm.Code {
     static let rulesDemoted: Alarm.Code = Alarm.Code(rawValue: "rules-demoted")
     static let stateUnreadable: Alarm.Code = Alarm.Code(rawValue: "state-unreadable")
     static let stateUnwritable: Alarm.Code = Alarm.Code(rawValue: "state-unwritable")
+    static let versionDiffers: Alarm.Code = Alarm.Code(rawValue: "version-differs")
     static let versionMismatch: Alarm.Code = Alarm.Code(rawValue: "version-mismatch")
 }

@@ -52,13 +52,14 @@ struct ModeControl: Sendable {
 
     mutating func installationChecked(_ flaw: InstallationFlaw?) { localFlaw = flaw }
 
-    /// Two versions may score the same readings differently.
-    mutating func compare(release: String, of local: String, with releases: [String: String]) {
+    /// Incompatible versions may score the same readings differently.
+    mutating func compare(version: String, of local: String, with releases: [String: String]) {
         // Our own attribute may still hold the previous version's statement.
-        versionMismatch = releases.lazy.filter { $0.value != release && $0.key != local }.min(by: <).map {
-            InstallationFlaw(
-                "\($0.key) runs Forewarn \($0.value) and \(local) runs \(release)", until: "both run the same")
-        }
+        versionMismatch = releases.lazy.filter { $0.value != AgentRun.compatibilityLevel && $0.key != local }.min(by: <)
+            .map {
+                InstallationFlaw(
+                    "\($0.key) runs Forewarn \($0.value) and \(local) runs \(version)", until: "both run the same")
+            }
     }
 
     mutating func record(underWay: Action?, _ out: inout Outbox) {

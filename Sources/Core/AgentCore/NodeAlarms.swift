@@ -76,6 +76,20 @@ struct NodeAlarms {
         }
     }
 
+    /// Peers with a compatible version that is not ours.
+    func otherVersions(than own: String) -> [Alarm] {
+        cluster.statements.all.compactMap { entry in
+            guard entry.node != node, case .statement(let statement) = entry.reading, statement.powerOff == nil,
+                statement.release == AgentRun.compatibilityLevel, let version = statement.version ?? statement.release,
+                version != own
+            else { return nil }
+            return Alarm(
+                .versionDiffers, subject: entry.node, .warning,
+                "\(entry.node) runs Forewarn \(version) and \(node) runs \(own). Failover works. Upgrade the older node."
+            )
+        }
+    }
+
     func stalled(for duration: Duration) -> Alarm {
         Alarm(
             .agentStalled, .critical,

@@ -49,8 +49,10 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     /// Why it is as it is, for people only: at most `longestWhy` printable ASCII characters; nil where nothing is wrong.
     /// No decision reads it.
     package var why: String?
-    /// The version of the program that says it, as `forewarnd --version` prints it; nil where it is not said.
+    /// The compatibility level: the oldest version that this agent acts together with. Agents that differ in it only observe.
     package var release: String?
+    /// The version of the program, as `forewarnd --version` prints it; nil if it equals `release`, or if there is no room.
+    package var version: String?
 
     package static let longestWhy = 120
 

@@ -160,7 +160,7 @@ import Testing
     @Test(arguments: [(.act, "b"), (.shadow, "a")] as [(AgentMode, String)])
     func twoVersionsInAPairOnlyObserve(reloadedInto mode: AgentMode, service: String) async throws {
         let (stage, keeper) = try await start(.act)
-        #expect(stage.cluster.ownStatement?.release == AgentVersion.text)
+        #expect(stage.cluster.ownStatement?.release == "0.1.0")
         stage.cluster.change { $0.peer?.release = "9.0.0" }
         await stage.pass(.seconds(30))
         let alarms = await stage.loop.status().alarms
@@ -169,7 +169,7 @@ import Testing
         try write("mode = \"\(mode.rawValue)\"")
         await keeper.reload()
         #expect(await serviceInTheHeat(stage) == "a")
-        stage.cluster.change { $0.peer?.release = AgentVersion.text }
+        stage.cluster.change { $0.peer?.release = AgentRun.compatibilityLevel }
         await stage.pass(.seconds(30))
         #expect(await serviceInTheHeat(stage) == service)
         #expect(await stage.loop.status().mode == mode.rawValue)
@@ -192,6 +192,24 @@ import Testing
         try write("mode = \"act\"")
         await stage.loop.send(.reloaded(AgentSettings(try Configuration.load(path: path))))
         #expect(await stage.loop.status().alarms.isEmpty)
+    }
+
+    @Test func aCompatibleVersionIsAWarningAndStillATarget() async {
+        let stage = await AgentStage()
+        stage.cluster.change {
+            $0.peer?.release = AgentRun.compatibilityLevel
+            $0.peer?.version = "9.0.0"
+        }
+        await stage.settle()
+        let status = await stage.loop.status()
+        #expect(
+            status.alarmDetails?.map { "\($0.code.rawValue) \($0.subject) \($0.severity)" } == [
+                "version-differs b warning"
+            ])
+        #expect(status.peer.first?.release == "9.0.0")
+        stage.judge.say(.red, [Judge.heat()])
+        await stage.loop.wake()
+        #expect(stage.cluster.service == "b")
     }
 
     /// By the state itself, which is all that can be written on a full disk.

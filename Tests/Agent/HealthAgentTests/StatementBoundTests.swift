@@ -19,6 +19,7 @@ import Testing
         statement.ends = true
         (statement.critical, statement.unaffected) = (["heat", "mains"], ["heat", "mains"])
         statement.release = "10.100.100-rc.10"
+        statement.version = statement.release
         statement.cannotFence = ["a", "b", "c"].map { String(repeating: $0, count: 120) } + ["é"]
         statement.why = StatementReason.plain(String(repeating: "\"\\é", count: 200))
         let bounded = statement.bounded
