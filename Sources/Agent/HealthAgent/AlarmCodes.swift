@@ -6,6 +6,7 @@ extension Alarm.Code {
     package static let driveHistoryUnreadable: Alarm.Code = Alarm.Code(rawValue: "drive-history-unreadable")
     package static let driveHistoryUnwritable: Alarm.Code = Alarm.Code(rawValue: "drive-history-unwritable")
     package static let historyUnwritable: Alarm.Code = Alarm.Code(rawValue: "history-unwritable")
+    package static let holdExpired: Alarm.Code = Alarm.Code(rawValue: "hold-expired")
     package static let journalUnwritable: Alarm.Code = Alarm.Code(rawValue: "journal-unwritable")
     package static let probeConnectionLimit: Alarm.Code = Alarm.Code(rawValue: "probe-connection-limit")
     package static let probeKeepsExiting: Alarm.Code = Alarm.Code(rawValue: "probe-keeps-exiting")

@@ -18,7 +18,7 @@ struct Chronicle: Sendable {
     /// again and again alternates with the waiting in between.
     private var situation: String?
     private var told: Set<String> = []
-    private var standingAlarms: Set<String> = []
+    private var activeAlarms: [Alarm] = []
     /// Requests of peers that were written down.
     private var knownRequests: Set<String> = []
 
@@ -130,21 +130,23 @@ struct Chronicle: Sendable {
 
     // MARK: - Alarms
 
-    /// Each sentence once while it stands. Numbers in it count up, and are not what it says.
-    mutating func alarms(_ sentences: [String]) -> [Note] {
-        let keyed = sentences.map { ($0, Chronicle.withoutNumbers($0)) }
-        let notes = keyed.filter { !standingAlarms.contains($0.1) }
-            .map { Note(kind: .alarm, message: $0.0, detail: [:]) }
-        standingAlarms = Set(keyed.map(\.1))
-        return notes
+    /// An alarm is journalled when it is raised, when its severity changes, and when it clears, with its last message.
+    mutating func alarms(_ present: [Alarm]) -> [Note] {
+        defer { activeAlarms = present }
+        let cleared: [Alarm] = activeAlarms.filter { old in !present.contains { $0.id == old.id } }
+        let raised: [Alarm] = present.filter { new in
+            !activeAlarms.contains { $0.id == new.id && $0.severity == new.severity }
+        }
+        return cleared.map { Self.note(.alarmCleared, $0) } + raised.map { Self.note(.alarm, $0) }
     }
 
-    /// 9 and 10 seconds are one sentence; db2 and db3 are two.
-    private static func withoutNumbers(_ sentence: String) -> String {
-        sentence.split(separator: " ").map { word in
-            let bare = word.drop(while: \.isPunctuation)
-            return bare.first?.isNumber == true && !bare.contains(where: \.isLetter) ? "#" : String(word)
-        }.joined(separator: " ")
+    static func note(_ kind: JournalEntry.Kind, _ alarm: Alarm, adding more: [String: String] = [:]) -> Note {
+        let detail: [String: String] = [
+            "code": alarm.code.rawValue, "subject": alarm.subject, "severity": alarm.severity.rawValue,
+        ]
+        return Note(
+            kind: kind, message: kind == .alarmCleared ? "Cleared: \(alarm.message)" : alarm.message,
+            detail: .object(detail.merging(more) { $1 }.mapValues(JSONValue.string)))
     }
 
     // MARK: - Requests

@@ -26,6 +26,7 @@ package struct JournalEntry: Equatable, Sendable {
         package static let fence = Kind(rawValue: "fence")
         package static let refused = Kind(rawValue: "refused")
         package static let alarm = Kind(rawValue: "alarm")
+        package static let alarmCleared: Kind = Kind(rawValue: "alarm-cleared")
         package static let clear = Kind(rawValue: "clear")
         package static let drain = Kind(rawValue: "drain")
         package static let verdict = Kind(rawValue: "verdict")

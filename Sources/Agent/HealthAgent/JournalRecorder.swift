@@ -29,7 +29,7 @@ struct JournalRecorder {
     }
 
     mutating func update(_ alarms: [Alarm], node: String, at now: Moment) {
-        write(chronicle.alarms(alarms.map(\.message)), node: node, at: now)
+        write(chronicle.alarms(alarms), node: node, at: now)
     }
 
     mutating func write(_ record: Record, node: String, at now: Moment) {
@@ -69,12 +69,11 @@ struct JournalRecorder {
         case .operatorActed(let action, let outcome) where outcome.status != .refused:
             return [Self.note(.drain, action, outcome)]
         case .holdExpired(let hold):
+            let alarm: Alarm = Alarm(
+                .holdExpired, .warning,
+                "The hold that \(hold.owner) had set has run out (\(hold.reason)): what is decided is done again")
             return [
-                Note(
-                    kind: .alarm,
-                    message:
-                        "The hold that \(hold.owner) had set has run out (\(hold.reason)): what is decided is done again",
-                    detail: ["owner": .string(hold.owner), "reason": .string(hold.reason), "hold": "over"])
+                Chronicle.note(.alarm, alarm, adding: ["owner": hold.owner, "reason": hold.reason, "hold": "over"])
             ]
         case .verdict(let entry, let owner, let demoted, _): return [Self.note(entry, owner: owner, demoted: demoted)]
         case .mode(let mode, let previous, let underWay): return [Self.note(mode, previous: previous, underWay)]

@@ -116,7 +116,7 @@ import Testing
         #expect(stage.cluster.takeVerbs().contains("say green observe"), "another health is other grounds")
     }
 
-    @Test func anAlarmThatCountsIsOneAndAnotherNameIsAnother() async {
+    @Test func anAlarmIsJournalledOnceWhenRaisedAndOnceWhenCleared() async {
         let stage = await AgentStage()
         await stage.settle()
         for (name, seconds) in [("db2", 9), ("db2", 10), ("db2", 156), ("db3", 9)] {
@@ -125,6 +125,11 @@ import Testing
             await stage.loop.wake()
         }
         #expect(await stage.journal.count(.alarm) == 2)
+        await stage.loop.setAlarm(.probeKeepsExiting, subject: "db2", nil)
+        await stage.pass(.seconds(10))
+        let cleared = await stage.journal.entries.filter { $0.kind == .alarmCleared }
+        #expect(cleared.map(\.detail) == [["code": "probe-keeps-exiting", "subject": "db2", "severity": "warning"]])
+        #expect(await stage.loop.status().alarmDetails?.map(\.subject) == ["db3"])
     }
 
     @Test func anActuatorThatIsAwayIsSaidOnceAndTriedAgain() async {

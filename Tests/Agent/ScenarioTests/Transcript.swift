@@ -59,6 +59,11 @@ final class Transcript: Sendable {
 
     private static func words(_ entry: JournalEntry) -> String {
         var text = "\(entry.kind.rawValue): "
+        if entry.kind == .alarmCleared {
+            return text
+                + ["code", "subject"].compactMap { entry.detail[$0]?.string }.filter { !$0.isEmpty }.joined(
+                    separator: " ")
+        }
         if let finding = entry.detail["finding"]?.string, !entry.message.contains(finding) { text += "\(finding): " }
         text += entry.message
         if case .integer(let score) = entry.detail["score"] { text += " (score \(score))" }
