@@ -44,6 +44,7 @@ package struct AgentStateMachine {
     private var channel: StatementChannel = StatementChannel()
     private var quiet: QuietPeriod = QuietPeriod()
     private var powerOffs: PowerOffAlarms
+    private var standalone: StandaloneWatch = StandaloneWatch()
     private var memo: ShadowMemo?
     private var commands: CommandQueue = CommandQueue()
 
@@ -114,7 +115,7 @@ package struct AgentStateMachine {
         var all: [Alarm?] = decision?.alarmDetails ?? []
         if isPreviewTooSlow { all.append(derived.slowPreview) }
         if decision?.reportsFault != true { all.append(derived.unhealthy) }
-        all += [cluster.alarm, ledger.demotionAlarm]
+        all += [standalone.alarm, cluster.alarm, ledger.demotionAlarm]
         all += derived.overdueDrains(wall: moment.wall) + powerOffs.alarms + fencing.alarms(of: node)
         all += [startup.alarm, modes.installationAlarm, derived.leftoverEvacuation, modes.observeOnlyAlarm]
         all += [derived.fullEventLog] + persistence.alarms(isObserveOnly: modes.observeOnlyAlarm != nil)
@@ -305,17 +306,12 @@ package struct AgentStateMachine {
         }
         review()
         let input: DecisionInput = nextInput()
-        var next: Decision = hooks.step(&engine, input)
+        let next: Decision = hooks.step(&engine, input)
         if startup.blocks(next, input, mode: mode, node: node) || settings.isStandalone
             || memo?.covers(ShadowMemo(assessment, engine, cluster, at: now)) == true
         {
             out.record(.step(next, input, .unchanged))
-            if settings.isStandalone {
-                (next.step, next.reason) = (
-                    .wait, "This server is standalone: its hardware is monitored and nothing is moved"
-                )
-                decision = next
-            }
+            if settings.isStandalone { decision = standalone.decision(from: next, input, node: node) }
             return .stating
         }
         switch next.step {

@@ -18,6 +18,7 @@ extension Alarm.Code {
     static let peerNotOff: Alarm.Code = Alarm.Code(rawValue: "peer-not-off")
     static let previewTooSlow: Alarm.Code = Alarm.Code(rawValue: "preview-too-slow")
     static let rulesDemoted: Alarm.Code = Alarm.Code(rawValue: "rules-demoted")
+    static let standaloneHealthUnknown: Alarm.Code = Alarm.Code(rawValue: "standalone-health-unknown")
     static let stateUnreadable: Alarm.Code = Alarm.Code(rawValue: "state-unreadable")
     static let stateUnwritable: Alarm.Code = Alarm.Code(rawValue: "state-unwritable")
     static let versionDiffers: Alarm.Code = Alarm.Code(rawValue: "version-differs")

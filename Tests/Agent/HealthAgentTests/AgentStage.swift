@@ -78,6 +78,21 @@ struct AgentStage {
         return true
     }
 
+    var alarmCodes: [String] {
+        get async { await loop.status().alarmDetails?.map(\.code.rawValue) ?? [] }
+    }
+
+    func run(_ verb: OperatorVerb, _ request: OperatorRequest, _ seen: @escaping ProgressSink = { _ in }) async
+        -> [ProgressLine]
+    {
+        let lines = Mutex<[ProgressLine]>([])
+        await loop.command(verb, request, owner: "root") { line in
+            lines.withLock { $0.append(line) }
+            seen(line)
+        }
+        return lines.withLock { $0 }
+    }
+
     func finishFencing() async {
         await fencer.hangs()
         fencer.release()

@@ -79,6 +79,18 @@ import Testing
         #expect(await stage.loop.status().notices == [])
     }
 
+    @Test func aLostPeerKeepsItsLastReasonAndIsNotReady() async {
+        let stage = await AgentStage()
+        stage.cluster.change { $0.peer?.why = "avoid: Fan 1" }
+        await stage.settle()
+        #expect(await stage.loop.status().readiness?["a"]?.allSatisfy { $0.verdict == .yes } == true)
+        stage.cluster.change { ($0.peer, $0.statements["b"], $0.online) = (nil, nil, ["a"]) }
+        await stage.pass(.seconds(10))
+        let status = await stage.loop.status()
+        #expect(status.peer.first?.reason == "avoid: Fan 1")
+        #expect(status.readiness?["a"]?.first?.verdict == .no)
+    }
+
     @Test func aRestartOfTheLastNodeIsWarnedOf() async {
         let stage = await AgentStage()
         await stage.settle()

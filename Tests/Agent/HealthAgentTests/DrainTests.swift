@@ -27,6 +27,28 @@ import Testing
         #expect(lines.last?.result == .ok)
     }
 
+    @Test func aTimedDrainRemindsAndDoesNotUndrain() async {
+        let stage = await AgentStage()
+        await stage.settle()
+        #expect(await stage.run(.drain, OperatorRequest(node: "a", duration: "1m")).last?.result == .ok)
+        await stage.pass(.seconds(55))
+        #expect(await stage.alarmCodes == [])
+        await stage.pass(.seconds(10))
+        #expect(await stage.alarmCodes == ["drain-reminder"])
+        #expect(stage.cluster.marks["a"] != nil)
+    }
+
+    @Test func aTimeoutReplacesTheVacateDeadline() async {
+        let stage = await AgentStage()
+        await stage.settle()
+        stage.cluster.change { $0.failsOn = "b" }
+        var request = OperatorRequest(node: "a")
+        request.timeout = "10s"
+        let lines = await stage.run(.drain, request) { if $0.event == .progress { stage.clock.advance(.seconds(6)) } }
+        #expect(lines.map(\.event) == [.plan, .outcome, .progress, .progress, .done])
+        #expect(lines.last?.result == .failed && lines.last?.message.contains("10 s (--timeout)") == true)
+    }
+
     /// What will move is read before it moves.
     @Test func thePlanIsSaidBeforeAnythingIsDone() async {
         let stage = await AgentStage()
