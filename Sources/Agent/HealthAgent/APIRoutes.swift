@@ -82,7 +82,7 @@ struct APIRoutes: Sendable {
             incoming.finish()
         }
         guard taken else {
-            return APIRoutes.refusal(.serviceUnavailable, "Too many orders wait already; look at forewarn status")
+            return APIRoutes.refusal(.serviceUnavailable, "Too many commands are waiting. Check forewarn status")
         }
         return Response(
             status: .ok, headers: [.contentType: "application/x-ndjson"],

@@ -67,7 +67,7 @@ package struct Agent: Sendable {
         let mode = try? FileManager.default.attributesOfItem(atPath: file)[.posixPermissions] as? UInt
         guard let mode, mode & 0o004 == 0 else { return summary }
         return summary
-            + "\nwarning: not everybody may read it, and each service does as a user of its own: run chmod 644 \(path)"
+            + "\nwarning: the file is not world-readable, and each service reads it as its own user: run chmod 644 \(path)"
     }
 
     /// Runs until SIGTERM or SIGINT, which change nothing in the cluster.
@@ -85,7 +85,7 @@ package struct Agent: Sendable {
             try await group.run()
             probation.end()
         } catch {
-            throw AgentFailure(.service, "A part of forewarnd ended by itself, so all of it ends: \(error)")
+            throw AgentFailure(.service, "forewarnd is exiting because one of its services ended: \(error)")
         }
     }
 
@@ -95,7 +95,8 @@ package struct Agent: Sendable {
         -> ProbeSupervisor.World
     {
         guard let own = KernelFile.linkTarget(ChildProcess.ownProgram), let slash = own.lastIndex(of: "/") else {
-            throw AgentFailure(.start, "forewarnd cannot find its own program, beside which forewarn-probe should lie.")
+            throw AgentFailure(
+                .start, "forewarnd cannot find its own executable, which it needs to locate forewarn-probe.")
         }
         // Its children work in "/".
         let directory = configurationPath.hasPrefix("/") ? "" : (KernelFile.linkTarget("/proc/self/cwd") ?? "") + "/"

@@ -34,7 +34,8 @@ extension AgentStateStore {
             error.underlying?.isPermissionDenied == true && FileManager.default.fileExists(atPath: error.path)
         guard isWrittenOver || isForbidden || [.newerVersion, .foreign].contains(error.code) else { return nil }
         return StateDamage(
-            reason: "\(describe(error)) What was moved, latched or held is not known", isWrittenOver: isWrittenOver)
+            reason: "\(describe(error)) Earlier moves, latched findings and holds are unknown",
+            isWrittenOver: isWrittenOver)
     }
 
     private func describe(_ error: any Error) -> String {

@@ -162,7 +162,7 @@ struct Chronicle: Sendable {
             if knownRequests.count > 256 { knownRequests.removeAll() }
             notes.append(
                 Note(
-                    kind: .powerOffRequested, message: "\(entry.node) asks to be switched off: \(request.reason)",
+                    kind: .powerOffRequested, message: "\(entry.node) asks to be powered off: \(request.reason)",
                     detail: [
                         "target": .string(entry.node), "nonce": .string(request.nonce),
                         "reason": .string(request.reason),

@@ -108,7 +108,7 @@ struct CommandSession {
         case .clear: return submit(.clear)
         case .verdict:
             guard let entry = Int(request.node), let verdict = DecisionLedger.Verdict(rawValue: request.reason ?? "")
-            else { return done(.refused, "A verdict is the number of an entry of forewarn report, and true or false") }
+            else { return done(.refused, "A verdict needs an entry number from forewarn report, and true or false") }
             return submit(.verdict(entry: entry, verdict, owner: owner))
         }
     }
@@ -121,14 +121,14 @@ struct CommandSession {
             return node == machine.node ? nil : (.refused, "\(standalone) and knows no node \(node)")
         }
         if verb == .clear, machine.cluster.lastView == nil {
-            let cause: String = machine.cluster.alarm?.message ?? "it was not asked"
-            return (.unknown, "The cluster has not said yet what this node is called: \(cause)")
+            let cause: String = machine.cluster.alarm?.message ?? "The cluster has not been read yet."
+            return (.unknown, "This node's name is not known yet. \(cause)")
         }
         guard !needsCluster, node != machine.node else { return nil }
         if let view = machine.cluster.lastView, view.node(named: node) == nil { return (.refused, view.lacks(node)) }
         return verb == .clear
-            ? (.refused, "Findings are kept on the node that has them: run forewarn clear \(node) on \(node)")
-            : (.refused, "A hold is kept on the node that it is for: run forewarn \(verb) on \(node)")
+            ? (.refused, "Each node keeps its own findings: run forewarn clear \(node) on \(node)")
+            : (.refused, "Each node keeps its own hold: run forewarn \(verb) on \(node)")
     }
 
     private mutating func submit(_ command: OperatorCommand) -> [Step] { [restartTimer(), .submit(command)] }
@@ -169,13 +169,13 @@ struct CommandSession {
         case .finished(let outcome): return finished(outcome, machine)
         case .alreadyHeld(let hold):
             return done(
-                .refused, "\(hold.owner) holds this node already: \(hold.reason); forewarn unhold lifts that hold first"
+                .refused, "\(hold.owner) holds this node already: \(hold.reason). Run forewarn unhold first."
             )
         case .holdSet(let hold):
             let end: String = request.duration.map { "for \(Printable.clean($0, limit: 40))" } ?? "until it is lifted"
             return holdChanged(hold, "\(login) holds \(node) \(end): \(hold.reason)")
         case .holdLifted(let hold?):
-            return holdChanged(hold, "\(login) lifted the hold that \(hold.owner) had set: \(hold.reason)")
+            return holdChanged(hold, "\(login) lifted the hold set by \(hold.owner): \(hold.reason)")
         case .holdLifted(nil): return done(.ok, "No hold is set; nothing to do")
         case .cleared(.refused(let reason)): return done(.refused, reason)
         case .cleared(.cleared(let lifted, let remaining)): return cleared(lifted, remaining: remaining)
@@ -183,7 +183,7 @@ struct CommandSession {
             return done(.refused, "The ledger of \(node) has no entry \(request.node); see forewarn report")
         case .judged(let entry?):
             let place: String =
-                entry.isRequestOfPeer ? "on the node that asked to be switched off" : "of the evacuation"
+                entry.isRequestOfPeer ? "on the node that asked to be powered off" : "of the evacuation"
             let hint: String = entry.rules.isEmpty ? "; it counts for no rule, judge the entry \(place) for that" : ""
             let demotion: String = machine.ledger.demotionAlarm.map { ". \($0.message)" } ?? ""
             phase = .applied(.ok, "Entry \(entry.number) is a \(request.reason ?? "") alarm\(hint)\(demotion)")
@@ -198,8 +198,8 @@ struct CommandSession {
 
     private mutating func cleared(_ lifted: [String], remaining: [String]) -> [Step] {
         let message: String =
-            (lifted.isEmpty ? "Nothing was latched" : "Lifted: \(lifted.joined(separator: ", "))")
-            + (remaining.isEmpty ? "" : "; still bad and therefore kept: \(remaining.joined(separator: ", "))")
+            (lifted.isEmpty ? "Nothing was latched" : "Cleared: \(lifted.joined(separator: ", "))")
+            + (remaining.isEmpty ? "" : "; still faulty, not cleared: \(remaining.joined(separator: ", "))")
         let detail: JSONValue = [
             "lifted": .array(lifted.map(JSONValue.string)), "remaining": .array(remaining.map(JSONValue.string)),
             "owner": .string(owner),
@@ -214,7 +214,7 @@ struct CommandSession {
         case .reading(let watch): return follow(watch, machine)
         case .applied(let result, let message):
             guard let failure = machine.persistence.writeAlarm else { return done(result, message + caveats(machine)) }
-            return done(.failed, "\(message); but a restart will not know it: \(failure.message)")
+            return done(.failed, "\(message); but this will be lost at a restart. \(failure.message)")
         case .planned(let plan, let wasOnline):
             let report: [Step] = outcome.map { [.line(line(.outcome, $0.message))] } ?? []
             if let (result, message) = ending(of: plan, outcome, machine) { return report + done(result, message) }
@@ -232,7 +232,7 @@ struct CommandSession {
         guard verb == .hold || verb == .unhold, !machine.settings.isStandalone else { return "" }
         let isStated: Bool = machine.confirmedStatement.map { ($0.hold == true) == (verb == .hold) } ?? false
         let begun: Action? = verb == .hold ? machine.underWay : nil
-        return (isStated && machine.cluster.isReachable ? "" : "; the peer cannot be told yet")
+        return (isStated && machine.cluster.isReachable ? "" : "; the peer has not been informed yet")
             + (begun.map { "; an action that had already started continues: \($0.reason)" } ?? "")
     }
 
@@ -255,9 +255,9 @@ struct CommandSession {
         case .unconfirmed:
             let remedy: String =
                 verb == .drain
-                ? "\(node) may be in standby all the same: see forewarn status, and to take it back: forewarn undrain \(node)"
-                : "See forewarn status, and order it again if need be"
-            return (.unknown, "It was asked for and could not be read back: \(outcome.message) \(remedy)")
+                ? "\(node) may be in standby. Check forewarn status. To undo: forewarn undrain \(node)"
+                : "Check forewarn status, and repeat the command if needed"
+            return (.unknown, "The change was requested but not confirmed: \(outcome.message) \(remedy)")
         }
     }
 
@@ -292,7 +292,7 @@ struct CommandSession {
         proof.moves = moves.isEmpty ? nil : moves.map(MoveDocument.init)
         proof.stops = view.resources.filter { !$0.isWorkload && $0.nodes.contains(node) }.map(\.id)
         return [.line(proof), .journal(.drain, state, ["target": .string(node), "elapsed_ms": .integer(elapsed)])]
-            + done(.ok, "Done")
+            + done(.ok, verb == .drain ? "\(node) is drained" : "\(node) is back in service")
     }
 
     // MARK: - Lines

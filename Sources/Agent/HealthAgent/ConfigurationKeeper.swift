@@ -39,14 +39,14 @@ package actor ConfigurationKeeper: Service {
         } catch {
             await loop.setAlarm(
                 .configurationRefused,
-                "\(path) is refused (\(error.inShort)), so the configuration stands as it was; correct the file, and run "
+                "\(path) is refused (\(error.inShort)), so the previous configuration stays active. Correct the file and run "
                     + "systemctl reload forewarnd")
             return
         }
         let waiting = running.deciding(as: wanted).parts(differingFrom: wanted)
         guard waiting.isEmpty else {
             let trouble =
-                "\(path) is not in force, but for a mode that does less: a reload cannot switch what has changed in "
+                "\(path) was not applied, except for a less active mode: a restart is needed for the changes in "
                 + "\(waiting.joined(separator: ", ")); run systemctl restart 'forewarn*'"
             await loop.setAlarm(.configurationRefused, trouble)
             let mode: AgentMode = AgentSettings(wanted).mode
@@ -82,7 +82,7 @@ extension Configuration {
     fileprivate func parts(differingFrom other: Configuration) -> [String] {
         [
             ("[node]", node == other.node), ("[bmc]", bmc == other.bmc),
-            ("the sections of the senses", senses == other.senses),
+            ("the probe sections", senses == other.senses),
             ("the readings and groups of [policy]", policy == other.policy), ("[cluster]", cluster == other.cluster),
             ("[paths]", paths == other.paths), ("[access]", access == other.access),
         ].filter { !$0.1 }.map(\.0)

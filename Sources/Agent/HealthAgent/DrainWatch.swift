@@ -55,7 +55,7 @@ struct DrainWatch: Sendable {
             ? "\(plan.node) stays in standby"
             : "the VMs stay banned from \(plan.node), which is not in standby yet; drain it again to finish"
         let remedy: String =
-            markID == nil ? "what was lifted stays lifted" : "\(left); to take it back: forewarn undrain \(plan.node)"
+            markID == nil ? "the standby is not restored" : "\(left). To undo: forewarn undrain \(plan.node)"
         return .failed("Not finished within \(wait.limit): \(state); \(remedy)")
     }
 
@@ -80,8 +80,8 @@ struct DrainWatch: Sendable {
             of: node, markID: markID, moves: plan.moves, in: view)
         guard !progress.isGone || !wasOnline else {
             return .failed(
-                "\(node) left the cluster while it was drained: Pacemaker switches off a node on which something "
-                    + "does not stop (stonith_admin --history \(node)); see forewarn status for what runs where")
+                "\(node) left the cluster while it was drained: Pacemaker fences a node on which a resource "
+                    + "fails to stop (stonith_admin --history \(node)); see forewarn status for what runs where")
         }
         let isFirstStep: Bool = !plan.guestsFirst.isEmpty
         guard isFirstStep ? view.hasDrainBan(on: node) : progress.standing else {
@@ -100,8 +100,8 @@ struct DrainWatch: Sendable {
         if view.serving.allSatisfy({ $0.name == node }), !view.nodes.contains(where: \.pending) {
             let names: String = Set(remaining + missing.map(\.resource)).sorted().joined(separator: ", ")
             return .failed(
-                "No other node can run anything now, so that \(names) runs nowhere: forewarn undrain \(node) lets it "
-                    + "start on \(node) again")
+                "No other node is available, so \(names) is not running. Run forewarn undrain \(node) to start it there."
+            )
         }
         return waiting
     }

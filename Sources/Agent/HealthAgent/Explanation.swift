@@ -78,14 +78,14 @@ package struct Explanation: Sendable {
                 return .refused("\(localNode) is a standalone server and knows no node \(node)")
             }
             guard let view = lastView else {
-                return .refused("Whether there is a node \(node) is not known: the cluster has not been read yet")
+                return .refused("Node \(node) is not known: the cluster has not been read yet")
             }
             guard view.node(named: node) != nil else { return .refused(view.lacks(node)) }
             if time == nil { return .peer(await peerExplanation(node)) }
         }
         guard let time else { return .now(await present()) }
         guard time.isFinite, time <= wall else {
-            return .refused("The time asked for lies ahead; nothing is known of it")
+            return .refused("The requested time is in the future")
         }
         var past: JournalSearch = JournalSearch(at: time)
         try? await journal.eachEntry { past.take($0) }
@@ -94,7 +94,7 @@ package struct Explanation: Sendable {
         }
         guard time >= begins else {
             return .refused(
-                "The journal of \(localNode) begins at \(WallText.utc(begins)); nothing is known of the time before")
+                "The journal of \(localNode) begins at \(WallText.utc(begins)), after the requested time")
         }
         var document = past.document(node: localNode, begins: begins)
         if let other {

@@ -40,7 +40,7 @@ package actor HistoryKeeper: Service {
         guard status.message != before else { return }
         await loop.setAlarm(
             .historyUnwritable,
-            status.message.map { "What forewarn replay needs cannot be written: \($0) (\(status.lost) event(s) lost)" })
+            status.message.map { "The replay history cannot be written: \($0) (\(status.lost) event(s) lost)" })
     }
 
     package func run() async throws {

@@ -30,21 +30,21 @@ package struct Installation: Sendable {
         if FileName.exists(mark) {
             // dpkg(1) configures nothing that it has not unpacked to the end.
             return (
-                "Half an upgrade: dpkg has not finished with the package forewarn",
+                "Incomplete upgrade: dpkg has not finished with the package forewarn",
                 "the package is installed again or, if it was unpacked, dpkg --configure --pending"
             )
         }
         // proc(5), /proc/pid/exe: so the kernel marks a program whose name was taken away.
         if KernelFile.linkTarget(program)?.hasSuffix(" (deleted)") == true {
             return (
-                "Half an upgrade: forewarnd was replaced on the disk, and the old one still runs",
+                "Incomplete upgrade: forewarnd was replaced on the disk, and the old one still runs",
                 "systemctl restart 'forewarn*'"
             )
         }
         return missingGroup.map {
             (
                 "The group \($0) does not exist",
-                "it is made and forewarnd is restarted, as by dpkg-reconfigure forewarn"
+                "it is created and forewarnd is restarted (dpkg-reconfigure forewarn)"
             )
         }
     }

@@ -71,7 +71,7 @@ struct JournalRecorder {
         case .holdExpired(let hold):
             let alarm: Alarm = Alarm(
                 .holdExpired, .warning,
-                "The hold that \(hold.owner) had set has run out (\(hold.reason)): what is decided is done again")
+                "The hold set by \(hold.owner) has expired (\(hold.reason)). It no longer blocks automatic moves.")
             return [
                 Chronicle.note(.alarm, alarm, adding: ["owner": hold.owner, "reason": hold.reason, "hold": "over"])
             ]
@@ -127,13 +127,13 @@ struct JournalRecorder {
     private static func note(_ mode: AgentMode, previous: String?, _ underWay: Action?) -> Note {
         let meaning: String =
             switch mode {
-            case .act: "what is decided is done"
+            case .act: "decisions are carried out"
             case .advise:
-                "what would be done is decided and recorded; new resources are kept away from a node that is not well"
-            default: "what would be done is decided and recorded, and not done"
+                "decisions are recorded, and new resources avoid an unhealthy node"
+            default: "decisions are recorded but not carried out"
             }
         let change: String = previous.map { ", it was \($0)" } ?? ""
-        let begun: String = underWay.map { "; what was begun before goes on: \($0.reason)" } ?? ""
+        let begun: String = underWay.map { "; an action that had already started continues: \($0.reason)" } ?? ""
         return Note(
             kind: .mode, message: "Mode \(mode)\(change): \(meaning)\(begun)",
             detail: ["mode": .string(mode.rawValue), "before": previous.map(JSONValue.string) ?? .null])

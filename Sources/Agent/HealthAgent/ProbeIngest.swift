@@ -68,8 +68,8 @@ package struct ProbeIngest: Service {
             metadata: ["uid": "\(peer.uid)", "pid": "\(peer.pid)", "limit": "\(ProbeIngest.connectionLimit)"])
         await loop.setAlarm(
             .probeConnectionLimit, subject: "uid \(peer.uid)",
-            "A probe was turned away: uid \(peer.uid) has \(ProbeIngest.connectionLimit) connections already; look for what "
-                + "a probe or an extension left running (ss -xp | grep forewarn)")
+            "A probe connection was refused: uid \(peer.uid) has \(ProbeIngest.connectionLimit) connections already. "
+                + "Look for leftover probe or extension processes (ss -xp | grep forewarn)")
     }
 
     private func read(_ connection: UnixConnection, _ authority: Set<ProbeAuthority>) async {
@@ -89,11 +89,11 @@ package struct ProbeIngest: Service {
                     garbage += 1
                     if garbage == 1 {
                         logger.warning(
-                            "probe line is no report", metadata: ["source": "\(source)", "why": "\(refusal.why)"])
+                            "invalid probe report", metadata: ["source": "\(source)", "why": "\(refusal.why)"])
                     }
                     await loop.setAlarm(
                         .probeReportInvalid, subject: source,
-                        "A probe's line could not be read (\(source)): \(refusal.why); are probe and daemon of the same version?"
+                        "A probe sent an invalid report (\(source)): \(refusal.why). Check that probe and daemon have the same version."
                     )
                 }
             }
@@ -150,14 +150,14 @@ enum ReportLine {
         let data = Data(line)
         let report = try? JSONDecoder().decode(ProbeReport.self, from: data)
         guard let schema = report?.schema ?? (try? JSONDecoder().decode(Schema.self, from: data))?.schema else {
-            return .failure(Refusal(why: "it is no JSON object with a schema"))
+            return .failure(Refusal(why: "it is not a JSON object with a schema"))
         }
         guard major(of: schema) == major(of: ProbeReport.currentSchema) else {
             let found = Printable.clean(schema, limit: 64)
             return .failure(Refusal(why: "its schema is \(found), this daemon reads \(ProbeReport.currentSchema)"))
         }
         guard let report else {
-            return .failure(Refusal(why: "it does not hold what \(ProbeReport.currentSchema) promises"))
+            return .failure(Refusal(why: "it does not conform to \(ProbeReport.currentSchema)"))
         }
         return .success(report)
     }

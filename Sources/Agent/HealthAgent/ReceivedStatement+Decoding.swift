@@ -38,21 +38,21 @@ extension ReceivedStatement {
     private static func reading(_ text: String?) -> StatementReading {
         guard let text else { return .absent }
         guard text.utf8.count <= sizeLimit else {
-            return .malformed("it has \(text.utf8.count) bytes, and no agent says more than \(sizeLimit)")
+            return .malformed("it has \(text.utf8.count) bytes, and the limit is \(sizeLimit)")
         }
         struct Version: Decodable { var v: Int }
         let data = Data(text.utf8)
         guard let version = try? JSONDecoder().decode(Version.self, from: data) else {
-            return .malformed("it is no JSON object with a version")
+            return .malformed("it is not a JSON object with a version")
         }
         guard version.v == PeerStatement.currentVersion else {
             return .malformed("it has version \(version.v), this agent reads version \(PeerStatement.currentVersion)")
         }
         guard let statement = try? JSONDecoder().decode(PeerStatement.self, from: data) else {
-            return .malformed("it is no statement of version \(version.v)")
+            return .malformed("it is not a statement of version \(version.v)")
         }
         guard isPlausible(statement) else {
-            return .malformed("it says what no agent says of itself: a score off the scale, or a word without an end")
+            return .malformed("a value is out of range, empty or too long")
         }
         return .statement(statement.printable)
     }

@@ -66,7 +66,7 @@ struct StatusBuilder {
     private func doubt(_ current: Assessment) -> [String] {
         guard let finding = current.suspectedFailure else { return [] }
         return [
-            "\(localNode) tells its peer that its health is unknown, and is no target for a move, until it knows whether "
+            "\(localNode) reports unknown health to its peer and accepts no services until it knows whether "
                 + "\(finding.component.name) is failing (\(finding.rule)); that takes at most a minute after the last such reading"
         ]
     }
@@ -93,8 +93,8 @@ struct StatusBuilder {
         let condition = view.hasQuorumDevice == true ? " and corosync.conf has two_node or wait_for_all" : ""
         return [
             "\(peer.name) is not in the cluster. If \(localNode) is restarted meanwhile\(condition), it waits for \(peer.name) and starts "
-                + "nothing (wait_for_all): bring \(peer.name) back first. If that cannot be, and \(peer.name) is surely off, end the "
-                + "waiting on \(localNode) with corosync-cmapctl -s quorum.cancel_wait_for_all u8 1"
+                + "nothing (wait_for_all): bring \(peer.name) back first. If that is impossible and \(peer.name) is certainly off, cancel the "
+                + "wait on \(localNode) with corosync-cmapctl -s quorum.cancel_wait_for_all u8 1"
         ]
     }
 
@@ -109,7 +109,7 @@ struct StatusBuilder {
     private func clusterDocument() -> ClusterDocument {
         switch cluster {
         case .never where machine.settings.isStandalone: ClusterDocument(unreachable: "This server is standalone")
-        case .never: ClusterDocument(unreachable: "The cluster has not been asked yet")
+        case .never: ClusterDocument(unreachable: "The cluster has not been read yet")
         case .unreachable(let message): ClusterDocument(unreachable: message)
         case .view(let view): ClusterDocument(view, unchangedAt: machine.cluster.unchangedAt, at: now)
         }
@@ -131,13 +131,13 @@ struct StatusBuilder {
             return peer
         }
         switch knowledge {
-        case .absent: return document(.absent, .unknown, nil, nil, "The agent on \(node) has said nothing")
+        case .absent: return document(.absent, .unknown, nil, nil, "The agent on \(node) has not reported")
         case .malformed(let why):
-            return document(.malformed, .unknown, nil, nil, "What the agent on \(node) says cannot be read: \(why)")
+            return document(.malformed, .unknown, nil, nil, "The status from the agent on \(node) is invalid: \(why)")
         case .unproven(let statement):
             return document(
                 .stale, .unknown, statement, nil,
-                "What the agent on \(node) says has not been seen to change since this daemon looks")
+                "No new heartbeat from \(node) has been seen yet")
         case .stale(let statement, let age):
             return document(
                 .stale, .unknown, statement, age,

@@ -150,7 +150,7 @@ package struct AgentStateMachine {
     /// What an operator's command is waiting for.
     package func delay(at now: MonotonicInstant) -> String {
         let action: ActuatorWait? = pending.flatMap {
-            $0.isSent ? ActuatorWait(task: "for: \($0.action.reason)", since: $0.input.now) : nil
+            $0.isSent ? ActuatorWait(task: "to run \($0.action.kind.word)", since: $0.input.now) : nil
         }
         return (cluster.wait ?? command?.wait ?? action ?? channel.wait)?.text(at: now)
             ?? "forewarnd is busy with another step"

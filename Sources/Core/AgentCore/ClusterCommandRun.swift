@@ -36,7 +36,7 @@ struct ClusterCommandRun: Sendable {
 
     var wait: ActuatorWait? {
         guard case .acting(_, let action, _, let since) = phase else { return nil }
-        return ActuatorWait(task: "for: \(action.reason)", since: since)
+        return ActuatorWait(task: "to run \(action.kind.word)", since: since)
     }
 
     /// Call while `cluster` has no query in flight.
@@ -52,7 +52,7 @@ struct ClusterCommandRun: Sendable {
             phase = .previewing(request)
         case .previewing(let request):
             preview = cluster.previews.last { $0.request == request }
-            let changed: String = "the cluster changed while Pacemaker said what would move; order it again"
+            let changed: String = "the cluster changed during the preview. Run the command again."
             return preview == nil ? .ended(.unplanned(cluster.alarm?.message ?? changed)) : .needsPlan
         case .acting: return .waits
         case .finished: return .ended(.finished(outcome))

@@ -34,7 +34,7 @@ package struct ClusterTracker: Sendable {
 
     package var alarm: Alarm? {
         guard case .unreachable(let message) = knowledge else { return nil }
-        return Alarm(.clusterUnreachable, .critical, "The cluster cannot be asked: \(message)")
+        return Alarm(.clusterUnreachable, .critical, "The cluster is unreachable: \(message)")
     }
 
     var pendingID: RequestID? { pending?.id }
@@ -42,7 +42,7 @@ package struct ClusterTracker: Sendable {
     var wait: ActuatorWait? {
         pending.map {
             if case .read = $0.query { return ActuatorWait(task: "to read the cluster", since: $0.since) }
-            return ActuatorWait(task: "what would move", since: $0.since)
+            return ActuatorWait(task: "to preview a move", since: $0.since)
         }
     }
 
@@ -172,7 +172,7 @@ struct ActuatorWait: Sendable {
     let since: MonotonicInstant
 
     func text(at now: MonotonicInstant) -> String {
-        "forewarn-actuator was asked \(task) and has not answered for \(since.age(at: now).components.seconds) s: it is "
-            + "slow or hangs, or Pacemaker behind it. Look at systemctl status forewarn-actuator pacemaker"
+        "forewarn-actuator was asked \(task) and has not answered for \(since.age(at: now).components.seconds) s. It or Pacemaker is slow or hung. "
+            + "Check systemctl status forewarn-actuator pacemaker"
     }
 }

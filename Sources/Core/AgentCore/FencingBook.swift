@@ -91,12 +91,12 @@ package struct FencingBook: Sendable {
         guard entry.lost >= FencingBook.patience else {
             // The second way is for the day on which the first one dies with the node.
             return entry.partial >= FencingBook.patience
-                ? "\(local) could switch \(node) off, but not by every way that is configured: \(failures)" : nil
+                ? "\(local) can fence \(node), but not with every configured device: \(failures)" : nil
         }
         let why =
             entry.test.ways.isEmpty
-            ? "the cluster has no fence device that names it in pcmk_host_list; docs/guide/install.md has one"
+            ? "the cluster has no fence device that names it in pcmk_host_list; see docs/guide/install.md"
             : failures
-        return "\(local) could not switch \(node) off if it died now, and nothing would fail over from there: \(why)"
+        return "\(local) cannot fence \(node), so its services would not fail over if it crashed: \(why)"
     }
 }

@@ -156,7 +156,7 @@ struct LedgerUpdate {
     private mutating func enterPowerOff(of node: String, nonce: String, reason: String, _ decision: Decision) {
         var grounds = DecisionLedger.Grounds(decision, causes: [])
         (grounds.rung, grounds.evidence) = (
-            .powerOff, [String("\(node) asks to be switched off: \(reason)".prefix(120))]
+            .powerOff, [String("\(node) asks to be powered off: \(reason)".prefix(120))]
         )
         let closed = decision.gate.closed.map { ($0.question.rawValue, String($0.evidence.prefix(120))) }
         if !closed.isEmpty { grounds.stoppedBy = Dictionary(closed) { first, _ in first } }
@@ -221,9 +221,9 @@ extension DecisionLedger {
             return words.isEmpty ? [] : ["\(beginning): \(words.joined(separator: ", "))"]
         }
         let sentences =
-            sentence("By their verdicts these rules only advise now and move nothing", demoted)
+            sentence("These rules were demoted after false alarms and now only advise", demoted)
             + sentence(
-                "These rules were wrong more often than right, but what can corrupt data still leads to a power-off",
+                "These rules were wrong more often than right, but still cause a power-off because the fault can corrupt data",
                 belowFloor.filter { !demoted.contains($0) })
         return sentences.isEmpty ? nil : Alarm(.rulesDemoted, .warning, sentences.joined(separator: ". "))
     }

@@ -58,7 +58,8 @@ struct ModeControl: Sendable {
         versionMismatch = releases.lazy.filter { $0.value != AgentRun.compatibilityLevel && $0.key != local }.min(by: <)
             .map {
                 InstallationFlaw(
-                    "\($0.key) runs Forewarn \($0.value) and \(local) runs \(version)", until: "both run the same")
+                    "\($0.key) runs Forewarn \($0.value) and \(local) runs \(version)",
+                    until: "both run compatible versions")
             }
     }
 

@@ -15,7 +15,7 @@ struct NodeAlarms {
             let consequence
         else { return nil }
         let causes: String = choice.causes.map(\.id).joined(separator: ", ")
-        return Alarm(.nodeUnhealthy, .critical, "\(node) is sick (\(causes))\(consequence)")
+        return Alarm(.nodeUnhealthy, .critical, "\(node) is unhealthy (\(causes))\(consequence)")
     }
 
     /// nil while the evacuation is under way.
@@ -23,24 +23,24 @@ struct NodeAlarms {
         let mode: AgentMode = modes.current
         if isStandalone { return ". This server is standalone, so nothing is moved. Run forewarn explain for advice." }
         guard let view = cluster.view else {
-            return ", and nothing can be moved away from it while the cluster does not answer"
+            return ". Its services cannot be moved while the cluster is unreachable."
         }
         if DecisionEngine.workload(on: node, in: view).isEmpty {
-            return " and runs no service now; "
+            return " and runs no services. "
                 + (mode == .act
-                    ? "nothing is moved to it until it is repaired"
-                    : "Pacemaker may start some there all the same, because mode is \(mode)")
+                    ? "Nothing is moved to it until it is repaired."
+                    : "Pacemaker may still start services on it, because mode is \(mode).")
         }
         guard mode != .act else { return nil }
         return
-            ", and its services stay on it, because mode is \(mode): move them with forewarn drain \(node), or \(wayToAct)"
+            ". Its services stay on it because mode is \(mode). Run forewarn drain \(node), or \(wayToAct)."
     }
 
     var slowPreview: Alarm {
         Alarm(
             .previewTooSlow, .critical,
-            "\(node) is \(assessment.health.rawValue), and its next step waits: crm_simulate is too slow to say "
-                + "what would move while its answer still holds; look at the node's load, and at crm_mon")
+            "\(node) is \(assessment.health.rawValue) and cannot act: crm_simulate is too slow, and its result is outdated "
+                + "on arrival. Check the node's load and crm_mon.")
     }
 
     /// An evacuation made in act mode outlives a change to shadow mode, where nothing ends it.
@@ -49,8 +49,8 @@ struct NodeAlarms {
         else { return nil }
         return Alarm(
             .evacuationLeftOver, .warning,
-            "\(node) stays evacuated, also when it is well, because mode is shadow: \(wayToAct), "
-                + "or, once it is well, end it with crm_attribute -N \(node) -n '#health-forewarn' -l reboot -v 0")
+            "\(node) stays evacuated even when healthy, because mode is shadow. Either \(wayToAct), "
+                + "or after the repair run crm_attribute -N \(node) -n '#health-forewarn' -l reboot -v 0")
     }
 
     var fullEventLog: Alarm? {
@@ -93,11 +93,11 @@ struct NodeAlarms {
     func stalled(for duration: Duration) -> Alarm {
         Alarm(
             .agentStalled, .critical,
-            "The decision loop has not turned for \(duration.components.seconds) s, so this node tells its peer "
-                + "that its health is unknown; see `journalctl -u forewarnd`")
+            "The agent has been stalled for \(duration.components.seconds) s, so it reports unknown health to the peer. "
+                + "Check Pacemaker and journalctl -u forewarnd -u forewarn-actuator.")
     }
 
     private var wayToAct: String {
-        modes.isForced ? "remove the reason for which this agent only observes" : "set policy.mode to \"act\""
+        modes.isForced ? "resolve the alarm that forces shadow mode" : "set policy.mode to \"act\""
     }
 }

@@ -8,8 +8,8 @@ struct PowerOffAlarms: Sendable {
     init(_ fenced: [DecisionState.FencedPeer]) {
         for peer in fenced where !peer.succeeded && !peer.standbyLifted {
             messages[peer.node] =
-                "\(peer.node) asked to be switched off before this agent started, and was not seen to go off. Look at "
-                + "\(peer.node), and switch it off by hand if it is on: stonith_admin --fence \(peer.node)"
+                "\(peer.node) asked to be powered off before this agent started, and is not confirmed off. "
+                + "Check it, and fence it manually if it is on: stonith_admin --fence \(peer.node)"
         }
     }
 
@@ -21,13 +21,13 @@ struct PowerOffAlarms: Sendable {
         let remedy: String? =
             switch outcome.status {
             case .confirmed, .already: nil
-            case .refused: "Should this go on, look at \(node), and switch it off by hand if it is on"
+            case .refused: "If this continues, check \(node) and fence it manually if it is on"
             case .unconfirmed:
-                "The actuator's record is asked again; look at \(node), and switch it off by hand if it is on"
-            case .failed: "Look at \(node), and switch it off by hand"
+                "The result will be queried again. Check \(node) and fence it manually if it is on"
+            case .failed: "Check \(node) and fence it manually"
             }
         messages[node] = remedy.map {
-            "\(node) asked to be switched off, and that ended as \(outcome.status.rawValue): \(outcome.message) "
+            "\(node) asked to be powered off, and fencing ended as \(outcome.status.rawValue): \(outcome.message) "
                 + "\($0): stonith_admin --fence \(node)"
         }
     }

@@ -32,10 +32,10 @@ package struct StartupGuard: Sendable {
         }
         alarm = Alarm(
             .awaitingProbes, .critical,
-            "\(node) is sick, and nothing is begun before every sense has reported to this agent, which "
+            "\(node) is unhealthy, but no move starts until every probe has reported, because the agent "
                 + (isUpgraded
-                    ? "was upgraded; forewarn status names the silent one, and forewarn drain \(node) does not wait"
-                    : "has just started; that takes \(Self.timeout.components.seconds) s at most"))
+                    ? "was upgraded. Run forewarn status to find the probe, or forewarn drain \(node) to move now."
+                    : "has just started. It waits at most \(Self.timeout.components.seconds) s."))
         return true
     }
 }

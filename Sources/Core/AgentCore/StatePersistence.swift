@@ -86,11 +86,11 @@ package struct StatePersistence: Sendable {
         let hasMoved: Bool = moves.contains { $0.boot == boot && $0.node == node && $0.isSeen }
         guard hasMoved || (readError != nil && hadEarlierRun != false) else { return nil }
         let reason: String =
-            "The decision state cannot be kept, and this node \(hasMoved ? "has been" : "may have been")"
-            + " evacuated once since its boot already"
+            "The state file is unavailable, and this node \(hasMoved ? "has been" : "may have been")"
+            + " evacuated once since it booted"
         vetoAlarm = Alarm(
             .evacuationVetoed, .critical,
-            "\(node) is not evacuated: \(reason); make the state directory writable again and restart forewarnd")
+            "\(node) is not evacuated. \(reason). Make the state directory writable and restart forewarnd.")
         return reason
     }
 
@@ -110,7 +110,7 @@ package struct StatePersistence: Sendable {
             Alarm(
                 .stateUnreadable, .critical,
                 "The decision state could not be read when this agent started, so at most one evacuation is made until the next "
-                    + "boot, and a hold that a person had set is forgotten: \($0)")
+                    + "boot, and any hold is lost: \($0)")
         }
         return [writeAlarm, vetoAlarm, unreadable]
     }

@@ -12,7 +12,7 @@ struct StatementChannel: Sendable {
 
     var pendingID: RequestID? { pending?.id }
     var isFree: Bool { pending == nil }
-    var wait: ActuatorWait? { pending.map { ActuatorWait(task: "to tell the peer", since: $0.since) } }
+    var wait: ActuatorWait? { pending.map { ActuatorWait(task: "to publish the node status", since: $0.since) } }
 
     mutating func send(
         _ statement: PeerStatement, why: String?, for action: Action?, at now: MonotonicInstant, _ out: inout Outbox
@@ -32,11 +32,11 @@ struct StatementChannel: Sendable {
         guard case .statements(let all) = reply else {
             let message: String = reply.failure.message
             confirmed = nil
-            alarm = Alarm(.heartbeatFailed, .critical, "This node cannot tell its peer how it is: \(message)")
+            alarm = Alarm(.heartbeatFailed, .critical, "This node cannot send its status to the peer: \(message)")
             return ActionOutcome(status: .unconfirmed, message: message, finishedAt: now)
         }
         (confirmed, alarm) = (pending?.statement, nil)
         return ActionOutcome(
-            status: .confirmed, message: "said and read back with those of \(all.count) node(s)", finishedAt: now)
+            status: .confirmed, message: "published and read back (\(all.count) node(s) reporting)", finishedAt: now)
     }
 }

@@ -16,7 +16,7 @@ struct Forewarnd: AsyncParsableCommand {
         @Option(help: "The configuration file.")
         var config = DaemonFacts.configurationPath
 
-        @Flag(help: "Starts the probes itself, as its own user: for a try by hand, not beside their units.")
+        @Flag(help: "Starts the probes as the daemon's user. For use without their systemd units.")
         var withProbes = false
 
         @Option(help: "trace, debug, info, notice, warning, error or critical.")
@@ -25,7 +25,7 @@ struct Forewarnd: AsyncParsableCommand {
         func validate() throws {
             guard Logger.Level(rawValue: logLevel) != nil else {
                 let names = Logger.Level.allCases.map(\.rawValue).joined(separator: ", ")
-                throw ValidationError("\(logLevel) is no log level; it is one of \(names)")
+                throw ValidationError("\(logLevel) is not a log level. Use one of \(names)")
             }
         }
 
@@ -43,7 +43,7 @@ struct Forewarnd: AsyncParsableCommand {
 
     struct CheckConfig: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "check-config", abstract: "Says ok and a summary, or every problem with line and column.")
+            commandName: "check-config", abstract: "Checks a configuration file, and prints a summary or every error.")
 
         @Argument(help: "The configuration file.")
         var file = DaemonFacts.configurationPath

@@ -144,8 +144,8 @@ import Testing
         #expect(await stage.journal.count(.alarm) == 2)
         let status = await stage.loop.status()
         #expect(!status.cluster.reachable)
-        #expect(status.alarms.count == 2 && status.alarms.first?.contains("while the cluster does not answer") == true)
-        #expect(status.alarms.last == "The cluster cannot be asked: Nobody listens.")
+        #expect(status.alarms.count == 2 && status.alarms.first?.contains("while the cluster is unreachable") == true)
+        #expect(status.alarms.last == "The cluster is unreachable: Nobody listens.")
         stage.cluster.change { $0.away = nil }
         stage.judge.say(.green)
         await stage.loop.wake()

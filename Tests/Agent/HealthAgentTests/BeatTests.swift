@@ -36,7 +36,7 @@ import Testing
         await stage.loop.beat()
         #expect(stage.cluster.ownStatement?.health == .unknown)
         #expect(stage.cluster.ownStatement?.score == nil)
-        #expect(await stage.loop.status().alarms.contains { $0.contains("has not turned for 46 s") })
+        #expect(await stage.loop.status().alarms.contains { $0.contains("has been stalled for 46 s") })
         port.release()
         await turn.value
         #expect(stage.cluster.ownStatement?.health == .green)
@@ -60,7 +60,7 @@ import Testing
         #expect(stage.cluster.ownStatement?.cannotFence == nil, "one failure may be a BMC that is being reset")
         await test("Wrong password.")
         #expect(stage.cluster.ownStatement?.cannotFence == ["b"])
-        #expect(await stage.loop.status().alarms.contains { $0.contains("could not switch b off") })
+        #expect(await stage.loop.status().alarms.contains { $0.contains("cannot fence b") })
         await test(nil)
         #expect(stage.cluster.ownStatement?.cannotFence == nil)
     }

@@ -140,7 +140,7 @@ import Testing
         }
         let last = try #require(await drain(stage).last)
         #expect(last.result == .failed)
-        #expect(last.message.contains("svc runs nowhere: forewarn undrain a"), "\(last.message)")
+        #expect(last.message.contains("svc is not running. Run forewarn undrain a"), "\(last.message)")
     }
 
     @Test func aServiceThatStartsLateIsWaitedFor() async {
@@ -173,7 +173,7 @@ import Testing
         stage.cluster.change { $0.lost = "standby a" }
         let last = try #require(await drain(stage).last)
         #expect(last.result == .unknown)
-        #expect(last.message.contains("a may be in standby all the same"), "\(last.message)")
+        #expect(last.message.contains("a may be in standby"), "\(last.message)")
         #expect(last.message.contains("forewarn undrain a"), "\(last.message)")
         #expect(stage.cluster.marks["a"] != nil)
     }

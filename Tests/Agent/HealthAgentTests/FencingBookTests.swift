@@ -33,7 +33,7 @@ import Testing
         #expect(book.alarm(for: "node-b", of: "node-a") == nil)
         book.took(test(360, "wrong password"))
         let alarm = try #require(book.alarm(for: "node-b", of: "node-a"))
-        #expect(alarm.contains("node-a could not switch node-b off") && alarm.contains("fence-b: wrong password"))
+        #expect(alarm.contains("node-a cannot fence node-b") && alarm.contains("fence-b: wrong password"))
         book.took(test(420))
         #expect(book.alarm(for: "node-b", of: "node-a") == nil)
         // For a while it is looked at closely.

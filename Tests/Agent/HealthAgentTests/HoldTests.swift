@@ -104,14 +104,14 @@ import Testing
         #expect(moved(stage))
         #expect(await stage.loop.status().hold == nil)
         #expect(await stage.store.saved?.decision.hold == nil)
-        let alarms = await stage.journal.entries.filter { $0.kind == .alarm && $0.message.contains("has run out") }
+        let alarms = await stage.journal.entries.filter { $0.kind == .alarm && $0.message.contains("has expired") }
         #expect(alarms.count == 1)
         let then = await stage.loop.explain(at: stage.clock.time.wall(), node: nil)
         guard case .past(let past) = then else {
             Issue.record("\(then)")
             return
         }
-        #expect(past.hold?.message.contains("has run out") == true)
+        #expect(past.hold?.message.contains("has expired") == true)
     }
 
     /// How long a node was off is not known: after a reboot the time counts anew.
@@ -150,7 +150,7 @@ import Testing
         await stage.settle()
         let answer = await hold(stage)
         #expect(answer?.result == .failed)
-        #expect(answer?.message.contains("a restart will not know it") == true)
+        #expect(answer?.message.contains("lost at a restart") == true)
         stage.judge.say(.red, [Judge.heat()])
         await stage.pass(.seconds(30))
         #expect(!moved(stage), "it stands for now all the same")

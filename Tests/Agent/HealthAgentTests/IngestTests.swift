@@ -15,7 +15,7 @@ import Testing
             for line in ["garbage", #"{"schema":"forewarn.probe/2"}"#, #"{"schema":"forewarn.probe/1"}"#] {
                 try await probe.send(line: line)
             }
-            while await stage.loop.status().alarms.first?.contains("promises") != true { await Task.yield() }
+            while await stage.loop.status().alarms.first?.contains("does not conform") != true { await Task.yield() }
             await stage.loop.wake()
             #expect(await stage.loop.status().health == .unknown)
             let report = [UInt8](try JSONEncoder().encode(ProbeReport.sample()))
@@ -48,7 +48,7 @@ import Testing
             }
             let next = try await UnixConnection.connect(path: path)
             try await next.send(line: "garbage")
-            while await stage.loop.status().alarms.first?.contains("could not be read") != true { await Task.yield() }
+            while await stage.loop.status().alarms.first?.contains("invalid report") != true { await Task.yield() }
             next.close()
             for connection in idle { connection.close() }
         }

@@ -27,7 +27,7 @@ import Testing
             last.withLock { $0 = line }
         }
         #expect(last.withLock { $0?.result } == .failed)
-        #expect(last.withLock { $0?.message.contains("a restart will not know it") } == true)
+        #expect(last.withLock { $0?.message.contains("lost at a restart") } == true)
     }
 
     private func clear(_ stage: AgentStage) async {

@@ -51,7 +51,7 @@ import Testing
         #expect(
             last.message.hasPrefix(
                 "Nothing was changed: forewarn-actuator was asked to read the cluster and has not answered for 7 s"))
-        #expect(last.message.contains("it is slow or hangs"), "\(last.message)")
+        #expect(last.message.contains("is slow or hung"), "\(last.message)")
         #expect(last.message.contains("systemctl status forewarn-actuator"), "\(last.message)")
         #expect(said.contains { $0.event == .progress && $0.message.contains("forewarn-actuator") }, "said early")
         // The heartbeat has a connection of its own.

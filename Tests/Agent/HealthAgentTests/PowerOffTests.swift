@@ -62,7 +62,7 @@ import Testing
         #expect(stage.cluster.fenceReasons == ["DIMM----reboot-"])
         await stage.pass(.seconds(30))
         #expect(stage.cluster.verbs.count { $0.hasPrefix("fence") } == 1)
-        #expect(await stage.loop.status().alarms.contains { $0.contains("switch it off by hand") })
+        #expect(await stage.loop.status().alarms.contains { $0.contains("fence it manually") })
         stage.cluster.change { $0.peer?.powerOff = nil }
         await stage.pass(.seconds(5))
         #expect(await stage.loop.status().alarms.isEmpty)
@@ -132,7 +132,7 @@ import Testing
     @Test func whatTheActuatorRefusedSpendsNothingAndIsAskedAgain() async throws {
         let stage = await AgentStage()
         try await stage.askedAndEnded(.refused)
-        #expect(await stage.alarms.contains { $0.contains("Should this go on") })
+        #expect(await stage.alarms.contains { $0.contains("If this continues") })
         #expect(await stage.store.saved?.decision.fenced.isEmpty == true)
         stage.cluster.change { $0.outcome = .confirmed }
         stage.clock.advance(.seconds(5))
@@ -148,8 +148,8 @@ import Testing
         try await stage.askedAndEnded(.failed)
         let next = await AgentStage(store: stage.store, clock: stage.clock, cluster: stage.cluster)
         await next.settle()
-        #expect(await next.alarms.contains { $0.contains("was not seen to go off") })
         #expect(await next.loop.status().decision.reason.contains("the attempt failed"))
+        #expect(await next.alarms.contains { $0.contains("is not confirmed off") })
         stage.cluster.change { $0.peer?.powerOff = nil }
         await next.pass(.seconds(5))
         #expect(await next.alarms.isEmpty)

@@ -334,7 +334,7 @@ import Testing
         stage.judge.say(.red, [Judge.heat()])
         await stage.pass(StartupGuard.timeout - .seconds(20))
         #expect(stage.cluster.service == "a" && stage.cluster.ownStatement?.intent == nil)
-        #expect(await stage.loop.status().alarms.contains { $0.contains("before every sense has reported") })
+        #expect(await stage.loop.status().alarms.contains { $0.contains("until every probe has reported") })
         stage.judge.isComplete = thatComes
         await stage.pass(.seconds(thatComes ? 10 : 30))
         #expect(stage.cluster.service == "b")

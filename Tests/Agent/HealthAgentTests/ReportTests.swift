@@ -118,7 +118,7 @@ import Testing
             line in
             said.withLock { $0 = line.message }
         }
-        #expect(said.withLock { $0 }.contains("on the node that asked to be switched off"))
+        #expect(said.withLock { $0 }.contains("on the node that asked to be powered off"))
     }
 
     @Test func warningsThatComeAndGoPushOutNoEvacuationAndTakeAVerdict() async throws {

@@ -113,7 +113,7 @@ import Testing
         }
         let said = last.withLock { $0 }
         #expect(stage.cluster.verbs.contains(verb) == (cib == .stands), "\(said)")
-        #expect(said.contains(cib == .stands ? "Done" : "order it again"))
+        #expect(said.contains(cib == .stands ? "a is drained" : "Run the command again"))
     }
 
     /// What a peer says is not in the CIB.
