@@ -27,7 +27,7 @@ import Testing
         #expect(await stage.alarmCodes == [])
         await stage.pass(.seconds(20))
         #expect(await stage.alarmCodes == ["standalone-health-unknown"])
-        #expect(await stage.loop.explain().changes?.isEmpty != false)
+        #expect(await stage.loop.explain().changes.isEmpty)
         #expect(stage.cluster.verbs.isEmpty)
     }
 

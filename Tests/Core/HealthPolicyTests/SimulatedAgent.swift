@@ -1,45 +1,46 @@
-package import HealthModel
-package import HealthPolicy
+import HealthModel
+import HealthPolicy
+import HealthTestKit
 
-/// One node's agent loop over a `SimulatedPair`: it does what the daemon does with each step, one operation a call, so
-/// that tests can interleave two of them at will.
-package struct SimulatedAgent: Sendable {
-    package let node: String
-    package var engine: DecisionEngine
-    package var assessment: Assessment
-    package var boot = "boot-1"
+/// Steps one `DecisionEngine` over a `SimulatedPair`, one operation per call, so that engine tests can interleave two nodes.
+/// It is not the daemon: that is `AgentStateMachine`, which the scenarios and the simulation drive.
+struct SimulatedAgent: Sendable {
+    let node: String
+    var engine: DecisionEngine
+    var assessment: Assessment
+    var boot = "boot-1"
     /// What its statement says of it: it acts all the same.
-    package var mode = "act"
+    var mode = "act"
     /// Its actuator refuses every health value.
-    package var isRefused = false
-    package private(set) var performed: [Action] = []
-    package private(set) var decisions: [Decision] = []
+    var isRefused = false
+    private(set) var performed: [Action] = []
+    private(set) var decisions: [Decision] = []
     private var view: ClusterView?
     private var statements: [NodeStatement] = []
     private var previews: [PreviewKnowledge] = []
     private var sequence: UInt64 = 0
     private var nonces = 0
 
-    package init(node: String, configuration: DecisionConfiguration, state: DecisionState = DecisionState()) {
+    init(node: String, configuration: DecisionConfiguration, state: DecisionState = DecisionState()) {
         self.node = node
         engine = DecisionEngine(configuration: configuration, state: state)
         assessment = Assessments.of(.green)
     }
 
-    package func input(at now: MonotonicInstant) -> DecisionInput {
+    func input(at now: MonotonicInstant) -> DecisionInput {
         DecisionInput(
             now: now, boot: boot, wall: 1_700_000_000, assessment: assessment,
             cluster: view.map { .view($0) } ?? .never, statements: statements, previews: previews,
             nonce: "\(node)-\(nonces)")
     }
 
-    package mutating func observe(_ pair: SimulatedPair, at now: MonotonicInstant) {
+    mutating func observe(_ pair: SimulatedPair, at now: MonotonicInstant) {
         view = pair.view(of: node, at: now)
         statements = pair.reading(at: now)
     }
 
     /// Writes the statement and reads all back, as one operation in the cluster's order of messages.
-    package mutating func speak(
+    mutating func speak(
         _ pair: inout SimulatedPair, at now: MonotonicInstant, announcing: PeerStatement.Intent? = nil
     ) {
         sequence += 1
@@ -51,7 +52,7 @@ package struct SimulatedAgent: Sendable {
     /// One operation: a decision and what it asks for.
     /// - Returns: the decision.
     @discardableResult
-    package mutating func turn(_ pair: inout SimulatedPair, at now: MonotonicInstant) -> Decision {
+    mutating func turn(_ pair: inout SimulatedPair, at now: MonotonicInstant) -> Decision {
         let decision = engine.step(input(at: now))
         decisions.append(decision)
         switch decision.step {
@@ -91,7 +92,7 @@ package struct SimulatedAgent: Sendable {
 
     /// Turns until the engine waits.
     @discardableResult
-    package mutating func run(
+    mutating func run(
         _ pair: inout SimulatedPair, at now: MonotonicInstant, settling: Bool = true, limit: Int = 40
     ) -> Decision {
         observe(pair, at: now)
@@ -111,8 +112,8 @@ package struct SimulatedAgent: Sendable {
 }
 
 /// Assessments for tests of the engine.
-package enum Assessments {
-    package static func of(
+enum Assessments {
+    static func of(
         _ health: NodeHealth, score: Int? = nil, consequence: Finding.Consequence = .none, at now: Int64 = 0
     ) -> Assessment {
         let instant = MonotonicInstant(nanoseconds: now)
