@@ -26,7 +26,7 @@ struct SourceMap {
     private mutating func scan() {
         if current == "\u{FEFF}" { index += 1 }
         var table: [String] = []
-        var overrides = 0
+        var counts: [[String]: Int] = [[OverrideReader.section]: 0, [ChannelKeys.section]: 0]
         while true {
             skipTrivia()
             guard let scalar = current else { return }
@@ -35,11 +35,11 @@ struct SourceMap {
                 if current == "[" { advance() }
                 let start = position
                 table = readKey(in: [])
-                // The only array of tables: its elements are found by their index.
-                if table == [OverrideReader.section] {
-                    table.append("\(overrides)")
+                // The elements of an array of tables are found by their index.
+                if let count: Int = counts[table] {
+                    counts[table] = count + 1
+                    table.append("\(count)")
                     positions[table] = start
-                    overrides += 1
                 }
                 while let scalar = current, scalar != "\n" { advance(scalar) }
             } else {
