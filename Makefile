@@ -90,6 +90,7 @@ test: test-packages ## everything that must hold: tests, lint, the short drills 
 	@echo "== the policy on simulated clusters, and the golden scenarios"
 	$(RUN_TESTS) --filter '^(Simulation|Scenario)Tests'
 	@$(MAKE) --no-print-directory lint
+	lab/check_docs.py $(BUILD)/release
 	@echo "== fence agent under Pacemaker's own fencer"
 	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
 	@echo "== a simulated BMC starts again while its chassis is busy"

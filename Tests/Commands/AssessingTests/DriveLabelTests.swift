@@ -56,15 +56,14 @@ import Testing
     }
 
     /// What the data's README calls partial, unreadable and malformed has no label row.
-    @Test(arguments: [
-        ("smart-json/scrutiny__smart-sat.json", "unknown"), ("smart-json/scrutiny__smart-raid.json", "unknown"),
-        ("smart-json/libblockdev__04_malformed.json", "unknown"),
-    ])
+    @Test(
+        .enabled(if: RecordedData.isExpected, "needs recorded data: set FOREWARN_DATA"),
+        arguments: [
+            ("smart-json/scrutiny__smart-sat.json", "unknown"), ("smart-json/scrutiny__smart-raid.json", "unknown"),
+            ("smart-json/libblockdev__04_malformed.json", "unknown"),
+        ])
     func whatCannotBeJudgedIsNotHealthy(file: String, expected: String) throws {
-        guard let bytes = try? Data(contentsOf: URL(filePath: "\(Self.root)/\(file)")) else {
-            print("labelled drives: no data at \(Self.root); nothing was compared")
-            return
-        }
+        let bytes = try Data(contentsOf: URL(filePath: "\(RecordedData.folder)/\(file)"))
         #expect(Self.verdict(ForeignDocument(name: file, bytes: Array(bytes))).0 == expected)
     }
 }
