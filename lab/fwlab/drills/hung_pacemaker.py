@@ -18,7 +18,7 @@ mount --bind script /usr/sbin/crm_simulate
 
 
 def hung_pacemaker(drill: Drill) -> None:
-    """`status`, `hold` and a reload are answered before the crm_simulate of an evacuation ends, and the hold stops it."""
+    """`status`, `hold` and a reload answer while the preview of an evacuation hangs, and the hold stops the move."""
     source = drill.active()
     path = profile.RUN / source / "disk/etc-forewarn/forewarn.toml"
     original = path.read_text()
