@@ -69,8 +69,13 @@ def check_command(program: pathlib.Path, arguments: str) -> Iterator[str]:
 
 
 def accepted_options(command: list[str]) -> dict[str, bool]:
-    usage = read_help(*command)
-    return usage.takes_value | (read_help(*command, usage.default).takes_value if usage.default else {})
+    """The options of a command, its parents and its default subcommand."""
+    default = read_help(*command).default
+    path = [*command, default] if default else command
+    options: dict[str, bool] = {}
+    for depth in range(len(path)):
+        options |= read_help(*path[: depth + 1]).takes_value
+    return options
 
 
 def code_lines(text: str) -> Iterator[str]:
