@@ -107,6 +107,12 @@ tests:
       - {alertname: ForewarnPeerLost, eval_time: 4m, exp_alerts: []}
   - interval: 1m
     input_series:
+      - series: 'forewarn_protection_faults{node="drained"}'
+        values: 0x10
+      - series: 'forewarn_fencing_ready{node="drained", target="a"}'
+        values: 0x10
+      - series: 'forewarn_protection_faults{node="a"}'
+        values: 1x10
       - series: 'forewarn_fencing_ready{node="a", target="b"}'
         values: 1 0x5 1
     alert_rule_test:

@@ -50,7 +50,8 @@ groups:
           summary: "{{ $labels.peer }} is not reporting to {{ $labels.node }}"
           description: "Check the peer's power, network and forewarnd."
       - alert: ForewarnFencingNotReady
-        expr: forewarn_fencing_ready == 0
+        # A drained node stops the fence device of its peer, which is not a fault.
+        expr: forewarn_fencing_ready == 0 and ignoring (target) forewarn_protection_faults > 0
         for: 5m
         labels: {severity: critical}
         annotations:

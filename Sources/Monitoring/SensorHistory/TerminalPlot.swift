@@ -3,7 +3,7 @@ internal import LinuxAccess
 
 /// Draws a series for a terminal of 80 columns, without colour.
 struct TerminalPlot {
-    static let overviewHeader: String = "TREND                    MIN      MAX     LAST  READING"
+    static let overviewHeader: String = "TREND                    MIN      MAX     MEAN  READING"
     private static let width: Int = 56
     private static let height: Int = 12
 
@@ -15,15 +15,15 @@ struct TerminalPlot {
 
     var overviewRow: String {
         let blocks: [Character] = Array("▁▂▃▄▅▆▇█")
-        guard let range, let last = history.points.last else { return pad("no readings", 46) + "  " + title }
+        guard let range else { return pad("no readings", 46) + "  " + title }
         let trend: [Character] = columns(19).map { $0.map { blocks[level($0.upperBound, range, blocks.count)] } ?? " " }
-        let values: [String] = [range.lowerBound, range.upperBound, last.mean].map { pad(number($0), 9) }
+        let values: [String] = [range.lowerBound, range.upperBound, mean].map { pad(number($0), 9) }
         return String(trend) + values.joined() + "  " + title
     }
 
     /// Each column spans its lowest and highest reading, so a short peak stays visible in a year.
     var lines: [String] {
-        guard let range, let last = history.points.last else { return ["\(title): no readings in this period"] }
+        guard let range else { return ["\(title): no readings in this period"] }
         let limits: [(name: String, value: Double)] = limits(near: range)
         let scale: ClosedRange<Double> = limits.reduce(range) { $0.including($1.value...$1.value) }
         let rows: Int = scale.lowerBound == scale.upperBound ? 1 : Self.height
@@ -31,7 +31,7 @@ struct TerminalPlot {
             column.map { level($0.lowerBound, scale, rows)...level($0.upperBound, scale, rows) }
         }
         var lines: [String] = [
-            "\(title): min \(number(range.lowerBound)), max \(number(range.upperBound)), last \(number(last.mean))"
+            "\(title): min \(number(range.lowerBound)), max \(number(range.upperBound)), mean \(number(mean))"
         ]
         for row in (0..<rows).reversed() {
             let limit = limits.first { level($0.value, scale, rows) == row }
@@ -54,6 +54,7 @@ struct TerminalPlot {
         return Printable.clean(series.component + quantity + unit)
     }
 
+    private var mean: Double { history.points.reduce(0) { $0 + $1.mean / Double(history.points.count) } }
     private var range: ClosedRange<Double>? { columns(1)[0] }
 
     /// Omits a threshold so far away that it would flatten the curve.

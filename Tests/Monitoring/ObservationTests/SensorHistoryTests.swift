@@ -89,12 +89,12 @@ import Testing
         for (time, value) in [(0, 45.0), (1800, 100)] { await history.record([sensor("CPU Temp", value)], at: time) }
         let lines = try history.output("cpu")
         try #require(lines.count == 15)
-        #expect(lines[0] == "CPU Temp (celsius): min 45, max 100, last 100")
+        #expect(lines[0] == "CPU Temp (celsius): min 45, max 100, mean 72.5")
         #expect(lines[1] == "    100 ┤" + String(repeating: " ", count: 28) + "█")
         #expect(lines[3].hasSuffix("╌ critical 90") && lines[5].hasSuffix("╌ warning 80"))
         #expect(lines[12] == "     45 ┤█")
         #expect(lines.allSatisfy { $0.count <= 80 })
-        #expect(try history.output(nil).last == "▁        █                45      100      100  CPU Temp (celsius)")
+        #expect(try history.output(nil).last == "▁        █                45      100     72.5  CPU Temp (celsius)")
     }
 
     @Test func aWholeNameWinsAndAnUnknownOneIsAnError() async throws {

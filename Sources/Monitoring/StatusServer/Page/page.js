@@ -19,6 +19,7 @@ const TONES = {
 };
 const MODES = { shadow: "Shadow: only warns", advise: "Advise: only steers new resources", act: "Act: moves workloads" };
 const LEVELS = { avoid: "avoided", evacuate: "evacuated", standby: "evacuated", "power-off": "power-off requested" };
+const PASSIVE_STEPS = ["wait", "refresh", "preview"];
 const EVENTS = ["decision", "health", "fence", "power-off.requested", "refused", "drain", "hold", "clear"];
 
 /** When the last answer arrived, by the browser's clock.
@@ -41,7 +42,8 @@ function showProtection({ protection: { state, summary, reasons }, status }) {
   const sentence = first ?? `${summary}.`;
   const startsWithName = [status, ...status.peer, ...status.cluster.resources]
     .some((item) => sentence.startsWith(`${item.node ?? item.id} `));
-  showVerdict(tone, title, startsWithName ? sentence : sentence[0].toUpperCase() + sentence.slice(1), rest);
+  showVerdict(tone, title, startsWithName ? sentence : sentence[0].toUpperCase() + sentence.slice(1),
+    rest.filter((reason) => !status.alarms.includes(reason)));
 }
 
 /** @type {(member: any, agent: any) => string} */
@@ -104,6 +106,8 @@ function problems(status) {
       html("p", alarm.message))),
     ...(status.notices ?? []).map((notice) => html("article", badge("info", "note"), html("p", notice))),
   ];
+  const urgency = (row) => [".bad", ".warn", ".info"].findIndex((tone) => row.querySelector(tone));
+  rows.sort((a, b) => urgency(a) - urgency(b));
   return rows.length ? rows : [html("div.muted", `No findings or alarms on ${status.node}.`)];
 }
 
@@ -115,10 +119,15 @@ function event(id, when, message, detail) {
     gate.map((answer) =>
       html("p", badge(TONES[answer.verdict] ?? "unknown", `${answer.question}: ${answer.verdict}`), answer.evidence)));
   checks.id = `event-${id}`;
-  const wasSkipped = `${detail.carried_out}` === "false" && !["wait", "refresh", "preview"].includes(detail.step);
+  const wasSkipped = `${detail.carried_out}` === "false" && !PASSIVE_STEPS.includes(detail.step);
   return html("div.event", html("time", when),
     html("div", message, wasSkipped && html("b", " (not carried out in this mode)"), gate.length && checks));
 }
+
+/** Waiting is worth a line only when safety checks explain it.
+ * @type {(entry: any) => boolean} */
+const isNotable = ({ kind, detail: { step, gate } }) =>
+  EVENTS.includes(kind) && (!PASSIVE_STEPS.includes(step) || (step === "wait" && gate?.length > 0));
 
 /** @type {(overview: any, journal: any[]) => void} */
 function render(overview, journal) {
@@ -129,8 +138,7 @@ function render(overview, journal) {
     [status, ...status.peer].sort((a, b) => a.node.localeCompare(b.node)).map((agent) => nodeCard(agent, overview)));
   show("findings", problems(status));
   show("decisions", event("now", "Now", status.decision.underWay ?? status.decision.reason, status.decision),
-    journal.filter(({ kind, detail }) => EVENTS.includes(kind) && !["refresh", "preview"].includes(detail.step))
-      .slice(-12).reverse()
+    journal.filter(isNotable).slice(-12).reverse()
       .map((entry) => event(`${entry.wallTime}`, date(entry.wallTime), entry.message, entry.detail)));
   show("probes", status.assessment.senses.map(({ probe, freshness, message }) => badge(
     TONES[freshness] ?? "unknown", `${probe}: ${freshness === "nothing-to-say" ? "no data" : message ?? freshness}`)));

@@ -29,6 +29,9 @@ const view = { readings: [], now: 0, shown: PAGE_SIZE };
 /** @type {(value: number) => string} */
 const number = (value) => (Math.abs(value) >= 1e5 || Math.abs(value) < 1 ? COMPACT : PLAIN).format(value);
 
+/** @type {(points: Point[]) => number[]} */
+const extent = (points) => [Math.min(...points.map((p) => p.min)), Math.max(...points.map((p) => p.max))];
+
 /** Components with findings first, then the score, temperatures, fans and whatever has thresholds.
  * @type {(reading: any) => number} */
 const rank = ({ component, unit, thresholds }) => [
@@ -83,12 +86,20 @@ function history(key) {
   return entry;
 }
 
+/** A recorded minute that overlaps the live readings would show their peak early. It stays only for a peak of its own.
+ * @type {(past: Point[], recent: Point[]) => Point[]} */
+function join(past, recent) {
+  const start = recent[0]?.time ?? Infinity;
+  const [low, high] = extent(recent);
+  const isCovered = ({ time, step, min, max }) => step === 60 && time + step > start && min >= low && max <= high;
+  return [...past.filter((point) => point.time < start && !isCovered(point)), ...recent];
+}
+
 /** @type {(reading: any) => Element} */
 function figure(reading) {
   const { component, key, title, unit, value } = reading;
   const { points: past, error } = history(key);
-  const recent = live.get(key);
-  const points = [...past.filter((point) => point.time < (recent[0]?.time ?? Infinity)), ...recent];
+  const points = join(past, live.get(key));
   const tone = VERDICTS[component.verdict];
   return html("figure.card",
     html("figcaption.bar", html("b", title), tone && badge(tone, component.verdict),
@@ -123,7 +134,6 @@ function ticks(values) {
 
 /** @type {(reading: any, points: Point[]) => Element} */
 function plot({ title, thresholds, component }, points) {
-  const extent = (some) => [Math.min(...some.map((p) => p.min)), Math.max(...some.map((p) => p.max))];
   const describe = (some) => [...new Set(extent(some).map(number))].join(" to ");
   const limits = LIMITS.map(([key, name, tone]) => ({ name, tone, value: thresholds?.[key] })).filter((l) => l.value != null);
   const axis = ticks(component.kind === "node" ? [0, 100] : [...extent(points), ...limits.map((limit) => limit.value)]);
