@@ -75,7 +75,7 @@ struct EventTracker: Codable, Equatable, Sendable {
             case .done: ("is complete", "Carried out the \(subject).")
             }
         let cause: FindingDocument? = status.assessment.findings.first { entry.causes.contains($0.id) }
-        let explain: String = "Details: forewarn explain --at \(Notice.timestamp(entry.wall + 1)) on \(status.node)."
+        let explain: String = "Run forewarn explain --at \(Notice.timestamp(entry.wall + 1)) on \(status.node)."
         return Notice(
             isEvacuation ? .evacuation : .fencing, key: "\(entry.number)", .critical, node: status.node,
             component: cause?.component ?? "", summary: "\(subject) \(outcome)",
