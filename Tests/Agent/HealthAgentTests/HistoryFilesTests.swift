@@ -130,8 +130,7 @@ import Testing
     /// A full disk costs history, says so, and is admitted in the file.
     @Test func aFullDiskCostsHistoryAndNothingElse() throws {
         guard let disk = try TinyDisk(kilobytes: 64) else {
-            print("no right to mount: the full disk was not tried")
-            return
+            try Test.cancel("needs the right to mount a file system")
         }
         var writer = HistoryWriter(directory: disk.path, limit: 1 << 20)
         _ = Self.run(&writer, rounds: 1...3)

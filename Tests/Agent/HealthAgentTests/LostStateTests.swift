@@ -105,8 +105,7 @@ import Testing
     /// The state has its blocks, so a full disk costs it nothing; the journal loses lines, which is an alarm.
     @Test func aFullDiskIsAnAlarmAndTheStateIsKept() async throws {
         guard let disk = try TinyDisk(kilobytes: 256) else {
-            print("not run: no right to mount a file system in a namespace of its own")
-            return
+            try Test.cancel("needs the right to mount a file system")
         }
         let path = "\(disk.path)/decision.state"
         do {
@@ -134,8 +133,7 @@ import Testing
 
     @Test func aDiskTooSmallForTheStateAllowsOneEvacuation() async throws {
         guard let disk = try TinyDisk(kilobytes: 64) else {
-            print("not run: no right to mount a file system in a namespace of its own")
-            return
+            try Test.cancel("needs the right to mount a file system")
         }
         let store = try StateFileStore(path: "\(disk.path)/decision.state")
         let stage = await AgentStage(store: store, decision: Self.patient)

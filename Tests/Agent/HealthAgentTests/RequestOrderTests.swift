@@ -101,6 +101,33 @@ import Testing
         #expect(driver.answers == ["unplanned"] && driver.cluster.marks.isEmpty)
     }
 
+    @Test func commandsThatKeepComingDoNotStarveAnEvaluation() async throws {
+        let driver = try await Driver()
+        driver.judge.say(.red, [Judge.heat()])
+        for id: CommandID in 1...3 { driver.send(.command(id, .cluster(.read))) }
+        try await driver.run(.wake, except: "perform")
+        #expect(driver.kinds == ["perform"] && driver.answers.count { $0 == "finished" } == 1)
+    }
+
+    @Test func thePeerLearnsOfAMoveThatAModeChangeOvertakes() async throws {
+        let driver = try await Driver()
+        driver.judge.say(.red, [Judge.heat()])
+        try await driver.run(.wake, except: "perform")
+        try await driver.run(.modeLowered(.shadow))
+        driver.cluster.clock.advance(.seconds(1))
+        try await driver.run(.heartbeat)
+        #expect(driver.machine.engine.state.moves.map { $0.nonce != nil } == [true])
+        #expect(driver.cluster.ownStatement?.moved != nil && driver.cluster.ownStatement?.intent == nil)
+    }
+
+    @Test func aClearIsRefusedWhileAnActionWouldUndoIt() async throws {
+        let driver = try await Driver()
+        driver.judge.say(.red, [Judge.heat()])
+        try await driver.run(.wake, except: "perform")
+        let effects = driver.machine.handle(.command(1, .clear), Moment(driver.cluster.clock.now, wall: 0))
+        #expect(effects.contains { if case .answer(_, .cleared(.refused)) = $0 { true } else { false } })
+    }
+
     @Test func aReadFromBeforeAPowerOffIsDiscarded() async throws {
         let driver = try await Driver()
         driver.cluster.change { $0.peerAsks("x1") }
