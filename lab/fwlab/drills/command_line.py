@@ -75,7 +75,7 @@ def interrupted_drain(drill: Drill, node: str) -> None:
         wait_plan(drill, node, 0, placement.NAME)
         drill.inject(f"Ctrl-C during a drain of {node}")
         with terminal.run(node, "drain", "--reason", "firmware", "--for", "1s") as drain:
-            drain.expect("waiting")
+            drain.expect("still there")
             drain.press_ctrl_c()
             drill.check(drain.finish() == -signal.SIGINT, f"Ctrl-C did not end the drain: {drain.text}")
         say(drain.text)
