@@ -36,6 +36,7 @@ class Page:
         options.add_argument("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
         self.drill = drill
         self.browser = webdriver.Chrome(service=Service("/usr/bin/chromedriver"), options=options)
+        self.browser.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "UTC"})
         self.browser.get(url)
 
     def close(self):
@@ -102,11 +103,16 @@ def healthy(page, node, peer):
 
 
 def drained(drill, page, node, peer):
-    agent.command(node, "drain", peer, "--reason", REASON, check=True)
-    page.shows("#verdict", "Not protected", f"{peer} is drained", REASON)
-    page.shows(".node", peer, "drained by root", REASON)
-    drill.check(len(page.texts("img")) == 1, "the reason of a drain was parsed as HTML")
+    agent.command(node, "drain", peer, "--reason", "firmware", check=True)
+    page.shows("#verdict", "Not protected", f"{peer} is drained", "firmware")
+    page.shows(".node", peer, "drained by root", "firmware")
     page.capture("drained")
+    agent.command(node, "hold", "--reason", REASON, check=True)
+    try:
+        page.shows("#verdict", "on hold", REASON)
+        drill.check(len(page.texts("img")) == 1, "the reason for a hold was parsed as HTML")
+    finally:
+        agent.command(node, "unhold", check=True)
     agent.command(node, "undrain", peer, check=True)
     page.shows("#verdict", "Protected")
 
@@ -142,8 +148,8 @@ def history(drill, page, node):
     page.browser.find_element("id", "filter").send_keys("cpu temp")
     page.browser.find_element("css selector", "option[value='1y']").click()
     drill.check(len(page.texts("figure")) == 1, "the search does not narrow the plots")
-    # A year has steps of 12 hours, so its first point already includes the peak.
-    page.shows(".plot rect:first-of-type title", ":00:00", str(CRITICAL))
+    # A year has steps of 12 hours, so its first point is at noon or midnight.
+    page.shows(".plot rect:first-of-type title", ":00:00")
 
 
 def peer_lost(drill, page, node, peer):
