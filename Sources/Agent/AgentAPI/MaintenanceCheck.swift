@@ -18,6 +18,13 @@ package enum MaintenanceCheck {
         if let replica = status.replicas?.first(where: { $0.isSource == (name == status.node) }) {
             return "it has the only current copy of \(replica.name)"
         }
+        // A device that Pacemaker does not manage stays up in standby, and may serve a peer that has lost its disk.
+        for replica in status.replicas ?? [] where replica.sync == .outOfSync {
+            let isPeerCurrent: Bool = replica.isPeerCurrent == true
+            if name == status.node ? !isPeerCurrent : isPeerCurrent {
+                return "it may have the only current copy of \(replica.name)"
+            }
+        }
         return node.quorumRisk
     }
 

@@ -41,11 +41,12 @@ package final class OperatorSession {
     package func drain(rollsBack: Bool) async throws(APIError) -> CommandOutcome {
         let before: StatusDocument = try await command.client.status()
         if node == OperatorRequest.thisNode { request.node = before.node }
-        guard !isDryRun else { return finish(try await send("/v1/drain")) }
+        guard !isDryRun, before.standalone != true else { return finish(try await send("/v1/drain")) }
         let wasInStandby: Bool = before.cluster.nodes.contains { $0.name == node && $0.standby }
         InterruptNotice.set(
             terminal.paragraph(
-                "Interrupted. The drain continues in the background. Run forewarn drain \(node) to follow it, or "
+                "Interrupted. The drain continues in the background\(rollsBack ? ", without rollback" : ""). "
+                    + "Run forewarn drain \(node) to follow it, or "
                     + "forewarn undrain \(node) to cancel it.") + verdict(risk: "the drain is not confirmed"))
         var done: ProgressLine
         do {
@@ -119,7 +120,7 @@ package final class OperatorSession {
         guard waits, done.result == .ok else { return finish(done) }
         let timeout: Duration = request.timeout.flatMap(DurationText.parse) ?? .seconds(3600)
         done.message = "\(node) is back in service, and no replica is behind"
-        while let pending = MaintenanceCheck.pendingReturn(of: node, in: try await command.client.status()) {
+        while let pending = await pendingReturn() {
             guard start.duration(to: .now) < timeout else {
                 done.result = .failed
                 done.message =
@@ -132,6 +133,15 @@ package final class OperatorSession {
         }
         done.elapsedMilliseconds = elapsed
         return finish(done)
+    }
+
+    /// A resynchronisation can outlast a restart of the daemon.
+    private func pendingReturn() async -> String? {
+        do {
+            return MaintenanceCheck.pendingReturn(of: node, in: try await command.client.status())
+        } catch {
+            return error.message
+        }
     }
 
     // MARK: - Exchange

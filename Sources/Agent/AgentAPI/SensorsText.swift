@@ -3,23 +3,24 @@ package import TerminalText
 
 /// `forewarn sensors`: current readings with their thresholds.
 package enum SensorsText {
+    /// Long states wrap, so that they do not push the thresholds off the screen.
+    private static let readingColumn: Terminal = Terminal(columns: 20, rows: nil, hasColour: false)
+
     /// - Parameter showsAll: otherwise a component with several values shows only temperatures and those with thresholds.
     package static func lines(_ sensors: SensorsDocument, showsAll: Bool, on terminal: Terminal = .plain) -> [String] {
         var table: TextTable = TextTable(header: ["COMPONENT", "STATUS", "READING", "WARNING", "CRITICAL"])
         var hidden: Int = 0
         for entry in sensors.components {
             let main: SensorsDocument.Value? = entry.values.first { $0.name == "input" }
-            let states: String = entry.states.joined(separator: ", ")
-            let isShort: Bool = main == nil && (1...24).contains(states.count)
+            let stateText: String = main == nil || showsAll ? entry.states.joined(separator: ", ") : ""
+            let states: [String] = stateText.isEmpty ? [] : readingColumn.paragraph(stateText)
+            let readings: [[String]] = (main.map { [cells($0)] } ?? []) + states.map { [$0] }
+            let isStale: Bool = !entry.fresh && !(entry.values.isEmpty && entry.states.isEmpty)
+            let style: TextStyle =
+                entry.verdict == "failing" ? .red : entry.verdict == "healthy" && !isStale ? .green : .yellow
             table.row(
-                [entry.name, entry.verdict + (entry.fresh ? "" : " (stale)")]
-                    + (main.map(cells) ?? [isShort ? states : "-"]),
-                styles: [
-                    1: entry.verdict == "failing" ? .red : entry.verdict == "healthy" && entry.fresh ? .green : .yellow
-                ])
-            for state in entry.states where !isShort && (showsAll || entry.values.isEmpty) {
-                table.row(["", "", state])
-            }
+                [entry.name, entry.verdict + (isStale ? " (stale)" : "")] + (readings.first ?? []), styles: [1: style])
+            for reading in readings.dropFirst() { table.row(["", ""] + reading) }
             for value in entry.values where value != main {
                 if showsAll || value.thresholds != nil || value.unit == .celsius {
                     table.row(["  \(value.name)", ""] + cells(value))

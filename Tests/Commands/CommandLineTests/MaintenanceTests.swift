@@ -42,6 +42,14 @@ import Testing
         #expect(risk { $0.replicas = [resync] } == "it has the only current copy of r0")
     }
 
+    @Test(arguments: [("a", false, true), ("a", true, false), ("b", true, true), ("b", false, false)])
+    func aDisklessPeerNeedsTheDrainedNode(viewer: String, isPeerCurrent: Bool, isRisk: Bool) {
+        var (status, replica) = (pair(drain), resync)
+        (replica.isSource, replica.isPeerCurrent) = (nil, isPeerCurrent)
+        (status.node, status.replicas) = (viewer, [replica])
+        #expect((MaintenanceCheck.powerOffRisk(of: "a", in: status) != nil) == isRisk)
+    }
+
     @Test func aNodeIsBackWhenItIsOnlineAndInSync() {
         func pending(_ change: (inout StatusDocument) -> Void) -> String? {
             MaintenanceCheck.pendingReturn(of: "b", in: pair(change))

@@ -82,6 +82,14 @@ import Testing
         #expect(StatusText.lines(status).count == 36 && StatusText.lines(status)[3].hasSuffix("vm-50"))
     }
 
+    @Test func aLongSensorStateDoesNotWidenTheTable() {
+        let entry = SensorsDocument.Entry(
+            id: "1", name: "PSU Redundancy", kind: .powerSupply, probe: "bmc", verdict: "healthy",
+            states: [#"Fully Redundant (formerly "Redundancy Regained")"#])
+        let lines = SensorsText.lines(SensorsDocument(node: "a", components: [entry]), showsAll: false)
+        #expect(lines.allSatisfy { $0.count <= 80 } && lines[1].hasSuffix("Fully Redundant"))
+    }
+
     @Test func hostileNamesStayText() {
         var limits = SensorThresholds()
         (limits.upperNonCritical, limits.upperCritical) = (80, 90.5)

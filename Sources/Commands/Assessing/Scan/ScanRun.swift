@@ -59,8 +59,7 @@ package struct ScanRun: Sendable {
     }
 
     private func read(_ probe: String) async -> [ScanReport.Source] {
-        let (end, complaint): (ChildEnd, String) = await ChildProcess.runWithComplaint(
-            program, [probe] + arguments, deadline: Self.timeout, outputLimit: 16 << 20)
+        let (end, complaint): (ChildEnd, String) = await start(probe)
         var problem: String =
             "The \(probe) probe gave no valid report. Run forewarn-probe \(probe) --once --pretty to see why."
         switch end {
@@ -82,6 +81,22 @@ package struct ScanRun: Sendable {
         return [
             ScanReport.Source(probe: probe, outcome: ProbeOutcome(status: .failed, code: "no-report", message: problem))
         ]
+    }
+
+    /// A BMC's password file usually belongs to the probe's service user, and a probe accepts only its own user's or root's.
+    private func start(_ probe: String) async -> (end: ChildEnd, complaint: String) {
+        func run(_ path: String, _ prefix: [String]) async -> (end: ChildEnd, complaint: String) {
+            await ChildProcess.runWithComplaint(
+                path, prefix + [probe] + arguments, deadline: Self.timeout, outputLimit: 16 << 20)
+        }
+        let direct: (end: ChildEnd, complaint: String) = await run(program, [])
+        guard case .exited(_, []) = direct.end, ["bmc", "redfish"].contains(probe), geteuid() == 0 else {
+            return direct
+        }
+        let asService: (end: ChildEnd, complaint: String) = await run(
+            "/usr/bin/setpriv", ["--reuid=forewarn-probe", "--regid=forewarn-probe", "--init-groups", program])
+        guard case .exited(_, let output) = asService.end, !output.isEmpty else { return direct }
+        return asService
     }
 
     /// Never replaces a file, and leaves no partial one.
