@@ -79,7 +79,7 @@ package enum ChannelTest {
         } catch let error as UnixSocketError where error.underlying?.isPermissionDenied == true {
             return fail(1, "Only root may send test notifications: use sudo.")
         } catch {
-            return fail(69, "forewarn-monitor does not answer: run systemctl restart forewarn-monitor, then try again.")
+            return fail(69, "forewarn-monitor does not answer: systemctl status forewarn-monitor shows why.")
         }
         for outcome in reply.outcomes {
             let result: String = outcome.error.map { "FAILED: \($0)" } ?? "delivered"

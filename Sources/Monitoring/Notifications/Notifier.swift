@@ -1,41 +1,56 @@
 internal import AgentAPI
 package import AgentConfiguration
-internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
 
 /// Polls the daemon, stores the queue and starts deliveries. Delivery is at least once, and no channel waits for another.
 package actor Notifier {
     private static let pollInterval: Duration = .seconds(2)
-    private static let fileLimit: Int = 128 << 20
+    private static let shutdownTime: Duration = .seconds(5)
 
     private let configuration: Configuration
     private let senders: [Sender]
-    private let path: String
+    private let file: StateFile
     private let log: @Sendable (String) -> Void
     private var state: NotifierState
     private var sending: Set<String> = []
     private var isUnsaved: Bool = false
+    private var writer: Task<Void, Never>?
 
     package init(_ configuration: Configuration, log: @escaping @Sendable (String) -> Void) {
         self.configuration = configuration
         self.log = log
         senders = configuration.channels.map(Sender.init)
-        path = configuration.monitor.stateDirectory + "/notifications.json"
+        file = StateFile(directory: configuration.monitor.stateDirectory, log: log)
         let host: String? = configuration.node.name ?? KernelFile.line("/proc/sys/kernel/hostname")
-        state = Self.load(path, log: log) ?? NotifierState(node: host ?? "localhost", at: .now)
+        state = file.load() ?? NotifierState(node: host ?? "localhost", at: .now)
     }
 
     /// Runs until cancelled. A delivery that is cut short by the end of the process is repeated at the next start.
     package func run() async {
         guard !senders.isEmpty else { return log("No [[channel]] is configured, so nobody is notified.") }
+        for (name, outbox) in state.outboxes where !senders.contains(where: { $0.channel.name == name }) {
+            log("Channel \(name) is no longer configured: \(outbox.pending.count) queued notifications are dropped.")
+        }
         let daemon: APIClient = APIClient(
             socket: Configuration.Paths.readOnlySocket(beside: configuration.paths.apiSocket))
         while !Task.isCancelled {
             let poll: NotifierState.Poll = await Self.poll(daemon)
-            guard !Task.isCancelled else { return }
+            guard !Task.isCancelled else { break }
             handle(poll, at: .now)
             try? await Task.sleep(for: Self.pollInterval)
+        }
+        // In a task that is not cancelled.
+        await Task { await flush(within: Self.shutdownTime, at: .now) }.value
+    }
+
+    /// Sends and stores what is queued without waiting for its turn: the node may be shutting down because of it.
+    func flush(within limit: Duration, at now: Moment) async {
+        for name in state.outboxes.keys { state.outboxes[name]?.makeDue() }
+        _ = deliver(at: now)
+        let deadline: MonotonicInstant = MonotonicClock.now().advanced(by: limit)
+        while writer != nil || !sending.isEmpty, MonotonicClock.now() < deadline {
+            try? await Task.sleep(for: .milliseconds(20))
         }
     }
 
@@ -43,7 +58,11 @@ package actor Notifier {
     @discardableResult
     func handle(_ poll: NotifierState.Poll, at now: Moment) -> [Task<Void, Never>] {
         if state.update(poll, configuration, at: now) || isUnsaved { save() }
-        return senders.compactMap { sender in
+        return deliver(at: now)
+    }
+
+    private func deliver(at now: Moment) -> [Task<Void, Never>] {
+        senders.compactMap { sender in
             guard let message: Message = state.due(on: sender.channel, at: now),
                 sending.insert(sender.channel.name).inserted
             else { return nil }
@@ -61,7 +80,8 @@ package actor Notifier {
         for (name, attempt) in senders.map({ sender in (sender.channel.name, Task { await sender.send(message) }) }) {
             outcomes.append(
                 ChannelTest.Outcome(
-                    channel: name, error: await attempt.value, queued: state.outboxes[name]?.pending.count ?? 0))
+                    channel: name, error: await attempt.value?.description,
+                    queued: state.outboxes[name]?.pending.count ?? 0))
         }
         return outcomes
     }
@@ -76,10 +96,11 @@ package actor Notifier {
         }
     }
 
-    private func finish(_ message: Message, on channel: Configuration.Channel, error: String?, at now: Moment) {
+    private func finish(_ message: Message, on channel: Configuration.Channel, error: DeliveryFailure?, at now: Moment)
+    {
         sending.remove(channel.name)
         if let error {
-            state.outboxes[channel.name]?.failed(error, at: now)
+            state.outboxes[channel.name]?.failed(message, error, at: now)
         } else {
             state.outboxes[channel.name]?.delivered(message, timing: channel.timing(configuration.notify), at: now)
         }
@@ -91,25 +112,17 @@ package actor Notifier {
         }
     }
 
+    /// Stores the newest state in the background. After a failure the next poll tries again.
     private func save() {
-        do {
-            try PrivateFile.replace(path, with: [UInt8](JSONEncoder().encode(state)))
-            isUnsaved = false
-        } catch {
-            if !isUnsaved { log("The queue cannot be stored; it is still sent, but a restart would lose it: \(error)") }
-            isUnsaved = true
-        }
-    }
-
-    private static func load(_ path: String, log: (String) -> Void) -> NotifierState? {
-        do {
-            return try PrivateFile.read(path, limit: fileLimit)
-                .map { try JSONDecoder().decode(NotifierState.self, from: Data($0)) }
-        } catch {
-            try? FileManager.default.removeItem(atPath: path + ".damaged")
-            try? FileManager.default.moveItem(atPath: path, toPath: path + ".damaged")
-            log("\(path) cannot be read and is set aside as \(path).damaged. Active problems are notified again.")
-            return nil
+        isUnsaved = true
+        guard writer == nil else { return }
+        writer = Task {
+            var isStored: Bool = true
+            while isUnsaved, isStored {
+                isUnsaved = false
+                isStored = await file.save(state)
+            }
+            (isUnsaved, writer) = (!isStored, nil)
         }
     }
 }

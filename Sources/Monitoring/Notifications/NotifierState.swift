@@ -7,9 +7,6 @@ internal import HealthModel
 struct NotifierState: Codable, Sendable {
     typealias Poll = Result<(status: StatusDocument, ledger: LedgerDocument), APIError>
 
-    /// After so many attempts, about six minutes, a channel's failure is a problem itself.
-    static let failureLimit: Int = 9
-
     private(set) var node: String
     /// By channel name.
     var outboxes: [String: Outbox] = [:]
@@ -32,7 +29,7 @@ struct NotifierState: Codable, Sendable {
             // A daemon that has never read its cluster does not know the node's name.
             if status.cluster.reachable || status.standalone == true { node = status.node }
             status.node = node
-            happened = events.update(ledger, status, peers: peers)
+            happened = events.update(ledger, status, peers: peers, active: Set(problems.active.keys))
             peers.update(status)
             found = Problems(status, peers: peers, at: now.wall)
         case .failure(let error):
@@ -59,7 +56,7 @@ struct NotifierState: Codable, Sendable {
     }
 
     private func failingChannels(at now: Moment) -> [Notice] {
-        outboxes.filter { $0.value.failures >= Self.failureLimit }.map { name, outbox in
+        outboxes.filter { $0.value.failures >= Outbox.failureLimit }.map { name, outbox in
             Notice(
                 .channel, key: name, .warning, node: node, component: name,
                 summary: "notification channel \(name) is failing", evidence: [outbox.lastError ?? ""],

@@ -8,10 +8,12 @@ struct Outbox: Codable, Sendable {
     }
 
     static let capacity: Int = 200
+    /// After so many attempts, about six minutes, a channel's failure is a problem itself.
+    static let failureLimit: Int = 9
 
     /// Oldest first.
     private(set) var pending: [Notice] = []
-    /// Lost to the capacity since the last delivery.
+    /// Lost to the capacity, or rejected, since the last delivery.
     private(set) var dropped: Int = 0
     /// Consecutive failed attempts.
     private(set) var failures: Int = 0
@@ -19,6 +21,8 @@ struct Outbox: Codable, Sendable {
     /// nil for a new channel, which is sent the active problems at once.
     private var remindedAt: Int64?
     private var notBefore: MonotonicInstant?
+    /// Notices in one message; halved by each rejection, until the queue is empty.
+    private var batchLimit: Int = Outbox.capacity
 
     /// - Returns: whether anything was queued.
     mutating func update(changes: [Notice], active: [Notice], timing: Configuration.Notify, at now: Moment) -> Bool {
@@ -44,29 +48,42 @@ struct Outbox: Codable, Sendable {
         return true
     }
 
-    /// The oldest notices whose text fits into `bytes`, and at least one; empty if nothing is due.
+    /// The notices whose text fits into `bytes`, critical ones first, and at least one; empty if nothing is due.
     func due(bytes: Int, at now: Moment) -> [Notice] {
         guard now.instant >= notBefore ?? now.instant else { return [] }
+        let urgent: Set<String> = Set(pending.filter { $0.severity == .critical }.map(\.id))
+        let ordered: [Notice] = pending.filter { urgent.contains($0.id) } + pending.filter { !urgent.contains($0.id) }
         var room: Int = bytes
-        let fitting: ArraySlice<Notice> = pending.prefix { notice in
+        let fitting: ArraySlice<Notice> = ordered.prefix(batchLimit).prefix { notice in
             // As long as when it fired: the JSON of a resolved problem still has its evidence.
             var whole: Notice = notice
             whole.endedAt = nil
             room -= whole.text.utf8.count + 2
             return room >= 0
         }
-        return Array(pending.prefix(max(1, fitting.count)))
+        return Array(ordered.prefix(max(1, fitting.count)))
     }
 
     mutating func delivered(_ message: Message, timing: Configuration.Notify, at now: Moment) {
         pending.removeAll(where: message.notifications.contains)
+        if pending.isEmpty { batchLimit = Self.capacity }
         dropped -= message.dropped
         (failures, lastError) = (0, nil)
         notBefore = now.instant.advanced(by: timing.minimumInterval)
     }
 
-    mutating func failed(_ error: String, at now: Moment) {
-        (failures, lastError) = (failures + 1, error)
+    mutating func makeDue() { notBefore = nil }
+
+    mutating func failed(_ message: Message, _ failure: DeliveryFailure, at now: Moment) {
+        (failures, lastError) = (failures + 1, failure.reason)
+        if failure.isRejection {
+            batchLimit = max(1, message.notifications.count / 2)
+            // Only after the failure was reported: a wrong `type` is rejected too, and can be corrected.
+            if message.notifications.count == 1, failures > Self.failureLimit {
+                pending.removeAll(where: message.notifications.contains)
+                dropped += 1
+            }
+        }
         notBefore = now.instant.advanced(by: .seconds(min(120, 1 << min(failures, 7))))
     }
 }

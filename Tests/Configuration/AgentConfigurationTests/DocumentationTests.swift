@@ -31,8 +31,9 @@ import Testing
         #expect(document == refreshed, "run the test with FOREWARN_REFRESH_DOCS=1")
     }
 
-    @Test(arguments: [path, path.replacing("reference/configuration", with: "guide/notifications")])
-    func theExamplesInTheDocumentAreValid(path: String) throws {
+    @Test(arguments: ["reference/configuration", "guide/notifications", "guide/silence-a-sensor"])
+    func theExamplesInTheDocumentAreValid(page: String) throws {
+        let path = Self.path.replacing("reference/configuration", with: page)
         let document = String(decoding: try TextFile.read(path), as: UTF8.self)
         var rest = document[...]
         var count = 0

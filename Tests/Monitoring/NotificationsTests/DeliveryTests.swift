@@ -1,6 +1,7 @@
 import AgentAPI
 import AgentConfiguration
 import FoundationEssentials
+import Glibc
 import HealthModel
 import LinuxAccess
 import Testing
@@ -59,7 +60,7 @@ private struct Receiver {
     /// The error, or "ok".
     private func send(_ keys: String..., kind: Notice.Kind = .finding) async throws -> String {
         let configuration = try Configuration.parse("[[channel]]\n" + keys.joined(separator: "\n"), file: "test")
-        return await Sender(configuration.channels[0]).send(Self.message(kind)) ?? "ok"
+        return await Sender(configuration.channels[0]).send(Self.message(kind))?.description ?? "ok"
     }
 
     @Test func mailArrivesUnchangedAndOnlyOverVerifiedTLS() async throws {
@@ -129,6 +130,25 @@ private struct Receiver {
         }
     }
 
+    @Test func aStalledDiskDelaysNoDelivery() async throws {
+        try await Receiver.with { receiver throws in
+            // Opening a FIFO blocks until it has a reader.
+            let stall = "\(receiver.directory)/notifications.json.new"
+            try #require(mkfifo(stall, 0o600) == 0)
+            var stage = try Stage(
+                "[monitor]\nstate_directory = '\(receiver.directory)'\n[[channel]]\nurl = '\(receiver.url("http"))'")
+            stage.find(.failing)
+            let notifier = Notifier(stage.configuration) { _ in }
+            await notifier.handle(stage.poll, at: stage.now)
+            stage.seconds += 10
+            for delivery in await notifier.handle(stage.poll, at: stage.now) { await delivery.value }
+            #expect(receiver.received.count == 1)
+            let reader = open(stall, O_RDWR | O_CLOEXEC)
+            await notifier.flush(within: .seconds(60), at: stage.now)
+            close(reader)
+        }
+    }
+
     @Test func theQueueSurvivesARestartAndABadDiskStopsNoDelivery() async throws {
         try await Receiver.with { receiver throws in
             func start(path: String, directory: String, isFailing: Bool) async throws {
@@ -136,10 +156,8 @@ private struct Receiver {
                     "[monitor]\nstate_directory = '\(directory)'\n[[channel]]\nurl = '\(receiver.url("http"))\(path)'")
                 if isFailing { stage.find(.failing) }
                 let notifier = Notifier(stage.configuration) { _ in }
-                for _ in 0..<2 {
-                    for delivery in await notifier.handle(stage.poll, at: stage.now) { await delivery.value }
-                    stage.seconds += 10
-                }
+                await notifier.handle(stage.poll, at: stage.now)
+                await notifier.flush(within: .seconds(60), at: stage.now)
             }
             try await start(path: "/status/503", directory: receiver.directory, isFailing: true)
             try await start(path: "/queued", directory: receiver.directory, isFailing: false)

@@ -97,6 +97,8 @@ import Testing
         stage.status.peer[0].freshness = .stale
         stage.status.alarmDetails = [Alarm(Alarm.Code(rawValue: "peer-silent"), subject: "b", .critical, "silent")]
         #expect(stage.headlines() == ["CRITICAL b: its Forewarn agent is silent"])
+        stage.status.cluster.nodes[1].online = false
+        #expect(stage.headlines() == ["CRITICAL b: the node is offline"])
     }
 
     @Test func retriesOfAFailedFencingAreOneEvent() throws {
@@ -140,6 +142,61 @@ import Testing
         #expect(stage.headlines() == ["CRITICAL a: evacuation has started"])
     }
 
+    @Test(arguments: ["only-good-copy", "standalone-health-unknown"])
+    func anAlarmThatCannotBeEvaluatedIsNotResolved(code: String) throws {
+        var stage = try Stage()
+        stage.status.alarmDetails = [Alarm(Alarm.Code(rawValue: code), .critical, "text")]
+        stage.run()
+        stage.status.alarmDetails = []
+        if code == "only-good-copy" { stage.status.cluster.reachable = false } else { stage.status.health = .unknown }
+        #expect(stage.headlines() == [])
+        (stage.status.cluster.reachable, stage.status.health) = (true, .green)
+        #expect(stage.headlines() == ["RESOLVED a: alarm \(code)"])
+    }
+
+    @Test func aFailingPartThatFailsIsNotifiedOnceMore() throws {
+        var stage = try Stage()
+        let counts = [Finding.Severity.failing, .failed, .failing, .failed].map { severity in
+            stage.find(severity)
+            return stage.headlines().count
+        }
+        #expect(counts == [1, 1, 0, 0])
+    }
+
+    @Test func aHoveringReadingIsOneRecordedEvacuation() throws {
+        var stage = try Stage()
+        stage.status.mode = "shadow"
+        let counts = [Finding.Severity.degraded, .degraded, .advisory].map { between in
+            stage.find(between)
+            stage.run()
+            stage.find(.failing)
+            var entry = stage.entry(outcome: nil)
+            entry.causes = stage.status.assessment.findings.map(\.id)
+            stage.entries.append(entry)
+            return stage.headlines().count { $0.contains("evacuation") }
+        }
+        #expect(counts == [1, 0, 1])
+    }
+
+    @Test func eachPhaseIsItsOwnAlert() throws {
+        var stage = try Stage()
+        stage.entries = [stage.entry(outcome: "failed")]
+        let first = stage.run()
+        stage.entries[0].outcome = "confirmed"
+        let alerts = (first + stage.run()).flatMap { AlertmanagerAlert.all(in: $0, at: Stage.epoch) }
+        #expect(Set(alerts.map(\.labels)).count == 2)
+    }
+
+    @Test func aRejectedNoticeDoesNotBlockTheOthersAndCriticalOnesGoFirst() throws {
+        var stage = try Stage()
+        stage.rejects = { $0.notifications.count > 2 || $0.text.contains("FAN2") }
+        stage.find(.degraded, ["FAN1", "FAN2", "FAN3"])
+        stage.entries = [stage.entry(outcome: "confirmed")]
+        let messages = stage.run(1200)
+        #expect(messages.flatMap(\.notifications).map(\.component).prefix(3) == ["", "FAN1", "FAN3"])
+        #expect(messages.map(\.dropped).reduce(0, +) == 1)
+    }
+
     @Test func aStandaloneServerHasNoEvacuations() throws {
         var stage = try Stage()
         (stage.status.standalone, stage.status.cluster, stage.status.mode) = (
@@ -157,7 +214,8 @@ import Testing
         )
         stage.broken = ["pager"]
         stage.find(.failing)
-        #expect(stage.headlines(600).last == "WARNING a: notification channel pager is failing")
+        let report = stage.run(600).last?.notifications.last
+        #expect(report?.summary == "notification channel pager is failing" && report?.evidence == ["refused"])
         stage.find(.advisory)
         stage.run()
         stage.broken = []

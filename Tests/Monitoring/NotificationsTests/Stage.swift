@@ -27,6 +27,7 @@ struct Stage {
     var withoutMove: [LedgerDocument.Entry] = []
     var isDaemonUp = true
     var broken: Set<String> = []
+    var rejects: (Message) -> Bool = { _ in false }
     var seconds: Int64 = 0
 
     init(_ text: String = "[[channel]]\nurl = 'http://localhost'") throws {
@@ -64,7 +65,11 @@ struct Stage {
             for channel in configuration.channels {
                 guard let message = state.due(on: channel, at: now) else { continue }
                 if broken.contains(channel.name) {
-                    state.outboxes[channel.name]?.failed("refused", at: now)
+                    state.outboxes[channel.name]?.failed(
+                        message, DeliveryFailure(reason: "refused", output: "token"), at: now)
+                } else if rejects(message) {
+                    state.outboxes[channel.name]?.failed(
+                        message, DeliveryFailure(reason: "413", isRejection: true), at: now)
                 } else {
                     state.outboxes[channel.name]?.delivered(
                         message, timing: channel.timing(configuration.notify), at: now)

@@ -6,7 +6,7 @@ struct AlertmanagerAlert: Encodable, Sendable {
     /// event is still firing when its group is next sent.
     private static let lifetime: Int64 = 600
 
-    let labels: [String: String]
+    private(set) var labels: [String: String]
     let annotations: [String: String]
     let startsAt: String
     let endsAt: String
@@ -30,6 +30,8 @@ struct AlertmanagerAlert: Encodable, Sendable {
             "alertname": "Forewarn" + kind.prefix(1).uppercased() + kind.dropFirst(), "id": notice.id,
             "severity": severity.rawValue, "node": notice.node, "instance": sender,
         ]
+        // Alertmanager does not notify of changed annotations, so each phase of an event is its own alert.
+        if notice.state == .event { labels["event"] = notice.summary }
         var shown: Notice = notice
         if shown.state == .reminder { shown.state = .firing }
         annotations = [

@@ -10,7 +10,7 @@ struct Message: Encodable, Sendable {
     let title: String
     let text: String
     let notifications: [Notice]
-    /// Notices that a full queue has lost.
+    /// Notices lost to a full queue or a rejection.
     let dropped: Int
 
     init(_ notices: [Notice], sender: String, dropped: Int) {
@@ -25,7 +25,7 @@ struct Message: Encodable, Sendable {
         title =
             "[Forewarn] \((lead ?? current.first)?.headline ?? "")"
             + (current.count > 1 ? " (+\(current.count - 1) more)" : "")
-        let loss: [String] = dropped > 0 ? ["The queue was full: \(dropped) older notifications were dropped."] : []
+        let loss: [String] = dropped > 0 ? ["\(dropped) notifications were dropped: queue full, or rejected."] : []
         text = (notices.map(\.text) + loss + ["Sent by Forewarn on \(sender)."]).joined(separator: "\n\n")
     }
 }

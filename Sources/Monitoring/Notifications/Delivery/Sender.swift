@@ -5,10 +5,6 @@ internal import LinuxAccess
 
 /// Delivers messages on one channel. libcurl blocks, so each sender has its own queue. Secrets are read for each attempt.
 actor Sender {
-    private struct Failure: Error, CustomStringConvertible {
-        let description: String
-    }
-
     private struct SlackMessage: Encodable {
         let text: String
         let mrkdwn: Bool = false
@@ -26,8 +22,8 @@ actor Sender {
         self.channel = channel
     }
 
-    /// - Returns: why it failed, without any secret; nil if the receiver accepted it.
-    func send(_ message: Message) async -> String? {
+    /// - Returns: nil if the receiver accepted it.
+    func send(_ message: Message) async -> DeliveryFailure? {
         do {
             switch channel.kind {
             case .mail: try mail(message)
@@ -48,9 +44,10 @@ actor Sender {
             }
             return nil
         } catch let error as TransferError where error.kind == .untrustedCertificate {
-            return "\(error). Use the name in the server's certificate, and set ca_file for a private CA."
+            return DeliveryFailure(
+                reason: "\(error). Use the name in the server's certificate, and set ca_file for a private CA.")
         } catch {
-            return "\(error)"
+            return error as? DeliveryFailure ?? DeliveryFailure(reason: "\(error)")
         }
     }
 
@@ -90,13 +87,14 @@ actor Sender {
         case 429, 500...: remedy = "check the receiver's log"
         default: remedy = "check the URL and the channel's type"
         }
-        throw Failure(description: "\(endpoint.origin) answered HTTP \(status): \(remedy).")
+        throw DeliveryFailure(
+            reason: "\(endpoint.origin) answered HTTP \(status): \(remedy).", isRejection: [400, 413].contains(status))
     }
 
     private func runHook(_ message: Message) async throws {
         let command: String = channel.command ?? ""
         if let objection: String = TrustedProgram.objection(to: command) {
-            throw Failure(description: "The hook was not run: \(objection).")
+            throw DeliveryFailure(reason: "The hook was not run: \(objection).")
         }
         let variables: [String: String] = [
             "FOREWARN_TITLE": message.title, "FOREWARN_TEXT": message.text, "FOREWARN_SEVERITY": message.severity,
@@ -113,15 +111,15 @@ actor Sender {
         case .notStarted(let reason): cause = "did not start: \(reason)"
         case .silent: cause = "did not finish within \(Self.timeout.components.seconds) s"
         }
-        throw Failure(description: "\(command) \(cause)\(complaint.isEmpty ? "" : ": " + complaint)")
+        throw DeliveryFailure(reason: "\(command) \(cause)", output: complaint)
     }
 
     private func endpoint() throws -> Endpoint {
         let url: String? = try channel.urlFile.map { try Self.word(in: $0, key: "url_file") } ?? channel.url
         guard let endpoint: Endpoint = url.flatMap(Endpoint.init) else {
-            throw Failure(description: "The first line of url_file must be a URL without a user or password.")
+            throw DeliveryFailure(reason: "The first line of url_file must be a URL without a user or password.")
         }
-        if let problem: String = channel.problem(with: endpoint) { throw Failure(description: problem) }
+        if let problem: String = channel.problem(with: endpoint) { throw DeliveryFailure(reason: problem) }
         return endpoint
     }
 
@@ -141,8 +139,8 @@ actor Sender {
             return try SecretFile.read(path)
         } catch {
             if error.underlying?.isPermissionDenied == true {
-                throw Failure(
-                    description:
+                throw DeliveryFailure(
+                    reason:
                         "The service cannot read \(key): run chown forewarn-monitor \(path), and check the directories above it."
                 )
             }

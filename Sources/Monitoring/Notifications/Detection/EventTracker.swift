@@ -16,6 +16,8 @@ struct EventTracker: Codable, Equatable, Sendable {
     /// What was last notified, by ledger entry and by fenced node.
     private var entries: [Int: String] = [:]
     private var fencings: [String: String] = [:]
+    /// Decisions without effect that were notified, by active problem. A hovering reading repeats them in the ledger.
+    private var ineffective: [String: Set<String>] = [:]
     /// Older events are history.
     private var horizon: Int64
 
@@ -23,7 +25,10 @@ struct EventTracker: Codable, Equatable, Sendable {
         horizon = time - Self.lookBack
     }
 
-    mutating func update(_ ledger: LedgerDocument, _ status: StatusDocument, peers: PeerMemory) -> [Notice] {
+    mutating func update(_ ledger: LedgerDocument, _ status: StatusDocument, peers: PeerMemory, active: Set<String>)
+        -> [Notice]
+    {
+        ineffective = ineffective.filter { active.contains($0.key) }
         horizon = min(horizon, ledger.wall)
         var events: [Notice] = []
         let requests: [LedgerDocument.Entry] = (ledger.withoutMove ?? []).filter { $0.rung == Rung.powerOff.rawValue }
@@ -33,6 +38,12 @@ struct EventTracker: Codable, Equatable, Sendable {
             guard let phase: Phase = Self.phase(of: entry, in: ledger) else { continue }
             let mark: String = "\(entry.wall) \(phase.rawValue)"
             guard entries.updateValue(mark, forKey: entry.number) != mark else { continue }
+            if !entry.carriedOut, entry.wall >= horizon, let cause: String = entry.causes.first {
+                let problem: String = Notice.id(.finding, key: Problems.part(cause))
+                guard ineffective[problem, default: []].insert("\(phase.rawValue) \(entry.rung ?? "")").inserted else {
+                    continue
+                }
+            }
             events.append(Self.notice(entry, phase, isRequestOfPeer: requests.contains(entry), status))
         }
         for node in status.cluster.nodes where node.name != status.node {
@@ -65,6 +76,8 @@ struct EventTracker: Codable, Equatable, Sendable {
         let (outcome, action): (String, String) =
             switch phase {
             case .blocked: ("is blocked", "Blocked by \(blockers.joined(separator: "; ")).")
+            case .recorded where AgentMode(rawValue: status.mode) == .act:
+                ("was decided but not carried out", "The \(subject) was called off, or decided in another mode.")
             case .recorded:
                 (
                     "was decided but not carried out",

@@ -3,11 +3,13 @@ internal import HealthModel
 /// Turns the problems of each poll into beginnings, escalations and ends.
 struct ProblemTracker: Codable, Sendable {
     private enum CodingKeys: CodingKey {
-        case active
+        case active, lost
     }
 
     /// Notified and not yet resolved, with the newest evidence.
     private(set) var active: [String: Notice] = [:]
+    /// Active problems that were notified as `Problems.lost`.
+    private var lost: Set<String> = []
     /// Since when a problem has been present without being active, or the reverse.
     private var changing: [String: Moment] = [:]
 
@@ -26,7 +28,8 @@ struct ProblemTracker: Codable, Sendable {
                 problem.startedAt = known.startedAt
                 // Critical until resolved: a reading that hovers at a threshold is notified once.
                 if known.severity == .critical { problem.severity = .critical }
-                if known.severity != problem.severity { changes.append(problem) }
+                let isNewlyLost: Bool = problems.lost.contains(problem.id) && !lost.contains(problem.id)
+                if known.severity != problem.severity || isNewlyLost { changes.append(problem) }
             } else {
                 guard let since: Int64 = problem.kind == .finding ? problem.startedAt : settledSince(problem.id) else {
                     continue
@@ -43,6 +46,7 @@ struct ProblemTracker: Codable, Sendable {
             changes.append(problem)
             active[problem.id] = nil
         }
+        lost = lost.union(problems.lost).intersection(active.keys)
         changing = waiting
         return changes
     }

@@ -4,6 +4,9 @@ internal import HealthModel
 /// What is wrong according to one poll of the daemon.
 struct Problems: Sendable {
     var present: [Notice]
+    /// The ids of failed parts and offline peers, which are worse than failing or silent ones.
+    private(set) var lost: Set<String> = []
+    private var isHealthUnknown: Bool = false
     /// The poll cannot determine these, so their absence resolves nothing.
     private var unknownKinds: Set<Notice.Kind> = []
     private var unknownIDs: Set<String> = []
@@ -21,7 +24,7 @@ struct Problems: Sendable {
 
     init(_ status: StatusDocument, peers: PeerMemory, at time: Int64) {
         let serious: [FindingDocument] = status.assessment.findings.filter { $0.severity > .advisory }
-        let parts: [String: [FindingDocument]] = Dictionary(grouping: serious, by: Self.part)
+        let parts: [String: [FindingDocument]] = Dictionary(grouping: serious) { Self.part($0.id) }
         present =
             parts.sorted { $0.key < $1.key }.compactMap { Self.notice(part: $0.key, $0.value, status, at: time) }
             + status.peer.compactMap { Self.notice($0, status, peers, at: time) }
@@ -31,16 +34,22 @@ struct Problems: Sendable {
         // A restarted daemon has to confirm its findings again.
         unknownIDs = Set(parts.keys.map { Notice.id(.finding, key: $0) })
         if status.health == .unknown || !status.assessment.complete { unknownKinds.insert(.finding) }
-        if !status.cluster.reachable, status.standalone != true { unknownKinds.insert(.peer) }
+        if !status.cluster.reachable, status.standalone != true { unknownKinds.formUnion([.peer, .alarm]) }
+        isHealthUnknown = status.health == .unknown
+        let failed: [FindingDocument] = serious.filter { $0.severity == .failed && $0.confidence == .confirmed }
+        lost = Set(failed.map { Notice.id(.finding, key: Self.part($0.id)) })
+            .union(status.cluster.nodes.filter { !$0.online }.map { Notice.id(.peer, key: $0.name) })
     }
 
     func rulesOut(_ problem: Notice) -> Bool {
-        !unknownKinds.contains(problem.kind) && !unknownIDs.contains(problem.id)
+        // A restarted daemon waits before it raises these alarms again.
+        if isHealthUnknown, problem.kind == .alarm, problem.id.contains("health-unknown/") { return false }
+        return !unknownKinds.contains(problem.kind) && !unknownIDs.contains(problem.id)
     }
 
     /// A finding's id without its rule: a reading that crosses the next threshold is still the same problem.
-    private static func part(_ finding: FindingDocument) -> String {
-        String(finding.id.drop { $0 != "/" }.dropFirst())
+    static func part(_ finding: String) -> String {
+        String(finding.drop { $0 != "/" }.dropFirst())
     }
 
     private static func notice(
