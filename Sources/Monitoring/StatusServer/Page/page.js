@@ -76,11 +76,13 @@ function nodeCard(agent, { status, fencingProblems }) {
   const score = isKnown ? agent.score : null;
   const running = cluster.resources.filter((resource) => resource.workload && resource.nodes.includes(agent.node));
   const problem = fencingProblems[agent.node];
+  const fenced = member?.lastFencing;
   const rows = status.standalone ? [] : [
     ["Running", running.length
       ? html("div.chips", running.map(resourceChip)) : html("span.muted", cluster.reachable ? "Nothing" : "Unknown")],
     ["Cluster", membership(member, agent)],
     ["Fencing", problem ? [html("b", "Not ready: "), problem] : "Ready"],
+    ["Last fenced", fenced && `${date(fenced.completed)} (${fenced.action}${fenced.succeeded ? "" : ", failed"})`],
     isKnown ? ["Mode", MODES[agent.mode] ?? agent.mode] : ["Agent", agent.message ?? "Not reporting"],
     [isKnown ? "Reports" : "Last report", agent.reason],
   ];

@@ -137,7 +137,8 @@ function plot({ title, thresholds, component }, points) {
   const describe = (some) => [...new Set(extent(some).map(number))].join(" to ");
   const limits = LIMITS.map(([key, name, tone]) => ({ name, tone, value: thresholds?.[key] })).filter((l) => l.value != null);
   const axis = ticks(component.kind === "node" ? [0, 100] : [...extent(points), ...limits.map((limit) => limit.value)]);
-  const span = Math.max(view.now - points[0].time, 10);
+  // The axis fits a short history, but a few coarse steps stretched across it would look like a trend.
+  const span = Math.max(view.now - points[0].time, points[0].step > 60 ? 60 * points[0].step : 60);
   const x = (time) => +(RIGHT - (view.now - time) / span * (RIGHT - LEFT)).toFixed(1);
   const y = (value) => +(BOTTOM - (value - axis[0]) / (axis.at(-1) - axis[0]) * (BOTTOM - TOP)).toFixed(1);
   const trace = (run, member) => run.map((point) => `${x(point.time)},${y(point[member])}`);
