@@ -17,7 +17,8 @@ fi
 # A slow BMC accepts the command at once and cuts the power later.
 if [ "$*" = "power 0" ] && [ -z "${WAITED:-}" ] && read -r seconds 2>/dev/null <"$dir/power-off-seconds"; then
     if [ "$(<"$dir/power.state")" = 1 ]; then
-        { flock -n 8 && sleep "$seconds" && WAITED=1 "$0" "$node" set power 0; } 8<"$dir/power-off-seconds" &>/dev/null &
+        { flock -n 8 && sleep "$seconds" && WAITED=1 "$0" "$node" set power 0; } \
+            8<"$dir/power-off-seconds" &>/dev/null &
     fi
     exit 0
 fi

@@ -14,7 +14,7 @@ from .shell import LabError, boottime, say, wait_for
 # Pairs of moves, judged once, all together: to look earlier, and to stop at a look that is good, would be to choose the
 # result.
 MOVES = {False: 10, True: 40}
-RATIO, MEMORY_MB, READING_MS = 1.2, 15.0, profile.POLL_SECONDS * 1000 + 300
+RATIO, MEMORY_MB, READING_MS = 1.1, 15.0, profile.POLL_SECONDS * 1000 + 300
 
 
 def measure(long):
