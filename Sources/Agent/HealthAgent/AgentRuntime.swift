@@ -82,7 +82,7 @@ package actor AgentRuntime {
 
     package func watchInstallation(_ installation: Installation) { agent.installation.files = installation }
 
-    /// Starts nothing more. An action in flight stays unconfirmed in the state file, and the next run follows it up.
+    /// Finishes the state write, then starts nothing more. An action in flight stays unconfirmed in the state file, and the next run follows it up.
     package func stop() async {
         await wait { self.agent.machine.persistence.isSettled }
         run { $0.stopped() }

@@ -165,7 +165,7 @@ struct CommandSession {
             return [.line(line)]
         case .unplanned(let reason):
             if case .reading(let watch) = phase { return follow(watch, machine) }
-            return done(.unknown, "Nothing was changed: \(reason)")
+            return done(.unknown, "\(unchanged): \(reason)")
         case .finished(let outcome): return finished(outcome, machine)
         case .alreadyHeld(let hold):
             return done(
@@ -238,6 +238,10 @@ struct CommandSession {
 
     // MARK: - Drains
 
+    private var unchanged: String {
+        moved.isEmpty ? "Nothing was changed" : "The virtual machines have moved, but \(node) is not drained"
+    }
+
     /// nil if there is something to follow.
     private func ending(
         of plan: DrainPlan, _ outcome: ActionOutcome?, _ machine: AgentStateMachine
@@ -250,7 +254,7 @@ struct CommandSession {
         guard let outcome else { return plan.standing == nil ? (.ok, plan.verdict) : nil }
         switch outcome.status {
         case .confirmed, .already: return nil
-        case .refused: return (.refused, "Nothing was changed: \(outcome.message)")
+        case .refused: return (.refused, "\(unchanged): \(outcome.message)")
         case .failed: return (.failed, "Failed: \(outcome.message)")
         case .unconfirmed:
             let remedy: String =

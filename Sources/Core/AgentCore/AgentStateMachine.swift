@@ -250,6 +250,11 @@ package struct AgentStateMachine {
         if command == nil { command = commands.next() }
         if command != nil { return advanceCommand() }
         guard isWakeQueued else { return false }
+        beginEvaluation()
+        return true
+    }
+
+    private mutating func beginEvaluation() {
         isWakeQueued = false
         evaluation = Evaluation()
         if isQuiet {
@@ -257,7 +262,6 @@ package struct AgentStateMachine {
         } else if cluster.needsRead(every: watchInterval, at: now) {
             cluster.read(at: now, &out)
         }
-        return true
     }
 
     // MARK: - Evaluation
@@ -436,6 +440,7 @@ package struct AgentStateMachine {
         let action: Action = finished.action
         pending = nil
         engine.finished(action, outcome, finished.input)
+        if action.countsAsMove, mode != .act { engine.forgetAnnouncement() }
         updateLedger(finished.input) { $0.enter(outcome, of: action) }
         out.record(.finished(action, outcome))
         save()
@@ -575,6 +580,8 @@ package struct AgentStateMachine {
         case .ended(let answer):
             out.add(.answer(current.id, answer))
             command = nil
+            // Commands and evaluations take turns: watched drains can keep the queue filled.
+            if isWakeQueued { beginEvaluation() }
         }
         return true
     }
@@ -599,6 +606,12 @@ package struct AgentStateMachine {
     }
 
     private mutating func clear() -> ClearResult {
+        switch underWay?.kind {
+        // Their outcome would mark the node again.
+        case .publishHealth(...RungValue.evacuate), .recordPermanentHealth(RungValue.permanentDangerous), .standby:
+            return .refused("The node is being evacuated at this moment. Run the command again in a few seconds.")
+        default: break
+        }
         let result: ClearResult = assessor.clear(at: now)
         guard case .cleared(let lifted, _) = result else { return result }
         let remaining: [Finding] = assessor.assess(at: now).findings
@@ -642,8 +655,8 @@ package struct AgentStateMachine {
 
     private mutating func settingsChanged(from previous: AgentMode) {
         if mode != previous {
-            // Nothing would follow it up or withdraw it, and the peer would wait for it.
-            engine.forgetAnnouncement()
+            // Nothing would follow it up or withdraw it, and the peer would wait for it. A move in flight still needs it.
+            if underWay?.countsAsMove != true { engine.forgetAnnouncement() }
             modes.record(underWay: underWay, &out)
         }
         memo = nil
