@@ -24,6 +24,7 @@ SYSTEM = f"{SYSTEMS}/1"
 RESET = f"{SYSTEM}/Actions/ComputerSystem.Reset"
 CHASSIS = "/redfish/v1/Chassis/1"
 SESSIONS = "/redfish/v1/SessionService/Sessions"
+ACCOUNTS = "/redfish/v1/AccountService/Accounts"
 USER, PASSWORD = "fence", 'a "long" pass\\word of 32 letters'
 Reply = tuple[int, object, dict[str, str]]
 
@@ -42,6 +43,11 @@ class Script:
     reset: int = 0
     # So many requests get 503 first.
     busy: int = 0
+    # The first command is lost in a restart: 503 for so many seconds, then a default state of Off for three.
+    restart: float = 0.0
+    # The status for that command.
+    lost: int = 204
+    role: str = "Operator"
     chassis: str = ""
     # One per page.
     systems: int = 1
@@ -58,6 +64,7 @@ class Machine:
     def __init__(self, directory: pathlib.Path, script: Script) -> None:
         self.directory, self.script = directory, script
         self.began = 0.0
+        self.back_at = 0.0
         self.switch(script.power)
 
     def switch(self, state: str) -> None:
@@ -66,10 +73,15 @@ class Machine:
 
     def reported(self) -> str:
         self.began = self.began or time.monotonic()
+        if time.monotonic() < self.back_at + 3:
+            return "Off"
         is_cached = self.script.cached and time.monotonic() - self.began < self.script.cached_for
         return self.script.cached if is_cached else self.script.power
 
     def reset(self, kind: str) -> int:
+        if self.script.restart and not self.back_at:
+            self.back_at = time.monotonic() + self.script.restart
+            return self.script.lost
         if self.script.reset:
             return self.script.reset
         if kind == "On":
@@ -86,6 +98,8 @@ class Machine:
     def get(self, path: str) -> Reply:
         resources: dict[str, dict[str, Any]] = {
             "/redfish/v1": {"Systems": link(SYSTEMS)},
+            ACCOUNTS: {"Members": [link(f"{ACCOUNTS}/1"), link(f"{ACCOUNTS}/2")]},
+            f"{ACCOUNTS}/2": {"UserName": USER, "RoleId": self.script.role},
             SYSTEM: {
                 "UUID": self.script.uuid,
                 "PowerState": self.reported(),
@@ -126,7 +140,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def reply(self, body: dict[str, str]) -> Reply:
         script, path = self.machine.script, self.path.rstrip("/")
         script.busy -= 1
-        if script.busy >= 0:
+        if script.busy >= 0 or time.monotonic() < self.machine.back_at:
             return 503, {}, {}
         if path == SESSIONS and body == {"UserName": USER, "Password": PASSWORD}:
             return 201, {}, {"X-Auth-Token": "secret-token", "Location": f"{SESSIONS}/1"}

@@ -90,9 +90,11 @@ struct FencePathReading {
     /// The rule of the fence agent's `TransportKind`; the actuator does not link the fence agent.
     private static func isRedfish(_ device: XMLTree) -> Bool {
         guard device["type"] == "fence_forewarn" else { return device["type"] == "fence_redfish" }
-        let parameters: [String: String] = CIBReading.parameters(of: device).filter { !$0.value.isEmpty }
-        return parameters["transport"].map { $0.lowercased() == "redfish" }
-            ?? parameters.keys.contains { $0.hasPrefix("ssl") || $0.hasSuffix("uri") || $0 == "tls_pin" }
+        let parameters: [String: String] = CIBReading.parameters(of: device)
+            .filter { !["", "0", "no", "off", "false"].contains($0.value.lowercased()) }
+        if let transport = parameters["transport"] { return transport.lowercased() == "redfish" }
+        guard parameters["lanplus"] == nil, parameters["cipher"] == nil else { return false }
+        return parameters.keys.contains { $0.hasPrefix("ssl") || $0.hasSuffix("uri") || $0 == "tls_pin" }
     }
 
     /// One Redfish service can manage several systems; two devices are distinct only if both name theirs.

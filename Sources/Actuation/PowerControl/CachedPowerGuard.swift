@@ -6,38 +6,40 @@ struct CachedPowerGuard {
     private let cacheTime: Duration
     private(set) var hasSeenOn: Bool = false
     private var isAccepted: Bool = false
-    private var isRejected: Bool = false
+    /// "On" was read, and the BMC has answered ever since.
+    private var isFresh: Bool = false
+    private(set) var needsCommand: Bool = true
     private var offSince: MonotonicInstant?
 
     init(cacheTime: Duration) {
         self.cacheTime = cacheTime
     }
 
-    var needsCommand: Bool { !isAccepted && !isRejected }
+    /// The BMC has answered the command and reads off; only time is missing.
+    var isWaiting: Bool { offSince != nil }
 
     /// A change from "on" shows that the reading is fresh. Without one, an accepted command needs time to act, and a
     /// rejected one may itself have been judged by the cache.
     private var holdTime: Duration {
-        min(cacheTime, hasSeenOn ? .seconds(1) : isAccepted ? PowerTiming.longestCut : cacheTime)
+        min(cacheTime, !isAccepted ? cacheTime : isFresh ? .seconds(1) : PowerTiming.longestCut)
     }
 
     /// - Returns: whether the reading is an "off" that does not count yet.
     mutating func doubts(_ state: ChassisPowerState, at instant: MonotonicInstant) -> Bool {
-        if state == .on { hasSeenOn = true }
+        if state == .on { (hasSeenOn, isFresh) = (true, true) }
         offSince = state == .off && !needsCommand ? offSince ?? instant : nil
         return state == .off && offSince.map { $0.age(at: instant) < holdTime } ?? true
     }
 
     mutating func commandAccepted() {
         isAccepted = true
+        needsCommand = false
     }
 
     mutating func failed(_ error: PowerError) {
-        if error.code == .commandRejected {
-            isRejected = true
-        } else if !isAccepted {
-            // The BMC may have restarted, and then reports a default state.
-            hasSeenOn = false
-        }
+        offSince = nil
+        // After any other failure the BMC may have restarted, lost the command, and report a default state.
+        needsCommand = error.code != .commandRejected
+        if needsCommand { isFresh = false }
     }
 }

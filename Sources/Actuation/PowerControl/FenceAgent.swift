@@ -242,10 +242,11 @@ package struct FenceAgent {
     /// No action takes longer, unless something hangs that has no limit of its own; with time for the words about it.
     private static func longest(_ request: FenceRequest) -> Duration {
         let timing = request.timing
+        let switching: Duration = max(timing.powerTimeout, timing.cacheTimeout) + timing.powerWait
         let power =
             switch request.action {
-            case .on, .off: timing.powerTimeout + timing.powerWait
-            case .reboot: timing.powerTimeout + timing.loginTimeout + timing.loginAllowance + timing.powerWait * 2
+            case .on, .off: switching
+            case .reboot: switching + timing.loginTimeout + timing.loginAllowance + timing.powerWait
             default: timing.loginTimeout + timing.loginAllowance
             }
         let script: Duration = if case .script = request.login?.password { timing.loginTimeout } else { .zero }

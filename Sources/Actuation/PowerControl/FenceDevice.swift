@@ -44,7 +44,7 @@ package struct FenceDevice {
 
     /// Opens one session, with whichever BMC answers.
     package func open() throws(PowerError) -> any PowerSession {
-        try target.transport().openSession(budget: timing.loginTimeout / 2)
+        try target.transport().openSession(budget: timing.loginTimeout / (target.redfish == nil ? 2 : 1))
     }
 
     package struct Reading {
@@ -63,6 +63,13 @@ package struct FenceDevice {
         enrolment["systems_uri"] = (session as? RedfishPowerSession)?.path
         enrolment["tls_pin"] = target.redfish?.pinnedKey
         return Reading(identity: identity, power: try session.readPower(), enrolment: enrolment)
+    }
+
+    /// Unlike an IPMI login, a Redfish login does not show that the account may switch power.
+    package func refuseReadOnlyAccount() throws(PowerError) {
+        guard target.redfish != nil, let session = try open() as? RedfishPowerSession else { return }
+        defer { session.close() }
+        try session.refuseReadOnlyAccount()
     }
 
     /// For enrolment: pins the TLS key of a Redfish BMC that is not verified in another way.

@@ -97,8 +97,7 @@ extension FenceOption {
             summary: "Redfish: accept any certificate, unless tls_pin or ssl_ca_file is set"),
         FenceOption(
             name: "power_cache_time", kind: .second, placeholder: "seconds",
-            summary: "Redfish: how long the BMC may report an outdated power state; by default 30, or two thirds of"
-                + " power_timeout if that is less"),
+            defaultValue: "30", summary: "Redfish: how long the BMC may report an outdated power state"),
         FenceOption(
             name: "chassis_check", kind: .boolean, defaultValue: "1",
             summary: "Redfish: the system is off only if its own chassis is off too"),

@@ -95,12 +95,7 @@ struct FenceRequest {
         timing.powerWait = try values.seconds("power_wait", 0...3600) ?? timing.powerWait
         timing.powerUpRetries = try values.integer("retry_on", 0...1000) ?? timing.powerUpRetries
         if kind == .redfish {
-            let cacheTime: Duration =
-                try values.seconds("power_cache_time", 0...3600) ?? min(.seconds(30), timing.powerTimeout * 2 / 3)
-            guard cacheTime < timing.powerTimeout else {
-                throw FenceUsageError("power_cache_time must be shorter than power_timeout; raise power_timeout.")
-            }
-            timing.cacheTime = cacheTime
+            timing.cacheTime = try values.seconds("power_cache_time", 0...3600) ?? .seconds(30)
         }
         login = try values.login(kind)
         // Also monitor: a device that can only look would be found to be well until the day on which it has to fence.

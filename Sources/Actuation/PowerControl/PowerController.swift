@@ -88,7 +88,9 @@ package struct PowerController {
         let powerWait = isToBeCut ? max(timing.powerWait, PowerTiming.longestCut) : timing.powerWait
         var persistence = persistence(timeout)
         // One that lost its mains together with the node answers before it knows its users; no account is locked by a name.
-        persistence.awaited = [.usernameRejected]
+        persistence.awaited = [.usernameRejected, .notFound]
+        let cacheDeadline: MonotonicInstant = clock.now().advanced(by: timing.cacheTimeout)
+        persistence.laterDeadline = { cache?.isWaiting == true ? cacheDeadline : nil }
         return try persistence.run { (session, number) throws(PowerError) in
             let sentAt = clock.now()
             // A session that failed in between does not shorten the wait.
@@ -144,7 +146,13 @@ package struct PowerController {
                     return .again(notBefore: receivedAt.advanced(by: command.poll()), inNewSession: false)
                 }
                 let pause: Duration = command.givenAt == nil ? powerWait : .zero
-                try cut(session, &command)
+                do throws(PowerError) {
+                    try cut(session, &command)
+                } catch {
+                    // An unclear state explains a rejection better than the BMC does.
+                    guard error.code == .commandRejected, let reason else { throw error }
+                    throw PowerError(error.code, device: device, detail: "\(error.detail); \(reason)")
+                }
                 cache?.commandAccepted()
                 return .again(notBefore: clock.now().advanced(by: pause), inNewSession: false)
             }

@@ -32,6 +32,8 @@ package struct PowerError: Error, Equatable, Sendable {
         package static let protocolUnavailable = Code(rawValue: "protocol-unavailable")
         /// The HTTPS connection failed.
         package static let unreachable: Code = Code(rawValue: "unreachable")
+        /// HTTP 404: a wrong path, or a BMC that is still starting.
+        package static let notFound: Code = Code(rawValue: "not-found")
         package static let untrustedCertificate: Code = Code(rawValue: "untrusted-certificate")
         package static let tlsKeyChanged: Code = Code(rawValue: "tls-key-changed")
         /// The BMC rejected a power command, possibly because the power is already in that state.
@@ -98,10 +100,13 @@ extension PowerError: CustomStringConvertible {
             "\(bmc) gave no answer in time\(said); check its address and network, or raise login_timeout."
         case .busy where transport == .redfish:
             "\(bmc) is busy or starting\(said); try again, close other sessions, or restart the BMC."
+        case .notFound:
+            "\(bmc) has no such resource\(said); check systems_uri and redfish_uri, or wait until it has started."
         case .unreachable:
             "\(bmc) cannot be reached over HTTPS\(said); check ip, ipport and that Redfish is enabled."
         case .untrustedCertificate:
-            "\(bmc) has an untrusted TLS certificate\(said); pin its key with forewarn bmc enrol, or set ssl_ca_file."
+            "\(bmc) has an untrusted TLS certificate\(said); pin its key with forewarn bmc enrol"
+                + " (without ssl_secure), or set ssl_ca_file."
         case .tlsKeyChanged:
             "\(bmc) does not have the pinned TLS key\(said); check the cable and the address. If its certificate was"
                 + " replaced, run forewarn bmc enrol NODE --replace."

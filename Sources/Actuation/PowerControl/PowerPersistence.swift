@@ -20,6 +20,8 @@ struct PowerPersistence {
     var awaited: Set<PowerError.Code> = []
     /// The first successful login postpones the deadline by its duration, up to this.
     var loginAllowance: Duration = .zero
+    /// Asked after each step; may postpone the deadline.
+    var laterDeadline: () -> MonotonicInstant? = { nil }
 
     private struct Open {
         let session: any PowerSession
@@ -65,6 +67,7 @@ struct PowerPersistence {
                 let next = try step(current.session, current.number)
                 // What came in after the deadline does not count, whatever it says.
                 guard clock.now() <= deadline else { break }
+                if let later = laterDeadline() { deadline = max(deadline, later) }
                 lastFailure = nil
                 isAnswered = true
                 backoff.reset()

@@ -15,6 +15,10 @@ package struct PowerTiming: Hashable, Sendable {
 
     package init() {}
 
+    /// The least time limit while a possibly cached "off" is waited out. With less, a node that is already off could
+    /// never be fenced.
+    var cacheTimeout: Duration { cacheTime.map { $0 + .seconds(10) } ?? .zero }
+
     /// How much of the first login is not counted against `loginTimeout`: a login takes up to seven answers.
     var loginAllowance: Duration { loginTimeout * 2 }
 

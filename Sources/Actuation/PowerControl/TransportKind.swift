@@ -8,13 +8,19 @@ package enum TransportKind: String, CaseIterable, Sendable {
     ]
 
     /// Without `transport`, any Redfish option selects Redfish, so that a fence_redfish device only changes its type.
+    /// An IPMI option prevents that.
     ///
     /// - Returns: nil if `transport` has an unknown value.
     package init?(options: [String: String]) {
         if let name = options["transport"], !name.isEmpty {
             self.init(rawValue: name.lowercased())
         } else {
-            self = Self.redfishOptions.contains { options[$0]?.isEmpty == false } ? .redfish : .ipmi
+            let isSet: (String) -> Bool = {
+                !["", "0", "no", "off", "false"].contains(options[$0]?.lowercased() ?? "")
+            }
+            self =
+                Self.redfishOptions.contains(where: isSet) && !["lanplus", "cipher"].contains(where: isSet)
+                ? .redfish : .ipmi
         }
     }
 

@@ -27,6 +27,7 @@ struct BMCContact {
         guard !reading.identity.isStarting else {
             throw OperationsError("The BMC \(device.target.address) is starting or updating; try again in a minute.")
         }
+        try device.refuseReadOnlyAccount()
         return BMCContact(
             settings: settings.merging(reading.enrolment) { $1 }, pin: reading.identity.pin, power: reading.power)
     }

@@ -64,6 +64,7 @@ package struct BMCOperations {
     package func enrol(_ choice: BMCChoice, replaces: Bool, isUnproven: Bool) throws {
         guard let enrolment = try enrolment(choice, replaces: replaces, isUnproven: isUnproven) else { return }
         tell("To enrol it, run on one node:")
+        if let outdated = enrolment.outdated { tell("  \(outdated.deleteCommand)") }
         for attribute in enrolment.attributes { tell("  \(attribute.command)") }
         tell("or, with pcs:")
         tell("  pcs stonith update \(enrolment.device) \(enrolment.assignments)")
@@ -102,7 +103,8 @@ package struct BMCOperations {
             return nil
         }
         let isCompared = pin.systemGUID != nil && machine.names(choice.node) && SystemUUID.read(uuidFile) != nil
-        return Enrolment(device: id, options: options, isCompared: isCompared)
+        return Enrolment(
+            device: id, options: options, isCompared: isCompared, replacesBMC: enrolled != nil && enrolled != pin)
     }
 
     /// Finds the cipher suite and the workaround flags that the BMC needs, and looks at what helps where no BMC does.
@@ -185,6 +187,8 @@ package struct BMCOperations {
             )
         }
         guard powerOff != nil else {
+            try found.device.refuseReadOnlyAccount()
+            if found.device.target.redfish != nil { tell(row("privilege", "only test-fence --power-off confirms it")) }
             tell("\(choice.node) could be fenced. Nothing was switched.")
             return nil
         }

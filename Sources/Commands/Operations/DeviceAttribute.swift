@@ -8,10 +8,13 @@ struct DeviceAttribute: Sendable {
     var isMeta: Bool = false
 
     private var selector: [String] { ["--resource", device] + (isMeta ? ["--meta"] : []) }
+    private var deletion: [String] { selector + ["--delete-parameter", name] }
     private var arguments: [String] { selector + ["--set-parameter", name, "--parameter-value", value] }
 
     /// The equivalent shell command.
     var command: String { (["crm_resource"] + arguments.map(Self.quoted)).joined(separator: " ") }
+
+    var deleteCommand: String { (["crm_resource"] + deletion).joined(separator: " ") }
 
     /// A value may come from a BMC.
     static func quoted(_ word: String) -> String {
@@ -26,6 +29,12 @@ struct DeviceAttribute: Sendable {
         _ = try await run(arguments, environment)
         let found: String = try await stored(environment: environment)
         guard found == value else { throw failure("it reads \(Printable.clean(found, limit: 80)) afterwards") }
+    }
+
+    func delete(environment: [String: String] = [:]) async throws {
+        guard (try? await run(deletion, environment)) != nil else {
+            throw OperationsError("\(name) could not be removed from \(device); repeat this when the cluster is up.")
+        }
     }
 
     func stored(environment: [String: String] = [:]) async throws -> String {

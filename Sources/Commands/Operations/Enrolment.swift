@@ -4,6 +4,10 @@ struct Enrolment: Sendable {
     let options: [String: String]
     /// The BMC's GUID was compared with the machine's UUID, which rules out a mistyped address.
     var isCompared: Bool = false
+    var replacesBMC: Bool = false
+
+    /// A power-off time does not carry over to another BMC or transport.
+    var outdated: DeviceAttribute? { replacesBMC ? PowerOffTime(device: device, milliseconds: 0).attribute : nil }
 
     /// The TLS key comes last, so that a device never works with only part of its identity.
     var attributes: [DeviceAttribute] {
@@ -16,6 +20,7 @@ struct Enrolment: Sendable {
     }
 
     func record(environment: [String: String] = [:]) async throws {
+        try await outdated?.delete(environment: environment)
         for attribute in attributes { try await attribute.record(environment: environment) }
     }
 }

@@ -75,6 +75,19 @@ package final class RedfishConnection {
         return try service.path(of: system)
     }
 
+    /// The role of the account in use; nil if the BMC does not reveal it.
+    package func ownRole() -> String? {
+        for link in ((try? members(of: "\(RedfishService.standardRoot)/AccountService/Accounts")) ?? []).prefix(32) {
+            do {
+                let account: JSONValue = try get(link)
+                if account["UserName"]?.string == service.username { return account["RoleId"]?.string }
+            } catch {
+                guard [403, 404].contains(error.status) else { break }
+            }
+        }
+        return nil
+    }
+
     private func authenticated(
         _ method: String, _ link: String, body: [UInt8]? = nil
     ) throws(RedfishError) -> HTTPClient.Response {
@@ -106,7 +119,7 @@ package final class RedfishConnection {
         } catch {
             guard let status = error.status else { throw error }
             // Unless the BMC is busy, the first rejection is the cause. Its text is dropped: it may quote the request.
-            throw .status([429, 503].contains(status) ? status : 401, "the login")
+            throw .status([429, 502, 503, 504].contains(status) ? status : 401, "the login")
         }
         guard let token = response.headers["x-auth-token"] else { throw .status(401, "the login") }
         session = (token, (try? JSONValue(response.body))?.link ?? response.headers["location"])

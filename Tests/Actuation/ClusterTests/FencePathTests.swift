@@ -148,14 +148,15 @@ import Testing
     func twoNodesMustNotShareARedfishSystem(agent: String, second: (system: String?, isDistinct: Bool)) async throws {
         let text = [
             #"name="systems_uri" value="/S/1""#,
-            second.system.map { #"name="systems-uri" value="\#($0)""# } ?? #"name="ssl" value="1""#,
+            second.system.map { #"name="systems-uri" value="\#($0)""# } ?? #"name="ipport" value="443""#,
         ]
         let paths = try await paths("healthy") { cib in
             var index = 0
             return cib.replacing(/type="fence_\w+"/) { _ in #"type="\#(agent)""# }.replacing(/name="ip" value="[^"]*"/)
             { _ in
                 defer { index += 1 }
-                return #"name="ip" value="192.0.2.1"/><nvpair id="system\#(index)" \#(text[index % 2])"#
+                return #"name="ip" value="192.0.2.1"/><nvpair id="t\#(index)" name="transport" value="redfish"/>"#
+                    + #"<nvpair id="system\#(index)" \#(text[index % 2])"#
             }
         }
         #expect(paths.map { $0.evidence.contains("its BMC is set for") } == [!second.isDistinct, !second.isDistinct])

@@ -110,7 +110,7 @@ import Testing
             ("password_file=/x", nil), ("password_script=/x", nil), ("ip=a b", nil), ("ip=", nil),
             ("ip=192.0.2.1:99999", nil), ("ip=bmc:623", nil), ("ip=..", nil), ("ip=fe80::1%lo", nil),
             ("ip=[::1]", nil), ("transport=ssh", nil), ("tls_pin=/etc/key", nil), ("systems_uri=1", nil),
-            ("ssl=1\npower_cache_time=45", nil), ("ssl=1\nip=bmc/x", nil), ("ip=1.2.3.456", nil), ("ip=-bmc", nil),
+            ("ssl=1\npower_cache_time=x", nil), ("ssl=1\nip=bmc/x", nil), ("ip=1.2.3.456", nil), ("ip=-bmc", nil),
             ("username=", nil),
             ("password=", nil),
         ] as [(String, String?)])

@@ -45,6 +45,26 @@ import Testing
         }
     }
 
+    @Test(arguments: ["restart=1", "restart=0.001 lost=500", "restart=0.001 lost=409"])
+    func i4TheDefaultStateOfARestartedBMCIsNotBelieved(script: String) async throws {
+        try await RedfishServer.with(script) { bmc throws in
+            #expect(try await bmc.fence("action=off") == (0, "Success: Powered OFF\n"))
+            #expect(bmc.power == "Off")
+        }
+    }
+
+    @Test func i4AShortTimeoutDoesNotShortenTheWaitForTheCache() async throws {
+        try await RedfishServer.with("cached=Off cached_for=5") { bmc throws in
+            #expect(try await bmc.fence("action=off power_timeout=4") == (0, "Success: Powered OFF\n"))
+            #expect(bmc.power == "Off")
+        }
+    }
+
+    @Test(arguments: [["ssl": "0"], ["ssl_insecure": "false"], ["ssl": "1", "lanplus": "1"]])
+    func aStrayTLSOptionKeepsIPMI(options: [String: String]) {
+        #expect(TransportKind(options: options) == .ipmi)
+    }
+
     @Test(arguments: [
         ("reset=409", "Not in this state"), ("reset=204", "last read on"), ("reset=403", "Operator role"),
         ("cached=Off reset=503", "HTTP 503"), ("busy=9999", "busy or starting"), ("cut_takes=999", "PoweringOff"),

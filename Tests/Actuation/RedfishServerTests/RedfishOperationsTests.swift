@@ -33,6 +33,7 @@ import Testing
             func enrol(_ more: String, replaces: Bool = false) -> String {
                 output { try $0.enrol(choice(bmc, more), replaces: replaces, isUnproven: false) }
             }
+            #expect(enrol("ssl_secure=1").contains("untrusted TLS certificate") && bmc.requests.isEmpty)
             #expect(enrol("").hasSuffix("\(options) tls_pin=\(bmc.pin)\n"))
             #expect(enrol("ssl_ca_file=\(bmc.files.root)/cert.pem").hasSuffix("\(options)\n"))
             #expect(enrol("tls_pin=\(RedfishServer.otherPin)").hasSuffix("--replace."))
@@ -51,6 +52,13 @@ import Testing
             var time: PowerOffTime?
             #expect(output { time = try $0.testFence(choice, powerOff: "node-a") }.contains("node-a is off"))
             #expect(bmc.power == "Off" && time?.device == "fence-a")
+        }
+    }
+
+    @Test func aReadOnlyAccountIsRefused() async throws {
+        try await RedfishServer.with("role=ReadOnly") { bmc in
+            #expect(output { try $0.testFence(choice(bmc, "ssl_insecure=1"), powerOff: nil) }.contains("Operator role"))
+            #expect(throws: (any Error).self) { try BMCContact.make(options: bmc.options("")) }
         }
     }
 

@@ -21,6 +21,9 @@ import Testing
             let time = PowerOffTime(device: "fence-a", milliseconds: measured)
             #expect(try await time.record(environment: ["CIB_file": tree.root + "/cib.xml"]) == kept)
         }
+        let environment = ["CIB_file": tree.root + "/cib.xml"]
+        try await Enrolment(device: "fence-a", options: [:], replacesBMC: true).record(environment: environment)
+        #expect(try await PowerOffTime(device: "fence-a", milliseconds: 90).record(environment: environment) == 90)
     }
 
     @Test func aPathFromABMCStaysOneShellWord() {

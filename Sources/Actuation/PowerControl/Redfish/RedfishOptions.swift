@@ -12,6 +12,8 @@ package struct RedfishOptions: Sendable {
     /// nil for the service's only system.
     package let system: String?
     let checksChassis: Bool
+    /// `ssl_secure` was set explicitly, so enrolment does not fall back to an unverified key.
+    private let requiresAuthority: Bool
 
     init(_ values: FenceValues) throws(FenceUsageError) {
         for name in ["redfish_uri", "systems_uri", "ssl_ca_file"] where values.text(name)?.hasPrefix("/") == false {
@@ -20,6 +22,7 @@ package struct RedfishOptions: Sendable {
         root = values.text("redfish_uri") ?? RedfishService.standardRoot
         system = values.text("systems_uri")
         checksChassis = try values.flag("chassis_check") ?? true
+        requiresAuthority = try values.flag("ssl_secure") ?? false
         let isInsecure: Bool = try values.flag("ssl_insecure") ?? false
         switch (values.text("tls_pin"), values.text("ssl_ca_file")) {
         case (let pin?, nil):
@@ -65,6 +68,7 @@ package struct RedfishOptions: Sendable {
             case .pinnedKey: if !replaces { return trust }
             case .insecure: break
             case .system:
+                if requiresAuthority, !replaces { return trust }
                 do throws(TransferError) {
                     _ = try HTTPClient().send(HTTPClient.Request("GET", url), timeout: timeout)
                     return trust

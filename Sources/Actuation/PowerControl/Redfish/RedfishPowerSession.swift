@@ -68,6 +68,13 @@ final class RedfishPowerSession: PowerSession {
 
     func powerUp() throws(PowerError) { try reset("On") }
 
+    func refuseReadOnlyAccount() throws(PowerError) {
+        guard connection.ownRole()?.hasPrefix("ReadOnly") == true else { return }
+        var error: PowerError = PowerError(.privilegeInsufficient, device: device, detail: "the account is read-only")
+        error.transport = .redfish
+        throw error
+    }
+
     func close() { connection.close() }
 
     /// OpenBMC derives the system's state from software, and has reported Off with power present. An enclosure or a
@@ -92,7 +99,7 @@ final class RedfishPowerSession: PowerSession {
             try connection.post(resetTarget, json: "{\"ResetType\":\"\(type)\"}")
         } catch {
             // How BMCs reject a command for the state that the system is already in, among other reasons.
-            guard [400, 409, 500].contains(error.status) else { throw PowerError(redfish: error, device: device) }
+            guard [400, 409].contains(error.status) else { throw PowerError(redfish: error, device: device) }
             throw PowerError(.commandRejected, device: device, detail: error.description)
         }
     }

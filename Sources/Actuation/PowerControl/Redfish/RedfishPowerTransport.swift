@@ -46,7 +46,8 @@ extension PowerError {
             case .status(401, _): .passwordRejected
             case .status(403, _): .privilegeInsufficient
             case .status(429, _), .status(503, _): .busy
-            case .status(404, _), .foreignLink, .severalSystems: .badConfiguration
+            case .status(404, _): .notFound
+            case .foreignLink, .severalSystems: .badConfiguration
             case .status, .invalid: .bmcError
             }
         self.init(code, device: device, detail: error.description)
