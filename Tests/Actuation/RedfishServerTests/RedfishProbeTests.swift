@@ -18,7 +18,8 @@ import Testing
         try bmc.files.write(
             """
             {"/redfish/v1/Systems/1": {"Storage": \(link(""))}, "\(base)": {"Members": [\(link("/1"))]},
-             "\(base)/1": {"Drives": [\(link("/1/D"))], "Volumes": \(link("/1/V")), "Controllers": \(link("/1/C"))},
+             "\(base)/1": {"Drives": [\(link("/1/D"))], "Volumes": \(link("/1/V")), "Controllers": \(link("/1/C")),
+               "@odata.type": "#Storage.v1_0_0.Storage", "Status": {"HealthRollup": "\(drive ?? "OK")"}},
              "\(base)/1/C": {"Members": [\(link("/1/C/0"))]}, "\(base)/1/C/0": \(part("StorageController", controller)),
              "\(base)/1/V": {"Members": [], "Members@odata.nextLink": "\(base)/1/V?page=2"},
              "\(base)/1/V?page=2": {"Members": [\(link("/1/V/0"))]}, "\(base)/1/V/0": \(part("Volume", volume)),
@@ -35,7 +36,7 @@ import Testing
     }
 
     private func rules(_ result: SenseResult) -> Set<String> {
-        #expect(result.outcome == .complete && result.readings.count == 3)
+        #expect(result.outcome == .complete && result.readings.count == 4)
         return Set(SnapshotJudge.judge(result.readings).flatMap(\.findings).map(\.rule))
     }
 

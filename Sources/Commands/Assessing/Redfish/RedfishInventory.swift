@@ -19,6 +19,8 @@ struct RedfishInventory {
     }
 
     private var items: [Item] = []
+    /// Containers whose fault is reported for a part inside them.
+    private var explained: [Component] = []
 
     init(_ resources: [JSON]) {
         let hasDrives: Bool = resources.contains { $0.redfishType.has("#Drive.") }
@@ -33,7 +35,9 @@ struct RedfishInventory {
         keepOneSchema(of: .powerSupply)
         mergeDuplicates()
         let faults: [Item] = items.filter { $0.severity > 0 && !$0.isSummary }
-        items.removeAll { item in faults.contains { Self.explains($0, item) } }
+        let isExplained: (Item) -> Bool = { item in faults.contains { Self.explains($0, item) } }
+        explained = items.filter(isExplained).map(\.component)
+        items.removeAll(where: isExplained)
     }
 
     var readings: [Reading] { RedfishSupplies.judged(items.flatMap(\.readings)) }
@@ -42,11 +46,13 @@ struct RedfishInventory {
 
     /// One measurement for each part. A container's health is at most a warning, as it does not say what failed.
     var parts: [Measurement] {
-        items.compactMap { item in
+        let own: [Measurement] = items.compactMap { item in
             guard case .measurement(var part) = item.readings.first else { return nil }
             if item.isSummary, part.says(.reportedCritical) { part.states = [.reportedWarning] }
             return part
         }
+        // The daemon would report an omitted container as vanished.
+        return own + explained.map { Measurement(component: $0, states: [.working]) }
     }
 
     private mutating func collect(_ value: JSON, path: String, schema: String) {
