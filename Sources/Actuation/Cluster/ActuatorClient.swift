@@ -85,7 +85,7 @@ package actor ActuatorClient {
     }
 
     private static let mismatch = ClusterError(
-        .unreadableAnswer, "The actuator answered something else than was asked; are both of the same version?")
+        .unreadableAnswer, "The actuator sent an unexpected reply. Check that it has the daemon's version.")
 
     private func ask(_ verb: ActuatorVerb, within deadline: Duration) async throws(ClusterError) -> ActuatorResult {
         await takeTurn()
@@ -128,7 +128,7 @@ package actor ActuatorClient {
         case let error as UnixSocketError where error.code == .deadlinePassed:
             return ClusterError(
                 .timeout,
-                "forewarn-actuator at \(path) gave no answer in time: it hangs, or Pacemaker behind it does. Look at "
+                "forewarn-actuator at \(path) gave no answer in time: it or Pacemaker is hung. Check "
                     + "systemctl status forewarn-actuator pacemaker.")
         case let error as UnixSocketError where error.code == .nobodyListens:
             return ClusterError(
@@ -136,7 +136,7 @@ package actor ActuatorClient {
                 "forewarn-actuator does not run: nobody listens at \(path). Look at systemctl status forewarn-actuator."
             )
         case let error as UnixSocketError: return ClusterError(.notRunning, error.description)
-        case is CancellationError: return ClusterError(.timeout, "The request was given up.")
+        case is CancellationError: return ClusterError(.timeout, "The request was cancelled.")
         default: return ActuatorClient.mismatch
         }
     }

@@ -29,7 +29,7 @@ package struct ActuatorServer: Sendable {
                 guard allowedUsers.contains(connection.peerCredentials.uid) else {
                     await refuse(
                         connection, .notPermitted,
-                        "This user may not speak to forewarn-actuator: only root and access.agent_user may.")
+                        "This user may not connect to forewarn-actuator: only root and access.agent_user may.")
                     continue
                 }
                 guard open.enter() else {

@@ -53,7 +53,7 @@ package struct ActuatorService: Sendable {
         } catch {
             logger.warning("malformed request", metadata: ["bytes": "\(line.count)"])
             reply = .failure(
-                id: 0, ClusterError(.badRequest, "This line is not a request that this version of the actuator knows."))
+                id: 0, ClusterError(.badRequest, "This line is not a valid request for this version of the actuator."))
         }
         return reply.line
     }

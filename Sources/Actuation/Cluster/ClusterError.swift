@@ -45,7 +45,7 @@ extension ClusterError {
         case .exited(code: 4):
             self.init(
                 .noPermission,
-                "\(tool) may not speak to Pacemaker: this user is not in group haclient. Start forewarn-actuator "
+                "\(tool) may not connect to Pacemaker: this user is not in group haclient. Start forewarn-actuator "
                     + "with that group (Group=haclient).\(said)")
         case .exited(code: 102):
             self.init(
@@ -63,7 +63,7 @@ extension ClusterError {
             self.init(
                 .timeout, "\(tool) gave no answer within its deadline and could not be killed; it is left behind.")
         case .outputTooLong:
-            self.init(.unreadableAnswer, "\(tool) printed more than we read (\(SubprocessRunner.outputLimit) bytes).")
+            self.init(.unreadableAnswer, "\(tool) printed more than the limit (\(SubprocessRunner.outputLimit) bytes).")
         case .notStarted(let why):
             self.init(
                 .noCommand,
@@ -97,7 +97,7 @@ extension XMLTree {
             tree = try XMLTree(parsing: bytes)
         } catch {
             throw ClusterError(
-                .unreadableAnswer, "\(command.tool.rawValue) printed something that we cannot read: \(error).")
+                .unreadableAnswer, "\(command.tool.rawValue) printed unreadable output: \(error).")
         }
         guard tree.name == "pacemaker-result" else { return tree }
         guard tree.child("status")?["code"] == "0" else {

@@ -71,7 +71,7 @@ package actor ClusterReader {
     package func revision() async throws(ClusterError) -> String {
         let head = try await runner.document(CIBReading.headCommand)
         guard head.name == "cib", let revision = CIBReading.revision(of: head) else {
-            throw ClusterError(.unreadableAnswer, "cibadmin did not say which state of the CIB stands.")
+            throw ClusterError(.unreadableAnswer, "cibadmin did not report the CIB's version.")
         }
         return revision + GuestWatch.revisionSuffix(of: await guests?.guests)
     }
@@ -83,7 +83,7 @@ package actor ClusterReader {
         let result = try await runner.succeed(PacemakerCommand(.crmNode, ["--name"]))
         let name = String(decoding: result.output, as: UTF8.self).split(whereSeparator: \.isWhitespace).first
         guard let name, PlainWord.holds(String(name), limit: 255) else {
-            throw ClusterError(.unreadableAnswer, "crm_node --name printed no node name that we can use.")
+            throw ClusterError(.unreadableAnswer, "crm_node --name printed no valid node name.")
         }
         localNode = (String(name), askedAt)
         return String(name)

@@ -12,7 +12,7 @@ enum FencingCheck {
         }
         guard !node.pending else { return "\(target) is joining the cluster." }
         guard node.online else {
-            return "\(target) is not online: to fence a node that is lost is Pacemaker's own affair."
+            return "\(target) is not online: Pacemaker fences lost nodes itself."
         }
         guard view.quorate else { return "This partition has no quorum." }
         if let risk = view.quorumRisk(without: target) { return "See `corosync-quorumtool -s`: \(risk)." }

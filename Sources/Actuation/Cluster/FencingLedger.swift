@@ -104,11 +104,11 @@ package actor FencingLedger {
     }
 
     private struct Damage: Error, CustomStringConvertible {
-        let description = "The file holds no list of power-offs, or only the beginning of one."
+        let description = "The file is truncated or is not a list of power-offs."
     }
 
     private func sentence(_ error: any Error) -> String {
-        "The record of earlier power-offs cannot be read, so a repetition could not be told and nothing is switched off: "
+        "The record of earlier power-offs cannot be read, so duplicate requests cannot be detected and no node is powered off: "
             + "\(error) Look at \(path), and move it away only if no power-off happened within 24 hours."
     }
 

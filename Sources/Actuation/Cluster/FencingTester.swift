@@ -66,7 +66,7 @@ package actor FencingTester {
             return "It is not used: neither its pcmk_host_list nor its pcmk_host_map names \(node)."
         }
         if device == FencingTest.Way.watchdog { return watchdogFailure(cib) }
-        guard PlainWord.holds(device, limit: 255) else { return "Its name is not one that we pass on." }
+        guard PlainWord.holds(device, limit: 255) else { return "Its name has unsupported characters; rename it." }
         // Its monitor succeeds all the same.
         if let refusal = configured.flatMap({ FencePathReading.refusal(of: $0, in: cib, of: cib.nodeNames) }) {
             return "It is not used: \(refusal)."

@@ -122,7 +122,7 @@ package struct HealthPublisher: Sendable {
         let health = ground.options
         guard health.strategy == "progressive" else {
             return
-                "node-health-strategy is \(health.strategy ?? "not set"), and only with progressive do two sick nodes "
+                "node-health-strategy is \(health.strategy ?? "not set"), and only with progressive do two unhealthy nodes "
                 + "keep their resources: run `crm_attribute -n node-health-strategy -v progressive`."
         }
         guard let base = health.base, base > 0 else {
@@ -130,7 +130,7 @@ package struct HealthPublisher: Sendable {
                 + "`crm_attribute -n node-health-base -v 100000`."
         }
         guard base < HealthOptions.infinity else {
-            return "node-health-base is \(base), which is INFINITY for Pacemaker and swallows every health value: run "
+            return "node-health-base is \(base), which is INFINITY for Pacemaker and overrides every health value: run "
                 + "`crm_attribute -n node-health-base -v 100000`."
         }
         guard ground.symmetric else {

@@ -115,6 +115,6 @@ struct MonitorReading: Equatable {
     }
 
     private static func unreadable(_ what: String) -> ClusterError {
-        ClusterError(.unreadableAnswer, "crm_mon printed something that we cannot read: \(what).")
+        ClusterError(.unreadableAnswer, "crm_mon printed unreadable output: \(what).")
     }
 }

@@ -51,7 +51,7 @@ package struct PeerFencing: Sendable {
         } catch {
             return clock.outcome(
                 .refused,
-                "\(node) is not switched off: whether it worked could not be told, for the fence history cannot be read: "
+                "\(node) is not switched off: the result could not be verified, because the fence history cannot be read: "
                     + error.message)
         }
         switch await ledger.reserve(order, nonce: nonce, node: node, reason: reason) {
@@ -84,14 +84,14 @@ package struct PeerFencing: Sendable {
         } catch {
             return clock.outcome(
                 .unconfirmed,
-                "The power-off of \(node) was asked for before, and what came of it cannot be read: \(error.message)")
+                "The power-off of \(node) was already requested, and its result cannot be read: \(error.message)")
         }
         guard history.proves(order, of: node) else {
             return clock.outcome(
                 .refused,
                 "The one power-off of \(node) for the cause \(nonce) is spent, and the fence history shows no success"
                     + (view.node(named: node)?.online == false
-                        ? "; that it left the cluster does not make it off." : "."))
+                        ? "; leaving the cluster does not prove that it is off." : "."))
         }
         return view.node(named: node)?.online == false
             ? clock.outcome(.already, "\(node) was switched off for this cause already.")

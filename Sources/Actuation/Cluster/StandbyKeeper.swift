@@ -18,7 +18,7 @@ package struct StandbyKeeper: Sendable {
 
     package func enter(_ node: String, mark: StandbyMark) async throws(ClusterError) -> ActionOutcome {
         guard mark.wellFormed else {
-            throw ClusterError(.badRequest, "The mark's words may have letters, digits and ._@+- only, up to 64 each.")
+            throw ClusterError(.badRequest, "The mark's fields may have letters, digits and ._@+- only, up to 64 each.")
         }
         let cib = try await readCIB()
         let entry = try entry(of: node, in: cib)
@@ -34,7 +34,8 @@ package struct StandbyKeeper: Sendable {
                     + "mark must be lifted first.")
         case .foreign:
             return clock.outcome(
-                .refused, "\(node) is in standby without a mark of Forewarn: somebody else set it, and it stays theirs."
+                .refused,
+                "\(node) is in standby without a mark of Forewarn: somebody else set it, so it is left unchanged."
             )
         case .none, .leftover:
             break
@@ -144,7 +145,8 @@ package struct StandbyKeeper: Sendable {
             return clock.outcome(.already, "\(node) is not in standby.")
         case .foreign:
             return clock.outcome(
-                .refused, "The standby of \(node) has no mark of Forewarn: somebody else set it, and it stays theirs.")
+                .refused,
+                "The standby of \(node) has no mark of Forewarn: somebody else set it, so it is left unchanged.")
         case .ours(let current) where current.id != markID:
             return clock.outcome(
                 .refused,
@@ -170,7 +172,8 @@ package struct StandbyKeeper: Sendable {
         return left == .none
             ? clock.outcome(.confirmed, "The standby of \(node) is lifted.")
             : clock.outcome(
-                .confirmed, "Our standby of \(node) is lifted; it stays in standby because somebody else set one.")
+                .confirmed,
+                "Forewarn's standby of \(node) is lifted; it stays in standby because somebody else set one.")
     }
 
     private func readCIB() async throws(ClusterError) -> CIBReading {

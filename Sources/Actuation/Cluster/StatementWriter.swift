@@ -42,7 +42,7 @@ package struct StatementWriter: Sendable {
             let written = WriteResult(await runner.run(command), of: command)
             let ahead = await early
             if case .failed(let why) = written {
-                throw ClusterError(.commandFailed, "Our statement was not written: \(why)")
+                throw ClusterError(.commandFailed, "This node's status message was not written: \(why)")
             }
             if let ahead { return ahead }
             var statements: [String: String] = [:]
@@ -54,7 +54,7 @@ package struct StatementWriter: Sendable {
             if seen { return statements }
         }
         throw ClusterError(
-            .timeout, "Our statement was written but did not appear in attrd, so its order is unknown.")
+            .timeout, "This node's status message was written but did not appear in attrd, so its order is unknown.")
     }
 
     /// A move waits for an announced intent, and most of a command's time is its start: the reading command is started while

@@ -244,13 +244,10 @@ extension BMCOperations {
             let plan = try? PairPlan(document), let devices = try? ConfiguredDevice.devices(in: document)
         else { return }
         var check = SurvivalCheck(plan: plan, devices: devices)
-        check.sbd = SBDSettings.read()
-        check.totem = .read()
-        for device in check.sbd?.devices ?? [] { check.disks[device] = SBDDisk.read(device) }
-        check.watchdogs = SBDSettings.watchdogs()
+        check.readHost()
         tell("Fencing delays and fallbacks:")
         for row in check.rows(for: choice.node) {
-            tell("  \(row.isGood ? "good" : "mend")   \(row.text)")
+            tell("  \(row.isGood ? "ok  " : row.status.rawValue)   \(row.text)")
             for command in row.commands { tell("           \(command)") }
         }
     }

@@ -42,7 +42,7 @@ struct ConfiguredDevice {
         do {
             return try devices(in: document)
         } catch {
-            throw OperationsError("\(path) is no configuration of a cluster, or is cut.")
+            throw OperationsError("\(path) is truncated or is not a CIB.")
         }
     }
 

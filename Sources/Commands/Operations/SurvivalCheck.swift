@@ -57,7 +57,7 @@ struct SurvivalCheck {
             Diagnosis(
                 .warn, "enrolment", $0.id,
                 "\($0.id) accepts any BMC at its address, so it could power off another server instead of \(node).",
-                run: ["forewarn bmc enrol \(node.shellWord)"])
+                run: ["forewarn setup   # on both nodes"])
         }
         if let sbd, plan.options["have-watchdog"] == "true" || !sbd.devices.isEmpty { rows += watchdog(sbd) }
         return rows

@@ -6,7 +6,7 @@ internal import Cluster
 struct ActuatorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "forewarn-actuator",
-        abstract: "The only part of Forewarn that speaks to the cluster.",
+        abstract: "Carries out the daemon's requests to Pacemaker.",
         discussion: """
             Needs group haclient. Listens for forewarnd, or shows one reading to a person with --once.
             Exit codes: 0 done, 1 failed, 64 wrong usage, 78 configuration refused.
@@ -15,13 +15,13 @@ struct ActuatorCommand: AsyncParsableCommand {
     @Option(help: "Configuration file.")
     var config = Configuration.defaultPath
 
-    @Option(help: "Directory of our own, mode 0700.")
+    @Option(help: "Private state directory, mode 0700.")
     var stateDirectory = "/var/lib/forewarn-actuator"
 
     @Option(help: "Power-offs of the peer that are allowed within 24 hours.")
     var powerOffsPerDay = 2
 
-    @Option(help: "Ask one thing, print it as JSON and exit.")
+    @Option(help: "Run one query, print the result as JSON and exit.")
     var once: ActuatorQuestion?
 
     @Option(help: "The node that a preview is about; this one if not given.")

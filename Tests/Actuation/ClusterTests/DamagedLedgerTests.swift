@@ -44,7 +44,7 @@ import Testing
     private func expectRefusal(_ path: String) async {
         let ledger = ledger(path)
         let trouble = await ledger.trouble()
-        #expect(trouble?.contains("nothing is switched off") == true)
+        #expect(trouble?.contains("no node is powered off") == true)
         #expect(trouble?.contains(path) == true)
         for nonce in ["x1", "x2"] {
             let answer = await ledger.reserve(

@@ -259,7 +259,9 @@ import Testing
         runner.answer(Argv.history, .printed(old))
         #expect(try await fencing(runner).powerOff("node-b", nonce: "abc", reason: "memory").status == .unconfirmed)
         let outcome = try await fencing(runner).powerOff("node-b", nonce: "abc", reason: "memory")
-        #expect(outcome.status == .refused && outcome.message.contains("does not make it off"), "\(outcome.message)")
+        #expect(
+            outcome.status == .refused && outcome.message.contains("does not prove that it is off"),
+            "\(outcome.message)")
         #expect(runner.writes == [Self.fence])
     }
 

@@ -221,7 +221,7 @@ import Testing
             let configured = try choice(bmc, working)
             result = run { try $0.doctor(configured) }
             #expect(result.lines.contains("The BMC \(bmc.address) can be used as it is configured."))
-            #expect(result.lines.contains { $0.hasPrefix("  mend   If node-a loses its power") })
+            #expect(result.lines.contains { $0.hasPrefix("  warn   If node-a loses its power") })
         }
     }
 

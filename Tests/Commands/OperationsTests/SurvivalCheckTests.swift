@@ -144,7 +144,7 @@ import Testing
     @Test func aBMCThatNobodyEnrolledIsNamed() throws {
         func isNamed(_ document: [UInt8]) throws -> Bool {
             try check(document).rows(for: "node-b").contains {
-                !$0.isGood && $0.commands.contains("forewarn bmc enrol node-b")
+                !$0.isGood && $0.check == "enrolment" && $0.subject == "fence-node-b"
             }
         }
         #expect(try !isNamed(configuration()))
