@@ -72,20 +72,20 @@ def on(rack, where, work):
 
 def set_up(server: Server, command: str) -> None:
     """Runs `forewarn setup` in a terminal and answers its prompts, in their order."""
-    answers = [PASSWORDS[other(server.name)], "y"]
+    answers = [PASSWORDS[other(server.name)], "y"] if "--bmc " in command else ["y"]
     if "--node " in command:
         command += f" --token {TOKEN_MS}"
         answers += [HACLUSTER_PASSWORD, "y"]
     terminal = f"SHELL=/bin/sh script --quiet --return --echo=never --command {shlex.quote(command)} /dev/null"
     printed = server.run(terminal, 1200, typed="\n".join(answers))
-    if "Applied." not in printed:
-        raise LabError(f"setup on {server.name} applied nothing: {printed[-800:]}")
+    if "Next: " not in printed:
+        raise LabError(f"setup on {server.name} did not finish: {printed[-800:]}")
 
 
 def enter(server, line):
     """One line, and what a person types when it asks."""
     command = line.split(" # ")[0].strip()
-    if command.startswith("forewarn setup") and "--apply" not in command:
+    if command.startswith("forewarn setup"):
         set_up(server, command)
     elif command.startswith("passwd "):
         server.run(f"setsid --wait {command}", typed=f"{HACLUSTER_PASSWORD}\n{HACLUSTER_PASSWORD}")

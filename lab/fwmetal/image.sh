@@ -150,6 +150,8 @@ printf '[Service]\nExecStart=\nExecStart=udevadm trigger --action=add%s\n' \
     >"$tree/etc/systemd/system/systemd-udev-trigger.service.d/metal.conf"
 chroot "$tree" systemctl -q disable ssh.service rasdaemon.service ras-mc-ctl.service pcsd.service pcsd-ruby.service
 echo PCSD_WORKER_COUNT=1 >>"$tree/etc/default/pcsd"
+# `pcs cluster setup` has no option for this.
+echo 'default_request_timeout = 300' >>"$tree/usr/lib/python3/dist-packages/pcs/settings.py"
 for unit in pcsd pcsd-ruby; do
     mkdir -p "$tree/etc/systemd/system/$unit.service.d"
     printf '[Service]\nTimeoutStartSec=500\n' >"$tree/etc/systemd/system/$unit.service.d/metal.conf"

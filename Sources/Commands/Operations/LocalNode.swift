@@ -35,9 +35,7 @@ struct LocalNode {
     /// Asks the running Corosync: one that has not reloaded its file still gives both sides of a split quorum.
     func usesQuorumDevice() async -> Bool {
         guard TotemTimes.read().hasQuorumDevice else { return false }
-        let lines = String(decoding: await run(["corosync-quorumtool", "-s"]).output, as: UTF8.self)
-        let flags = lines.split(separator: "\n").first { $0.hasPrefix("Flags:") } ?? ""
-        return flags.contains("Qdevice") && !flags.contains("2Node")
+        return await cluster.quorumDeviceVotes()
     }
 
     func run(_ words: [String], input: [UInt8]? = nil, deadline: Duration? = nil) async -> CommandResult {

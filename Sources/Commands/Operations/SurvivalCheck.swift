@@ -14,7 +14,7 @@ struct SurvivalCheck {
     /// The kernel's names of this machine's: "watchdog0".
     var watchdogs: [String] = []
 
-    /// The running Corosync has a quorum device and is not in two-node mode; nil to go by its configuration file.
+    /// A quorum device votes for every member; nil if Corosync was not asked.
     var usesQuorumDevice: Bool?
     /// The node that runs most of the workload, if known.
     var busiest: String?
@@ -50,7 +50,8 @@ struct SurvivalCheck {
             )
         }
         rows += SplitCheck(
-            plan: plan, devices: devices, hasQuorumDevice: usesQuorumDevice ?? totem.hasQuorumDevice, busiest: busiest
+            plan: plan, devices: devices, hasQuorumDevice: usesQuorumDevice ?? (totem.hasQuorumDevice ? nil : false),
+            busiest: busiest
         ).diagnoses()
         rows.append(secondWay(to: node))
         rows += own.filter { $0.type == "fence_forewarn" && $0.pin == nil }.map {

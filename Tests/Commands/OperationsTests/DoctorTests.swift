@@ -4,6 +4,7 @@ import Cluster
 import FoundationEssentials
 import HealthModel
 import LinuxAccess
+import TerminalText
 import Testing
 
 @testable import Operations
@@ -88,6 +89,14 @@ import Testing
         #expect(problems.contains { $0.hasSuffix(expected) }, "\(problems)")
     }
 
+    @Test(arguments: [("pin", "PARTLY READY"), ("drbd-fence-by-handler-r0", "NOT READY")])
+    func aBannedWorkloadShowsInTheHeadline(id: String, headline: String) async throws {
+        let pair = try await correctPair()
+        try await pair.shell(
+            #"add constraints '<rsc_location id="\#(id)" rsc="svc" node="node-b" score="-INFINITY"/>'"#)
+        #expect(try await pair.doctor().lines(on: .plain).first?.hasPrefix(headline) == true)
+    }
+
     @Test func aFailedLiveTestOverridesTheRecordedMonitor() async throws {
         let pair = try await correctPair()
         let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
@@ -117,9 +126,9 @@ import Testing
     @Test func versionsAndModesMustAgree() {
         var own = PeerStatement(
             boot: "b", seq: 1, health: .green, score: 100, mode: "act", rung: .observe, intent: nil, powerOff: nil)
-        own.release = "0.2.0"
+        (own.release, own.version) = ("0.1.0", "0.2.0")
         var (older, passive) = (own, own)
-        older.release = "0.1.0"
+        older.version = nil
         passive.mode = "shadow"
         let found = [own, older, passive].map { HostCheck.agreement(["a": own, "b": $0], path: "").problems }
         #expect(found == [[], ["warn version "], ["warn mode "]])

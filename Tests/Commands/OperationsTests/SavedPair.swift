@@ -72,12 +72,15 @@ final class SavedPair: CommandRunner {
     func shell(_ script: String) async throws {
         let prelude = #"""
             cd \#(directory); export CIB_file=\#(path)
+            # For defaults, Pacemaker 2.1.5 looks up this machine among the nodes.
+            crm_attribute() { case "$*" in *rsc_defaults*) set -- -N node-a "$@";; esac; command crm_attribute "$@"; }
             add() { cibadmin -C -o "$1" -X "$2"; }
-            settle() { crm_simulate -QS -x cib.xml -O next "$@"; sed 's/<node id="bu-0"/& type="remote"/' next >cib.xml; }
+            settle() { crm_simulate -QS -x cib.xml -O next "$@"; sed 's/<node id="bu-0" uname/<node type="remote" id="bu-0" uname/' next >cib.xml; }
 
             """#
         let result = await LocalNode().runner.run("/bin/sh", ["-ec", prelude + script], input: nil, deadline: nil)
-        try #require(result.succeeded, "\(String(decoding: result.errorOutput, as: UTF8.self))")
+        // Not #require: its failure in the shared task would fail only the first test that waits for it.
+        guard result.succeeded else { throw OperationsError(String(decoding: result.errorOutput, as: UTF8.self)) }
     }
 
     func run(_ command: PacemakerCommand) async -> CommandResult {

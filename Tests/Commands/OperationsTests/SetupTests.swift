@@ -62,6 +62,7 @@ import Testing
         let original = try pair.configuration()
         let first = try await run(pair, on: "a")
         #expect(try first.deferred.count == 2 && !pair.configuration().contains("fence_forewarn"))
+        #expect(try pair.read().options["stonith-enabled"] == "false")
         #expect(try await run(pair, on: "a").draft.steps == [])
         let second = try await run(pair, on: "b")
         #expect(second.deferred == [] && !(first.draft.steps + second.draft.steps).joined().contains("cret"))
@@ -83,6 +84,9 @@ import Testing
                 + "crm_attribute -n node-health-yellow -v 7")
         try await run(pair, on: "a")
         #expect(try pair.read().options["priority-fencing-delay"] == "6s")
+        try await pair.shell("crm_resource -r ipmi-a -p password_file -v /p")
+        await expectRefusal("does not support") { _ = try await undo(pair) }
+        try await pair.shell("crm_resource -r ipmi-a -d password_file")
         #expect(try await undo(pair).count == 1)
         #expect(try pair.read().options == ["stonith-enabled": "false", "node-health-yellow": "7"])
     }
@@ -115,6 +119,14 @@ import Testing
             "crm_attribute -N node-a -n '#health-smart' -v red; crm_attribute -n maintenance-mode -v on"
         ),
         ("no longer fail over", "crm_attribute -N node-b -n '#health-smart' --update=-INFINITY"),
+        (
+            "would move svc",
+            "crm_attribute -N node-a -n '#health-smart' -v red; crm_resource -r svc -m -p is-managed -v no"
+        ),
+        (
+            "would move svc",
+            "crm_attribute -N node-a -n '#health-smart' -v red; crm_attribute -N node-a -n maintenance -v on"
+        ),
         ("about to stop svc", "crm_resource -r svc --meta -p target-role -v Stopped"),
         ("node-b is not online", "settle --node-down node-b"),
         (

@@ -111,6 +111,17 @@ import Testing
         #expect(try advice(long.replacing("pcmk_delay_base".utf8, with: "pcmk_delay_max".utf8)).first == "warn")
     }
 
+    @Test func onlyAMeasurementShortensAMargin() throws {
+        let slow = configuration(otherDelay: "20s").replacing("124".utf8, with: "".utf8)
+        #expect(try advice(slow) == ["warn", "priority-fencing-delay=40s"])
+        let half = configuration(options: ["priority-fencing-delay": "40s"], otherDelay: "20s")
+            .replacing("124".utf8, with: "".utf8, maxReplacements: 1)
+        #expect(try advice(half) == ["ok", "priority-fencing-delay=23s"])
+        var unasked = try check(slow)
+        unasked.totem = TotemTimes("quorum {\ndevice {\n}\n}\n")
+        #expect(unasked.rows(for: "node-a").flatMap(\.settings) == [])
+    }
+
     @Test func aQuorumDeviceNeedsNoDelayUnlessQuorumIsIgnored() throws {
         #expect(try advice(configuration(), qdevice: true) == ["ok"])
         #expect(try advice(configuration(delay: "3s"), qdevice: true) == ["ok", "pcmk_delay_base=0s"])

@@ -88,7 +88,7 @@ def link(drill):
     server = drill.rack.a
     cut = lambda: server.link(CLUSTER, False)  # noqa: E731
     found = becomes(drill, "the service's cable is pulled", cut, "link.carrier-lost", "failing", "link")
-    drill.check(drill.seconds() > 30, "a switch that starts has 30 s (docs/reference/rules-live.md)")
+    drill.check(drill.seconds() > 30, "a switch that starts has 30 s (docs/reference/rules.md)")
     ends(drill, found, lambda: server.link(CLUSTER, True))
 
 

@@ -25,6 +25,8 @@ package struct ClusterAccess: Sendable {
         }
     }
 
+    package func quorumDeviceVotes() async -> Bool { await QuorumDevice.votes(runner) == true }
+
     /// Has this node's fencer test every device that can fence `node`.
     package func testFencing(of node: String) async throws(ClusterError) -> FencingTest {
         try await FencingTester(runner: runner, clock: .system, timeoutSeconds: 20).test(node)

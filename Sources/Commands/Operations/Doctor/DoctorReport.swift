@@ -28,9 +28,11 @@ struct DoctorReport: Encodable {
 
     func lines(on terminal: Terminal) -> [String] {
         let styles: [Diagnosis.Status: TextStyle] = [.fail: .red, .warn: .yellow, .ok: .green]
+        let pinned = results.filter { $0.status == .warn && $0.check == "crash" }.map(\.subject)
         let answer =
             ready
-            ? "READY: failover would work now"
+            ? (pinned.isEmpty
+                ? "READY: failover would work now" : "PARTLY READY: workloads are pinned to \(pinned.listed)")
             : count(.fail) > 0 ? "NOT READY: failover is at risk" : "UNKNOWN: failover was not simulated"
         return [terminal.styled("\(answer) (failures: \(count(.fail)), warnings: \(count(.warn)))", .bold), ""]
             + results.flatMap { result in

@@ -36,7 +36,7 @@ struct FailoverCheck: Sendable {
         guard stranded.isEmpty else {
             return obstacle("crash", node, stranded, "If \(node) crashes, \(stranded.listed) would start nowhere")
         }
-        return Diagnosis(.ok, "crash", node, "If \(node) crashes, \(workload(of: node, in: result)) would fail over.")
+        return Diagnosis(.ok, "crash", node, "If \(node) crashes, \(outcome("fail over", node, result)).")
     }
 
     private func evacuation(_ node: String) async throws -> Diagnosis {
@@ -45,7 +45,7 @@ struct FailoverCheck: Sendable {
         let staying = result.stranded(on: node)
         let event = "If \(node) becomes unhealthy"
         guard !staying.isEmpty else {
-            return Diagnosis(.ok, "evacuation", node, "\(event), \(workload(of: node, in: result)) would move.")
+            return Diagnosis(.ok, "evacuation", node, "\(event), \(outcome("move", node, result)).")
         }
         let stranded = try await Rehearsal(.change(.standby(node: node)), on: cib, runner: runner).stranded(on: node)
         guard stranded.isEmpty else {
@@ -59,9 +59,9 @@ struct FailoverCheck: Sendable {
 
     private static let scores: String = "crm_simulate --live-check --show-scores"
 
-    private func workload(of node: String, in result: Rehearsal) -> String {
+    private func outcome(_ verb: String, _ node: String, _ result: Rehearsal) -> String {
         let names = result.before.filter { $0.isWorkload && $0.node == node }.map(\.resource)
-        return names.isEmpty ? "nothing" : names.listed
+        return names.isEmpty ? "it has no workload to \(verb)" : "\(names.listed) would \(verb)"
     }
 
     /// A ban that the operator wrote is taken as intended, unlike one that `crm_resource` left.
@@ -73,6 +73,11 @@ struct FailoverCheck: Sendable {
             return Diagnosis(
                 .fail, check, node, text + ". Check the other node, fail counts and unmanaged resources.",
                 run: ["crm_mon -1 --failcounts", Self.scores])
+        }
+        guard !bans.contains(where: { $0.id.hasPrefix("drbd-fence-") }) else {
+            return Diagnosis(
+                .fail, check, node, text + ": DRBD has banned the other copy as outdated. Let it resynchronise.",
+                run: ["drbdadm status"])
         }
         let intended = Set(bans.filter { !$0.id.hasPrefix("cli-") }.flatMap(\.resources))
         return Diagnosis(

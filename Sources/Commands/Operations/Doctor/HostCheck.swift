@@ -62,7 +62,7 @@ enum HostCheck {
 
     static func agreement(_ statements: [String: PeerStatement], path: String) -> [Diagnosis] {
         func list(_ values: [String: String]) -> String { values.map { "\($0): \($1)" }.sorted().listed }
-        let versions = statements.mapValues { $0.release ?? "unknown" }
+        let versions = statements.mapValues { $0.version ?? $0.release ?? "unknown" }
         let modes = statements.mapValues(\.mode)
         var found: [Diagnosis] = []
         if Set(versions.values).count > 1 {

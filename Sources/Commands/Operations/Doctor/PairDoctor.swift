@@ -52,7 +52,7 @@ package struct PairDoctor {
         guard let cib = try await node.readCIB() else {
             let remedy = node.corosync == nil ? "forewarn setup" : "systemctl start pacemaker"
             let text = "Pacemaker is not running on this node, so nothing can fail over."
-            return await [Diagnosis(.fail, "cluster", "", text, run: [remedy])] + agent()
+            return [Diagnosis(.fail, "cluster", "", text, run: [remedy])]
         }
         var survival = SurvivalCheck(cib)
         survival.readHost()
@@ -62,14 +62,18 @@ package struct PairDoctor {
         for peer in survival.plan.nodes where peer != local {
             tests.append(try await node.cluster.testFencing(of: peer))
         }
-        return try await examine(cib, survival, tests: tests) + (node.corosync.map(HostCheck.corosync) ?? []) + agent()
+        return try await examine(cib, survival, tests: tests) + (node.corosync.map(HostCheck.corosync) ?? [])
+            + agent(tests: tests)
             + HostCheck.agreement(node.cluster.statements(), path: configurationPath)
     }
 
-    func agent() async -> [Diagnosis] {
+    func agent(tests: [FencingTest] = []) async -> [Diagnosis] {
         var found: [Diagnosis] = []
         do {
-            found += HostCheck.agent(try await APIClient(socket: socket).status())
+            var status = try await APIClient(socket: socket).status()
+            // The daemon's test is older than the one just made.
+            status.fencingTests?.removeAll { tests.map(\.target).contains($0.target) }
+            found += HostCheck.agent(status)
         } catch {
             let text = "forewarnd does not answer, so this node's hardware is not monitored. \(error)"
             found.append(Diagnosis(.fail, "agent", "", text, run: ["systemctl restart forewarnd"]))

@@ -4,19 +4,27 @@ internal import HealthModel
 struct SplitCheck {
     let plan: PairPlan
     let devices: [ConfiguredDevice]
-    let hasQuorumDevice: Bool
+    /// nil if one is configured, but Corosync was not asked whether it votes.
+    let hasQuorumDevice: Bool?
     /// The node that runs most of the workload, if known.
     let busiest: String?
 
     func diagnoses() -> [Diagnosis] {
         guard plan.nodes.count == 2, plan.nodes.allSatisfy({ !firstDevices(for: $0).isEmpty }) else { return [] }
+        guard let hasQuorumDevice else {
+            return [
+                Diagnosis(
+                    .skip, "fencing-delays", "", "The delays depend on the quorum device.", run: ["forewarn doctor"])
+            ]
+        }
         // With no-quorum-policy=ignore the side without quorum fences too.
         guard hasQuorumDevice, plan.options["no-quorum-policy"]?.lowercased() != "ignore" else {
             return [delays()] + priorities()
         }
         let needless = settings(.withQuorumDevice, favouring: plan.nodes[0])
         let advice = needless.isEmpty ? "" : " The fencing delays only slow down recovery from a crash."
-        return [Diagnosis(.ok, "fencing-delays", "", "The quorum device decides a split." + advice, set: needless)]
+        let text = "The quorum device decides a split by its tie_breaker, wherever the services run."
+        return [Diagnosis(.ok, "fencing-delays", "", text + advice, set: needless)]
     }
 
     private var priorityDelay: Duration { plan.duration("priority-fencing-delay") ?? .zero }
@@ -27,7 +35,13 @@ struct SplitCheck {
         let current = FencingDelays(base: delay(for: nodes[0]) - delay(for: nodes[1]), priority: priorityDelay)
         // A crash of the favoured node waits for both delays, so it should be the one that runs less.
         let (idle, busy) = busiest == plan.nodes[1] ? (plan.nodes[0], plan.nodes[1]) : (plan.nodes[1], plan.nodes[0])
-        let wanted = FencingDelays.smallest(favoured: powerOffTime(of: idle), other: powerOffTime(of: busy))
+        // Only a measurement may shorten a margin: the operator may know that a device is slow.
+        func time(of node: String) -> Duration {
+            let isByPriority = current.priority > current.base && (node == nodes[0] || current.base == .zero)
+            let margin = isByPriority ? current.priority - current.base : current.base
+            return powerOffTime(of: node) ?? max(FencingDelays.assumedPowerOffTime, margin - FencingDelays.skew)
+        }
+        let wanted = FencingDelays.smallest(favoured: time(of: idle), other: time(of: busy))
         let unmeasured = plan.nodes.filter { powerOffTime(of: $0) == nil }
         func result(_ status: Diagnosis.Status, _ text: String, changes: Bool = true) -> Diagnosis {
             let assumption =

@@ -101,6 +101,11 @@ struct CIBDraft {
             if element.setting != record.new {
                 kept.append(record.id)
             } else if let old = record.old {
+                guard !element.descendants("nvpair").contains(where: { $0["name"] == "password_file" }) else {
+                    throw OperationsError(
+                        "\(record.id) now uses password_file, which \(old) does not support. Give it password or "
+                            + "password_script again, then repeat the undo.")
+                }
                 tree[keyPath: path].setting = old
                 steps.append("\(record.id): restore \(old) (is \(record.new))")
             } else if !isSet || element.children.isEmpty {

@@ -5,35 +5,46 @@ internal import HealthModel
 struct ChangeProof {
     private let old: CIBReading
     private let new: CIBReading
+    private let hasUnmanaged: Bool
     private let runner: any CommandRunner
 
     init(from old: CIBReading, to new: CIBReading, runner: any CommandRunner) throws {
-        self.old = try Self.managed(old)
-        self.new = try Self.managed(new)
+        self.old = try CIBReading(Self.managed(old.stored))
+        self.new = try CIBReading(Self.managed(new.stored))
+        hasUnmanaged = self.old.stored != old.stored
         self.runner = runner
     }
 
-    /// Maintenance mode would hide every move until it ends.
-    private static func managed(_ cib: CIBReading) throws -> CIBReading {
-        guard PacemakerBoolean.holds(cib.options["maintenance-mode"]) else { return cib }
-        var draft = CIBDraft(cib)
-        draft.apply(ClusterSetting(.option, "maintenance-mode", "false"))
-        return try draft.reading()
+    /// Maintenance of the cluster, a node or a resource would hide a move until it ends.
+    private static func managed(_ element: XMLTree) -> XMLTree {
+        var copy = element
+        copy.children = element.children.map(managed)
+        let normal = ["maintenance-mode": false, "maintenance": false, "is-managed": true][element["name"] ?? ""]
+        if let normal, let value = element["value"], PacemakerBoolean.holds(value) != normal {
+            copy["value"] = "\(normal)"
+        }
+        return copy
     }
 
     /// - Returns: the cluster with the new configuration.
     @discardableResult
     func requireNoDisruption() async throws -> ClusterView {
         let result = try await Rehearsal(.nothing, on: new, runner: runner)
-        let effects = effects(of: result)
-        guard !effects.isEmpty else { return try result.view(from: "") }
-        let pending = self.effects(of: try await Rehearsal(.nothing, on: old, runner: runner))
-        throw OperationsError(
-            pending.isEmpty
-                ? "The new configuration would \(effects.listed), so it was not applied. Adjust the location scores or "
-                    + "stickiness of these resources first (crm_simulate --live-check --show-scores)."
-                : "Pacemaker is about to \(pending.listed), so the plan was not applied. Wait until the cluster is idle "
+        let all = effects(of: result)
+        let pending = all.isEmpty ? [] : effects(of: try await Rehearsal(.nothing, on: old, runner: runner))
+        let caused = all.filter { !pending.contains($0) }
+        guard caused.isEmpty else {
+            throw OperationsError(
+                "The new configuration would \(caused.listed), so it was not applied. Adjust the location scores or "
+                    + "stickiness of these resources first (crm_simulate --live-check --show-scores).")
+        }
+        // The actions that wait for an unmanaged resource may never run.
+        guard pending.isEmpty || hasUnmanaged else {
+            throw OperationsError(
+                "Pacemaker is about to \(pending.listed), so the plan was not applied. Wait until the cluster is idle "
                     + "(crm_resource --wait) and try again.")
+        }
+        return try result.view(from: "")
     }
 
     /// Whatever fails over today must still fail over.

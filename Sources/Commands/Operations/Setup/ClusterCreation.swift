@@ -45,11 +45,16 @@ struct ClusterCreation {
             let totem = request.tokenMilliseconds.map { ["totem", "token=\($0)"] } ?? []
             commands = [
                 ["pcs", "cluster", "setup", clusterName] + members + totem + ["--enable"],
-                ["pcs", "cluster", "start", "--all"],
+                ["pcs", "cluster", "start", "--all", "--request-timeout=300"],
             ]
         case .crmsh:
             guard request.tokenMilliseconds == nil else {
                 throw OperationsError("--token needs pcs. For crmsh, set the token in /etc/crm/profiles.yml.")
+            }
+            // For two rings crmsh 4.4 writes nodes without names, and Corosync 3 then does not start.
+            guard own.count == 1 else {
+                throw OperationsError(
+                    "With crmsh, setup creates only one ring. Give one address for each node, or use pcs.")
             }
             let verb = local < peer ? ["init", "-n", clusterName] : ["join", "-c", peer]
             commands = [["crm", "cluster"] + verb + ["-y"] + interfaces]
@@ -116,8 +121,7 @@ struct ClusterCreation {
     }
 
     private func succeed(_ command: [String], input: [UInt8]? = nil) async throws(OperationsError) {
-        let timeout = tool == .pcs ? ["--request-timeout=180"] : []
-        let result = await node.run(command + timeout, input: input, deadline: .seconds(900))
+        let result = await node.run(command, input: input, deadline: .seconds(900))
         guard !result.succeeded else { return }
         let lines = String(decoding: result.output + [0x0A] + result.errorOutput, as: UTF8.self).split(separator: "\n")
         let errors = lines.filter { $0.lowercased().contains("error") }

@@ -30,6 +30,14 @@ struct Console {
         guard tcgetattr(STDIN_FILENO, &normal) == 0 else { return nil }
         var silent = normal
         silent.c_lflag = (silent.c_lflag & ~tcflag_t(ECHO)) | tcflag_t(ECHONL)
+        let previous = signal(SIGINT) { number in
+            var state = termios()
+            tcgetattr(STDIN_FILENO, &state)
+            state.c_lflag |= tcflag_t(ECHO)
+            tcsetattr(STDIN_FILENO, TCSANOW, &state)
+            _exit(128 + number)
+        }
+        defer { signal(SIGINT, previous) }
         tcsetattr(STDIN_FILENO, TCSANOW, &silent)
         defer { tcsetattr(STDIN_FILENO, TCSANOW, &normal) }
         var bytes = answer(to: question)

@@ -90,7 +90,10 @@ package struct PairSetup {
             try check?.storePassword()
             try await commit(plan.draft, over: cib)
         }
-        console.say(plan.deferred.isEmpty ? "Next: forewarn doctor" : "Next: run the same command on \(peer).")
+        console.say(
+            plan.deferred.isEmpty
+                ? "Next: forewarn doctor. The agents can take a minute to notice changes."
+                : "Next: run forewarn setup\(converts ? " --convert" : "") on \(peer).")
     }
 
     static func provenPlan(
@@ -123,9 +126,11 @@ package struct PairSetup {
         try await ChangeProof(from: cib, to: draft.reading(), runner: node.runner).requireNoDisruption()
         console.list("Plan:", draft.steps)
         console.list("Kept, because they were changed after setup:", kept)
-        for name in SurvivalCheck(try draft.reading()).unfenceable {
-            console.say("\(name) will have no fence device, so it cannot fail over safely.", label: "Note: ")
-        }
+        var check = SurvivalCheck(try draft.reading())
+        check.usesQuorumDevice = await node.usesQuorumDevice()
+        let risks = check.plan.nodes.flatMap(check.rows)
+            .filter { $0.status == .fail || ($0.status == .warn && $0.check == "fencing-delays") }
+        for text in Set(risks.map(\.text)).sorted() { console.say(text, label: "After the undo: ") }
         console.say("Simulated: no workload moves, stops or restarts. The cluster and any password files stay.")
         guard isConfirmed() else { return }
         try await commit(draft, over: cib)

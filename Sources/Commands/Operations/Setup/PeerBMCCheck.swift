@@ -14,8 +14,9 @@ struct PeerBMCCheck {
         var settings = task.adjustments.merging(given) { $1 }
         var options = task.device?.options(for: peer) ?? [:]
         if let device = task.device {
-            // An existing device keeps its password.
-            for name in FenceDevice.passwordSources { settings[name] = nil }
+            for name in FenceDevice.passwordSources where settings.removeValue(forKey: name) != nil {
+                console.say("\(device.id) keeps its password; the given \(name) is not used.", label: "Note: ")
+            }
             for (name, written) in device.secretNames where FenceDevice.isSecret(name) {
                 options[name] = try SecretFile.read("\(BMCChoice(node: peer).secrets)/\(device.id)/\(written)")
                     .withUnsafeBytes { Array($0) }
@@ -32,7 +33,9 @@ struct PeerBMCCheck {
         do {
             contact = try BMCContact.make(options: options)
         } catch {
-            throw OperationsError("The BMC of \(peer) cannot be used from this node. \(error)")
+            let file = newPassword == nil ? settings["password_file"] : nil
+            let source = file.map { " The password came from \($0); delete that file to be asked again." } ?? ""
+            throw OperationsError("The BMC of \(peer) cannot be used from this node. \(error)" + source)
         }
         if let guid = contact.pin.systemGUID, SystemUUID.read()?.order(in: guid) != nil {
             throw OperationsError(

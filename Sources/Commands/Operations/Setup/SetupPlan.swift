@@ -165,7 +165,16 @@ struct SetupPlan {
         check.busiest = view.busiestNode
         // Pacemaker starts no resource if fencing is enabled without a device.
         guard check.unfenceable.isEmpty else { return }
-        for setting in check.plan.nodes.flatMap(check.rows).flatMap(\.settings) { draft.apply(setting) }
+        let isEnrolled = check.plan.nodes.allSatisfy { node in
+            check.devices.contains { $0.type == "fence_forewarn" && $0.pin != nil && $0.targets.contains(node) }
+        }
+        var rows = check.plan.nodes.flatMap(check.rows)
+        if !isEnrolled, let disabled = rows.first(where: { $0.check == "fencing-disabled" }) {
+            rows.removeAll { $0 == disabled }
+            notes.append(
+                "Fencing stays disabled until both BMCs are enrolled: an unchecked device could fence the wrong node.")
+        }
+        for setting in rows.flatMap(\.settings) { draft.apply(setting) }
         draft.apply(ClusterSetting(.option, FencingOption.action.name(in: cib.options), "off"))
     }
 }
