@@ -1,6 +1,7 @@
 import Testing
 
 @testable import LinuxAccess
+@testable import SystemProbe
 
 @Suite struct MountTableTests {
     private func mount(_ line: String) -> Mount? { Mount(Array(line.utf8)) }
