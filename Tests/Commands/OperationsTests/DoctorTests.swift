@@ -61,7 +61,7 @@ import Testing
         ("warn enrolment fence-node-a", "crm_resource -r fence-node-a -d bmc_identity"),
         (
             "fail fencing node-a",
-            #"cibadmin -D -X '<fencing-level id="l2a"/>'; settle -i fence-node-a_start_0@node-b=1"#
+            #"cibadmin -D -X '<fencing-level id="l2a"/>'; settle -i fence-node-a_monitor_60000@node-b=1 -F fence-node-a_start_0@node-b=1"#
         ),
         ("fail fence-device node-a", "for r in pdu fence-node-a; do crm_resource -r $r -p pcmk_host_list -v x; done"),
         ("bundle-unguarded bu", #"add resources "\#(SavedPair.bundle)""#),

@@ -123,13 +123,15 @@ struct ClusterCreation {
     private func succeed(_ command: [String], input: [UInt8]? = nil) async throws(OperationsError) {
         let result = await node.run(command, input: input, deadline: .seconds(900))
         guard !result.succeeded else { return }
-        let lines = String(decoding: result.output + [0x0A] + result.errorOutput, as: UTF8.self).split(separator: "\n")
+        let lines = String(decoding: result.output + [0x0A] + result.errorOutput, as: UTF8.self).replacing(
+            #/\e\[[0-9;]*m/#, with: ""
+        ).split(separator: "\n")
         let errors = lines.filter { $0.lowercased().contains("error") }
         let cause = (errors.isEmpty ? lines.suffix(2) : errors.prefix(3)).joined(separator: "; ")
         let needs =
             tool == .pcs
             ? "Both nodes need pcsd running and the same password for hacluster, and neither may be in another cluster."
-            : "crmsh needs csync2 and SSH keys for root, and setup must run on \(addresses.keys.min() ?? peer) first."
+            : "On Debian 12 use pcs. crmsh needs csync2 and SSH keys for root, and setup must run on \(addresses.keys.min() ?? peer) first."
         throw OperationsError(
             "\(command.prefix(3).joined(separator: " ")) failed (\(cause.isEmpty ? "no answer" : cause)). \(needs) "
                 + "Correct this and run setup again.")
