@@ -33,8 +33,6 @@ extension Mutation {
     /// depend on it; how long it takes does.
     package var firstSeed: UInt64 {
         switch self {
-        // The event log is read again and tells it anew, nearly always.
-        case .forgetsLatchAtRestart: 270
         case .forgetsThatItForgets: 96
         case .ignoresPeerSilence, .forgetsMovesAtRestart: 19
         case .fencesBeforeVacated, .readsGarbageAsHealthy: 15

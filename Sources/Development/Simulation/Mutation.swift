@@ -62,7 +62,9 @@ package enum Mutation: String, CaseIterable, Sendable {
         case .confirmsAtOnce: [.glitch]
         case .believesNonsense: [.sickBMC, .glitch]
         case .forgetsMovesAtRestart: [.overheating, .agentCrash, .aboutToTrip]
-        case .forgetsLatchAtRestart, .latchLiftedByRestart: [.memoryError, .agentCrash]
+        // The event log is read again and restores the latch, unless that report is late or not believed.
+        case .forgetsLatchAtRestart: [.memoryError, .agentCrash, .reorderedReports, .sickBMC]
+        case .latchLiftedByRestart: [.memoryError, .agentCrash]
         case .forgetsThatItForgets: [.stateLost, .overheating, .overheating, .driveFailing]
         case .forgetsPowerOffs: [.memoryError, .clear]
         case .skipsDwell: [.overheating, .aboutToTrip]
