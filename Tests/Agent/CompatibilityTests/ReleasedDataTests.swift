@@ -91,7 +91,7 @@ import Testing
     @Test(arguments: ["node-a", "node-b"]) func journal(node: String) async throws {
         let written = try data("\(node)/journal").split(separator: 0x0A).map { try whole(JournalRecord.self, $0) }
         #expect(written.count > 20)
-        #expect(await Journal(path: "\(folder)/\(node)/journal", tailLimit: 1000).tail() == written)
+        #expect(Journal(path: "\(folder)/\(node)/journal", tailLimit: 1000).tail() == written)
     }
 
     @Test func powerOffLedger() async throws {
