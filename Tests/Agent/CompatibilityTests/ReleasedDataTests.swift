@@ -41,6 +41,8 @@ import Testing
     private func lost(of old: JSONValue, in new: JSONValue?, _ path: String) -> [String] {
         switch (old, new) {
         case (.object(let members), .object): members.flatMap { lost(of: $1, in: new?[$0], "\(path).\($0)") }
+        // A set, whose order differs from run to run.
+        case _ where path.hasSuffix(".relied"): old.strings?.sorted() == new?.strings?.sorted() ? [] : [path]
         case (.array(let old), .array(let new)) where old.count == new.count:
             zip(old, new).flatMap { lost(of: $0, in: $1, "\(path)[]") }
         default: old == new ?? .null ? [] : [path]

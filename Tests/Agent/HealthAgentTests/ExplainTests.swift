@@ -300,7 +300,7 @@ import Testing
             return sentence
         }
         #expect(await refusal(1_600_000_000, nil)?.hasPrefix("The journal of a begins at 20") == true)
-        #expect(await refusal(stage.clock.time.wall() + 60, nil)?.contains("ahead") == true)
+        #expect(await refusal(stage.clock.time.wall() + 60, nil)?.contains("in the future") == true)
         #expect(await refusal(.nan, nil) != nil)
         #expect(await refusal(nil, "c") == "There is no node c in this cluster; it has a, b")
     }

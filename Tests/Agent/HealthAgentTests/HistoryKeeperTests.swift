@@ -197,7 +197,7 @@ import Testing
         let stand = await Stand(directory: "\(directory.path)/gone", configuration: configuration)
         await stand.pass(3, celsius: 40)
         let alarms = await stand.loop.status().alarms
-        #expect(alarms.contains { $0.contains("forewarn replay") && $0.contains("No such file") }, "\(alarms)")
+        #expect(alarms.contains { $0.contains("replay history") && $0.contains("No such file") }, "\(alarms)")
         try PrivateFile.makeDirectory("\(directory.path)/gone")
         await stand.pass(3, celsius: 40)
         #expect(await stand.loop.status().alarms.isEmpty)

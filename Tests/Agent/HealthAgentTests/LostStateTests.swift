@@ -69,7 +69,7 @@ import Testing
         stage.judge.say(.red, [Judge.heat()])
         await stage.pass(.seconds(30))
         #expect(evacuations(stage) == 1)
-        let alarms = await stage.loop.status().alarms.filter { $0.hasPrefix("a is not evacuated: ") }
+        let alarms = await stage.loop.status().alarms.filter { $0.hasPrefix("a is not evacuated. ") }
         #expect(alarms.count == 1, "\(alarms)")
         // Announced, refused, waited: each of it once, however often it is tried again.
         let decisions = await stage.journal.entries.filter { $0.kind == .decision }.count
@@ -77,7 +77,7 @@ import Testing
         #expect(await stage.journal.entries.filter { $0.kind == .decision }.count == decisions)
         stage.judge.say(.green)
         await stage.pass(.seconds(10))
-        #expect(await !stage.loop.status().alarms.contains { $0.hasPrefix("a is not evacuated: ") })
+        #expect(await !stage.loop.status().alarms.contains { $0.hasPrefix("a is not evacuated. ") })
     }
 
     /// Without a state nobody knows what an earlier life did: one evacuation a boot, however often the daemon starts.

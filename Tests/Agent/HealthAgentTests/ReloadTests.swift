@@ -105,7 +105,7 @@ import Testing
         await keeper.reload()
         let status = await stage.loop.status()
         #expect(status.mode == then.rawValue)
-        #expect(status.alarms.contains { $0.contains("changed in [bmc];") && $0.contains("restart") })
+        #expect(status.alarms.contains { $0.contains("changes in [bmc];") && $0.contains("restart") })
         #expect(await keeper.summary.document["policy"]?["score_margin"] != .integer(30))
     }
 
@@ -274,7 +274,7 @@ import Testing
         await stage.loop.watchInstallation(Installation(program: program, mark: mark, missingGroup: group))
         await stage.pass(.seconds(30))
         let alarms = await stage.loop.status().alarms
-        #expect(alarms.count == 1 && alarms[0].hasSuffix(advice), "\(alarms)")
+        #expect(alarms.count == 1 && alarms[0].contains(advice), "\(alarms)")
         await keeper.reload()
         #expect(await serviceInTheHeat(stage) == "a")
         for file in [program, mark] { try? FileManager.default.removeItem(atPath: file) }

@@ -113,7 +113,8 @@ import Testing
         }
         let said = last.withLock { $0 }
         #expect(stage.cluster.verbs.contains(verb) == (cib == .stands), "\(said)")
-        #expect(said.contains(cib == .stands ? "a is drained" : "Run the command again"))
+        let done = verb == "lift a" ? "a is back in service" : "a is drained"
+        #expect(said.contains(cib == .stands ? done : "Run the command again"))
     }
 
     /// What a peer says is not in the CIB.

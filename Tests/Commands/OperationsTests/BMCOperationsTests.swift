@@ -16,7 +16,8 @@ import Testing
         options = options.filter { !$0.value.isEmpty }
         let neighbour = neighbour.merging(["pcmk_host_list": "node-b"]) { first, _ in first }
         try write(
-            "<cib>\(device("fence-a", options))\(device("fence-b", neighbour))</cib>", to: bmc.directory + "/cib.xml")
+            "<cib><configuration><resources>\(device("fence-a", options))\(device("fence-b", neighbour))"
+                + "</resources></configuration></cib>", to: bmc.directory + "/cib.xml")
         var choice = BMCChoice(node: "node-a")
         choice.configuration = bmc.directory + "/cib.xml"
         return choice

@@ -52,7 +52,7 @@ import Testing
             Issue.record("cleared on nonsense")
             return
         }
-        #expect(sentence.hasPrefix("Nothing was cleared, because the bmc probe cannot be believed"))
+        #expect(sentence.hasPrefix("Nothing was cleared, because the bmc probe reports implausible data"))
         #expect(bench.assessment.health == .red)
     }
 

@@ -281,7 +281,7 @@ import Testing
         bench.pass()
         for _ in 1...9 { bench.pass(sweep: false, only: ["sda"]) }
         #expect(bench.pass(after: 11, sweep: false, only: ["sda"]).health == .unknown)
-        #expect(bench.assessment.senses.first?.message == "The disk probe leaves out what it once read.")
+        #expect(bench.assessment.senses.first?.message == "The disk probe omits components that it reported earlier.")
     }
 
     @Test func aSeriousFindingOfASenseThatFellSilentMakesTheNodeUnknown() {

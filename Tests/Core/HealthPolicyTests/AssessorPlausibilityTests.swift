@@ -215,7 +215,7 @@ import Testing
         bench.sensors.append(hot)
         let assessment = bench.passes(3)
         #expect(assessment.confirmedRules == ["sensor.implausible"])
-        #expect(assessment.findings.first?.evidence == ["one report says two different things of CPU Temp"])
+        #expect(assessment.findings.first?.evidence == ["one report contains conflicting readings of CPU Temp"])
         hot.recordID = 99
         bench.sensors = ReportBuilder.nominalSensors() + [hot]
         #expect(bench.passes(2).health == .red, "another record is another sensor")

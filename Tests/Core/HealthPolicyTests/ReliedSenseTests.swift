@@ -58,7 +58,7 @@ import Testing
     @Test func aPersonSaysThatItWasTakenAway() {
         var bench = bench()
         #expect(bench.passes(11).health == .unknown)
-        #expect(bench.assessor.clear(at: bench.clock.now) == .cleared(lifted: ["the silent sense nic"], remaining: []))
+        #expect(bench.assessor.clear(at: bench.clock.now) == .cleared(lifted: ["the silent probe nic"], remaining: []))
         #expect(bench.pass().health == .green)
         #expect(bench.assessor.relied == ["bmc"])
         #expect(bench.assessment.senses.map(\.probe) == ["bmc"])
@@ -87,7 +87,7 @@ import Testing
         var bench = start(start().assessor.memory)
         #expect(bench.pass().health == .unknown)
         #expect(bench.assessment.senses.last?.message?.hasPrefix("The disk probe has not reported yet.") == true)
-        #expect(bench.assessor.clear(at: bench.clock.now) == .cleared(lifted: ["the silent sense disk"], remaining: []))
+        #expect(bench.assessor.clear(at: bench.clock.now) == .cleared(lifted: ["the silent probe disk"], remaining: []))
         #expect(start(bench.assessor.memory).assessment.health == .green)
     }
 

@@ -63,7 +63,7 @@ import Testing
         let reading = Reading.measurement(
             Measurement(component: strange, quantities: [Quantity(QuantityName("drops"), 1, .count)]))
         #expect(verdict(reading) == .unknown)
-        #expect(judge(reading).first?.message == "No rule knows what a x-tap measures.")
+        #expect(judge(reading).first?.message == "No rule covers components of kind x-tap.")
     }
 
     @Test func aSecondReaderThatGetsNothingDoesNotHideTheFirst() {

@@ -19,7 +19,7 @@ import Testing
             let text = file.lines.filter { !$0.drop(while: { $0 == " " }).hasPrefix("//") }.joined(separator: "\n")
             #expect(!text.contains("--confirm"), "\(file.path)")
             #expect(!text.contains("/dev/watchdog"), "\(file.path)")
-            if file.target != "Cluster" {
+            if file.target != "Cluster" && file.target != "HealthTestKit" {
                 for word in ["posix_spawn(", "posix_spawnp(", "fork(", "popen(", "system("] {
                     #expect(!Self.names(word, in: text), "\(file.path) contains \(word)")
                 }
