@@ -12,7 +12,7 @@ from ..shell import LabError, Recorded, say
 
 WRONG = "wrong-secret-4711"
 NOT_READ = 69  # forewarn-probe: the BMC could not be read (sysexits.h, EX_UNAVAILABLE)
-SESSIONS = 70  # ipmi_sim gives 63
+SESSIONS, AVAILABLE = 70, 63  # asked for, and what ipmi_sim gives
 # How the sentence names the cause; one of the words of its case, so that no other cause passes for it.
 FENCE_SAYS = {
     "wrong password": ("does not accept the password",),
@@ -41,7 +41,17 @@ def wrong_password(drill):
 
 @contextlib.contextmanager
 def exhausted(name):
-    """Every session of a BMC is taken."""
+    """Every session of a BMC is taken, and by us: a probe or a monitor that got one first would free it again."""
+    for _ in range(10):
+        with sessions_held(name) as taken:
+            if taken == AVAILABLE:
+                yield
+                return
+    raise LabError(f"another client always held a session of {name}")
+
+
+@contextlib.contextmanager
+def sessions_held(name):
     # A handshake that a wrong password broke off keeps its place for half a minute, and would free it in the middle.
     bmc.stop(name)
     bmc.start(name)
@@ -69,7 +79,7 @@ def exhausted(name):
         if taken == 0 or taken == SESSIONS:
             raise LabError(f"took {taken} of {SESSIONS} sessions of {name}; it was to run out of them")
         say(f"  {name} gives {taken} sessions, all taken")
-        yield
+        yield taken
     finally:
         holder.kill()
         holder.wait()
