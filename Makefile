@@ -36,7 +36,7 @@ WITH_LAB = if [ -e "/run/netns/$${FOREWARN_LAB_PREFIX:-fwlab}-sw" ]; then echo "
 	trap 'lab/lab down' EXIT; trap 'exit 130' INT TERM;
 
 help: ## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
 
 packages: ## install the Debian packages that are missing (as root)
 	@lab/install-packages
