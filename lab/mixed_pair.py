@@ -10,11 +10,12 @@ sys.dont_write_bytecode = True
 
 from fwlab import bmc, cluster, health, lab, profile, runner  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
-from fwlab.shell import say  # noqa: E402
+from fwlab.shell import say, wait_for  # noqa: E402
 
 
 def replace_programs(node: str, build: pathlib.Path) -> None:
     bmc.set_power(node, "off")
+    wait_for(f"the cluster to fence {node}", lambda: cluster.fenced(node, profile.other(node)), 60, 0.5)
     for program in nodes.directory(node).glob("layer/usr/*bin/*forewarn*"):
         program.unlink()
         if (build / program.name).exists():
