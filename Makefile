@@ -22,6 +22,8 @@ FEW_AT_A_TIME := --experimental-maximum-parallelization-width 8
 # These compute and never suspend, so they hold every thread of Swift's pool: beside them a test that waits for a child or a
 # socket gets no turn until its deadline has passed.
 COMPUTING := ^(AgentConfiguration|Architecture|Assessing|DriveData|HealthModel|HealthPolicy|Measuring)Tests
+# These block their threads on BMCs and child processes, with the same effect.
+BLOCKING := ^(Operations|PowerControl|RedfishServer)Tests
 # Each run takes a few minutes; one that hangs is ended, and says where.
 RUN_TESTS := lab/swift-test 1200 --skip-build $(BUILD_FLAGS)
 CHECK_FLAGS := -debug-info-format none --scratch-path .build-check
@@ -74,7 +76,8 @@ ifdef FILTER
 	$(RUN_CHECKS) --filter '$(value FILTER)'
 else
 	$(RUN_CHECKS) --filter '$(COMPUTING)'
-	$(RUN_CHECKS) --skip '$(COMPUTING)|^(Simulation|Scenario)Tests'
+	$(RUN_CHECKS) --filter '$(BLOCKING)'
+	$(RUN_CHECKS) --skip '$(COMPUTING)|$(BLOCKING)|^(Simulation|Scenario)Tests'
 	$(RUN_CHECKS) --filter '^ScenarioTests'
 endif
 
@@ -84,9 +87,11 @@ test: test-packages ## everything that must hold: tests, lint, the short drills 
 	@echo "== unit tests"
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(COMPUTING)'
 	@echo "== unit tests with processes, sockets and BMCs"
-	@skip='$(COMPUTING)|^(Simulation|Scenario)Tests'; if lab/possible "what starts a BMC"; then :; \
-		elif [ $$? -eq 2 ]; then skip="$$skip|^(BMCProbe|Operations|PowerControl)Tests"; else exit 1; fi; \
+	@skip='$(COMPUTING)|$(BLOCKING)|^(Simulation|Scenario)Tests'; if lab/possible "what starts a BMC"; then :; \
+		elif [ $$? -eq 2 ]; then skip="$$skip|^BMCProbeTests"; else exit 1; fi; \
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --skip "$$skip"
+	@echo "== fencing, setup and doctor"
+	@if lab/possible "what starts a BMC"; then MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(BLOCKING)'; else [ $$? -eq 2 ]; fi
 	@echo "== the policy on simulated clusters, and the golden scenarios"
 	$(RUN_TESTS) --filter '^(Simulation|Scenario)Tests'
 	@$(MAKE) --no-print-directory lint
