@@ -47,6 +47,8 @@ struct DeviceAttribute: Sendable {
             environment: environment.merging(ChildProcess.environment) { own, _ in own })
         switch end {
         case .exited(0, let output): return String(decoding: output, as: UTF8.self)
+        // Pacemaker 3 exits with "no such object" when there is nothing to delete.
+        case .exited(105, _) where words == deletion: return ""
         case .exited(let code, _): throw failure("crm_resource ended with \(code): \(complaint)")
         case .notStarted(let sentence): throw failure(sentence)
         case .signalled, .overlong, .silent: throw failure("crm_resource gave no answer")
