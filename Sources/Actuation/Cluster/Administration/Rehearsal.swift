@@ -20,13 +20,18 @@ package struct Rehearsal: Sendable {
 
     package init(_ event: Event, on cib: CIBReading, runner: any CommandRunner) async throws(ClusterError) {
         let simulator = PlacementSimulator(runner: runner, now: MonotonicClock.now)
-        let result: XMLTree =
+        var result: XMLTree =
             switch event {
             case .nothing: try await simulator.simulate(cib.stored)
             case .crash(let node): try await simulator.simulate(cib.stored, options: ["--node-fail=\(node)"])
             case .change(let request): try await simulator.simulate(PreviewEdit.apply(request, to: cib))
             }
-        guard let status = result.child("cluster_status"), let revised = result.child("revised_cluster_status") else {
+        let initial: XMLTree? = result.child("cluster_status")
+        // Pacemaker 3.0.0 prints nothing in XML after an injected event, so the node is failed in the CIB instead.
+        if case .crash(let node) = event, result.child("revised_cluster_status") == nil {
+            result = try await simulator.simulate(Self.failing(node, in: cib.stored))
+        }
+        guard let status = initial, let revised = result.child("revised_cluster_status") else {
             throw ClusterError(.simulationRefused, "crm_simulate printed no result.")
         }
         self.cib = cib
@@ -36,6 +41,15 @@ package struct Rehearsal: Sendable {
         let actions = result.child("actions")?.children ?? []
         restarts = actions.filter { $0["action"] == "restart" }.compactMap { $0["resource"] }
         fenced = actions.filter { $0["task"] != nil && $0["task"] != "Shutdown" }.compactMap { $0["node"] }
+    }
+
+    private static func failing(_ node: String, in element: XMLTree) -> XMLTree {
+        var changed: XMLTree = element
+        if element.name == "node_state", element["uname"] == node { changed["in_ccm"] = "false" }
+        if ["cib", "status"].contains(element.name) {
+            changed.children = element.children.map { failing(node, in: $0) }
+        }
+        return changed
     }
 
     /// The cluster before the event, as the daemon on `node` would see it, but without the agents' status messages.
