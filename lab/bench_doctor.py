@@ -15,7 +15,7 @@ from fwlab import cib, profile
 def prepare(path: Path) -> None:
     """The lab's pair with guests on both nodes, at rest."""
     guests = "".join(GUEST.format(n=n) for n in range(RESOURCES))
-    document = cib.document("fence_forewarn").replace("</resources>", guests + "</resources>")
+    document = cib.document("fence_ipmilan").replace("</resources>", guests + "</resources>")
     document = CIB.partition("<configuration>")[0] + document[document.index("<configuration>") :]
     online = [f"--node-up={node}" for node in profile.NODES]
     subprocess.run([SIMULATE, "-QSp", *online, "-O", path], input=document, text=True, check=True)
