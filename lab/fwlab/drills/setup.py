@@ -92,7 +92,8 @@ def verify_and_undo(drill: Drill, stock: dict[str, str], words: list[str]) -> No
         drill.check("Nothing to change" in succeed(drill, node, *words), f"a second run on {node} has a plan")
     drill.check(configuration() == configured, "a second run changed the configuration")
     health.wait_for_agents(90)
-    results = json.loads(succeed(drill, A, "doctor", "-o", "json"))["results"]
+    # On a busy machine a heartbeat can miss the lab's 6 s, and doctor rightly reports that.
+    results = json.loads(drill.until("doctor", lambda: succeed(drill, A, "doctor", "-o", "json"), 60, 1))["results"]
     passed = {(result["check"], result["subject"]) for result in results if result["status"] == "ok"}
     wanted = {(check, node) for check in ("crash", "evacuation", "fencing") for node in profile.NODES}
     drill.check(passed >= wanted | {("fencing-delays", "")}, f"doctor reports {results}")
