@@ -133,7 +133,7 @@ package actor ActuatorClient {
         case let error as UnixSocketError where error.code == .nobodyListens:
             return ClusterError(
                 .notRunning,
-                "forewarn-actuator does not run: nobody listens at \(path). Look at systemctl status forewarn-actuator."
+                "forewarn-actuator is not running: nothing is listening at \(path). Check systemctl status forewarn-actuator."
             )
         case let error as UnixSocketError: return ClusterError(.notRunning, error.description)
         case is CancellationError: return ClusterError(.timeout, "The request was cancelled.")

@@ -107,7 +107,8 @@ struct FencePathReading {
     /// Why a device switches no node off, or perhaps the wrong one, although its monitor succeeds; nil for any other.
     static func refusal(of device: XMLTree, in cib: CIBReading, of cluster: [String]) -> String? {
         listeners.contains(device["type"] ?? "")
-            ? "it waits for word of a crash kernel and switches nothing off" : sharedBMC(device, in: cib, of: cluster)
+            ? "it only waits for a message from the crash kernel and powers nothing off"
+            : sharedBMC(device, in: cib, of: cluster)
     }
 
     /// A BMC has one machine behind it: of two nodes it would switch off the same one each time.
@@ -202,7 +203,7 @@ struct FencePathReading {
     ) -> FencePath {
         FencePath(
             target: target, device: device, node: node, proved: false, since: since,
-            evidence: "\(device) is not proved to fence \(target): \(refusal).")
+            evidence: "\(device) is not verified to fence \(target): \(refusal).")
     }
 }
 
@@ -220,7 +221,7 @@ extension [FencePath] {
                     ?? FencePath(
                         target: node, device: way.device, node: nil, proved: false, since: nil,
                         evidence: way.device == FencingTest.Way.watchdog
-                            ? "No monitor proves that the watchdog would end \(node)."
+                            ? "No monitor verifies that the watchdog would reset \(node)."
                             : "\(way.device) is in the fencing topology of \(node), and no such device can fence it.")
                 path.level = way.level
                 return path

@@ -27,7 +27,7 @@ enum FencingCheck {
                 + "run `crm_attribute -n \(action) -v off`."
         }
         guard node.standby else { return "\(target) is not in standby." }
-        guard let mark = node.standbyMark else { return "The standby of \(target) has no mark of Forewarn." }
+        guard let mark = node.standbyMark else { return "The standby of \(target) was not set by Forewarn." }
         // A person's drain has a mark too, and another cause another one: neither asks for this power-off.
         guard mark.owner == StandbyMark.agentOwner, mark.id == nonce else {
             return "The standby of \(target) was set by \(mark.displayName) for another cause (\(mark.reason))."

@@ -35,7 +35,7 @@ package struct StandbyKeeper: Sendable {
         case .foreign:
             return clock.outcome(
                 .refused,
-                "\(node) is in standby without a mark of Forewarn: somebody else set it, so it is left unchanged."
+                "\(node) was put in standby outside Forewarn, so it is left unchanged."
             )
         case .none, .leftover:
             break
@@ -146,7 +146,7 @@ package struct StandbyKeeper: Sendable {
         case .foreign:
             return clock.outcome(
                 .refused,
-                "The standby of \(node) has no mark of Forewarn: somebody else set it, so it is left unchanged.")
+                "The standby of \(node) was not set by Forewarn, so it is left unchanged.")
         case .ours(let current) where current.id != markID:
             return clock.outcome(
                 .refused,

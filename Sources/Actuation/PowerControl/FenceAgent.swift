@@ -270,7 +270,7 @@ package struct FenceAgent {
             return try deadline.during(
                 HardDeadline.Step(
                     action: "waiting for \(PasswordScript(path: path).name)",
-                    advice: "the BMC was not contacted, and nothing was done: run the script by hand to see why")
+                    advice: "the BMC was not contacted, and nothing was done: run the script manually to see why")
             ) {
                 try source.secret(for: login.kind, timeout: timeout, isQuiet: report.isQuiet)
             }

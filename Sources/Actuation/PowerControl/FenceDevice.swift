@@ -23,7 +23,7 @@ package struct FenceDevice {
         }
         lines += "action=\(action)".utf8
         let request = try FenceRequest(lines.withUnsafeBytes { FenceInput(standardInput: $0) })
-        guard let login = request.login else { throw FenceUsageError("These options are for no BMC.") }
+        guard let login = request.login else { throw FenceUsageError("These options do not specify a BMC.") }
         let password = try login.password.secret(for: login.kind, timeout: request.timing.loginTimeout, isQuiet: false)
         target = login.target(password: password)
         pin = login.pin

@@ -87,7 +87,7 @@ extension FenceInput {
             lineDefect =
                 lineDefect
                 ?? FenceUsageError(
-                    "Standard input, line \(number): the name of an option has a character that is no plain ASCII (a NUL, a"
+                    "Standard input, line \(number): the name of an option has a character that is not plain ASCII (a NUL, a"
                         + " control character or a byte order mark, for example); write name=value.")
             return
         }

@@ -26,7 +26,7 @@ struct FreeIPMIError: Hashable {
         // Every option was looked at before: what FreeIPMI calls wrong parameters then is a BMC that answers its first question,
         // Get Channel Authentication Capabilities, with a completion code alone, as one does that starts or is updated.
         guard number != Self.invalidParameters else {
-            return PowerError(.bmcError, device: device, detail: "it refuses the first question of a session")
+            return PowerError(.bmcError, device: device, detail: "it refuses the first request of a session")
         }
         let code = Self.codes[number] ?? .sessionRefused
         var detail = text

@@ -20,7 +20,7 @@ struct PasswordScript {
     /// Other agents give this option to a shell, so a configuration that was theirs may say `echo PASSWORD`, or
     /// `NAME=PASSWORD program`; and a password may have been put here by mistake (I8).
     static func shown(_ path: String) -> String {
-        guard path.hasPrefix("/") else { return "[hidden, since it is no absolute path]" }
+        guard path.hasPrefix("/") else { return "[hidden, since it is not an absolute path]" }
         let program = path.prefix { $0.isLetter || $0.isNumber || "/._+-@".contains($0) }
         return Printable.clean(String(program), limit: 256)
             + (program.count < path.count ? " [the rest is hidden]" : "")
@@ -203,7 +203,7 @@ struct PasswordScript {
         guard status != 0 else { return }
         let signal = status & 0x7F
         let how = signal == 0 ? " with exit code \((status >> 8) & 0xFF)" : ": signal \(signal) ended it"
-        throw FenceUsageError("\(name) failed\(how); run it by hand to see why.")
+        throw FenceUsageError("\(name) failed\(how); run it manually to see why.")
     }
 
     private func complaint(_ end: End, isGone: Bool) -> FenceUsageError {
@@ -218,7 +218,7 @@ struct PasswordScript {
                 "\(name) left a process behind that holds its output beyond login_timeout, and was killed;"
                     + " let that process close its output.")
         case .late, .exited:
-            FenceUsageError("\(name) did not end within login_timeout, and \(killed); run it by hand to see why.")
+            FenceUsageError("\(name) did not end within login_timeout, and \(killed); run it manually to see why.")
         }
     }
 }

@@ -121,7 +121,7 @@ package struct PowerController {
                 state = .unknown
             }
             let mayHide = sentAt.age(at: receivedAt) >= session.repeatsAfter
-            if mayHide { note("the question was repeated: an earlier answer may be lost") }
+            if mayHide { note("the request was repeated: an earlier response may be lost") }
             switch confirmation.observed(
                 state, sentAt: sentAt, receivedAt: receivedAt, session: number, mayHideAnother: mayHide)
             {

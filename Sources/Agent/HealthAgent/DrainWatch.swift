@@ -68,7 +68,7 @@ struct DrainWatch: Sendable {
         // Mark and standby come from different commands and can disagree for a moment, so this is no failure.
         if node.standby, node.standbyMark == nil {
             return .waiting(
-                "\(node.name) is still in standby, by somebody else (crm_standby -N \(node.name) -G, with -l reboot too)"
+                "\(node.name) is still in standby, set outside Forewarn (crm_standby -N \(node.name) -G, with -l reboot too)"
             )
         }
         return .waiting(OrderWait.words(remaining: [], missing: [], view))

@@ -64,7 +64,7 @@ package struct ProbeIngest: Service {
 
     private func turnedAway(_ peer: PeerCredentials) async {
         logger.warning(
-            "probe turned away: its user has too many connections",
+            "probe connection refused: its user has too many connections",
             metadata: ["uid": "\(peer.uid)", "pid": "\(peer.pid)", "limit": "\(ProbeIngest.connectionLimit)"])
         await loop.setAlarm(
             .probeConnectionLimit, subject: "uid \(peer.uid)",

@@ -53,7 +53,7 @@ struct ProbeSupervisor: Service {
                     return switch end {
                     case .exited(let code, _): "exit code \(code)\(said)"
                     case .signalled(let signal): "signal \(signal)\(said)"
-                    case .overlong: "it wrote without end\(said)"
+                    case .overlong: "it exceeded the output limit\(said)"
                     case .notStarted(let why): why
                     case .silent(let isStuck): isStuck ? "it cannot be ended\(said)" : "it was ended\(said)"
                     }
@@ -93,7 +93,7 @@ struct ProbeSupervisor: Service {
                 await loop.setAlarm(
                     .probeKeepsExiting, subject: probe,
                     "forewarn-probe \(probe) has ended \(restart.shortLives) times in a row (\(ending)) and is started only every "
-                        + "\(ProbeRestart.pause.wholeMilliseconds / 60_000) minutes; run it by hand to see why: forewarn-probe "
+                        + "\(ProbeRestart.pause.wholeMilliseconds / 60_000) minutes; run it manually to see why: forewarn-probe "
                         + "\(probe) --once --pretty")
             }
             try? await world.pause(wait)

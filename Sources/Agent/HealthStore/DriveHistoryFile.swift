@@ -104,7 +104,7 @@ package struct DriveHistoryError: Error, Equatable, Sendable, CustomStringConver
             "\(file) is damaged (\(detail)); it starts afresh, and the growth of the drives' counters is evaluated again as "
                 + "days go by. Check the disk."
         case .newerVersion:
-            "\(file) was written by a newer version (\(detail)) and is left alone: growth is judged by what is read "
+            "\(file) was written by a newer version (\(detail)) and is left alone: growth is evaluated from the readings "
                 + "since the daemon's start; move the file away to keep a history again."
         case .unavailable:
             "\(file) is not available, so the growth of the drives' counters is known only since the daemon's start. "

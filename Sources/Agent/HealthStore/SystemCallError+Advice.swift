@@ -8,9 +8,11 @@ extension SystemCallError {
     ///
     /// - Parameter path: of a file that this daemon keeps.
     package func advice(for path: String) -> String {
-        if isNoSpace { return "Make room on the file system that holds \(path)." }
+        if isNoSpace { return "Free space on the file system that holds \(path)." }
         if isPermissionDenied { return "Give \(path) and its directory to the daemon's user, with mode 0600 and 0700." }
-        if isNotFound { return "Make the directory of \(path), or start the daemon by its unit, which makes it." }
+        if isNotFound {
+            return "Create the directory of \(path), or start the daemon with systemctl, which creates it."
+        }
         if isNoRegularFile { return "Move away what is at \(path), which must be a regular file and no link." }
         if name == "EROFS" {
             return "Mount the file system of \(path) for writing; the kernel's log says why it is not."

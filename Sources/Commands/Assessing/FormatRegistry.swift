@@ -63,7 +63,7 @@ package enum FormatRegistry {
 
     private static func sentence(for document: ForeignDocument) -> String {
         if document.tree.isEmpty, document.firstByte == nil {
-            return "\(document.name) is empty: there is nothing to judge."
+            return "\(document.name) is empty: there is nothing to evaluate."
         }
         if let packer = ArchiveReader.packing(of: document.bytes) {
             return "\(document.name) is \(packer.rawValue): unpack it and give what is in it."
@@ -73,8 +73,8 @@ package enum FormatRegistry {
                 + "a link, a controller or the kernel."
         }
         if document.looksLikeJSON {
-            return "\(document.name) is JSON, but of no tool that is known: docs/reference/assess.md lists the formats."
+            return "\(document.name) is JSON in an unsupported format: docs/reference/assess.md lists the formats."
         }
-        return "\(document.name) is none of the known formats: docs/reference/assess.md lists them."
+        return "\(document.name) is not in a supported format: docs/reference/assess.md lists them."
     }
 }

@@ -76,8 +76,8 @@ package struct BMCOperations {
         let pin = identity.pin
         guard !identity.isStarting else {
             throw OperationsError(
-                "The BMC \(found.device.target.address) is starting or updating itself and may not know yet who it is; repeat"
-                    + " this in a minute, and restart the BMC if it still says so.")
+                "The BMC \(found.device.target.address) is starting or updating itself and may not report its identity yet; repeat"
+                    + " this in a minute, and restart the BMC if that persists.")
         }
         try refuseNeighbours(choice.node, found, identity)
         guard found.id == nil || Set(found.nodes).count == 1 else {
@@ -175,7 +175,7 @@ package struct BMCOperations {
         guard !identity.isStarting || power == .on else {
             throw OperationsError(
                 "The BMC \(found.device.target.address) is starting or updating itself, and its \"off\" is not trusted"
-                    + " meanwhile; repeat this in a minute, and restart the BMC if it still says so.")
+                    + " meanwhile; repeat this in a minute, and restart the BMC if that persists.")
         }
         guard power != .unknown else {
             throw OperationsError(

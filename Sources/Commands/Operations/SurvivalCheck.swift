@@ -119,7 +119,7 @@ struct SurvivalCheck {
             bad("sbd cannot reset this node: /sys/class/watchdog is empty. Load the driver of its watchdog.")
         } else if !watchdogs.contains(sbd.watchdogName) {
             bad(
-                "sbd cannot reset this node: SBD_WATCHDOG_DEV in \(sbd.path) is none of its watchdogs; set it "
+                "sbd cannot reset this node: SBD_WATCHDOG_DEV in \(sbd.path) is not one of its watchdogs; set it "
                     + "to \(watchdogs.map { "/dev/\($0)" }.joined(separator: " or ")).")
         }
         let timeout = FencingOption.timeout.name(in: plan.options)

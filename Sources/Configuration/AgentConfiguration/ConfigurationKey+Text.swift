@@ -151,7 +151,8 @@ extension Key where Value == [String] {
             guard case .text(let text) = element else { throw .type("a string", element) }
             guard allowed.contains(text) else {
                 throw Complaint(
-                    "holds \"\(Printable.clean(text))\", which is none of \(rangeText)\(Complaint.hint(text, allowed))")
+                    "holds \"\(Printable.clean(text))\", which is not one of \(rangeText)\(Complaint.hint(text, allowed))"
+                )
             }
             return text
         }

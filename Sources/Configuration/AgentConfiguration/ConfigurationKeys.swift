@@ -59,7 +59,7 @@ enum BMCKeys {
         "bmc", "cipher_suite", 17, [2, 3, 7, 8, 11, 12, 16, 17],
         refusals: [
             0:
-                "cipher suite 0 authenticates nobody, so anyone on the network could impersonate the BMC; use 17, or 3"
+                "cipher suite 0 has no authentication, so anyone on the network could impersonate the BMC; use 17, or 3"
                 + " where the BMC is old",
             1: unsigned, 6: unsigned, 15: unsigned,
         ],

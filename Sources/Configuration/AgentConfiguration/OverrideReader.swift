@@ -50,7 +50,7 @@ struct OverrideReader {
         }
         let (component, rule, reason) = (text("component"), text("rule"), text("reason"))
         if table["reason"] == nil {
-            problems.append((nil, "This override has no `reason`: add one, for whoever sees it in forewarn status."))
+            problems.append((nil, "This override has no `reason`: add one, which forewarn status will show."))
         }
         if rule?.contains("/") == true {
             problems.append(("rule", "`rule` is the part of a finding's id before the first slash: remove the rest."))

@@ -39,7 +39,7 @@ struct JSONParser {
         case UInt8(ascii: "t"): return try word("true", .bool(true))
         case UInt8(ascii: "f"): return try word("false", .bool(false))
         case UInt8(ascii: "n"): return try word("null", .null)
-        case nil: throw error("the text ends where a value is due; it is cut")
+        case nil: throw error("the text is truncated where a value is expected")
         default: return try number()
         }
     }
@@ -47,7 +47,7 @@ struct JSONParser {
     private mutating func word(_ word: StaticString, _ value: JSONValue) throws(JSONValue.SyntaxError) -> JSONValue {
         let expected = Array("\(word)".utf8)
         guard bytes.count - offset >= expected.count, bytes[offset..<(offset + expected.count)].elementsEqual(expected)
-        else { throw error("a word that is no value") }
+        else { throw error("an invalid literal") }
         offset += expected.count
         return value
     }
@@ -75,7 +75,7 @@ struct JSONParser {
         }
         while true {
             skipBlanks()
-            guard next == UInt8(ascii: "\"") else { throw error("a member's name is due") }
+            guard next == UInt8(ascii: "\"") else { throw error("a member name is expected") }
             let name = try string()
             skipBlanks()
             guard next == UInt8(ascii: ":") else { throw error("\":\" is due") }
@@ -126,11 +126,11 @@ struct JSONParser {
             default: unescaped.append(byte)
             }
         }
-        throw error("a string without an end")
+        throw error("an unterminated string")
     }
 
     private mutating func escape(into text: inout [UInt8]) throws(JSONValue.SyntaxError) {
-        guard let byte = next else { throw error("a string without an end") }
+        guard let byte = next else { throw error("an unterminated string") }
         offset += 1
         switch byte {
         case UInt8(ascii: "n"): text.append(0x0A)

@@ -10,7 +10,7 @@ enum Invariants {
         var unread: Set<Component> = []
         for case .measurement(let measurement) in readings {
             for quantity in measurement.quantities {
-                precondition(quantity.value.isFinite, "a quantity is no number")
+                precondition(quantity.value.isFinite, "a quantity is not a number")
             }
             let unreadable: Set<ReadCondition> = [.asleep, .silent, .garbled, .refused]
             if unreadable.contains(measurement.condition), !measurement.says(.unconnected) {

@@ -8,7 +8,7 @@ struct ActuatorCommand: AsyncParsableCommand {
         commandName: "forewarn-actuator",
         abstract: "Carries out the daemon's requests to Pacemaker.",
         discussion: """
-            Needs group haclient. Listens for forewarnd, or shows one reading to a person with --once.
+            Needs group haclient. Listens for forewarnd, or prints one reading with --once.
             Exit codes: 0 done, 1 failed, 64 wrong usage, 78 configuration refused.
             """)
 

@@ -7,7 +7,7 @@ struct BMC: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "bmc", abstract: "Reads sensors and System Event Log of this node's BMC.",
         discussion: """
-            Without --once it polls as configured and sends one JSON line a report to the daemon's socket.
+            Without --once it polls as configured and sends each report as a JSON line to the daemon's socket.
 
             Exit codes: 0 read (or ended by SIGTERM), 64 usage, 69 the BMC could not be read, 77 no permission, \
             78 configuration.
@@ -16,13 +16,13 @@ struct BMC: AsyncParsableCommand {
     @Option(help: "Configuration file (default: \(AgentConfiguration.Configuration.defaultPath)).")
     var config: String?
 
-    @Flag(help: "Read once, print the report as one line of JSON, and end.")
+    @Flag(help: "Read once, print the report as one line of JSON, and exit.")
     var once = false
 
-    @Flag(help: "With --once: print a table for a person.")
+    @Flag(help: "With --once: print a table instead of JSON.")
     var pretty = false
 
-    @Option(help: "With --once: read so many times without a pause, for a soak (lab/soak-bmc.sh).")
+    @Option(help: "With --once: read this many times without a pause, for soak tests.")
     var passes = 1
 
     func validate() throws {

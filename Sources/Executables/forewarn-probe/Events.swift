@@ -4,8 +4,8 @@ internal import ProbeRuntime
 
 struct Events: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "events", abstract: "Shows the stream of device events to a person, until it is interrupted.",
-        discussion: "The probe services hear these events by themselves; this shows what they hear.")
+        commandName: "events", abstract: "Prints device events until interrupted.",
+        discussion: "For diagnosis: the probe services receive the same events.")
 
     @Option(help: "Only these subsystems of the kernel, separated by commas.")
     var subsystems = Events.known.joined(separator: ",")
@@ -18,7 +18,7 @@ struct Events: AsyncParsableCommand {
         if names.isEmpty { throw ValidationError("--subsystems names none of \(Self.known.joined(separator: ", "))") }
         guard let stranger = names.subtracting(Self.known).min() else { return }
         throw ValidationError(
-            "the probes hear nothing of the subsystem \(stranger); they hear \(Self.known.joined(separator: ", "))")
+            "the probes do not monitor the subsystem \(stranger); use \(Self.known.joined(separator: ", "))")
     }
 
     func run() async throws {
@@ -31,7 +31,7 @@ struct Events: AsyncParsableCommand {
     private func line(_ signal: DeviceSignal) -> String {
         let time = DisplayText.now()
         switch signal {
-        case .rescan: return "\(time) rescan: events were lost, or the source changed; everything is looked at again"
+        case .rescan: return "\(time) rescan: events were lost, or the source changed; all devices are read again"
         case .event(let action, let device):
             let words = [
                 action.rawValue, device.subsystem, device.type ?? "-", device.name, device.node ?? device.path,

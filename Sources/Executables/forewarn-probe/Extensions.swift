@@ -4,7 +4,7 @@ internal import ProbeRuntime
 
 struct Extensions: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "extensions", abstract: "Runs other people's probes.",
+        commandName: "extensions", abstract: "Runs third-party probes.",
         discussion: """
             Every executable in the directory of extensions that belongs to root, and that nobody else may write to, is \
             run by its own schedule. docs/reference/probe-protocol.md says what it prints.
@@ -15,7 +15,7 @@ struct Extensions: AsyncParsableCommand {
 
     @OptionGroup var options: SenseOptions
 
-    @Flag(help: "Run them although this is root, whom they then are too.")
+    @Flag(help: "Allow extensions to run as root.")
     var allowRoot = false
 
     func run() async throws {

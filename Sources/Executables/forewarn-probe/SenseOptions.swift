@@ -7,10 +7,10 @@ struct SenseOptions: ParsableArguments {
     @Option(help: "Configuration file (default: \(AgentConfiguration.Configuration.defaultPath)).")
     var config: String?
 
-    @Flag(help: "Read once, print one line of JSON for each sense, and end.")
+    @Flag(help: "Read once, print one line of JSON for each probe, and exit.")
     var once = false
 
-    @Flag(help: "With --once: print tables for a person.")
+    @Flag(help: "With --once: print tables instead of JSON.")
     var pretty = false
 
     func validate() throws {

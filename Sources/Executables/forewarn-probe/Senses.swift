@@ -2,12 +2,12 @@ internal import ArgumentParser
 internal import DiskProbe
 
 private let exits = """
-    Exit codes: 0 read (or ended by SIGTERM), 64 usage, 69 a sense could read nothing, 78 configuration.
+    Exit codes: 0 read (or ended by SIGTERM), 64 usage, 69 a probe could read nothing, 78 configuration.
     """
 
 struct Disk: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "disk", abstract: "Reads the drives of this node, their arrays, and what stands on them.",
+        commandName: "disk", abstract: "Reads the drives of this node, their arrays, and the volumes on them.",
         discussion: exits)
 
     @OptionGroup var options: SenseOptions
@@ -28,7 +28,8 @@ struct Disk: AsyncParsableCommand {
 
 struct Host: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "host", abstract: "The senses sensors, nic, memory and system in one service.", discussion: exits)
+        commandName: "host", abstract: "Runs the sensors, nic, memory and system probes in one service.",
+        discussion: exits)
 
     @OptionGroup var options: SenseOptions
 
@@ -48,7 +49,7 @@ struct Sensors: AsyncParsableCommand {
 
 struct NIC: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "nic", abstract: "Reads the network links and hears of their changes.", discussion: exits)
+        commandName: "nic", abstract: "Reads the network links and watches them for changes.", discussion: exits)
 
     @OptionGroup var options: SenseOptions
 

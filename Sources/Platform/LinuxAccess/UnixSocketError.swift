@@ -53,7 +53,7 @@ extension UnixSocketError: CustomStringConvertible {
     package var description: String {
         switch code {
         case .closed: return "The connection at \(subject) is closed."
-        case .nobodyListens: return "Nobody listens at \(subject): is the service that should listen there running?"
+        case .nobodyListens: return "Nothing is listening at \(subject): check that its service is running."
         case .inUse: return "Another process listens at \(subject): stop it first."
         case .notASocket: return "\(subject) exists and is not a socket: move it away or configure another path."
         case .pathTooLong: return "The socket path \(subject) is longer than \(UnixAddress.pathLimit) bytes."

@@ -39,7 +39,7 @@ struct BMCErrorMapping {
     /// Over LAN every option was looked at before: what both libraries call wrong parameters then is a BMC that answers Get Channel
     /// Authentication Capabilities with a completion code alone, as one does that starts or is updated.
     private var wrongParameters: BMCError {
-        isLAN ? error(.bmcError, detail: "it refuses the first question of a session") : error(.configuration)
+        isLAN ? error(.bmcError, detail: "it refuses the first request of a session") : error(.configuration)
     }
 
     /// Over LAN both libraries' "internal system error" is a system call on the socket that failed (ECONNREFUSED from an
@@ -96,8 +96,8 @@ struct BMCErrorMapping {
                 + " it, and that IPMI over LAN is enabled in the BMC."
         case .anotherBMC:
             return
-                "The BMC at \(Printable.clean(target.source)) is that of another machine\(because), so nothing it says"
-                + " is believed: check bmc.address and the cable; if the board was replaced, correct bmc.guid."
+                "The BMC at \(Printable.clean(target.source)) belongs to another machine\(because), so its data"
+                + " is ignored: check bmc.address and the cable; if the board was replaced, correct bmc.guid."
         case .permission:
             return "This user may not open \(Printable.clean(target.source))\(because): add the probe's user to the"
                 + " device's group, or run it as root."
@@ -122,7 +122,7 @@ struct BMCErrorMapping {
             return "\(capitalised(place)) is busy\(because): close other sessions, or wait until they time out."
         case .budget:
             return
-                "\(capitalised(place)) is not asked for more than is left of this minute's requests\(because): if this stays,"
+                "\(capitalised(place)) has too little request budget left this minute\(because): if this persists,"
                 + " raise bmc.requests_per_minute."
         case .sdrCache:
             return "The SDR cache in \(target.cacheDirectory) cannot be used\(because): check owner, mode 0700 and free"

@@ -256,7 +256,7 @@ extension BMCProbe: Sense {
     private func exhausted(_ pass: BMCPlan.Pass) -> SenseResult {
         let remedy =
             plan.isResting(at: MonotonicClock.now())
-            ? "its sensor data records could not be read to their end; reset the BMC if this stays."
+            ? "its sensor data records could not be read to their end; reset the BMC if this persists."
             : "raise bmc.requests_per_minute, or bmc.poll_interval."
         let message =
             "The requests to the BMC \(Printable.clean(target.source)) of this minute are used up: " + remedy
@@ -271,7 +271,7 @@ extension BMCProbe: Sense {
         ProbeOutcome(
             status: .partial, code: BMCError.Code.sdrCache.rawValue,
             message: "The sensor data records of the BMC \(Printable.clean(target.source)) could not be read to their"
-                + " end, so only its SEL is read until the next attempt: reset the BMC if this stays.")
+                + " end, so only its SEL is read until the next attempt: reset the BMC if this persists.")
     }
 
     /// Charges what was asked. A pass that has not come back is charged as if it had asked again all the time, and for

@@ -28,7 +28,7 @@ extension BMCTarget {
         guard isName, !session.host.isEmpty, session.host.utf8.count <= 64 else {
             throw BMCError(
                 .configuration,
-                "\"\(Printable.clean(session.host))\" is no name or address of a BMC: check bmc.address.")
+                "\"\(Printable.clean(session.host))\" is not a valid BMC name or address: check bmc.address.")
         }
         guard !Self.inBandHosts.contains(session.host.lowercased()) else {
             throw BMCError(

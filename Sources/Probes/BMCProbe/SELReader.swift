@@ -124,7 +124,7 @@ struct SELReader<Source: SELSource> {
                 }
                 guard visited.insert(found.record.id).inserted else {
                     batch.isComplete = true
-                    return (batch, mapping.error(.bmcError, detail: "the SEL's records run in a circle"))
+                    return (batch, mapping.error(.bmcError, detail: "the SEL's record IDs form a loop"))
                 }
                 batch.records.append(found.record)
                 next = found.next

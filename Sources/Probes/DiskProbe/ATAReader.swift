@@ -52,8 +52,8 @@ struct ATAReader {
     private var unknown: DriveAnswer {
         .unread(
             .asleep,
-            "\(path) does not tell whether it sleeps (its bridge returns no registers), it was not seen at work, and"
-                + " reading might wake it: connect it to a port that passes ATA registers back, or read it by hand.")
+            "\(path) does not report its power mode (its bridge returns no registers), it has had no I/O, and"
+                + " reading might wake it: connect it to a port that passes ATA registers back, or read it manually.")
     }
 
     /// What CHECK POWER MODE brought.

@@ -15,7 +15,7 @@ package enum ChildAnswer {
     /// What the sense makes of it: bounded, printable, and of the component that was asked for. Anything else is garbled.
     package static func measurement(_ bytes: [UInt8], of component: Component) -> Measurement {
         guard bytes.count <= 1 << 20, let measurement = try? JSONDecoder().decode(Measurement.self, from: Data(bytes))
-        else { return garbled(component, "with something else than a measurement") }
+        else { return garbled(component, "with an invalid measurement") }
         return checked(measurement, of: component)
     }
 
@@ -26,10 +26,10 @@ package enum ChildAnswer {
         guard measurement.component.kind == component.kind else { return garbled("about another kind of component") }
         guard measurement.quantities.count <= 256, measurement.states.count <= 64, measurement.notes.count <= 256,
             measurement.identity.count <= 64
-        else { return garbled("with more than a drive can say") }
+        else { return garbled("with too much data") }
         let names = measurement.quantities.map(\.name.rawValue) + measurement.states.map(\.rawValue)
         guard names.allSatisfy(isWord), measurement.identity.keys.allSatisfy(isWord) else {
-            return garbled("with names that are none")
+            return garbled("with invalid names")
         }
         guard Set(measurement.quantities.map(\.name)).count == measurement.quantities.count,
             measurement.quantities.allSatisfy({ $0.value.isFinite })
@@ -48,7 +48,7 @@ package enum ChildAnswer {
     private static func garbled(_ component: Component, _ why: String) -> Measurement {
         Measurement(
             component: component, condition: .garbled,
-            message: "The reader of \(component.name) answered \(why); nothing of it is believed.")
+            message: "The reader of \(component.name) answered \(why); the response is ignored.")
     }
 
     /// Lower-case words with hyphens, as every name of the vocabulary.

@@ -95,8 +95,8 @@ struct ControllerDrives {
         guard let smartctl else {
             scan.trouble = Trouble(
                 condition: .refused,
-                sentence: "smartctl is not installed; run `apt-get install smartmontools` and start the disk service"
-                    + " anew.")
+                sentence: "smartctl is not installed; run `apt-get install smartmontools` and"
+                    + " `systemctl restart forewarn-probe@disk`.")
             return scan
         }
         let command = "smartctl --scan"
@@ -107,10 +107,10 @@ struct ControllerDrives {
         case .answered:
             scan.trouble = Trouble(
                 condition: .garbled,
-                sentence: "\(command) answered with something else than its document; it must be version 7.0 or"
+                sentence: "\(command) answered with unexpected output; it must be version 7.0 or"
                     + " later.")
         case .failed(let sentence):
-            scan.trouble = Trouble(condition: .refused, sentence: "\(command) failed, run it by hand. \(sentence)")
+            scan.trouble = Trouble(condition: .refused, sentence: "\(command) failed, run it manually. \(sentence)")
         case .silent:
             scan.trouble = Trouble(
                 condition: .silent,
@@ -171,7 +171,7 @@ extension ControllerDrives {
         guard let tree = try? JSONValue(json), SmartctlJSON.recognises(tree) else {
             return Measurement(
                 component: component, condition: .garbled,
-                message: "smartctl answered about \(component.name) with something else than its document.")
+                message: "smartctl answered about \(component.name) with unexpected output.")
         }
         var measurement = ChildAnswer.checked(SmartctlJSON(tree).measurement(of: component), of: component)
         if measurement.condition == .refused {

@@ -24,7 +24,7 @@ struct DriveReading: Sendable {
         if path.isGivenUp {
             var measurement = unread(
                 drive, .silent,
-                "The kernel has given up on \(path.name) (state \(path.state ?? "")): look at its cable and slot.")
+                "The kernel has disabled \(path.name) (state \(path.state ?? "")): check its cable and slot.")
             measurement.states = [.driveOffline]
             return measurement
         }

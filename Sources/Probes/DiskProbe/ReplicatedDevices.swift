@@ -19,14 +19,14 @@ struct ReplicatedDevices {
             return [
                 ReplicatedDevices.unread(
                     .refused,
-                    "The kernel has DRBD, and drbdsetup is not installed; run `apt-get install drbd-utils` and start "
-                        + "the disk service anew.")
+                    "The kernel has DRBD, and drbdsetup is not installed; run `apt-get install drbd-utils` and "
+                        + "`systemctl restart forewarn-probe@disk`.")
             ]
         }
         switch await drbdsetup.read(device: "drbd", arguments: ["status", "--json"], deadline: deadline) {
         case .answered(let bytes):
             guard let resources = DRBDStatus.resources(bytes) else {
-                return [ReplicatedDevices.unread(.garbled, "drbdsetup status --json printed what is no such document.")]
+                return [ReplicatedDevices.unread(.garbled, "drbdsetup status --json printed invalid output.")]
             }
             return resources.map(\.measurement)
         case .failed(let sentence):

@@ -24,7 +24,7 @@ struct SCSIReader {
             }
             // Peripheral device type: 0 is a direct access device, 0Eh a reduced one (SPC-4 table 146).
             guard inquiry[0] == 0 || inquiry[0] == 0x0E else {
-                return .unread(.unsupported, "\(path) is no disk (SCSI device type \(inquiry[0] & 0x1F)).")
+                return .unread(.unsupported, "\(path) is not a disk (SCSI device type \(inquiry[0] & 0x1F)).")
             }
             let offered = Self.codes(try exchange.data(.vitalProductData(page: 0x00)))
             if isATA(inquiry) || offered.contains(0x89) {

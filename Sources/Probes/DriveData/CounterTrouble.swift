@@ -1,6 +1,6 @@
 /// Sentences about counters that cannot be believed; a drive whose errors nobody could read is not known to be well.
 package enum CounterTrouble {
-    static let noTemperature = "The report gives a temperature that no drive has; read the drive again."
+    static let noTemperature = "The report gives an implausible temperature; read the drive again."
 
     /// nil if there are none.
     static func unreadable(_ names: [String]) -> String? {

@@ -112,7 +112,7 @@ package struct NVMeReport: DriveReport, Equatable, Sendable {
     private var nonsense: String? {
         guard let availableSpare, !(0...100).contains(availableSpare) else { return nil }
         return
-            "The health log gives \(availableSpare) percent of spare; it cannot be believed: read the controller again."
+            "The health log gives \(availableSpare) percent of spare, which is implausible: read the controller again."
     }
 
     /// No counter of log page 02h is longer than 16 bytes, and one with their highest bit set is all ones.

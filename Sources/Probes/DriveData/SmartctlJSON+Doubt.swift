@@ -16,7 +16,7 @@ extension SmartctlJSON {
     var tableDoubt: String? {
         guard let table = tree["ata_smart_attributes", "table"] else { return nil }
         guard case .array(let rows) = table else {
-            return "Its attribute table is no list (ata_smart_attributes); read the drive again."
+            return "Its attribute table is not a list (ata_smart_attributes); read the drive again."
         }
         return CounterTrouble.unreadRows(rows.count { !SmartctlJSON.isWhole($0) })
     }

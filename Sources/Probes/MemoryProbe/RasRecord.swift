@@ -43,7 +43,8 @@ struct RasRecord: Codable, Sendable {
                 return nil
             }
             guard facts.isRegular else {
-                throw RecordError(condition: .garbled, message: "\(path) is no file; rasdaemon did not make it.")
+                throw RecordError(
+                    condition: .garbled, message: "\(path) is not a regular file, so rasdaemon did not create it.")
             }
             let log = (try? FileFacts.read("\(path)-wal")) ?? nil
             let header = RecordStamp.header(of: path)
@@ -126,7 +127,7 @@ struct RasRecord: Codable, Sendable {
         }
         guard !present.isEmpty else {
             throw RecordError(
-                condition: .garbled, message: "\(path) is no database of rasdaemon: it has none of its tables.")
+                condition: .garbled, message: "\(path) is not a rasdaemon database: it has none of its tables.")
         }
         // A record that was emptied starts again from the beginning.
         for table in RasRecord.known where present.contains(table.name) {

@@ -16,7 +16,7 @@ struct RecordError: Error, Equatable {
         switch code & 0xFF {
         case SQLITE_BUSY, SQLITE_LOCKED:
             self.init(
-                condition: .silent, message: "\(path) is locked by its writer; it is read again at the next look.")
+                condition: .silent, message: "\(path) is locked by its writer; it is read again at the next poll.")
         case SQLITE_INTERRUPT:
             self.init(condition: .garbled, message: "\(path) takes too long to read; check it with sqlite3(1).")
         case SQLITE_READONLY:
@@ -32,10 +32,10 @@ struct RecordError: Error, Equatable {
         case SQLITE_NOTADB, SQLITE_CORRUPT:
             self.init(
                 condition: .garbled,
-                message: "\(path) is damaged or no database (\(message)); move it away and restart rasdaemon.")
+                message: "\(path) is damaged or not a database (\(message)); move it away and restart rasdaemon.")
         default:
             self.init(
-                condition: .garbled, message: "\(path) is not laid out as rasdaemon does it (\(message)).")
+                condition: .garbled, message: "\(path) does not have rasdaemon's schema (\(message)).")
         }
     }
 }

@@ -186,7 +186,7 @@ struct LinkMeasurement {
 
     private var notes: [String] {
         var notes = details.notes
-        if isShutInUse { notes.append("It is set down, although something is to run over it: set it up.") }
+        if isShutInUse { notes.append("It is needed but administratively down: set it up.") }
         if isHeldBack { notes.append("It has carrier, and its operational state is \(link.operationalState).") }
         if link.hasCarrier, link.bondMember?.isLeftOut == true {
             notes.append("Its switch port does not answer LACP, so that the bond leaves it out.")

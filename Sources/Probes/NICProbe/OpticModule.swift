@@ -66,7 +66,7 @@ enum OpticModule {
 
     static func decode(_ layout: Layout, _ memory: [UInt8]) -> Answer {
         switch layout {
-        case .sff8079: .unmonitored(OpticIdentity(sfp: memory), "Its module does not measure itself.")
+        case .sff8079: .unmonitored(OpticIdentity(sfp: memory), "Its module provides no diagnostics (DOM).")
         case .sff8472: SFPModule.decode(memory)
         case .sff8636, .sff8436: QSFPModule.decode(memory)
         }

@@ -29,7 +29,7 @@ enum QSFPModule {
         let voltage = SFPModule.word(memory, 26) * 100e-6
         // A copper cable measures nothing: both are zero.
         guard temperature != 0 || voltage != 0 else {
-            return .unmonitored(OpticIdentity(qsfp: memory), "Its module does not measure itself.")
+            return .unmonitored(OpticIdentity(qsfp: memory), "Its module provides no diagnostics (DOM).")
         }
         func lanes(_ offset: Int) -> [Double] { (0..<4).map { SFPModule.word(memory, offset + 2 * $0) } }
         let power = { (raw: Double) in raw * 0.1e-3 }

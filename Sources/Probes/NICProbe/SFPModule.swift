@@ -10,7 +10,7 @@ enum SFPModule {
         // Table 8-5, byte 92: bit 6 monitoring is there, bit 5 internally, bit 4 externally calibrated.
         let kind = memory[92]
         guard kind & 0x40 != 0, kind & 0x30 == 0x20 || kind & 0x30 == 0x10 else {
-            return .unmonitored(identity, "Its module does not measure itself.")
+            return .unmonitored(identity, "Its module provides no diagnostics (DOM).")
         }
         let diagnostics = Array(memory[256..<512])
         guard sum(diagnostics[0..<95]) == diagnostics[95] else {

@@ -50,7 +50,7 @@ package struct DeviceIsolation: Sendable {
         let answer = await reader.read(device: read.device, arguments: arguments, deadline: deadline)
         return answer.output(of: name, deadline: deadline).flatMap { bytes in
             Result { try Self.decoder.decode(Read.Answer.self, from: Data(bytes)) }
-                .mapError { _ in DeviceSilence(sentence: "The reader of \(name) printed something else than an answer.")
+                .mapError { _ in DeviceSilence(sentence: "The reader of \(name) printed an invalid response.")
                 }
         }
     }
@@ -76,7 +76,7 @@ package struct DeviceIsolation: Sendable {
         guard arguments.count == 2,
             let answer = kinds.first(where: { $0.kind == arguments[0] })?.answer(to: arguments[1])
         else {
-            StandardError.log("\"\(command)\" is for the services alone; forewarn-probe --help lists the senses.")
+            StandardError.log("\"\(command)\" is for internal use; forewarn-probe --help lists the probes.")
             return 64
         }
         return StandardOutput.line(String(decoding: answer, as: UTF8.self))

@@ -32,7 +32,8 @@ package struct ExtensionProgram: Hashable, Sendable {
             let path = "\(directory)/\(name)"
             guard isName(name) else {
                 refusals.append(
-                    "\(Printable.clean(path)) is not run: its name must be of small letters, digits and hyphens.")
+                    "\(Printable.clean(path)) is not run: its name must consist of lowercase letters, digits and hyphens."
+                )
                 continue
             }
             if let objection = TrustedProgram.objection(to: path, owner: owner) {

@@ -51,7 +51,7 @@ struct ExtensionReport: Equatable {
     // MARK: - Bounds
 
     private mutating func take(_ reading: Reading) {
-        guard case .measurement(let measurement) = reading else { return refuse("a reading that is no measurement") }
+        guard case .measurement(let measurement) = reading else { return refuse("a reading that is not a measurement") }
         guard readings.count < Self.measurementLimit else {
             return refuse("more than \(Self.measurementLimit) measurements")
         }

@@ -50,7 +50,7 @@ package struct ExtensionSense: Sense {
         do throws(ExtensionReport.Garbage) {
             report = try ExtensionReport(output)
         } catch {
-            return failed("garbage", "Nothing of it is believed: \(error.why).")
+            return failed("garbage", "Its output is ignored: \(error.why).")
         }
         guard report.refusals.isEmpty else {
             let message = sentence("It may not report \(report.refusals.joined(separator: ", ")): that was left out.")

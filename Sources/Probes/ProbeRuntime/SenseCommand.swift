@@ -22,7 +22,7 @@ package struct SenseCommand: Sendable {
             let report = await runner.once()
             // The encoder refuses numbers that are not finite, and the one that made it should have.
             guard let line = try? report.line() else {
-                StandardError.log("the sense \(report.probe) measured a number that is not finite")
+                StandardError.log("the probe \(report.probe) measured a number that is not finite")
                 code = 69
                 continue
             }

@@ -32,7 +32,7 @@ struct TurningFans {
         var stopped = measurement
         stopped.quantities = [Quantity(.input, 0, .rpm)]
         stopped.states = [.fault]
-        stopped.notes = ["\(component.name) was seen turning and stands now."]
+        stopped.notes = ["\(component.name) was running and has stopped."]
         return stopped
     }
 

@@ -21,7 +21,7 @@ enum ClockState {
                 } else {
                     // chronyd without `rtcsync` never takes the flag away, but keeps the error bound small.
                     draft.measurement.notes.append(
-                        "STA_UNSYNC is set, but somebody keeps the greatest error at \(clock.maxError) s")
+                        "STA_UNSYNC is set, but a time service keeps the maximum error at \(clock.maxError) s")
                 }
             }
         } catch {

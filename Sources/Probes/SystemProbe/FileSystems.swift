@@ -182,7 +182,7 @@ struct FileSystems {
         }
         if let space = facts.space {
             guard space.total > 0 else {
-                draft.fail(.garbled, "\(mount.point) says that it has no size at all.")
+                draft.fail(.garbled, "\(mount.point) reports a size of zero.")
                 return
             }
             draft.add(.spaceFree, .value(space.free / space.total * 100), .percent)

@@ -16,7 +16,7 @@ struct KernelState {
         readStalls(&draft)
         readMemory(&draft)
         readLoad(&draft)
-        return draft.finished(otherwise: "\(proc) tells nothing of the kernel; mount it.")
+        return draft.finished(otherwise: "\(proc) has no kernel data; mount it.")
     }
 
     private func readTaint(_ draft: inout MeasurementDraft) {

@@ -24,7 +24,7 @@ enum PoolState {
             case "SUSPENDED", "FAULTED", "UNAVAIL": draft.say(.reportedCritical)
             // So it is on its way in or out.
             case "TRANSITIONING", "OFFLINE": draft.fail(.unsupported, "The \(name) is being imported or exported.")
-            default: draft.fail(.garbled, "The state of the \(name) is no word of ZFS; see zpool status.")
+            default: draft.fail(.garbled, "The state of the \(name) is not a known ZFS state; see zpool status.")
             }
             if word != "ONLINE" { draft.measurement.notes.append("zpool status: \(Printable.clean(word, limit: 32))") }
             let use = DeviceUse(component: draft.measurement.component, mountedAt: mounts)

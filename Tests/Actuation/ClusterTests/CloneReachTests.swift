@@ -23,7 +23,7 @@ private struct PairWithClone {
         Case(testDescription: "plain", everywhere: true),
         Case(testDescription: "clone-max=1", meta: ["clone-max": "1"], everywhere: false),
         Case(testDescription: "clone-max=2 on two nodes", meta: ["clone-max": "2"], everywhere: true),
-        Case(testDescription: "clone-max that is no number", meta: ["clone-max": "many"], everywhere: false),
+        Case(testDescription: "clone-max that is not a number", meta: ["clone-max": "many"], everywhere: false),
         Case(testDescription: "unique", meta: ["globally-unique": "true"], everywhere: false),
         Case(testDescription: "not unique", meta: ["globally-unique": "false"], everywhere: true),
         Case(testDescription: "two a node", meta: ["clone-node-max": "2"], everywhere: false),

@@ -21,7 +21,7 @@ import Testing
             }
         }
         let path = try path("node-a", paths)
-        #expect(!path.proved && path.evidence.contains("switches nothing off"))
+        #expect(!path.proved && path.evidence.contains("powers nothing off"))
     }
 
     /// Pacemaker uses nothing else where there is a topology, and of a level everything.

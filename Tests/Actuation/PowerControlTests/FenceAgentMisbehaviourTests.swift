@@ -125,7 +125,7 @@ import Testing
         try await WireBMC.with(late) { bmc in
             let result = try await run(bmc, "off", "verbose=1")
             expectOff(result, bmc)
-            #expect(result.errors.contains("the question was repeated"))
+            #expect(result.errors.contains("the request was repeated"))
             #expect(bmc.requests.contains(.powerDown))
         }
     }
@@ -252,7 +252,7 @@ import Testing
         }
         try await WireBMC.with(script { $0.firstAnswers = .init(repeating: 0xC0, count: 10_000) }) { bmc in
             let result = try await run(bmc, "off", "power_timeout=2\nlogin_timeout=1")
-            #expect(result.code == 1 && result.errors.contains("refuses the first question"), "\(result.errors)")
+            #expect(result.code == 1 && result.errors.contains("refuses the first request"), "\(result.errors)")
         }
     }
 

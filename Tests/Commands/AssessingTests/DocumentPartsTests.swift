@@ -51,7 +51,7 @@ import Testing
     @Test func aPartWithoutAComponentHasARecordBesideTheOthers() {
         var both = assessed("CPU Temp | 45 degrees C | ok\n")
         #expect(AssessRecord.records(of: both).map(\.verdict) == [.healthy])
-        both.message = "report is /proc/mdstat, but names no component that could be judged."
+        both.message = "report is /proc/mdstat, but names no component that could be evaluated."
         let records = AssessRecord.records(of: both)
         #expect(records.count == 2)
         #expect(records.first?.component != nil && records.first?.verdict == .healthy)

@@ -74,7 +74,7 @@ import Testing
             "[policy]\nscore_margin = 0\nacknowledge = [\"no-budget\"]",
             "2:1: `score_margin` = 0 moves a service to a node that is no better, and back"
         ),
-        ("[policy]\nacknowledge = [\"all\"]", "2:1: `acknowledge` holds \"all\", which is none of \"no-margin\""),
+        ("[policy]\nacknowledge = [\"all\"]", "2:1: `acknowledge` holds \"all\", which is not one of \"no-margin\""),
         (
             "[policy]\nrecovery_dwell = \"7h\"",
             "2:1: `recovery_dwell` must not be longer than `recovery_dwell_limit`."
@@ -172,7 +172,7 @@ import Testing
         ),
         (
             "[bmc]\ndriver = \"lan\"\naddress = \"b\"\ncipher_suite = 0",
-            "4:1: `cipher_suite` is refused: cipher suite 0 authenticates nobody"
+            "4:1: `cipher_suite` is refused: cipher suite 0 has no authentication"
         ),
         (
             "[bmc]\ndriver = \"lan\"\naddress = \"b\"\ncipher_suite = 15",
@@ -180,7 +180,7 @@ import Testing
         ),
         (
             "[bmc]\nworkaround_flags = [\"spinpol\"]",
-            "2:1: `workaround_flags` holds \"spinpol\", which is none of"
+            "2:1: `workaround_flags` holds \"spinpol\", which is not one of"
         ),
         ("[bmc]\ndriver = \"lan\"\naddress = \"-oProxy\"", "3:1: `address` must be a host name or IP address."),
         ("[bmc]\ndriver = \"lan\"\naddress = \"a b\"", "3:1: `address` must be a host name or IP address."),

@@ -38,7 +38,7 @@ import Testing
         #expect(
             finding.evidence == [
                 "SEL record 7 at BMC time 1700000000 of DIMM ECC: Uncorrectable memory error, "
-                    + "older than Forewarn's first look"
+                    + "logged before monitoring began"
             ])
         #expect(LadderChoice.wanted(by: assessment)?.rung == .avoid)
     }

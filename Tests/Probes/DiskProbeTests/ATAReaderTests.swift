@@ -142,7 +142,7 @@ import Testing
             Issue.record("\(answer)")
             return
         }
-        #expect(message.contains("does not tell whether it sleeps"))
+        #expect(message.contains("does not report its power mode"))
     }
 
     @Test func anUnusedDriveThatIsAwakeIsRead() {

@@ -60,7 +60,7 @@ import Testing
         arguments: [
             (.failed("Operation not permitted."), .refused, "drbd-utils matches"),
             (.silent(isStuck: false), .silent, "does not answer"), (.stillStuck, .silent, "does not answer"),
-            (.answered(Array("{}".utf8)), .garbled, "no such document"),
+            (.answered(Array("{}".utf8)), .garbled, "invalid output"),
         ] as [(IsolatedAnswer, ReadCondition, String)])
     func whatCannotBeReadIsSaid(answer: IsolatedAnswer, condition: ReadCondition, words: String) async throws {
         let (_, found) = try await read(answer)

@@ -24,7 +24,7 @@ import Testing
         let place = directory.path
         #expect(
             refusals == [
-                "\(place)/Loud is not run: its name must be of small letters, digits and hyphens.",
+                "\(place)/Loud is not run: its name must consist of lowercase letters, digits and hyphens.",
                 "\(place)/link is not run: \(place)/link is not a regular file.",
                 "\(place)/text is not run: \(place)/text is not executable.",
                 "\(place)/writable is not run: others may write to \(place)/writable.",
@@ -114,7 +114,7 @@ import Testing
             "{\"kind\":\"use\",\"use\":{\"component\":{\"kind\":\"drive\",\"id\":\"a\",\"name\":\"A\"},\"carries\":[]}}"
         let report = try report(use, "{\"kind\":\"novel\"}")
         #expect(report.readings.isEmpty)
-        #expect(report.refusals == ["a reading that is no measurement"])
+        #expect(report.refusals == ["a reading that is not a measurement"])
     }
 
     @Test func howMuchItMaySayIsBounded() throws {
@@ -167,7 +167,7 @@ import Testing
         let expected = [
             "garbage": (
                 "garbage",
-                "Extension garbage: Nothing of it is believed: what it printed is not a report: JSON with \"schema\" and"
+                "Extension garbage: Its output is ignored: what it printed is not a report: JSON with \"schema\" and"
                     + " \"readings\"."
             ),
             "complains": ("extension-failed", "Extension complains: No such UPS."),

@@ -124,11 +124,11 @@ import Testing
             clock.advance(by: .seconds(5))
             let overrun = try #require(await reports.next())
             #expect(overrun.outcome.status == .failed && overrun.outcome.code == "timeout")
-            #expect(overrun.outcome.message == "The sense s did not answer within 5 s.")
+            #expect(overrun.outcome.message == "The probe s did not answer within 5 s.")
             #expect(overrun.readings.isEmpty && !overrun.isSweep)
             clock.advance(by: .seconds(10))
             let reminder = try #require(await reports.next())
-            #expect(reminder.outcome.message == "A reading of the sense s begun 15 s ago has not ended.")
+            #expect(reminder.outcome.message == "A reading of the probe s begun 15 s ago has not ended.")
             #expect(sense.requests == [.sweep])
             // At last it answers: what it says is too old, everything is read anew at once.
             isStuck.withLock { $0 = false }
@@ -137,7 +137,7 @@ import Testing
             #expect(recovered.outcome == .complete)
             #expect(sense.requests == [.sweep, .sweep])
         }
-        #expect(log.lines == ["The sense s did not answer within 5 s.", "s: a script is read again"])
+        #expect(log.lines == ["The probe s did not answer within 5 s.", "s: a script is read again"])
     }
 
     @Test func theBreakerIsToldOnce() async throws {
@@ -158,7 +158,7 @@ import Testing
         }
         #expect(
             log.lines == [
-                "There is none.", "the sense s keeps failing: it is asked every 20 s or less often",
+                "There is none.", "the probe s keeps failing: it is polled every 20 s or less often",
             ])
     }
 

@@ -65,7 +65,8 @@ package enum SMARTBlob: ForeignFormat {
     private static func fault(_ bytes: [UInt8]) -> String? {
         if bytes.count == 512, let first = bytes.first, first == 0 || first == 0xFF, bytes.allSatisfy({ $0 == first }) {
             let what = first == 0 ? "zero" : "ones"
-            return "The 512 bytes are all \(what), which no drive means; read the drive again and check its cable."
+            return
+                "The 512 bytes are all \(what), which is not valid drive data; read the drive again and check its cable."
         }
         if bytes.count == 512 || bytes.count == 1024, looksDamaged(bytes) {
             return "It looks like SMART data but fails its checksum; read the drive again and check its cable."

@@ -62,7 +62,7 @@ enum SensorsFeatures {
             return measurement.component
         }.first
         var doubts = Doubts(about: known ?? Component(.other, id: label))
-        for name in names { doubts.add("its value \(name) is no number") }
+        for name in names { doubts.add("its value \(name) is not a number") }
         return doubts.readings
     }
 }

@@ -119,7 +119,7 @@ package enum FreeIPMISensorTable: ForeignFormat {
                 if let status = ListedSensor.Status(state) {
                     sensor.status = status
                 } else {
-                    sensor.troubles.append("its state is none that is known")
+                    sensor.troubles.append("its state is not recognised")
                 }
             }
             // `ipmimonitoring` of old printed the events of a discrete sensor as its reading.
@@ -175,7 +175,7 @@ package enum FreeIPMIDetails: ForeignFormat {
         sensor.number = fields["Sensor Number"].flatMap { Int($0.cut(at: " ")?.before ?? $0) }
         if let state = fields["Sensor State"] ?? fields["State"] {
             sensor.status = ListedSensor.Status(state) ?? .unsaid
-            if sensor.status == .unsaid, !state.isEmpty { sensor.troubles.append("its state is none that is known") }
+            if sensor.status == .unsaid, !state.isEmpty { sensor.troubles.append("its state is not recognised") }
         }
         let words = (fields["Sensor Reading"] ?? "").blankSeparated
         if let value = words.first?.withDecimalPoint.wholeNumber {
@@ -183,7 +183,7 @@ package enum FreeIPMIDetails: ForeignFormat {
             sensor.readUnit(words.dropFirst().joined(separator: " "))
             sensor.unit = sensor.unit ?? .unknown
         } else if let reading = fields["Sensor Reading"], !reading.saysNone, !reading.readsAsWords {
-            sensor.troubles.append("its reading is no number")
+            sensor.troubles.append("its reading is not a number")
         }
         sensor.readThresholds(
             [

@@ -88,7 +88,7 @@ package enum IPMIToolDetails: ForeignFormat {
             sensor.troubles = troubles
             if let status = fields["Status"] {
                 sensor.status = ListedSensor.Status(status) ?? .unsaid
-                if sensor.status == .unsaid, !status.saysNone { sensor.troubles.append("its status is none known") }
+                if sensor.status == .unsaid, !status.saysNone { sensor.troubles.append("its status is not recognised") }
             }
             let isDiscrete = typeField?.label.has("Discrete") ?? false
             if isLast, isCut(isDiscrete: isDiscrete) { sensor.troubles.append("its block is cut off") }

@@ -11,7 +11,7 @@ extension ListedSensor {
         }
         if text.lowercased().hasPrefix("0x") || (text.lowercased().hasSuffix("h") && text.hexadecimal != nil) {
             stateBits = text.hexadecimal
-            if stateBits == nil { troubles.append("its state is no number") }
+            if stateBits == nil { troubles.append("its state is not a number") }
             return
         }
         // The tolerance of "2,700 (+/- 0,010) Volts" has a decimal comma too.
@@ -28,7 +28,7 @@ extension ListedSensor {
             } else if part.readsAsWords, !part.lacksItsNumber {
                 events.append(part)
             } else {
-                troubles.append("it reads neither a number nor a word")
+                troubles.append("its reading is neither a number nor a state")
             }
         }
     }
@@ -42,7 +42,7 @@ extension ListedSensor {
     mutating func decimal(_ text: String, named name: String) -> Double? {
         guard !text.saysNone else { return nil }
         if let number = text.withDecimalPoint.wholeNumber { return number }
-        troubles.append("its \(name) is no number")
+        troubles.append("its \(name) is not a number")
         return nil
     }
 

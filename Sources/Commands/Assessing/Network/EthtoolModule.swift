@@ -79,7 +79,7 @@ private struct Module {
             return
         } else if lowered.hasSuffix("threshold") {
             guard let number = Module.power(value) ?? value.leadingNumber else {
-                doubts.add("its \"\(label)\" is no number")
+                doubts.add("its \"\(label)\" is not a number")
                 return
             }
             let limit = possible(number, label, -1000..<1000)
@@ -97,7 +97,7 @@ private struct Module {
     /// The number if a module can have it.
     private mutating func possible(_ number: Double?, _ label: String, _ range: Range<Double>) -> Double? {
         guard let number, range.contains(number) else {
-            doubts.add("its \"\(label)\" is no number that a module has")
+            doubts.add("its \"\(label)\" is not a plausible number")
             return nil
         }
         return number
@@ -121,7 +121,7 @@ private struct Module {
     /// have no light to tell of; of any other the light decides.
     private var missing: String? {
         let hasNone = promises["optical diagnostics support"].map { $0.hasPrefix("no") } ?? false
-        if lowest == nil, !hasNone, !isCopper { return "its light is not told; the text may be cut off" }
+        if lowest == nil, !hasNone, !isCopper { return "its optical power is missing; the text may be cut off" }
         let promised = promises["alarm/warning flags implemented"].map { $0.hasPrefix("yes") } ?? false
         // The thresholds stand behind the flags (sff-common.c: sff_show_thresholds); this is the last of them.
         if promised, !labels.contains("laser rx power low warning threshold") {

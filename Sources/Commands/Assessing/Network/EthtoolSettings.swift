@@ -72,7 +72,7 @@ package enum EthtoolSettings: ForeignFormat {
             speed = text.cut(at: "Mb/s")?.before.wholeNumber
             guard let known = speed, known > 0, known <= 10_000_000, known != 65_535 else {
                 speed = nil
-                doubts.add("its speed (\(text.prefix(20))) is none that a link has")
+                doubts.add("its speed (\(text.prefix(20))) is implausible")
                 return
             }
         }

@@ -58,7 +58,7 @@ package enum InfinibandTree: ForeignFormat {
         } else if physical.has("Disabled") {
             port.say(.administrativelyDown)
         } else if !state.isEmpty, !state.hasAny(states) {
-            doubts.add("its state is none that the kernel knows")
+            doubts.add("its state is not recognised")
         } else if !state.isEmpty || !physical.isEmpty {
             port.say(.carrierLost)
             port.note("state \(state), physical state \(physical)")

@@ -40,7 +40,7 @@ package enum LinkStatisticsJSON: JSONFormat {
             flags.contains("MASTER") || ["bond", "team"].contains(link["linkinfo"]?["info_kind"]?.text ?? "")
         if link["flags"]?.array.isEmpty ?? true {
             // A link that is set down has flags too (BROADCAST, MULTICAST).
-            doubts.add("its flags are missing, so that nobody knows whether it is set up")
+            doubts.add("its flags are missing, so its administrative state is unknown")
         } else if !flags.contains("UP") {
             measurement.say(.administrativelyDown)
         } else if flags.contains("NO-CARRIER") || state == "DOWN" || state == "LOWERLAYERDOWN" {

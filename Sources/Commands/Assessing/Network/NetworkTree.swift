@@ -51,7 +51,7 @@ package enum NetworkTree: ForeignFormat {
         let flags = files["flags"].map(SysfsText.word)?.hexadecimal
         let state = files["operstate"].map(SysfsText.word) ?? "unknown"
         let carrier = files["carrier"].map(SysfsText.word)
-        if !states.contains(state) { doubts.add("its operational state is none that the kernel knows") }
+        if !states.contains(state) { doubts.add("its operational state is not recognised") }
         if let carrier, carrier != "0", carrier != "1", !carrier.isEmpty || state == "up" {
             // The kernel gives it for a link that is set up only (net/core/net-sysfs.c: carrier_show), so that the copy
             // of one that is down may be empty.

@@ -24,7 +24,7 @@ struct Doubts {
     mutating func counter(_ value: Double?, named name: String) -> Double? {
         guard let value else { return nil }
         guard value >= 0, value < 0x1p63, value != 4_294_967_295 else {
-            add("its counter \(name) reads \(value == 4_294_967_295 ? "all ones" : "what no counter holds")")
+            add("its counter \(name) reads \(value == 4_294_967_295 ? "all ones" : "an impossible value")")
             return nil
         }
         return value
@@ -52,7 +52,7 @@ struct Doubts {
     mutating func gauge(in text: String, named name: String, within range: Range<Double>) -> Double? {
         guard let number = text.leadingNumber else { return nil }
         guard range.contains(number), number != -1 else {
-            add("its \"\(name)\" is no number that such a part has")
+            add("its \"\(name)\" is not a plausible number")
             return nil
         }
         return number
@@ -87,7 +87,7 @@ struct Doubts {
     /// Empty if nothing is in doubt.
     var readings: [Reading] {
         guard !sentences.isEmpty else { return [] }
-        let text = "\(component.name) cannot be judged whole: \(sentences.joined(separator: ", ")); read it anew."
+        let text = "\(component.name) cannot be fully evaluated: \(sentences.joined(separator: ", ")); read it again."
         return [
             .measurement(
                 Measurement(component: component, condition: .garbled, message: Printable.clean(text, limit: 512)))

@@ -14,7 +14,8 @@ extension Measurement {
         .measurement(
             Measurement(
                 component: Component(.other, id: document.name), condition: .garbled,
-                message: Printable.clean("\(document.name) is \(format), but \(reason); take it anew.", limit: 512)))
+                message: Printable.clean("\(document.name) is \(format), but \(reason); capture it again.", limit: 512))
+        )
     }
 
     /// Adds a number if there is one.

@@ -48,7 +48,7 @@ struct UnreadRows {
         guard count > 0 else { return nil }
         let rows = count == 1 ? "One row of this \(listing)" : "\(count) rows of this \(listing)"
         return Printable.clean(
-            "\(rows) cannot be read, the first is \"\(first.prefix(80))\"; take the \(listing) anew.", limit: 256)
+            "\(rows) cannot be read, the first is \"\(first.prefix(80))\"; capture the \(listing) again.", limit: 256)
     }
 
     /// A finding of quality about the listing, to stand beside the rows that were read; empty if there is none.

@@ -123,7 +123,7 @@ enum RedfishSupplies {
             guard isSupply || isGroup else { return reading }
             part.unsay(.reportedCritical)
             part.say(.reportedWarning)
-            if isSupply, let reserve { part.note("Its BMC calls it critical; \(reserve.component.name) is well") }
+            if isSupply, let reserve { part.note("Its BMC calls it critical; \(reserve.component.name) is healthy") }
             return .measurement(part)
         }
     }

@@ -42,14 +42,14 @@ struct RedfishSensor {
         sensor.status = status.sensorStatus
         sensor.value = reading?.number
         if !status.isAbsent {
-            if RedfishSensor.isNonsense(reading) { sensor.troubles.append("its reading is no number") }
-            if status.isNonsense { sensor.troubles.append("its health is no word of the schema") }
+            if RedfishSensor.isNonsense(reading) { sensor.troubles.append("its reading is not a number") }
+            if status.isNonsense { sensor.troubles.append("its health is not a valid Redfish value") }
         }
         // A value of 0 with a disabled sensor, or none at all, is an empty place.
         if sensor.value == nil, status.isWell || status.health == nil { sensor.status = .absent }
         sensor.thresholds = RedfishSensor.thresholds(object)
         if sensor.status != .absent, RedfishSensor.limits(object).contains(where: RedfishSensor.isNonsense) {
-            sensor.troubles.append("one of its thresholds is no number")
+            sensor.troubles.append("one of its thresholds is not a number")
         }
         self.sensor = sensor
     }
@@ -144,7 +144,7 @@ enum RedfishPart {
         guard let part = part(object, path: path, type: type) else { return [] }
         guard RedfishStatus(object).isNonsense else { return [.measurement(part)] }
         var doubts = Doubts(about: part.component)
-        doubts.add("its health is no word of the schema")
+        doubts.add("its health is not a valid Redfish value")
         return [.measurement(part)] + doubts.readings
     }
 

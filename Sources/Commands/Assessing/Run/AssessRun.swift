@@ -95,7 +95,7 @@ package struct AssessRun {
             show(server)
         }
         for document in loose { take(.document(document), role: .member, into: &tally) }
-        if tally.reportCount + tally.unreadCount == 0 { complain("\(path) holds no file that could be judged.") }
+        if tally.reportCount + tally.unreadCount == 0 { complain("\(path) holds no file that could be evaluated.") }
         if tally.unreadCount > Self.complaintLimit {
             complain(
                 "\(tally.unreadCount - Self.complaintLimit) more files of \(path) were not read; -o json lists all.")
@@ -116,7 +116,7 @@ package struct AssessRun {
         } else {
             tally.addUnread(role: role)
             if tally.unreadCount <= Self.complaintLimit {
-                complain(assessment.message ?? "\(assessment.name) could not be judged.")
+                complain(assessment.message ?? "\(assessment.name) could not be evaluated.")
             }
         }
         show(assessment)

@@ -61,7 +61,7 @@ package struct DocumentAssessment: Equatable, Sendable {
                         own.kind, id: "\(host)/\(own.id)", name: "\(own.name) on \(host)")
                 }
             }
-            let sentence = "\(document.name) is \(format), but names no component that could be judged."
+            let sentence = "\(document.name) is \(format), but names no component that could be evaluated."
             self.init(
                 name: document.name, format: format, judgements: judgements,
                 message: judgements.isEmpty ? sentence : nil)

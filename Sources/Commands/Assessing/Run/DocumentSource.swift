@@ -85,7 +85,7 @@ package struct DocumentSource {
             return body(.found(.document(document), sosPath != nil ? .sosOther : depth == 0 ? .named : .member))
         }
         guard depth < Self.depthLimit else {
-            return body(.refused(path, "\(path) is too deep; name it itself to have it judged."))
+            return body(.refused(path, "\(path) is nested too deeply; give its path directly."))
         }
         let sosPath = names.contains("sos_commands") ? [] : sosPath
         for name in names where !name.hasPrefix(".") {
@@ -95,7 +95,7 @@ package struct DocumentSource {
             if childPath != nil, ForeignFile.isLink(child) { continue }
             let role = childPath.map { FileRole(inSosreport: $0) } ?? .member
             guard let status = try? ForeignFile.status(child) else {
-                body(.refused(child, "\(child) leads nowhere or may not be examined.", role))
+                body(.refused(child, "\(child) is a broken link or is not accessible.", role))
                 continue
             }
             switch status.kind {

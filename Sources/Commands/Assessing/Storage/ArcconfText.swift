@@ -19,7 +19,7 @@ package enum ArcconfText: ForeignFormat {
         let readings = reader.report.readings
         guard !readings.isEmpty else { throw ForeignFormatError("\(document.name) names no device.") }
         var doubts = Doubts(about: Component(.other, id: document.name))
-        if reader.isCut { doubts.add("it ends before what is told of every device") }
+        if reader.isCut { doubts.add("it ends before the details of its last device") }
         if document.endsBeforeAValue { doubts.add("it ends in the middle of a line") }
         return readings + doubts.readings
     }

@@ -128,7 +128,7 @@ private struct MDListing {
         case "broken", "inactive":
             isStated = true
             part.say(.arrayFailed)
-        default: doubts.add("what the kernel calls it is no word of MD")
+        default: doubts.add("its kernel state is not a known MD state")
         }
         if text.has("(F)") { part.say(.arrayDegraded) }
     }
@@ -146,7 +146,7 @@ private struct MDListing {
 
     private mutating func read(level name: String) {
         level = name
-        if !MDListing.levels.contains(name) { doubts.add("its level is none that MD has") }
+        if !MDListing.levels.contains(name) { doubts.add("its level is not a known MD level") }
     }
 
     private mutating func detail(_ label: String, _ value: String) {
@@ -171,7 +171,7 @@ private struct MDListing {
     private mutating func state(_ text: String) {
         let words = text.split(separator: ",").map { ($0.cut(at: "(")?.before ?? String($0)).trimmingBlanks() }
         if words.isEmpty || words.contains(where: { !MDListing.states.contains($0) }) {
-            doubts.add("its state is no word of MD")
+            doubts.add("its state is not a known MD state")
         } else {
             isStated = true
         }

@@ -157,7 +157,7 @@ package enum SSACLIText: ForeignFormat {
                     if lowered.hasAny(["disabled", "fail", "degraded"]) {
                         part.say(.cacheDisabled)
                     } else if !lowered.saysNone, !["ok", "enabled"].contains(lowered), !lowered.has("not ") {
-                        doubts.add("the status of its cache is no word that is known")
+                        doubts.add("the status of its cache is not recognised")
                     }
                 }
             case "Cache Status Details": report.change(.storageController, id) { $0.note(value) }

@@ -36,7 +36,7 @@ enum HostCheck {
         return [
             Diagnosis(
                 .warn, "notification", "",
-                "No notification channel is configured, so nobody is told of a failing node.",
+                "No notification channel is configured, so nobody is notified of a failing node.",
                 run: ["editor \(path.shellWord)", "forewarn notify test"])
         ]
     }

@@ -4,7 +4,7 @@ internal import HealthModel
 /// not. None of these rows holds on a single reading.
 enum DriveGrowthRules {
     private static let day = Duration.seconds(86_400)
-    private static let source = "Backblaze Drive Stats: growth tells more than level (docs/reference/rules.md)"
+    private static let source = "Backblaze Drive Stats: growth predicts more than level (docs/reference/rules.md)"
 
     static let rows: [MeasurementRule] = [
         DriveRules.row(

@@ -22,7 +22,7 @@ struct LogEvent {
         var caveat: String? {
             switch self {
             case .new, .old: nil
-            case .history: "older than Forewarn's first look"
+            case .history: "logged before monitoring began"
             case .ambiguous: "which may be an old entry"
             case .unverified: "possibly logged while the BMC malfunctioned"
             }

@@ -96,6 +96,7 @@ extension StateName {
         .bondMemberDown: "one of its members is down (bond member down)",
         .busError: "it raised an error on its bus (bus error)",
         .supplyFailed: "the power supply failed",
+        .clockUnsynchronised: "not synchronised with a time server",
     ]
 }
 

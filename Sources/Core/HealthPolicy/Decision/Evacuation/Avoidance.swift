@@ -28,7 +28,7 @@ struct Avoidance: Equatable, Sendable {
         let value = rung == .avoid ? RungValue.avoid : RungValue.observe
         let causeList = causes.nilIfEmpty?.map(\.id).commaList
         if context.local.transientHealth == .integer(value) {
-            let reason = causeList.map { "\(rung.rawValue) because of \($0)" } ?? "Nothing is wrong"
+            let reason = causeList.map { "\(rung.rawValue) because of \($0)" } ?? "This node needs no action"
             return .published(rung, Proposal.wait(reason).then(earlier))
         }
         if rung == .observe, let wait = budgetWait(context) {
