@@ -10,15 +10,12 @@ package enum ReportText {
         let unfinished = evacuations.count { $0.unfinished == true }
         let stopped = evacuations.count { $0.stoppedBy != nil }
         let recorded = evacuations.count - tried - stopped
-        let besides =
-            (stopped == 0 ? "" : ", stopped by the gate \(stopped) times")
-            + (unfinished == 0 ? "" : ", begun and not finished \(unfinished) times")
-        var lines = [
-            "\(ledger.node), mode \(ledger.mode), last \(words(seconds)): evacuated \(tried - unfinished) times, would have "
-                + "evacuated \(recorded) times more\(besides)"
-        ]
+        var counts: [String] = [counted(tried - unfinished, "evacuation"), "\(recorded) only recorded"]
+        if stopped > 0 { counts.append("\(stopped) blocked") }
+        if unfinished > 0 { counts.append("\(unfinished) unfinished") }
+        var lines = ["\(ledger.node), mode \(ledger.mode), last \(words(seconds)): \(counts.joined(separator: ", "))"]
         let powerOffs = entries.count { $0.rung == "power-off" && !$0.rules.isEmpty }
-        if powerOffs > 0 { lines[0] += "; a power-off was called for \(powerOffs) times" }
+        if powerOffs > 0 { lines[0] += "; \(counted(powerOffs, "power-off")) needed" }
         let until = ledger.forgottenUntil ?? ledger.entries.first?.wall ?? ledger.wall
         if let forgotten = ledger.forgotten, forgotten > 0, ledger.wall - until <= seconds {
             let time = Date(timeIntervalSince1970: Double(until)).formatted(.iso8601)
@@ -28,12 +25,12 @@ package enum ReportText {
         }
         if recorded > 1 {
             lines.append(
-                "Each of these counts as if none had been made before it; dwell, move interval and budget may allow fewer"
+                "Recorded evacuations ignore the rate limits, so mode act may have made fewer"
             )
         }
         lines += entries.flatMap { entry in
-            let evacuated = entry.unfinished == true ? "not empty after the order to evacuate" : "evacuated"
-            return Self.lines(entry, done: entry.follows == nil ? evacuated : "power-off asked for")
+            let evacuated = entry.unfinished == true ? "evacuation unfinished" : "evacuated"
+            return Self.lines(entry, done: entry.follows == nil ? evacuated : "power-off requested")
         }
         let withoutMove = (ledger.withoutMove ?? []).filter { ledger.wall - $0.wall <= seconds }
         if !withoutMove.isEmpty { lines.append("Decisions without a move") }
@@ -51,13 +48,13 @@ package enum ReportText {
 
     private static func lines(_ entry: LedgerDocument.Entry, done: String) -> [String] {
         let time = Date(timeIntervalSince1970: Double(entry.wall)).formatted(.iso8601)
-        let undone = entry.stoppedBy == nil ? "only recorded" : "stopped by the gate"
+        let undone = entry.stoppedBy == nil ? "only recorded" : "blocked"
         let what = entry.carriedOut ? "\(done) (\(entry.outcome ?? "no outcome"))" : undone
         let verdict = entry.verdict.map { "\($0) alarm" } ?? "no verdict yet"
         var lines = ["  \(entry.number)  \(time)  \(what), \(verdict): \(entry.causes.joined(separator: ", "))"]
         lines += (entry.evidence ?? []).map { "      evidence \($0)" }
-        if let rung = entry.rung { lines.append("      rung     \(rung)") }
-        lines += (entry.stoppedBy ?? [:]).map { "      stopped  \($0.key): \($0.value)" }.sorted()
+        if let rung = entry.rung { lines.append("      level    \(rung)") }
+        lines += (entry.stoppedBy ?? [:]).map { "      blocked  \($0.key): \($0.value)" }.sorted()
         if let gate = entry.gate, !gate.isEmpty {
             lines.append("      checks   passed \(gate.joined(separator: ", "))")
         }
@@ -74,7 +71,10 @@ package enum ReportText {
     }
 
     private static func words(_ seconds: Int64) -> String {
-        if seconds % 86_400 == 0 { return "\(seconds / 86_400) days" }
-        return seconds % 60 == 0 ? "\(seconds / 60) minutes" : "\(seconds) seconds"
+        let units: [(length: Int64, name: String)] = [(86_400, "day"), (3600, "hour"), (60, "minute")]
+        let unit: (length: Int64, name: String) = units.first { seconds % $0.length == 0 } ?? (1, "second")
+        return counted(Int(seconds / unit.length), unit.name)
     }
+
+    private static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
 }

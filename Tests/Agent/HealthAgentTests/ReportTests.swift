@@ -18,8 +18,9 @@ import Testing
         let stopped = await stage.loop.ledgerDocument()
         #expect(stopped.entries.count == 1)
         let text = ReportText.lines(stopped, since: 60)
-        #expect(text[0].hasSuffix("0 times more, stopped by the gate 1 times"))
-        #expect(text.contains { $0.contains("stopped  everything-moves: ") })
+        #expect(text[0].hasSuffix("last 1 minute: 0 evacuations, 0 only recorded, 1 blocked"))
+        #expect(ReportText.lines(stopped, since: 7200)[0].contains("last 2 hours:"))
+        #expect(text.contains { $0.contains("blocked  everything-moves: ") })
         stage.cluster.change { $0.refusesToSimulate = nil }
         await stage.pass(.seconds(30))
         let passed = await stage.loop.ledgerDocument()
