@@ -14,7 +14,7 @@ struct NodeAlarms {
         guard let choice = LadderChoice.wanted(by: assessment), choice.rung.isEvacuation, !choice.causes.isEmpty,
             let consequence
         else { return nil }
-        let causes: String = choice.causes.map(\.id).joined(separator: ", ")
+        let causes: String = choice.causes.map(\.label).joined(separator: ", ")
         return Alarm(.nodeUnhealthy, .critical, "\(node) is unhealthy (\(causes))\(consequence)")
     }
 

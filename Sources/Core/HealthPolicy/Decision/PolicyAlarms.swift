@@ -1,4 +1,4 @@
-import HealthModel
+package import HealthModel
 
 /// The codes that the policy raises; see docs/reference/alarms.md.
 extension Alarm.Code {
@@ -43,6 +43,11 @@ extension Proposal {
             .simulationFailed,
             "\(consequence), because the change cannot be simulated; check that crm_simulate -LS works: \(failure)")
     }
+}
+
+extension Finding {
+    /// For messages: "CPU Temp: temperature.upper-critical". Unlike the evidence, it does not change with each reading.
+    package var label: String { "\(component.name): \(rule)" }
 }
 
 extension [String] {

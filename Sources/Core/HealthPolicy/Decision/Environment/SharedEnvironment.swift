@@ -97,7 +97,7 @@ struct SharedEnvironment: Equatable, Sendable {
         guard let stop, !context.workload.isEmpty else { return nil }
         return Alarm(
             .shutdownImminent, .critical,
-            "\(context.node) is about to be stopped (\(stop.id)) and carries workload; remove the cause, or run "
+            "\(context.node) is about to be stopped (\(stop.label)) and carries workload; remove the cause, or run "
                 + "forewarn drain \(context.node) if another node will last longer")
     }
 }

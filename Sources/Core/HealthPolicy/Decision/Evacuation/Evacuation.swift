@@ -110,7 +110,7 @@ struct Evacuation: Equatable, Sendable {
         // An empty node matters too if its power-off is held up.
         return Proposal.wait(reason).raising(
             .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
-            "\(context.node) is unhealthy (\(choice.causes.map(\.id).commaList)) and "
+            "\(context.node) is unhealthy (\(choice.causes.map(\.label).commaList)) and "
                 + (names.isEmpty ? "is not marked as evacuated: \(failed)" : reason)
                 + (isOnlyRateLimited && isDangerous ? remedy : ""))
     }

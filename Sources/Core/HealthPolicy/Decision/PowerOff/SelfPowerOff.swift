@@ -263,7 +263,7 @@ struct SelfPowerOff: Equatable, Sendable {
         guard let cause = choice.dangerous.first else { return Proposal() }
         return Proposal().raising(
             .restartedWithFault,
-            "\(context.node) was restarted with a fault that required a power-off (\(cause.id)), so nothing is "
+            "\(context.node) was restarted with a fault that required a power-off (\(cause.label)), so nothing is "
                 + "moved there; repair it, then run forewarn clear \(context.node)")
     }
 
@@ -325,6 +325,7 @@ extension Proposal {
         _ cause: String, _ context: DecisionContext, as code: Alarm.Code = .powerOffBlocked, if condition: Bool = true,
         _ obstacle: String
     ) -> Proposal {
-        raising(code, if: condition, "\(context.node) should be powered off (\(cause)), \(obstacle)")
+        let label: String = context.assessment.findings.first { $0.id == cause }?.label ?? cause
+        return raising(code, if: condition, "\(context.node) should be powered off (\(label)), \(obstacle)")
     }
 }
