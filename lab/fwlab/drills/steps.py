@@ -51,7 +51,8 @@ def wait_plan(drill: Drill, node: str, code: int, *words: str, options: tuple[st
         return text
 
     text = drill.until(f"a drain plan with exit code {code} and {words}", plan, PATIENCE, 0.5)
-    say("  plan: " + next(line for line in text.splitlines() if all(word in line for word in words)).strip())
+    for line in text.splitlines():
+        say(f"    {line}")
 
 
 def drain(drill: Drill, node: str, *options: str) -> None:
