@@ -4,7 +4,6 @@ import contextlib
 import os
 import pty
 import select
-import signal
 import subprocess
 import termios
 import time
@@ -63,13 +62,14 @@ def run(node: str, *words: str, colour: bool = False) -> Iterator[Terminal]:
     ours, theirs = pty.openpty()
     termios.tcsetwinsize(theirs, (ROWS, COLUMNS))
     # A lab that runs as a background job inherits an ignored SIGINT.
-    argv = ["env", "--default-signal=INT", "TERM=xterm", f"NO_COLOR={'' if colour else 1}", "setsid", "--ctty"]
-    argv += [*nodes.enter_argv(node), "forewarn", "--socket", agent.SOCKET, *words]
+    argv = ["env", "--default-signal=INT", "TERM=xterm", f"NO_COLOR={'' if colour else 1}"]
+    # nsenter stays outside the session. As its leader it would die of Ctrl-C and hang up on the command.
+    argv += [*nodes.enter_argv(node), "setsid", "--ctty", "forewarn", "--socket", agent.SOCKET, *words]
     with subprocess.Popen(argv, stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
         try:
             yield Terminal(process, ours)
         finally:
-            if process.poll() is None:
-                os.killpg(process.pid, signal.SIGKILL)
+            process.kill()
+            # The hangup ends the command, if it still runs.
             os.close(ours)

@@ -79,7 +79,8 @@ def interrupted_drain(drill: Drill, node: str) -> None:
             drain.press_ctrl_c()
             drill.check(drain.finish() == -signal.SIGINT, f"Ctrl-C did not end the drain: {drain.text}")
         say(drain.text)
-        drill.check(drain.text.splitlines()[-1].startswith("NOT SAFE"), "the interrupted drain gave no warning")
+        # Ctrl-C can arrive between two lines of a progress message, whose rest may then follow the warning.
+        drill.check("\nNOT SAFE" in drain.text, "the interrupted drain gave no warning")
         drill.check(node in cluster.view().standby, "Ctrl-C cancelled the drain")
         resumed = screen(drill, node, 0, "drain")
         drill.check(resumed.splitlines()[-1].startswith(f"SAFE to power off {node}"), "the drain gave no all-clear")
