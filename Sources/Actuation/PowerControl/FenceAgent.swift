@@ -224,8 +224,10 @@ package struct FenceAgent {
     // MARK: - Time
 
     private func hardDeadline(_ request: FenceRequest, _ login: FenceRequest.Login) -> HardDeadline {
-        HardDeadline(
-            at: clock.now().advanced(by: Self.delay(request) + Self.longest(request)),
+        let hasScript: Bool = if case .script = login.password { true } else { false }
+        let limit: ActionTimeLimit = ActionTimeLimit(request.action, request.timing, hasPasswordScript: hasScript)
+        return HardDeadline(
+            at: clock.now().advanced(by: Self.delay(request) + limit.hardDeadline),
             HardDeadline.Step(
                 action: "asking the BMC \(login.host)",
                 advice: "the power state is not confirmed: "
@@ -237,20 +239,6 @@ package struct FenceAgent {
 
     private static func delay(_ request: FenceRequest) -> Duration {
         request.action == .off || request.action == .reboot ? request.delay : .zero
-    }
-
-    /// No action takes longer, unless something hangs that has no limit of its own; with time for the words about it.
-    private static func longest(_ request: FenceRequest) -> Duration {
-        let timing = request.timing
-        let switching: Duration = max(timing.powerTimeout, timing.cacheTimeout) + timing.powerWait
-        let power =
-            switch request.action {
-            case .on, .off: switching
-            case .reboot: switching + timing.loginTimeout + timing.loginAllowance + timing.powerWait
-            default: timing.loginTimeout + timing.loginAllowance
-            }
-        let script: Duration = if case .script = request.login?.password { timing.loginTimeout } else { .zero }
-        return power + script + .seconds(2)
     }
 
     /// - Parameter deadline: is told what hangs, should it hang: not the BMC.

@@ -42,6 +42,21 @@ package struct FenceDevice {
     /// The options that say where the password is, of which only one may be given.
     package static let passwordSources: Set<String> = ["password", "password_file", "password_script"]
 
+    /// The longest that the agent can run for an action, without its option `delay`. Reads no password and asks no BMC.
+    ///
+    /// - Parameters:
+    ///   - action: such as "off", "reboot" or "monitor". An unknown one counts as "reboot", which takes longest.
+    ///   - options: the device's options by their present names. An unusable value counts as its default.
+    package static func timeLimit(ofAction action: String, options: [String: String]) -> Duration {
+        let kind: TransportKind = TransportKind(options: options) ?? .ipmi
+        let timing: ([String: String]) -> PowerTiming? = { try? FenceValues(FenceInput(options: $0)).timing(kind) }
+        let usable: [String: String] = options.filter { timing([$0.key: $0.value]) != nil }
+        return ActionTimeLimit(
+            (try? FenceAction(action)) ?? .reboot, timing(usable) ?? PowerTiming(kind),
+            hasPasswordScript: options["password_script"]?.isEmpty == false
+        ).exit
+    }
+
     /// Opens one session, with whichever BMC answers.
     package func open() throws(PowerError) -> any PowerSession {
         try target.transport().openSession(budget: timing.loginTimeout / (target.redfish == nil ? 2 : 1))

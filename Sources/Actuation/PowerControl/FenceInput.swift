@@ -123,6 +123,15 @@ extension FenceInput {
     }
 }
 
+// MARK: - Stored options
+
+extension FenceInput {
+    /// Takes options by their present names, without the secrets.
+    init(options: [String: String]) {
+        values = options.filter { !FenceDevice.isSecret($0.key) }
+    }
+}
+
 // MARK: - Command line
 
 extension FenceInput {

@@ -89,14 +89,7 @@ struct FenceRequest {
         plug = values.text("plug")
         delay = try values.seconds("delay", 0...3600) ?? .zero
         let kind: TransportKind = try values.transport()
-        if kind == .redfish { (timing.powerTimeout, timing.loginTimeout) = (.seconds(45), .seconds(10)) }
-        timing.powerTimeout = try values.timeout("power_timeout") ?? timing.powerTimeout
-        timing.loginTimeout = try values.timeout("login_timeout") ?? timing.loginTimeout
-        timing.powerWait = try values.seconds("power_wait", 0...3600) ?? timing.powerWait
-        timing.powerUpRetries = try values.integer("retry_on", 0...1000) ?? timing.powerUpRetries
-        if kind == .redfish {
-            timing.cacheTime = try values.seconds("power_cache_time", 0...3600) ?? .seconds(30)
-        }
+        timing = try values.timing(kind)
         login = try values.login(kind)
         // Also monitor: a device that can only look would be found to be well until the day on which it has to fence.
         let needsPower: Set<FenceAction> = [.on, .off, .reboot, .monitor, .validateAll]

@@ -86,6 +86,16 @@ struct FenceValues {
         return kind
     }
 
+    func timing(_ kind: TransportKind) throws(FenceUsageError) -> PowerTiming {
+        var timing: PowerTiming = PowerTiming(kind)
+        timing.powerTimeout = try timeout("power_timeout") ?? timing.powerTimeout
+        timing.loginTimeout = try timeout("login_timeout") ?? timing.loginTimeout
+        timing.powerWait = try seconds("power_wait", 0...3600) ?? timing.powerWait
+        timing.powerUpRetries = try integer("retry_on", 0...1000) ?? timing.powerUpRetries
+        if kind == .redfish { timing.cacheTime = try seconds("power_cache_time", 0...3600) ?? timing.cacheTime }
+        return timing
+    }
+
     func login(_ kind: TransportKind) throws(FenceUsageError) -> FenceRequest.Login {
         let plugIsHost = try flag("port_as_ip") ?? false
         guard let ip = plugIsHost ? text("plug") ?? text("ip") : text("ip") else {

@@ -25,7 +25,7 @@ final class HardDeadline: Sendable {
     }
 
     /// How long the words may take.
-    private static let patience = Duration.seconds(1)
+    static let patience = Duration.seconds(1)
     /// How long the process has to end by itself after it was told to: time to close a session. Pacemaker kills it later.
     private static let grace = Duration.seconds(2)
 

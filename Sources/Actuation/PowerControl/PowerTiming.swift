@@ -15,12 +15,27 @@ package struct PowerTiming: Hashable, Sendable {
 
     package init() {}
 
+    /// The defaults for a transport.
+    init(_ kind: TransportKind) {
+        guard kind == .redfish else { return }
+        (powerTimeout, loginTimeout, cacheTime) = (.seconds(45), .seconds(10), .seconds(30))
+    }
+
+    /// The longest that a power-off can take. Where "off" may be cached, this leaves room for a second wait, because a
+    /// failed request restarts the first, and for the requests around both.
+    var longestOff: Duration {
+        max(powerTimeout, cacheTime.map { $0 * 2 + loginTimeout * 6 } ?? .zero) + powerWait
+    }
+
+    /// The longest that a status reading can take.
+    var longestStatus: Duration { loginTimeout + loginAllowance }
+
     /// The least time limit while a possibly cached "off" is waited out. With less, a node that is already off could
     /// never be fenced.
     var cacheTimeout: Duration { cacheTime.map { $0 + .seconds(10) } ?? .zero }
 
     /// How much of the first login is not counted against `loginTimeout`: a login takes up to seven answers.
-    var loginAllowance: Duration { loginTimeout * 2 }
+    var loginAllowance: Duration { loginTimeout * (cacheTime == nil ? 2 : 3) }
 
     /// Pauses between readings while the chassis has not followed yet: doubling, to this.
     static let longestPoll: Duration = .milliseconds(250)
