@@ -8,6 +8,14 @@ package struct PowerController {
         case poweredOff
     }
 
+    /// A confirmed power-off.
+    package struct MeasuredOff: Sendable {
+        package let outcome: OffOutcome
+        /// From the start to the first of the uninterrupted readings of "off" that led to the confirmation.
+        package let untilOff: Duration
+        package let untilConfirmed: Duration
+    }
+
     /// How on came about.
     package enum OnOutcome: Hashable, Sendable {
         case alreadyOn
@@ -69,11 +77,18 @@ package struct PowerController {
     ///
     /// - Throws: `PowerError` whenever off was not confirmed before the deadline, for whatever reason.
     package func off() throws(PowerError) -> OffOutcome {
+        try measureOff().outcome
+    }
+
+    /// As `off`, with the times that it took.
+    package func measureOff() throws(PowerError) -> MeasuredOff {
         try off(within: timing.powerTimeout + timing.powerWait, isToBeCut: false)
     }
 
     /// - Parameter isToBeCut: the power-down is given also where the chassis reads off already, because that was refuted.
-    private func off(within timeout: Duration, isToBeCut: Bool) throws(PowerError) -> OffOutcome {
+    private func off(within timeout: Duration, isToBeCut: Bool) throws(PowerError) -> MeasuredOff {
+        let startedAt: MonotonicInstant = clock.now()
+        var firstOffAt: MonotonicInstant?
         var confirmation = PowerConfirmation()
         var command = RepeatedCommand()
         var cache: CachedPowerGuard? = timing.cacheTime.map { CachedPowerGuard(cacheTime: $0) }
@@ -113,6 +128,7 @@ package struct PowerController {
                 state = .unknown
             }
             reason = session.unknownPowerReason
+            firstOffAt = state == .off && cache?.needsCommand != true ? firstOffAt ?? receivedAt : nil
             if cache?.doubts(state, at: sentAt) == true {
                 reason = "that may be a cached state; see power_cache_time"
                 guard cache?.needsCommand == true else {
@@ -127,7 +143,11 @@ package struct PowerController {
             {
             case .confirmed:
                 guard isToBeCut, command.givenAt == nil else {
-                    return .done(cache?.hasSeenOn ?? command.wasGiven ? .poweredOff : .alreadyOff)
+                    return .done(
+                        MeasuredOff(
+                            outcome: cache?.hasSeenOn ?? command.wasGiven ? .poweredOff : .alreadyOff,
+                            untilOff: startedAt.age(at: firstOffAt ?? receivedAt),
+                            untilConfirmed: startedAt.age(at: receivedAt)))
                 }
                 do throws(PowerError) {
                     try cut(session, &command)
@@ -137,6 +157,7 @@ package struct PowerController {
                     throw PowerError(.notConfirmed, device: device, detail: Self.contradiction)
                 }
                 confirmation.failed()
+                firstOffAt = nil
                 return .again(notBefore: clock.now().advanced(by: powerWait), inNewSession: false)
             case .readAgain(let instant):
                 command.tookEffect()
@@ -159,6 +180,7 @@ package struct PowerController {
         } failed: { error in
             cache?.failed(error)
             confirmation.failed()
+            firstOffAt = nil
             // An error code is an answer, and normal while the chassis changes.
             if error.code != .bmcError, error.code != .busy { startsWhileOn = nil }
         } overdue: {

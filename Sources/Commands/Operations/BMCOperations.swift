@@ -192,12 +192,8 @@ package struct BMCOperations {
             tell("\(choice.node) could be fenced. Nothing was switched.")
             return nil
         }
-        let startedAt = MonotonicClock.now()
-        let outcome = try found.device.controller(note: { _ in }).off()
-        let took = startedAt.age(at: MonotonicClock.now()).wholeMilliseconds
-        tell("\(choice.node) \(outcome == .alreadyOff ? "was off already" : "is off"), read twice, after \(took) ms.")
-        guard outcome == .poweredOff, choice.settings.isEmpty, let id = found.id else { return nil }
-        return PowerOffTime(device: id, milliseconds: Int(took))
+        let test: PowerOffTest = PowerOffTest(node: choice.node, device: found.device, tell: tell)
+        return try test.run(recordedIn: choice.settings.isEmpty ? found.id : nil)
     }
 
     /// Stores a measurement in the cluster. The fence test has passed whether or not that works.

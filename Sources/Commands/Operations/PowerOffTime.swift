@@ -1,4 +1,5 @@
-/// How long a fence device took from login to confirmed power-off. The fencing delays are derived from it.
+/// How long a fence device took from its start to the first reading of "off" that was then confirmed. The fencing delays
+/// are derived from it: in a split, what matters is when the victim stops, not when its peer is sure of that.
 package struct PowerOffTime: Sendable {
     let device: String
     let milliseconds: Int

@@ -9,7 +9,8 @@ extension Forewarn {
         @OptionGroup var choice: BMC.Choice
         @Option(
             help: ArgumentHelp(
-                "Also cut the power, bypassing the cluster, and record how long it takes. Repeat the node's name.",
+                "Also cut the power, bypassing the cluster, record how long it takes, and fence the node again while it"
+                    + " is off. Repeat the node's name.",
                 valueName: "node"))
         var powerOff: String?
 

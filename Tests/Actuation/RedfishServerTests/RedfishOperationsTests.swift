@@ -45,13 +45,29 @@ import Testing
 
     @Test func onlyTestFenceWithPowerOffSwitches() async throws {
         try await RedfishServer.with { bmc in
-            let choice = try choice(bmc, "tls_pin=\(bmc.pin)")
+            let choice = try choice(bmc, "tls_pin=\(bmc.pin) power_cache_time=1")
             #expect(output { try $0.doctor(choice) }.contains("can be used as it is configured"))
             #expect(output { try $0.status(choice) }.contains("TLS key pinned"))
             #expect(bmc.commands.isEmpty)
             var time: PowerOffTime?
-            #expect(output { time = try $0.testFence(choice, powerOff: "node-a") }.contains("node-a is off"))
+            let text: String = output { time = try $0.testFence(choice, powerOff: "node-a") }
             #expect(bmc.power == "Off" && time?.device == "fence-a")
+            let recorded: Int = try #require(time?.milliseconds)
+            #expect(text.contains("node-a is off after \(recorded) ms, confirmed after "))
+            // The recorded time leaves out the second for which "off" must last.
+            let times: [Int] = RedfishServer.words(text).compactMap { Int($0) }.suffix(3)
+            #expect(times[0] == recorded && times[1] >= recorded + 500, "\(text)")
+            #expect(text.hasSuffix("Fencing node-a while it is already off takes \(times[2]) ms.\n"))
+            #expect(times[2] >= 1000 && bmc.commands.count >= 2)
+        }
+    }
+
+    @Test func testFenceFailsIfANodeThatIsOffCannotBeFenced() async throws {
+        try await RedfishServer.with("already_off=403") { bmc in
+            let choice: BMCChoice = try choice(bmc, "tls_pin=\(bmc.pin)")
+            let text: String = output { try $0.testFence(choice, powerOff: "node-a") }
+            #expect(text.contains("node-a cannot be fenced while it is already off") && text.contains("HTTP 403"))
+            #expect(text.contains("forewarn-power-off-ms") && bmc.power == "Off")
         }
     }
 

@@ -268,6 +268,7 @@ import Testing
             result = run { try $0.testFence(choice, powerOff: "node-a") }
             #expect(result.failure == nil)
             #expect(!bmc.isPoweredOn)
+            #expect(result.lines.last?.hasPrefix("Fencing node-a while it is already off takes ") == true)
             result = run { try $0.testFence(choice, powerOff: nil) }
             #expect(result.lines.contains { $0.hasPrefix("If node-a runs, this BMC is another server's") })
         }
