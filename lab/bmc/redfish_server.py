@@ -43,6 +43,10 @@ class Script:
     reset: int = 0
     # So many requests get 503 first.
     busy: int = 0
+    # The request with this number, counted from 1, gets 503.
+    busy_at: int = 0
+    # Seconds that every request takes.
+    latency: float = 0.0
     # The first command is lost in a restart: 503 for so many seconds, then a default state of Off for three.
     restart: float = 0.0
     # The status for that command.
@@ -140,7 +144,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def reply(self, body: dict[str, str]) -> Reply:
         script, path = self.machine.script, self.path.rstrip("/")
         script.busy -= 1
-        if script.busy >= 0 or time.monotonic() < self.machine.back_at:
+        script.busy_at -= 1
+        if script.busy >= 0 or script.busy_at == 0 or time.monotonic() < self.machine.back_at:
             return 503, {}, {}
         if path == SESSIONS and body == {"UserName": USER, "Password": PASSWORD}:
             return 201, {}, {"X-Auth-Token": "secret-token", "Location": f"{SESSIONS}/1"}
@@ -160,6 +165,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "{}")
         with (self.machine.directory / "requests").open("a") as log:
             print(self.command, body.get("ResetType", self.path), file=log)
+        time.sleep(self.machine.script.latency)
         status, document, headers = self.reply(body)
         data = b"" if status == 204 else json.dumps(document).encode()
         quirk = self.machine.script.quirk

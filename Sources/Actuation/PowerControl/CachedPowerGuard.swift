@@ -15,8 +15,15 @@ struct CachedPowerGuard {
         self.cacheTime = cacheTime
     }
 
-    /// The BMC has answered the command and reads off; only time is missing.
-    var isWaiting: Bool { offSince != nil }
+    /// From when a reading counts, if the BMC has answered the command and reads off, so that only time is missing.
+    var waitEnd: MonotonicInstant? { offSince?.advanced(by: holdTime) }
+
+    /// When to read again during the wait. A reading that would still run at its end would only delay the one that counts.
+    func nextReading(after receivedAt: MonotonicInstant, taking duration: Duration) -> MonotonicInstant {
+        let next: MonotonicInstant = receivedAt.advanced(by: .milliseconds(500))
+        guard let waitEnd, next.advanced(by: duration) > waitEnd else { return next }
+        return waitEnd
+    }
 
     /// A change from "on" shows that the reading is fresh. Without one, an accepted command needs time to act, and a
     /// rejected one may itself have been judged by the cache.

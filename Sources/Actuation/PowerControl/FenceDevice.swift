@@ -70,7 +70,9 @@ package struct FenceDevice {
     }
 
     /// Reads whichever BMC answers.
-    package func read() throws(PowerError) -> Reading {
+    package func read() throws(PowerError) -> Reading { try retryingWhileBusy(readOnce) }
+
+    private func readOnce() throws(PowerError) -> Reading {
         let session: any PowerSession = try open()
         defer { session.close() }
         let identity: BMCIdentity = try session.readIdentity()
@@ -82,9 +84,19 @@ package struct FenceDevice {
 
     /// Unlike an IPMI login, a Redfish login does not show that the account may switch power.
     package func refuseReadOnlyAccount() throws(PowerError) {
-        guard target.redfish != nil, let session = try open() as? RedfishPowerSession else { return }
+        guard target.redfish != nil, let session = try retryingWhileBusy(open) as? RedfishPowerSession else { return }
         defer { session.close() }
         try session.refuseReadOnlyAccount()
+    }
+
+    /// A working Redfish service answers 503 now and then. Any other failure is reported at once.
+    private func retryingWhileBusy<Result>(_ body: () throws(PowerError) -> Result) throws(PowerError) -> Result {
+        let clock: SystemPowerClock = SystemPowerClock()
+        for _ in 0..<(target.redfish == nil ? 0 : 2) {
+            do { return try body() } catch { guard error.code == .busy else { throw error } }
+            clock.sleep(until: clock.now().advanced(by: PowerTiming.longestBackoff))
+        }
+        return try body()
     }
 
     /// For enrolment: pins the TLS key of a Redfish BMC that is not verified in another way.

@@ -112,7 +112,8 @@ extension FenceOption {
             summary: "Wait this long before off and reboot"),
         FenceOption(
             name: "power_timeout", kind: .second, placeholder: "seconds", defaultValue: "20",
-            summary: "Time limit for off or on, including confirmation; 45 by default for Redfish"),
+            summary: "Time limit for off or on, including confirmation; for Redfish 45 by default, and extended"
+                + " for off if the BMC is slow or a cached state is waited out"),
         FenceOption(
             name: "power_wait", kind: .second, placeholder: "seconds", defaultValue: "0",
             summary: "Wait this long after a power command before the power is read; added to the time limits"),

@@ -23,6 +23,8 @@ package final class IdentityLock: PowerTransport {
         self.device = device
     }
 
+    package var pace: RequestPace? { transport.pace }
+
     package func openSession(budget: Duration) throws(PowerError) -> any PowerSession {
         let session = try transport.openSession(budget: budget)
         do throws(PowerError) {

@@ -30,6 +30,8 @@ package final class OwnMachineGuard: PowerTransport {
         patience = timeout / 4
     }
 
+    package var pace: RequestPace? { transport.pace }
+
     package func openSession(budget: Duration) throws(PowerError) -> any PowerSession {
         let session = try transport.openSession(budget: budget)
         guard !isOver else { return session }

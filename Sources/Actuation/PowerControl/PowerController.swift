@@ -56,7 +56,7 @@ package struct PowerController {
     package func status(isToBeBelieved: Bool = true) throws(PowerError) -> ChassisPowerState {
         var isDoubted = false
         var reason: String?
-        return try persistence(timing.loginTimeout, allowance: timing.loginAllowance).run {
+        return try persistence(statusDeadline(), allowance: timing.loginAllowance).run {
             (session, _) throws(PowerError) in
             let state = try session.readPower()
             note("chassis power reads \(state.rawValue)")
@@ -82,11 +82,11 @@ package struct PowerController {
 
     /// As `off`, with the times that it took.
     package func measureOff() throws(PowerError) -> MeasuredOff {
-        try off(within: timing.powerTimeout + timing.powerWait, isToBeCut: false)
+        try off(by: offDeadline(), isToBeCut: false)
     }
 
     /// - Parameter isToBeCut: the power-down is given also where the chassis reads off already, because that was refuted.
-    private func off(within timeout: Duration, isToBeCut: Bool) throws(PowerError) -> MeasuredOff {
+    private func off(by deadline: PowerDeadline, isToBeCut: Bool) throws(PowerError) -> MeasuredOff {
         let startedAt: MonotonicInstant = clock.now()
         var firstOffAt: MonotonicInstant?
         var confirmation = PowerConfirmation()
@@ -101,18 +101,19 @@ package struct PowerController {
         var isDoubted = false
         // What such a BMC says is no sign of when the power goes, so that it gets the time that the slowest need.
         let powerWait = isToBeCut ? max(timing.powerWait, PowerTiming.longestCut) : timing.powerWait
-        var persistence = persistence(timeout)
+        var persistence = persistence(deadline)
         // One that lost its mains together with the node answers before it knows its users; no account is locked by a name.
         persistence.awaited = [.usernameRejected, .notFound]
-        let cacheDeadline: MonotonicInstant = clock.now().advanced(by: timing.cacheTimeout)
-        persistence.laterDeadline = { cache?.isWaiting == true ? cacheDeadline : nil }
+        persistence.laterDeadline = { cache?.waitEnd?.advanced(by: PowerTiming.confirmationTime) }
         return try persistence.run { (session, number) throws(PowerError) in
-            let sentAt = clock.now()
+            let askedAt: MonotonicInstant = clock.now()
             // A session that failed in between does not shorten the wait.
-            if isToBeCut, let settled = command.givenAt?.advanced(by: powerWait), sentAt < settled {
-                return .again(notBefore: settled, inNewSession: false)
-            }
-            var state = try session.readPower()
+            let settled: MonotonicInstant? = isToBeCut ? command.givenAt?.advanced(by: powerWait) : nil
+            if let settled, askedAt < settled { return .again(notBefore: settled, inNewSession: false) }
+            let needsCommand: Bool = cache?.needsCommand == true
+            var state = try needsCommand ? session.readUnverifiedPower() : session.readPower()
+            let sentAt: MonotonicInstant = session.readingSentAt ?? askedAt
+            if let settled, sentAt < settled { return .again(notBefore: settled, inNewSession: false) }
             let receivedAt = clock.now()
             lastState = state
             note("chassis power reads \(state.rawValue) (session \(number))")
@@ -128,11 +129,13 @@ package struct PowerController {
                 state = .unknown
             }
             reason = session.unknownPowerReason
-            firstOffAt = state == .off && cache?.needsCommand != true ? firstOffAt ?? receivedAt : nil
+            firstOffAt = state == .off && !needsCommand ? firstOffAt ?? receivedAt : nil
             if cache?.doubts(state, at: sentAt) == true {
                 reason = "that may be a cached state; see power_cache_time"
-                guard cache?.needsCommand == true else {
-                    return .again(notBefore: receivedAt.advanced(by: .milliseconds(500)), inNewSession: false)
+                if let cache, !needsCommand {
+                    let next: MonotonicInstant = cache.nextReading(
+                        after: receivedAt, taking: sentAt.age(at: receivedAt))
+                    return .again(notBefore: next, inNewSession: false)
                 }
                 state = .unknown
             }
@@ -163,7 +166,7 @@ package struct PowerController {
                 command.tookEffect()
                 return .again(notBefore: instant, inNewSession: true)
             case .notOff:
-                guard command.isDue(at: receivedAt) else {
+                guard needsCommand || command.isDue(at: receivedAt, pace: transport.pace) else {
                     return .again(notBefore: receivedAt.advanced(by: command.poll()), inNewSession: false)
                 }
                 let pause: Duration = command.givenAt == nil ? powerWait : .zero
@@ -204,23 +207,26 @@ package struct PowerController {
     /// - Throws: `PowerError` when on was not read before the deadline.
     package func on() throws(PowerError) -> OnOutcome {
         var isOnUntold = false
-        return try on(within: timing.powerTimeout, isOnUntold: &isOnUntold)
+        let timeout: Duration = timing.powerTimeout + timing.powerWait
+        return try on(by: deadline(in: timeout, atMost: timeout), isOnUntold: &isOnUntold)
     }
 
     /// Off as `off`, then on; the off part decides.
     ///
     /// - Throws: `PowerError` when off was not confirmed; the power-up is not even tried then.
     package func reboot() throws(PowerError) -> RebootOutcome {
-        let deadline = clock.now().advanced(by: timing.powerTimeout + timing.powerWait)
+        let deadline: PowerDeadline = offDeadline()
         var isRefuted = false
         for _ in 0..<2 {
-            let remaining = clock.now().remaining(until: deadline)
+            let remaining = clock.now().remaining(until: deadline.instant(at: transport.pace))
             guard !isRefuted || remaining > PowerTiming.shortestBudget else { break }
-            _ = try off(within: remaining, isToBeCut: isRefuted)
+            _ = try off(by: deadline, isToBeCut: isRefuted)
             note("off is confirmed, powering up")
             var failure: PowerError?
             do throws(PowerError) {
-                _ = try on(within: timing.loginTimeout, allowance: timing.loginAllowance, isOnUntold: &isRefuted)
+                _ = try on(
+                    by: statusDeadline(plus: timing.powerWait), allowance: timing.loginAllowance, isOnUntold: &isRefuted
+                )
             } catch {
                 failure = error
             }
@@ -242,21 +248,21 @@ extension PowerController {
         "it says \"off\" while it is starting or being updated, which is not trusted; restart the BMC if that does not end"
 
     /// - Parameter isOnUntold: whether it read on before a power-up was given, also if that came after the deadline.
-    private func on(within timeout: Duration, allowance: Duration = .zero, isOnUntold: inout Bool) throws(PowerError)
+    private func on(by deadline: PowerDeadline, allowance: Duration = .zero, isOnUntold: inout Bool) throws(PowerError)
         -> OnOutcome
     {
         isOnUntold = false
         var command = RepeatedCommand(limit: 1 + timing.powerUpRetries)
         var lastState: ChassisPowerState?
-        return try persistence(timeout + timing.powerWait, allowance: allowance).run {
+        return try persistence(deadline, allowance: allowance).run {
             (session, number) throws(PowerError) in
-            let state = try session.readPower()
+            let state = try session.readUnverifiedPower()
             lastState = state
             note("chassis power reads \(state.rawValue) (session \(number))")
             isOnUntold = state == .on && !command.wasGiven
             if state == .on { return .done(command.wasGiven ? .poweredOn : .alreadyOn) }
             let now = clock.now()
-            guard command.isDue(at: now) else {
+            guard command.isDue(at: now, pace: transport.pace) else {
                 return .again(notBefore: now.advanced(by: command.poll()), inNewSession: false)
             }
             try clock.endIfInterrupted(device)
@@ -272,10 +278,22 @@ extension PowerController {
         }
     }
 
-    private func persistence(_ timeout: Duration, allowance: Duration = .zero) -> PowerPersistence {
+    private func persistence(_ deadline: PowerDeadline, allowance: Duration = .zero) -> PowerPersistence {
         PowerPersistence(
-            device: device, transport: transport, clock: clock, timing: timing,
-            deadline: clock.now().advanced(by: timeout), note: note, loginAllowance: allowance)
+            device: device, transport: transport, clock: clock, timing: timing, limit: deadline, note: note,
+            loginAllowance: allowance)
+    }
+
+    private func offDeadline() -> PowerDeadline {
+        deadline(in: timing.powerTimeout + timing.powerWait, atMost: timing.longestOff)
+    }
+
+    private func statusDeadline(plus pause: Duration = .zero) -> PowerDeadline {
+        deadline(in: timing.loginTimeout + pause, atMost: timing.longestStatus + pause)
+    }
+
+    private func deadline(in timeout: Duration, atMost longest: Duration) -> PowerDeadline {
+        PowerDeadline(from: clock.now(), timeout: timeout, longest: longest, answerTimeout: timing.loginTimeout)
     }
 
     private func overdue(wanted: ChassisPowerState, _ last: ChassisPowerState?, _ reason: String? = nil) -> PowerError {
@@ -302,10 +320,11 @@ private struct RepeatedCommand {
     private(set) var wasGiven = false
 
     /// Whether it should be given now that the reading shows that it has not taken effect.
-    func isDue(at now: MonotonicInstant) -> Bool {
+    func isDue(at now: MonotonicInstant, pace: RequestPace?) -> Bool {
         guard left > 0 else { return false }
         guard let givenAt, isExpectedToShow else { return true }
-        return givenAt.age(at: now) >= PowerTiming.commandInterval
+        // A slow BMC would otherwise get a command after every reading.
+        return givenAt.age(at: now) >= PowerTiming.commandInterval + (pace?.slowestAnswer ?? .zero) * 2
     }
 
     mutating func willGive() {

@@ -14,7 +14,7 @@ struct PowerPersistence {
     let transport: any PowerTransport
     let clock: any PowerClock
     let timing: PowerTiming
-    let deadline: MonotonicInstant
+    let limit: PowerDeadline
     let note: (String) -> Void
     /// Refusals that are tried again too, without haste.
     var awaited: Set<PowerError.Code> = []
@@ -37,7 +37,11 @@ struct PowerPersistence {
         step: (any PowerSession, Int) throws(PowerError) -> Next<Result>, failed: (PowerError) -> Void,
         overdue: () -> PowerError
     ) throws(PowerError) -> Result {
-        var deadline: MonotonicInstant = deadline
+        let pace: RequestPace? = transport.pace
+        var limit: PowerDeadline = limit { didSet { pace?.deadline = limit } }
+        var deadline: MonotonicInstant { limit.instant(at: pace) }
+        pace?.deadline = limit
+        defer { pace?.deadline = nil }
         var allowance: Duration = loginAllowance
         var open: Open?
         defer { open?.session.close() }
@@ -50,8 +54,10 @@ struct PowerPersistence {
         while true {
             do {
                 // A session would expire during a long pause.
-                if let budget = open?.budget, clock.now().remaining(until: notBefore) > max(budget / 2, .seconds(0.5)) {
-                    close(&open)
+                let isLong: Bool = open.map { clock.now().remaining(until: notBefore) > idleLimit($0) } ?? false
+                if isLong { close(&open) }
+                // Opening a paced session reads the power, which would be outdated after the pause.
+                if isLong || pace != nil {
                     wait(until: min(notBefore, deadline))
                     guard clock.now() < deadline else { break }
                 }
@@ -59,7 +65,7 @@ struct PowerPersistence {
                 isShort = clock.now().remaining(until: deadline) < PowerTiming.shortestBudget
                 let loginAt: MonotonicInstant = clock.now()
                 let current = try session(&open, &sessions, deadline: deadline)
-                deadline = deadline.advanced(by: min(allowance, loginAt.age(at: clock.now())))
+                limit.postpone(to: limit.base.advanced(by: min(allowance, loginAt.age(at: clock.now()))))
                 allowance = .zero
                 wait(until: min(notBefore, deadline))
                 try clock.endIfInterrupted(device)
@@ -67,7 +73,7 @@ struct PowerPersistence {
                 let next = try step(current.session, current.number)
                 // What came in after the deadline does not count, whatever it says.
                 guard clock.now() <= deadline else { break }
-                if let later = laterDeadline() { deadline = max(deadline, later) }
+                if let later = laterDeadline() { limit.postpone(to: later) }
                 lastFailure = nil
                 isAnswered = true
                 backoff.reset()
@@ -78,7 +84,9 @@ struct PowerPersistence {
                     if inNewSession { close(&open) }
                 }
             } catch {
-                close(&open)
+                // A rejection is an orderly answer, and a new session may cost a login.
+                if error.code != .commandRejected { close(&open) }
+                isShort = pace?.wasCutShort ?? isShort
                 failed(error)
                 guard error.isTransient || awaited.contains(error.code) else { throw error }
                 // In the last moments there is no time for an answer; what was found before is the cause.
@@ -99,7 +107,7 @@ struct PowerPersistence {
     {
         let remaining = clock.now().remaining(until: deadline)
         if let current = open {
-            guard current.budget > remaining else { return current }
+            guard transport.pace == nil, current.budget > remaining else { return current }
             close(&open)
         }
         let budget = timing.budget(remaining: remaining)
@@ -108,6 +116,11 @@ struct PowerPersistence {
         let opened = Open(session: session, number: sessions, budget: budget)
         open = opened
         return opened
+    }
+
+    /// A Redfish session may be idle for at least 30 s (DSP0268, SessionTimeout).
+    private func idleLimit(_ open: Open) -> Duration {
+        transport.pace == nil ? max(open.budget / 2, .seconds(0.5)) : .seconds(20)
     }
 
     private func close(_ open: inout Open?) {

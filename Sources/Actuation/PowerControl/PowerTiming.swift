@@ -1,6 +1,6 @@
 /// How long power control may take, and how often it asks.
 package struct PowerTiming: Hashable, Sendable {
-    /// From the start to the end of off or on; nothing counts after it.
+    /// From the start to the end of off or on. Over Redfish, `PowerDeadline` can extend it for off.
     package var powerTimeout: Duration = .seconds(20)
     /// Longest wait of one call for the BMC, and the whole of a status reading; also what the power-up of a reboot may
     /// take, because the node counts as fenced by then and recovery waits for the end of the agent.
@@ -30,10 +30,6 @@ package struct PowerTiming: Hashable, Sendable {
     /// The longest that a status reading can take.
     var longestStatus: Duration { loginTimeout + loginAllowance }
 
-    /// The least time limit while a possibly cached "off" is waited out. With less, a node that is already off could
-    /// never be fenced.
-    var cacheTimeout: Duration { cacheTime.map { $0 + .seconds(10) } ?? .zero }
-
     /// How much of the first login is not counted against `loginTimeout`: a login takes up to seven answers.
     var loginAllowance: Duration { loginTimeout * (cacheTime == nil ? 2 : 3) }
 
@@ -47,6 +43,8 @@ package struct PowerTiming: Hashable, Sendable {
     static let commandInterval: Duration = .seconds(2)
     /// Some hold the power button for five seconds before the power goes.
     static let longestCut: Duration = .seconds(6)
+    /// Left for the confirmation after a possibly cached "off" has been waited out.
+    static let confirmationTime: Duration = .seconds(10)
     /// Shortest wait for a BMC that is worth a try.
     static let shortestBudget: Duration = .milliseconds(500)
 

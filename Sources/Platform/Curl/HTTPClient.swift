@@ -3,7 +3,7 @@ package import LinuxAccess
 
 /// Blocking HTTP/1.1 requests, bounded in time and size. Keeps its connection open and follows no redirect.
 /// For one thread at a time.
-package final class HTTPClient {
+package final class HTTPClient: HTTPSender {
     package struct Request: Sendable {
         package var method: String
         package var url: String
@@ -29,6 +29,12 @@ package final class HTTPClient {
         /// By lowercase name.
         package let headers: [String: String]
         package let body: [UInt8]
+
+        package init(status: Int, headers: [String: String], body: [UInt8]) {
+            self.status = status
+            self.headers = headers
+            self.body = body
+        }
     }
 
     private let handle: CurlHandle

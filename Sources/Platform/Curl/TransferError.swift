@@ -19,7 +19,7 @@ package struct TransferError: Error, Equatable, Sendable, CustomStringConvertibl
     /// May name the host, but never contains credentials or the URL's path.
     package let description: String
 
-    init(_ kind: Kind, _ description: String) {
+    package init(_ kind: Kind, _ description: String) {
         self.kind = kind
         self.description = description
     }

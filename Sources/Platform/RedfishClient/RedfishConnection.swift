@@ -1,4 +1,4 @@
-internal import Curl
+package import Curl
 package import HealthModel
 internal import LinuxAccess
 
@@ -13,15 +13,19 @@ package final class RedfishConnection {
     /// The BMC rejected Basic authentication.
     package private(set) var needsSession: Bool
     private let service: RedfishService
-    private let client: HTTPClient
+    private let client: any HTTPSender
     private let timeout: () -> Duration
     private var session: (token: String, link: String?)?
 
-    /// - Parameter timeout: returns the time allowed for the next request.
+    /// - Parameters:
+    ///   - connect: makes the client that sends the requests.
+    ///   - timeout: returns the time allowed for the next request.
     package init(
-        _ service: RedfishService, needsSession: Bool = false, timeout: @escaping () -> Duration
+        _ service: RedfishService, needsSession: Bool = false,
+        connect: (TLSTrust) throws(TransferError) -> any HTTPSender = HTTPClient.init,
+        timeout: @escaping () -> Duration
     ) throws(RedfishError) {
-        do { client = try HTTPClient(trust: service.trust) } catch { throw .transfer(error) }
+        do { client = try connect(service.trust) } catch { throw .transfer(error) }
         self.service = service
         self.needsSession = needsSession
         self.timeout = timeout

@@ -60,6 +60,29 @@ import Testing
         }
     }
 
+    /// The cache time is shortened to keep this quick. `SlowRedfishTests` has the defaults, on a virtual clock.
+    @Test(arguments: ["power=On", "power=On busy_at=6", "power=Off", "power=Off busy_at=7"])
+    func aSlowBMCGetsMoreTime(script: String) async throws {
+        try await RedfishServer.with("latency=0.7 \(script)") { bmc throws in
+            let result: (code: Int32, text: String) = try await bmc.fence(
+                "action=off power_timeout=5 power_cache_time=3")
+            #expect(result.code == 0 && bmc.power == "Off", "\(result)")
+        }
+    }
+
+    @Test func monitorAllowsForASlowBMC() async throws {
+        try await RedfishServer.with("latency=0.7 power=Off busy_at=3") { bmc throws in
+            #expect(try await bmc.fence("action=monitor login_timeout=3") == (0, ""))
+        }
+    }
+
+    @Test(arguments: 1...4) func enrolmentSurvivesOne503(request: Int) async throws {
+        try await RedfishServer.with("power=Off busy_at=\(request)") { bmc throws in
+            let reading: FenceDevice.Reading = try FenceDevice(options: bmc.options("tls_pin=\(bmc.pin)")).read()
+            #expect(reading.power == .off && reading.enrolment["systems_uri"] == "/redfish/v1/Systems/1")
+        }
+    }
+
     @Test(arguments: [["ssl": "0"], ["ssl_insecure": "false"], ["ssl": "1", "lanplus": "1"]])
     func aStrayTLSOptionKeepsIPMI(options: [String: String]) {
         #expect(TransportKind(options: options) == .ipmi)

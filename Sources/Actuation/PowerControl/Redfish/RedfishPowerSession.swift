@@ -8,23 +8,29 @@ final class RedfishPowerSession: PowerSession {
     let repeatsAfter: Duration = .seconds(86_400)
     let path: String
     private(set) var unknownPowerReason: String?
+    private(set) var readingSentAt: MonotonicInstant?
 
     private let connection: RedfishConnection
+    private let pace: RequestPace
     private let device: String
     private let checksChassis: Bool
     private let system: JSONValue
     private let resetTarget: String
     private var unusedReadingAt: MonotonicInstant?
 
-    init(_ connection: RedfishConnection, path: String, device: String, checksChassis: Bool) throws(RedfishError) {
+    init(
+        _ connection: RedfishConnection, pace: RequestPace, path: String, device: String, checksChassis: Bool
+    ) throws(RedfishError) {
         system = try connection.get(path)
         // Checked for monitor too: a chassis or manager also has a power state, but cannot be fenced.
         guard let target = system["Actions", "#ComputerSystem.Reset"]?["target"]?.string else {
             throw .invalid("\(path) has no ComputerSystem.Reset action; systems_uri must name one system")
         }
         resetTarget = target
-        unusedReadingAt = MonotonicClock.now()
+        unusedReadingAt = pace.clock.now()
+        readingSentAt = pace.lastSentAt
         self.connection = connection
+        self.pace = pace
         self.path = path
         self.device = device
         self.checksChassis = checksChassis
@@ -38,18 +44,14 @@ final class RedfishPowerSession: PowerSession {
     /// A Redfish service that is starting answers 503.
     func isStarting() -> Bool { false }
 
-    func readPower() throws(PowerError) -> ChassisPowerState {
+    func readPower() throws(PowerError) -> ChassisPowerState { try read(checksChassis: checksChassis) }
+
+    func readUnverifiedPower() throws(PowerError) -> ChassisPowerState { try read(checksChassis: false) }
+
+    private func read(checksChassis: Bool) throws(PowerError) -> ChassisPowerState {
         unknownPowerReason = nil
-        // Saves a request. "Off" is always read anew.
-        if let readAt = unusedReadingAt.take(), readAt.age(at: MonotonicClock.now()) < .milliseconds(20),
-            system["PowerState"]?.string == "On"
-        {
-            return .on
-        }
         do throws(RedfishError) {
-            let current: JSONValue = try connection.get(path)
-            // libcurl may have reconnected since the identity was checked.
-            guard current["UUID"] == system["UUID"] else { throw .invalid("the system's UUID changed") }
+            let current: JSONValue = try currentSystem()
             let state: String = current["PowerState"]?.string?.filter { !$0.isWhitespace } ?? "missing"
             switch state {
             case "On", "Paused": return .on
@@ -76,6 +78,16 @@ final class RedfishPowerSession: PowerSession {
     }
 
     func close() { connection.close() }
+
+    /// The answer that opened the session serves as its first reading, if it has only just arrived.
+    private func currentSystem() throws(RedfishError) -> JSONValue {
+        if let readAt = unusedReadingAt.take(), readAt.age(at: pace.clock.now()) < .milliseconds(20) { return system }
+        let current: JSONValue = try connection.get(path)
+        readingSentAt = pace.lastSentAt
+        // libcurl may have reconnected since the identity was checked.
+        guard current["UUID"] == system["UUID"] else { throw .invalid("the system's UUID changed") }
+        return current
+    }
 
     /// OpenBMC derives the system's state from software, and has reported Off with power present. An enclosure or a
     /// shared chassis stays on regardless.
