@@ -18,10 +18,12 @@ struct CachedPowerGuard {
     /// From when a reading counts, if the BMC has answered the command and reads off, so that only time is missing.
     var waitEnd: MonotonicInstant? { offSince?.advanced(by: holdTime) }
 
-    /// When to read again during the wait. A reading that would still run at its end would only delay the one that counts.
+    /// When to read again during the wait. A reading that would still run at its end only delays the one that counts, so it
+    /// is left out, unless the pause would be long enough to hide a restart of the BMC.
     func nextReading(after receivedAt: MonotonicInstant, taking duration: Duration) -> MonotonicInstant {
         let next: MonotonicInstant = receivedAt.advanced(by: .milliseconds(500))
-        guard let waitEnd, next.advanced(by: duration) > waitEnd else { return next }
+        guard let waitEnd, next.advanced(by: duration) > waitEnd, receivedAt.remaining(until: waitEnd) <= .seconds(5)
+        else { return next }
         return waitEnd
     }
 

@@ -81,6 +81,17 @@ import Testing
         #expect(bmc.isOff)
     }
 
+    @Test(arguments: [3.9, 8]) func i4NoPauseIsLongEnoughToHideARestart(latency: Double) throws {
+        let bmc: ScriptedRedfish = ScriptedRedfish(latency: latency, isOn: false)
+        var sentAt: [Duration] = []
+        bmc.isBusy = { [unowned bmc] _ in
+            sentAt.append(bmc.elapsed)
+            return false
+        }
+        #expect(try bmc.controller().off() == .alreadyOff)
+        #expect(zip(sentAt, sentAt.dropFirst()).allSatisfy { $1 - $0 <= bmc.latency + .seconds(5) })
+    }
+
     @Test(arguments: latencies, ["off", "reboot"]) func repeatedFailuresEndAtTheLimit(latency: Double, action: String)
         throws
     {
