@@ -53,7 +53,7 @@ package struct CIBReading: Sendable {
     }
 
     /// Transient attributes of a node (status section), by the node's name.
-    func transientAttributes(of node: String) -> [String: String] {
+    package func transientAttributes(of node: String) -> [String: String] {
         let state = tree.child("status")?.children("node_state").first { $0["uname"] == node }
         return CIBReading.merged(state?.child("transient_attributes")?.children("instance_attributes") ?? [])
     }
@@ -67,6 +67,11 @@ package struct CIBReading: Sendable {
     /// Every node that the configuration knows.
     package var nodeNames: [String] {
         (tree.element(at: ["configuration", "nodes"])?.children("node") ?? []).compactMap { $0["uname"] }
+    }
+
+    /// The nodes that run the cluster stack, without remote and guest nodes.
+    package var memberNames: [String] {
+        section("nodes").filter { $0["type"] != "remote" }.compactMap { $0["uname"] ?? $0["id"] }
     }
 
     func nodeEntry(_ node: String) -> XMLTree? {
@@ -86,7 +91,7 @@ package struct CIBReading: Sendable {
     }
 
     /// The instance attributes of a resource; sets with a rule are left out, because whether they hold is not ours to say.
-    static func parameters(of resource: XMLTree) -> [String: String] {
+    package static func parameters(of resource: XMLTree) -> [String: String] {
         merged(resource.children("instance_attributes").filter { $0.child("rule") == nil })
     }
 

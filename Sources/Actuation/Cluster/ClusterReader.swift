@@ -57,9 +57,10 @@ package actor ClusterReader {
         let statements = try StatementReading.parse(answers.2)
         let local = try await localName()
         var view = ClusterView(
-            cib: cib, monitor: monitor, statements: statements, local: local, observedAt: observedAt, wallTime: wall())
+            cib: cib, monitor: monitor, statements: statements, local: local, observedAt: observedAt, wallTime: wall(),
+            hasQuorumDevice: hasDevice)
         view.transition = await transition(of: monitor.dc, since: observedAt)
-        (view.hasQuorumDevice, view.quorumDeviceVotes) = (hasDevice, await deviceVotes)
+        view.quorumDeviceVotes = await deviceVotes
         let layout = GuestLayout(cib: cib, view: view)
         view.guests = await guests?.observe(layout) ?? layout?.guests.map(\.view)
         let suffix = GuestWatch.revisionSuffix(of: view.guests)
@@ -111,11 +112,13 @@ package actor ClusterReader {
 }
 
 extension ClusterView {
-    /// Without guests, the transition and the quorum device.
+    /// Without guests, the transition and the quorum device's vote.
     init(
         cib: CIBReading, monitor: MonitorReading, statements: [String: String], local: String,
-        observedAt: MonotonicInstant, wallTime: Date
+        observedAt: MonotonicInstant, wallTime: Date, hasQuorumDevice: Bool
     ) {
+        let fencing: FencingConfiguration = FencingConfiguration(cib, hasQuorumDevice: hasQuorumDevice, at: wallTime)
+        let graph: ResourceGraph = ResourceGraph(cib)
         let constraints = ConstraintReading.constraints(in: cib, at: wallTime)
         self.init(
             observedAt: observedAt, localNode: local, dc: monitor.dc, quorate: monitor.quorate,
@@ -125,15 +128,19 @@ extension ClusterView {
             nodes: monitor.nodes.map {
                 NodeView($0, in: cib, statement: statements[$0.name], bundleHosts: monitor.bundleHosts)
             },
-            resources: CloneReach(cib).marked(monitor.resources),
-            fencePaths: FencePathReading(cib: cib, monitor: monitor).paths(),
+            resources: graph.markingDisabled(CloneReach(cib).marked(monitor.resources)),
+            fencePaths: FencePathReading(cib: cib, fencing: fencing, monitor: monitor).paths(),
             replicated: ReplicationReading.resources(in: cib),
             paths: PathReading.paths(in: cib, for: local, under: constraints),
             constraints: constraints,
-            revision: CIBReading.revision(of: cib.tree))
+            revision: CIBReading.revision(of: cib.tree), hasQuorumDevice: hasQuorumDevice)
         let renamed = FencingOption.renamed(in: cib.options)
         renamedFencingOptions = renamed.isEmpty ? nil : renamed
         unguardedBundles = BundleReading.unguarded(in: cib)
+        let found: [ReadinessCheck] =
+            FencingFaults(cib: cib, fencing: fencing).all + OrderingFaults(cib: cib, graph: graph).all
+            + ServiceFaults(cib: cib, graph: graph, view: self).all
+        faults = found.isEmpty ? nil : found
     }
 }
 
@@ -155,6 +162,7 @@ extension NodeView {
             attributes: permanent.merging(transient) { _, newer in newer }
                 .filter { ReplicationReading.isAnswer($0.key) })
         lastFencing = node.lastFencing
+        attributes.merge(HANAReading.syncStatus(of: permanent.merging(transient) { $1 }, in: cib)) { $1 }
         // An agent inside a bundle writes to its guest node, unless container-attribute-target is "host".
         for guest in bundleHosts.filter({ $0.value == node.name }).keys.sorted() {
             let written = cib.permanentAttributes(of: guest).merging(cib.transientAttributes(of: guest)) { $1 }

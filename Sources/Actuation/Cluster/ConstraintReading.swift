@@ -41,8 +41,7 @@ enum ConstraintReading {
     }
 
     /// A rule counts on the nodes where it certainly holds now.
-    private static func places(of location: XMLTree, in cib: CIBReading, at now: Date) -> [(node: String, points: Int)]
-    {
+    static func places(of location: XMLTree, in cib: CIBReading, at now: Date) -> [(node: String, points: Int)] {
         if let node = location["node"] { return [(node, HealthOptions.score(location["score"] ?? ""))] }
         let entries = cib.tree.element(at: ["configuration", "nodes"])?.children ?? []
         return entries.flatMap { entry -> [(node: String, points: Int)] in
@@ -59,7 +58,7 @@ enum ConstraintReading {
 
     /// Each resource with one that it follows. In a sequential set a member follows the previous one; a set follows the
     /// next set.
-    private static func dependents(of colocation: XMLTree) -> [(own: String, other: String)] {
+    static func dependents(of colocation: XMLTree) -> [(own: String, other: String)] {
         if let own = colocation["rsc"], let other = colocation["with-rsc"] { return [(own, other)] }
         let sets = colocation.children("resource_set")
         var pairs: [(own: String, other: String)] = []
@@ -89,7 +88,7 @@ enum ConstraintReading {
         }
     }
 
-    private static func references(in element: XMLTree) -> [String] {
+    static func references(in element: XMLTree) -> [String] {
         element.descendants("resource_ref").compactMap { $0["id"] }
     }
 

@@ -19,6 +19,14 @@ enum PreviewEdit {
         return tree
     }
 
+    static func setting(
+        _ attribute: String, to value: String, on node: String, in cib: CIBReading
+    ) throws(ClusterError) -> XMLTree {
+        var tree: XMLTree = cib.stored
+        try editStatus(&tree, node: node) { set(attribute, to: value, in: &$0, prefix: "status") }
+        return tree
+    }
+
     /// Edits the element that holds the transient attributes of a node.
     private static func editStatus(
         _ tree: inout XMLTree, node: String, _ change: (inout XMLTree) -> Void

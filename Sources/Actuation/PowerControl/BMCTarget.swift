@@ -1,3 +1,4 @@
+internal import HealthModel
 package import LinuxAccess
 
 /// Which BMC, and how to log in to it.

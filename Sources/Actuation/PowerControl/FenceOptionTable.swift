@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// Every option, with fence_ipmilan's names and letters where it has one of the same meaning (fence_ipmilan(8)).
 extension FenceOption {
     /// By name or older name, with "-" or "_".

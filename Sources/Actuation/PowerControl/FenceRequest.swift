@@ -1,3 +1,4 @@
+internal import HealthModel
 internal import LinuxAccess
 
 /// What the fence agent can be asked for (Fence Agent API).

@@ -1,3 +1,4 @@
+internal import HealthModel
 internal import LinuxAccess
 
 /// Reads typed values out of the options that were given, with a sentence for each that cannot be used.

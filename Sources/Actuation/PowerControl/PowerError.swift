@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// Why power control could not do, or could not confirm, what was asked.
 package struct PowerError: Error, Equatable, Sendable {
     /// A stable word for the cause.

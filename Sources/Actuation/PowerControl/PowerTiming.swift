@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// How long power control may take, and how often it asks.
 package struct PowerTiming: Hashable, Sendable {
     /// From the start to the end of off or on. Over Redfish, `PowerDeadline` can extend it for off.

@@ -10,7 +10,7 @@ package struct CheckResult: Equatable, Sendable {
     }
 
     package let state: State
-    /// The summary with its performance data, then one line per further problem.
+    /// The summary with its performance data, then one line per further problem, and what would not work.
     package let lines: [String]
 
     /// Prints the result and returns the exit code. Errors go to standard output too, where the monitoring system reads them.
@@ -51,13 +51,19 @@ package struct CheckResult: Equatable, Sendable {
             "score=\(status.score.map(String.init) ?? "U");;;0;100", "findings=\(status.assessment.findings.count);;;0",
             "alarms=\(status.alarms.count);;;0",
         ]
-        if protection.state != .standalone { data.append("protected=\(protection.isProtected ? 1 : 0);;;0;1") }
+        if let outlook = protection.outlook {
+            data += [
+                ("protected", protection.isProtected), ("crash_recovery", outlook.crashRecovery == .ready),
+                ("evacuation", outlook.evacuation == .ready),
+            ].map { "\($0)=\($1 ? 1 : 0);;;0;1" }
+        }
         data += Self.performanceData(sensors?.components ?? [])
         let summary: String =
             problems.first?.text ?? "\(status.node) is \(status.health.rawValue). \(protection.headline)"
         lines =
             ["FOREWARN \(state.label) - \(Self.text(summary)) | \(data.joined(separator: " "))"]
             + problems.dropFirst().map { "\($0.level.label): \(Self.text($0.text))" }
+            + (protection.state == .notProtected ? [protection.outlook?.line].compactMap(\.self) : [])
     }
 
     /// A bar would start the performance data.

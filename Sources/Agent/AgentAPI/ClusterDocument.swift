@@ -15,6 +15,8 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
     package var dc: String?
     package var nodes: [NodeDocument]
     package var resources: [ResourceDocument]
+    /// What the CIB shows to be in the way of failover; nil for nothing.
+    package var faults: [ReadinessCheck]?
 
     /// A cluster that could not be read.
     package init(unreachable message: String) {
@@ -45,6 +47,7 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
             return document
         }
         resources = view.resources.map(ResourceDocument.init)
+        faults = view.faults
     }
 }
 

@@ -11,6 +11,8 @@ package struct FencingTestDocument: Codable, Equatable, Sendable {
         package var failure: String?
         /// No GUID is enrolled, so that the test did not prove whose BMC answered. nil is no.
         package var lacksIdentity: Bool?
+        /// `failure` only says that the device could not be tested. nil is no.
+        package var isUnverified: Bool?
     }
 
     /// nil from a daemon of an earlier version.
@@ -31,9 +33,19 @@ package struct FencingTestDocument: Codable, Equatable, Sendable {
         ways = test.ways.map {
             Way(
                 device: $0.device, level: $0.level, works: $0.failure == nil, failure: $0.failure,
-                lacksIdentity: $0.lacksIdentity)
+                lacksIdentity: $0.lacksIdentity, isUnverified: $0.isUnverified)
         }
         levels = test.levels.count
+    }
+
+    /// The results, without the time.
+    var test: FencingTest {
+        let results: [FencingTest.Way] = ways.map { way in
+            var result: FencingTest.Way = FencingTest.Way(device: way.device, level: way.level, failure: way.failure)
+            result.isUnverified = way.isUnverified
+            return result
+        }
+        return FencingTest(target: target, testedAt: MonotonicInstant(nanoseconds: 0), ways: results)
     }
 }
 

@@ -3,7 +3,7 @@ package import HealthModel
 extension StatusDocument {
     /// The alarms with their severity. An older agent reports none, so its alarms count as critical.
     package var typedAlarms: [Alarm] {
-        alarmDetails ?? alarms.map { Alarm(Alarm.Code(rawValue: "unclassified"), .critical, $0) }
+        alarmDetails ?? alarms.map { Alarm(Alarm.Code(rawValue: "unclassified"), .critical, $0, affects: .both) }
     }
 
     /// The IDs of the workload that is active on `node`.
@@ -14,16 +14,18 @@ extension StatusDocument {
     /// Why `node` could not be fenced now; nil if it could.
     package func fencingProblem(of node: String) -> String? {
         guard cluster.reachable else { return "the cluster is unreachable" }
-        // A device's last monitor result may be older than a changed password.
-        if let test = fencingTests?.first(where: { $0.target == node && !$0.works }) {
-            return test.ways.compactMap(\.failure).first ?? "no fence device targets it"
-        }
-        if let check = check("fence-path-proved", forLeaving: node) {
-            return check.verdict == .yes ? nil : check.evidence
-        }
-        let devices: [FencingDocument] = fencing.filter { $0.target == node }
-        if devices.fencingLevels(\.level).contains(where: { $0.allSatisfy(\.proved) }) { return nil }
-        return devices.first { !$0.proved }?.evidence ?? "no fence device targets it"
+        let verdict: FencingVerdict = fencingVerdict(of: node)
+        return verdict.state == .verified ? nil : verdict.evidence
+    }
+
+    var fencePaths: [FencePath] { fencing.map(\.path) }
+
+    /// The gate's "no" also stands for a failed test on the peer, which this document does not have.
+    func fencingVerdict(of node: String) -> FencingVerdict {
+        let gate: GateDocument? = check("fence-path-proved", forLeaving: node)
+        return FencingVerdict(
+            of: node, paths: fencePaths, test: fencingTests?.first { $0.target == node }?.test,
+            objection: gate?.verdict == .no ? gate?.evidence : nil)
     }
 
     func check(_ question: String, forLeaving node: String) -> GateDocument? {

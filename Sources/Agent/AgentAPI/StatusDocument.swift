@@ -39,6 +39,8 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var readiness: [String: [GateDocument]]?
     /// The replicated devices of this node. nil from an older agent.
     package var replicas: [ReplicaState]?
+    /// The conclusion from all of the above, for scripts. nil from an older agent.
+    package var protection: Protection?
 
     package init(
         node: String, mode: String, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],
@@ -133,6 +135,21 @@ package struct FencingDocument: Codable, Equatable, Sendable {
     package var level: Int?
     package var proved: Bool
     package var evidence: String
+    /// It is not proved only because nothing tests it. nil is no.
+    package var isUnverified: Bool?
+
+    var path: FencePath {
+        var path: FencePath = FencePath(
+            target: target, device: device, level: level, node: nil, proved: proved, since: nil, evidence: evidence)
+        path.isUnverified = isUnverified
+        return path
+    }
+
+    package init(_ path: FencePath) {
+        self.init(
+            target: path.target, device: path.device, level: path.level, proved: path.proved, evidence: path.evidence)
+        isUnverified = path.isUnverified
+    }
 
     package init(target: String, device: String, level: Int? = nil, proved: Bool, evidence: String) {
         self.target = target

@@ -10,6 +10,7 @@ package enum StatusText {
         let protection: Protection = Protection(status)
         var lines: [String] = terminal.paragraph(
             protection.summary, label: "\(protection.label): ", style: style(protection.state))
+        if !protection.isProtected, let outlook = protection.outlook { lines.append(outlook.line) }
         lines += [""] + nodes(status, on: terminal)
         let messages: [[String]] = StatusMessage.all(in: status, protection).map {
             terminal.paragraph($0.text, label: $0.level.label.padded(to: 10), style: $0.level.style)

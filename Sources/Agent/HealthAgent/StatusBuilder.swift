@@ -26,15 +26,13 @@ struct StatusBuilder {
                 complete: current.complete, findings: current.findings.map { document($0) },
                 senses: current.senses.map { SenseDocument($0, at: now) }),
             cluster: clusterDocument(),
-            fencing: (machine.cluster.view?.fencePaths ?? []).map {
-                FencingDocument(
-                    target: $0.target, device: $0.device, level: $0.level, proved: $0.proved, evidence: $0.evidence)
-            },
+            fencing: (machine.cluster.view?.fencePaths ?? []).map(FencingDocument.init),
             decision: decisionDocument(), alarms: alarms.map(\.message), hold: holdDocument(),
             fencingTests: machine.fencing.tests.map { FencingTestDocument($0, at: now) },
             notices: doubt(current) + notices, overrides: overrides)
         (status.alarmDetails, status.standalone) = (alarms, machine.settings.isStandalone)
         (status.readiness, status.replicas) = (machine.cluster.view.map(readiness), current.replicas)
+        status.protection = Protection(status)
         return status
     }
 

@@ -1,3 +1,4 @@
+internal import Cluster
 internal import LinuxAccess
 internal import PowerControl
 
@@ -44,7 +45,7 @@ package struct BMCChoice: Sendable {
         let found = isFree ? nil : try ConfiguredDevice.find(for: node, named: device, among: devices ?? [])
         if let found { options = found.options(for: node) }
         // An address of one's own may be mistyped: whom the node's device has enrolled is still who has to answer.
-        if isFree, let enrolled = devices?.first(where: { $0.pin != nil && $0.targets.contains(node) }) {
+        if isFree, let enrolled = devices?.first(where: { $0.pin != nil && $0.names(node) }) {
             options["bmc_identity"] = enrolled.options["bmc_identity"]
         }
         // Only one source of the password may be given, and an address of one's own counts before a plug that is one.

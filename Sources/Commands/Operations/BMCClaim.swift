@@ -1,3 +1,4 @@
+internal import Cluster
 internal import PowerControl
 
 /// A reason to take a BMC for that of another node than the one that somebody names: fencing would cut the wrong power.
@@ -16,7 +17,7 @@ struct BMCClaim {
         besides node: String, among devices: [ConfiguredDevice], address: BMCAddress, pin: BMCPin
     ) -> BMCClaim? {
         for device in devices {
-            for other in device.targets where other != node {
+            for other in device.targets where other.lowercased() != node.lowercased() {
                 if device.address(for: other)?.isSame(as: address) == true {
                     return BMCClaim(
                         node: other, reason: "The fence device \(device.id) of \(other) has the same address.")
@@ -41,7 +42,9 @@ struct BMCClaim {
     ) -> [String] {
         devices.filter { device in
             device.targets.contains { other in
-                guard other != node, let theirs = device.address(for: other) else { return false }
+                guard other.lowercased() != node.lowercased(), let theirs = device.address(for: other) else {
+                    return false
+                }
                 return theirs.isSame(as: address) == nil
             }
         }.map(\.id)

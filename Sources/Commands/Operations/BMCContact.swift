@@ -1,3 +1,4 @@
+internal import HealthModel
 internal import LinuxAccess
 internal import PowerControl
 

@@ -1,3 +1,4 @@
+internal import Cluster
 internal import HealthModel
 internal import LinuxAccess
 internal import PowerControl
@@ -237,9 +238,9 @@ extension BMCOperations {
     /// Of the cluster as a whole; nothing where its configuration cannot be read.
     private func checkSurvival(_ choice: BMCChoice) {
         guard let document = try? TextFile.read(choice.configuration ?? ConfiguredDevice.standardPath, limit: 64 << 20),
-            let plan = try? PairPlan(document), let devices = try? ConfiguredDevice.devices(in: document)
+            let cib = try? CIBReading(XMLTree(parsing: document))
         else { return }
-        var check = SurvivalCheck(plan: plan, devices: devices)
+        var check = SurvivalCheck(cib)
         check.readHost()
         tell("Fencing delays and fallbacks:")
         for row in check.rows(for: choice.node) {

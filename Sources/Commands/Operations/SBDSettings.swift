@@ -1,3 +1,4 @@
+internal import Cluster
 internal import LinuxAccess
 
 /// How sbd is set up on this machine. Self-fencing is sbd's alone; here it is only looked at.

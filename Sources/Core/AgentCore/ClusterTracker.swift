@@ -34,7 +34,7 @@ package struct ClusterTracker: Sendable {
 
     package var alarm: Alarm? {
         guard case .unreachable(let message) = knowledge else { return nil }
-        return Alarm(.clusterUnreachable, .critical, "The cluster is unreachable: \(message)")
+        return Alarm(.clusterUnreachable, .critical, "The cluster is unreachable: \(message)", affects: .both)
     }
 
     var pendingID: RequestID? { pending?.id }

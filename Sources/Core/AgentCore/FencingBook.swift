@@ -71,7 +71,9 @@ package struct FencingBook: Sendable {
         entries.sorted { $0.key < $1.key }.compactMap { node, entry in
             alarm(for: node, of: local).map {
                 entry.lost >= FencingBook.patience
-                    ? Alarm(.fencingTestFailed, subject: node, .critical, $0)
+                    ? Alarm(
+                        .fencingTestFailed, subject: node, .critical, $0,
+                        affects: entry.test.isInconclusive ? nil : .both)
                     : Alarm(.fenceDeviceFailed, subject: node, .warning, $0)
             }
         }
@@ -93,9 +95,12 @@ package struct FencingBook: Sendable {
             return entry.partial >= FencingBook.patience
                 ? "\(local) can fence \(node), but not with every configured device: \(failures)" : nil
         }
+        if entry.test.isInconclusive {
+            return "\(local) cannot verify that it can fence \(node), so \(node) is not evacuated: \(failures)"
+        }
         let why =
             entry.test.ways.isEmpty
-            ? "the cluster has no fence device that names it in pcmk_host_list; see docs/guide/install.md"
+            ? "the cluster has no fence device for it; see docs/guide/install.md"
             : failures
         return "\(local) cannot fence \(node), so its services would not fail over if it crashed: \(why)"
     }

@@ -29,13 +29,27 @@ package struct Alarm: Codable, Equatable, Sendable {
     package var severity: Severity
     /// What is wrong and what to do about it.
     package var message: String
+    /// The shell command that `message` ends with; nil if no single command is the remedy.
+    package var remedy: String?
+    /// What a critical alarm prevents; nil for evacuation alone.
+    package var affects: ReadinessCheck.Effect?
 
     package var id: ID { ID(code: code, subject: subject) }
 
-    package init(_ code: Code, subject: String = "", _ severity: Severity, _ message: String) {
+    /// `message` without the remedy.
+    package var cause: String { remedy.map { String(message.dropLast(Self.ending($0).count)) + "." } ?? message }
+
+    private static func ending(_ remedy: String) -> String { "; run `\(remedy)`" }
+
+    package init(
+        _ code: Code, subject: String = "", _ severity: Severity, _ message: String, remedy: String? = nil,
+        affects: ReadinessCheck.Effect? = nil
+    ) {
         self.code = code
         self.subject = subject
         self.severity = severity
-        self.message = message
+        self.message = message + (remedy.map(Self.ending) ?? "")
+        self.remedy = remedy
+        self.affects = affects
     }
 }

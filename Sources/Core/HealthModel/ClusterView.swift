@@ -35,6 +35,8 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var unguardedBundles: [String]?
     /// The `fencing-*` options that are set. Since Pacemaker 3.0.2 each overrides its `stonith-*` name. nil for none.
     package var renamedFencingOptions: [String]?
+    /// What the CIB shows to be in the way of failover. For reports only: no decision reads it. nil for nothing.
+    package var faults: [ReadinessCheck]?
 
     package init(
         observedAt: MonotonicInstant, localNode: String, dc: String?, quorate: Bool, maintenanceMode: Bool,
@@ -250,7 +252,7 @@ package struct ResourceView: Codable, Hashable, Sendable {
     package var runsEverywhere: Bool
     /// As many instances may be promoted as there are nodes, so that no promoted one can move either; nil is no.
     package var promotesEverywhere: Bool?
-    /// Its target-role is Stopped: nobody wants it to run. nil is no.
+    /// Nobody wants it to run: it is disabled, or waits for a disabled resource or a ticket. nil is no.
     package var isOff: Bool?
 
     package init(
@@ -290,12 +292,16 @@ package struct FencePath: Codable, Hashable, Sendable {
     package var level: Int?
     /// Where the device's monitor runs; nil if it is stopped.
     package var node: String?
-    /// The last start or monitor of the device succeeded, and a recurring monitor is configured.
+    /// The last start or monitor of the device succeeded, and a monitor or the peer's test would notice a failure.
     package var proved: Bool
     /// Seconds since 1970 of the last change of the monitor's result; nil if it never ran.
     package var since: Int64?
     /// One sentence of evidence.
     package var evidence: String
+    /// It is not proved only because nothing tests it. nil is no.
+    package var isUnverified: Bool?
+    /// Shell commands that repair it; nil if none is known.
+    package var commands: [String]?
 
     package init(
         target: String, device: String, level: Int? = nil, node: String?, proved: Bool, since: Int64?, evidence: String

@@ -7,9 +7,14 @@ package enum FencingOption: String, CaseIterable, Sendable {
 
     /// The new names that are set and in effect. An older Pacemaker stores them but ignores them.
     package static func renamed(in options: [String: String]) -> [String] {
-        let version = (options["dc-version"] ?? "").split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
-        if version.count == 3, version.lexicographicallyPrecedes([3, 0, 2]) { return [] }
+        if isPacemaker(before: [3, 0, 2], in: options) == true { return [] }
         return allCases.map(\.newName).filter { options[$0] != nil }
+    }
+
+    /// nil if the DC has not recorded its version.
+    package static func isPacemaker(before release: [Int], in options: [String: String]) -> Bool? {
+        let version: [Int] = (options["dc-version"] ?? "").split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
+        return version.count == 3 ? version.lexicographicallyPrecedes(release) : nil
     }
 
     /// The name in effect, given `ClusterView.renamedFencingOptions`.

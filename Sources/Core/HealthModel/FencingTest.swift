@@ -14,6 +14,8 @@ package struct FencingTest: Codable, Equatable, Sendable {
         package var failure: String?
         /// It is ours and has no GUID enrolled: the BMC that answered may be another server's. nil is no.
         package var lacksIdentity: Bool?
+        /// `failure` only says that the device could not be tested. nil is no.
+        package var isUnverified: Bool?
 
         package init(device: String, level: Int?, failure: String?) {
             self.device = device
@@ -52,6 +54,10 @@ package struct FencingTest: Codable, Equatable, Sendable {
 
     /// Whether the target could be switched off now.
     package var works: Bool { levels.contains { $0.allSatisfy { $0.failure == nil } } }
+    /// No level is known to work, but one may: its devices could not be tested.
+    package var isInconclusive: Bool {
+        !works && levels.contains { $0.allSatisfy { $0.failure == nil || $0.isUnverified == true } }
+    }
     package var failures: [Way] { ways.filter { $0.failure != nil } }
 }
 

@@ -5,10 +5,13 @@ package struct TotemTimes: Sendable {
     /// There is a configuration, and it is closed to this user.
     private var isUnread = false
     package var hasQuorumDevice = false
+    private var tokenCoefficient: Duration = .milliseconds(650)
+    /// The interval of the quorum device's heartbeat.
+    package var quorumDeviceTimeout: Duration = .seconds(10)
     /// How long corosync may wait for the quorum device's word (corosync-qdevice(8)).
     package var quorumDeviceSync = Duration.seconds(30)
 
-    /// - Parameter text: of corosync.conf(5). Of a pair the token's coefficient adds nothing.
+    /// - Parameter text: of corosync.conf(5).
     package init(_ text: String) {
         let file = CorosyncSection(text)
         func time(_ key: String, in sections: [CorosyncSection]) -> Duration? {
@@ -17,6 +20,8 @@ package struct TotemTimes: Sendable {
         let devices = file.sections("quorum", "device")
         hasQuorumDevice = !devices.isEmpty
         quorumDeviceSync = time("sync_timeout", in: devices) ?? quorumDeviceSync
+        quorumDeviceTimeout = time("timeout", in: devices) ?? quorumDeviceTimeout
+        tokenCoefficient = time("token_coefficient", in: file.sections("totem")) ?? tokenCoefficient
         token = time("token", in: file.sections("totem")) ?? token
         consensus = time("consensus", in: file.sections("totem"))
     }
@@ -36,5 +41,8 @@ package struct TotemTimes: Sendable {
     package var mayHaveQuorumDevice: Bool { hasQuorumDevice || isUnread }
 
     /// From a node's death until the others have a cluster without it.
-    package var untilNoticed: Duration { token + (consensus ?? token * 6 / 5) }
+    package func untilNoticed(nodes: Int) -> Duration {
+        let token: Duration = token + tokenCoefficient * max(0, nodes - 2)
+        return token + (consensus ?? token * 6 / 5)
+    }
 }

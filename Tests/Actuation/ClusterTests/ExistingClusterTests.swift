@@ -61,10 +61,11 @@ import Testing
             "dc-version": version, "stonith-action": "off", "fencing-action": "reboot", "have-watchdog": "true",
             "fencing-watchdog-timeout": "10s",
         ]
-        var view = try await FileCluster("", options: options).reader.observe()
+        let cluster = try await FileCluster("", options: options)
+        var view = try await cluster.reader.observe()
         #expect(view.stonithAction == (wins ? "reboot" : "off"))
         #expect(view.renamedFencingOptions == (wins ? ["fencing-action", "fencing-watchdog-timeout"] : nil))
-        #expect((FencingWays.watchdogFailure(options) == nil) == wins)
+        #expect(FencingConfiguration(try await ClusterAccess(runner: cluster).read()).waitsForWatchdog == wins)
         view.stonithEnabled = true
         #expect(FencingCheck.refusal(toFence: "b", nonce: "n", in: view)?.contains("-n fencing-action -v off") == wins)
     }

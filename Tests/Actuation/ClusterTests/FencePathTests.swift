@@ -92,7 +92,7 @@ import Testing
         let path = try path("node-a", paths)
         #expect(!path.proved)
         // Pacemaker puts it there by itself where no constraint forbids it, and the gate then stays shut: say the way out.
-        #expect(path.evidence.contains("pcs constraint location fence-a avoids node-a"))
+        #expect(path.isUnverified == true && path.commands?.first?.contains("pcmk_list_action") == true)
     }
 
     @Test func anOfflineNodeProvesNothing() async throws {
@@ -125,19 +125,25 @@ import Testing
         #expect(try path("node-a", paths).evidence.contains("no recurring monitor"))
     }
 
-    @Test func aDeviceThatNamesNoTargetIsUnknownForEveryNode() async throws {
+    /// It is started on one of its targets, and the peer's test shows whether it lists that node.
+    @Test func aDeviceThatListsItsOwnNodesIsProofForEach() async throws {
         let paths = try await paths("healthy") {
             $0.replacing(#"<nvpair id="fa7" name="pcmk_host_list" value="node-a"/>"#) { "" }
+                .replacing(#"id="fence-a" class="stonith" type="fence_ipmilan""#) {
+                    #"id="fence-a" class="stonith" type="fence_sbd""#
+                }
+                .replacing("-INFINITY") { "0" }
         }.filter { $0.device == "fence-a" }
-        #expect(Set(paths.map(\.target)) == ["node-a", "node-b"])
-        #expect(paths.allSatisfy { !$0.proved })
+        #expect(paths.map(\.target) == ["node-a", "node-b"] && paths.allSatisfy(\.proved))
     }
 
     /// Its monitor succeeds all the time, and fencing node-b switches off node-a.
     @Test func oneBMCIsNoWayToTwoNodes() async throws {
         let list = #"name="pcmk_host_list" value="node-a""#
         let both = #"name="pcmk_host_list" value="node-a node-b""#
-        let paths = try await paths("healthy") { $0.replacing(list) { both } }.filter { $0.device == "fence-a" }
+        let paths = try await paths("healthy") { $0.replacing(list) { both }.replacing("-INFINITY") { "0" } }.filter {
+            $0.device == "fence-a"
+        }
         #expect(paths.map(\.target).sorted() == ["node-a", "node-b"] && paths.allSatisfy { !$0.proved })
         #expect(paths.allSatisfy { $0.evidence.contains("its BMC is set for node-a and node-b (fence-a)") })
     }

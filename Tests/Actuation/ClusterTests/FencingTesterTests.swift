@@ -39,9 +39,32 @@ import Testing
         #expect(!runner.calls.contains(query("fence-b")))
     }
 
+    private let list = ["stonith_admin", "--list", "node-b", "--output-as=xml", "--timeout", "20"]
+
+    private func listing(_ devices: String...) -> CommandResult {
+        let items = devices.map { #"<item name="device">\#($0)</item>"# }.joined()
+        return .printed(
+            #"<pacemaker-result><list name="fence devices">\#(items)</list><status code="0"/></pacemaker-result>"#)
+    }
+
+    private static func shared(_ ids: String...) -> String {
+        ids.map { #"<primitive id="\#($0)" class="stonith" type="fence_apc"/>"# }.joined()
+    }
+
+    @Test(arguments: [(true, true, 0), (true, false, 1), (false, true, 0), (false, false, 2)])
+    func aDeviceWithoutAHostListCountsIfItListsTheNode(isListed: Bool, otherWorks: Bool, failures: Int) async throws {
+        let runner = try Fixture.runner("healthy") {
+            $0.replacing(#"<primitive id="fence-a""#) { Self.shared("pdu") + #"<primitive id="fence-a""# }
+        }
+        runner.answer(query("pdu"), .done).answer(query("fence-b"), otherWorks ? .done : .failed(1))
+        runner.answer(list, isListed ? listing("fence-b", "pdu") : listing("fence-b"))
+        let test = try await tester(runner).test("node-b")
+        #expect(test.works == (isListed || otherWorks) && test.failures.count == failures)
+    }
+
     private static let topology = """
         <fencing-topology><fencing-level id="l1" target="node-b" index="1" devices="fence-b"/>\
-        <fencing-level id="l2" target-pattern="^node-[b-c]$" index="2" devices="pdu-1,pdu-2"/>\
+        <fencing-level id="l2" target="node-b" index="2" devices="pdu-1,pdu-2"/>\
         <fencing-level id="l3" target="node-a" index="1" devices="fence-a"/></fencing-topology></configuration>
         """
 
@@ -49,7 +72,11 @@ import Testing
         ([], true, 0), (["fence-b"], true, 1), (["pdu-1"], true, 1), (["fence-b", "pdu-2"], false, 2),
     ])
     func ofALevelAllDevicesAreNeededAndOneLevelIsEnough(broken: [String], works: Bool, failures: Int) async throws {
-        let runner = try Fixture.runner("healthy") { $0.replacing("</configuration>") { Self.topology } }
+        let runner = try Fixture.runner("healthy") {
+            $0.replacing("</configuration>") { Self.topology }
+                .replacing(#"<primitive id="fence-a""#) { Self.shared("pdu-1", "pdu-2") + #"<primitive id="fence-a""# }
+        }
+        runner.answer(list, listing("pdu-1", "pdu-2"))
         for device in ["fence-b", "pdu-1", "pdu-2"] {
             runner.answer(query(device), broken.contains(device) ? .failed(1) : .done)
         }
@@ -121,6 +148,7 @@ import Testing
         let list = #"name="pcmk_host_list" value="node-a"/>"#
         let runner = try Fixture.runner("healthy") {
             $0.replacing("</configuration>") { "<fencing-topology>\(level)</fencing-topology></configuration>" }
+                .replacing("fence_ipmilan") { "fence_apc" }.replacing("-INFINITY") { "0" }
                 .replacing(list) {
                     list + #"<nvpair id="m" name="pcmk_list_action" value="monitor"/>"#
                         + (check.map { #"<nvpair id="c" name="pcmk_host_check" value="\#($0)"/>"# } ?? "")

@@ -43,6 +43,32 @@ import Testing
         expect("the daemon is too old to report readiness", .critical) { $0.readiness = nil }
     }
 
+    @Test func crashRecoveryAndEvacuationAreJudgedSeparately() {
+        func expect(_ crash: String, _ evacuation: String, _ change: (inout StatusDocument) -> Void) {
+            let (status, line) = (pair(change), "Crash recovery: \(crash). Evacuation: \(evacuation).")
+            #expect(StatusText.lines(status)[1] == line)
+            let check = CheckResult(status).lines[0]
+            #expect(
+                check.contains("crash_recovery=\(crash == "ready" ? 1 : 0)")
+                    && check.contains("evacuation=\(evacuation == "ready" ? 1 : 0)"))
+            let metrics = Metrics(status: status, sensors: SensorsDocument(node: "a", components: [])).text
+            #expect(metrics.contains("forewarn_crash_recovery_ready{node=\"a\"} \(crash == "ready" ? 1 : 0)"))
+        }
+        expect("ready", "paused") { $0.peer[0].held = true }
+        expect("ready", "off") { $0.mode = "shadow" }
+        expect("ready", "not ready") { $0.peer[0].freshness = .stale }
+        expect("ready", "not ready") { ($0.fencing[0].proved, $0.fencing[0].isUnverified) = (false, true) }
+        expect("ready", "not ready") { $0.readiness?["a"] = [check("replica-in-sync", .unknown)] }
+        expect("not ready", "not ready") { $0.readiness?["a"] = [check("replica-in-sync", .no)] }
+        expect("not ready", "not ready") { ($0.peer[0].freshness, $0.cluster.resources[0].failed) = (.stale, true) }
+        expect("not ready", "not ready") { $0.fencing[0].proved = false }
+        expect("not ready", "ready") {
+            $0.cluster.faults = [ReadinessCheck("requires", affects: .crashRecovery, "fs starts early")]
+        }
+        expect("paused", "paused", drain)
+        expect("unknown", "unknown") { $0.cluster = ClusterDocument(unreachable: "") }
+    }
+
     @Test func warningsAndDisabledResourcesKeepProtection() {
         let status = pair {
             ($0.peer[0].health, $0.peer[0].reason, $0.alarmDetails) = (.yellow, "PSU 2 failed", [alarm(.warning)])
@@ -78,8 +104,8 @@ import Testing
         }
         let screen = StatusText.lines(status, on: Terminal(columns: 80, rows: 24, hasColour: false))
         #expect(screen.count < 24 && screen.allSatisfy { $0.count <= 80 })
-        #expect(screen[6].hasPrefix("CRITICAL  no30") && screen.last?.hasSuffix("--verbose") == true)
-        #expect(StatusText.lines(status).count == 36 && StatusText.lines(status)[3].hasSuffix("vm-50"))
+        #expect(screen[7].hasPrefix("CRITICAL  no30") && screen.last?.hasSuffix("--verbose") == true)
+        #expect(StatusText.lines(status).count == 37 && StatusText.lines(status)[4].hasSuffix("vm-50"))
     }
 
     @Test func aLongSensorStateDoesNotWidenTheTable() {

@@ -102,7 +102,20 @@ import Testing
         let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
         let way = FencingTest.Way(device: "fence-node-b", level: nil, failure: "wrong password")
         let test = FencingTest(target: "node-b", testedAt: view.observedAt, ways: [way])
-        #expect(StateCheck(view: view, tests: [test]).diagnoses().problems == ["fail fencing node-b"])
+        let examination = ClusterExamination(
+            survival: SurvivalCheck(try pair.read()), runner: pair, isLive: true, tests: [test])
+        #expect(try await examination.diagnoses().problems == ["fail fencing node-b"])
+    }
+
+    @Test func aHoldPausesOnlyTheEvacuation() {
+        let hold = ReadinessCheck("readiness", affects: .evacuation, isPlanned: true, "a is on hold")
+        let report = DoctorReport([Diagnosis(hold)])
+        #expect(report.exitCode(isStrict: false) == 0)
+        #expect(
+            report.lines(on: .plain).prefix(2) == [
+                "PARTLY READY: evacuation is paused (failures: 0, warnings: 1)",
+                "Crash recovery: ready. Evacuation: paused.",
+            ])
     }
 
     @Test func aCIBWithoutStatusIsNeverReadyAndACutOneIsRefused() async throws {

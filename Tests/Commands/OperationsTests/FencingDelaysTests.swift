@@ -1,6 +1,5 @@
+import Cluster
 import Testing
-
-@testable import Operations
 
 @Suite struct FencingDelaysTests {
     /// Plays every split: each node with or without the priority delay, starting up to the skew apart.
@@ -21,8 +20,8 @@ import Testing
         let (favoured, other) = (Duration.milliseconds(first), Duration.milliseconds(second))
         let smallest = FencingDelays.smallest(favoured: favoured, other: other)
         #expect(!bothCanDie(smallest, favoured: favoured, other: other))
-        for base in 0...14 {
-            for priority in 0...22 {
+        for base in 0...15 {
+            for priority in 0...24 {
                 let delays = FencingDelays(base: .seconds(base), priority: .seconds(priority))
                 let isSafe = delays.isSafe(favoured: favoured, other: other)
                 #expect(isSafe != bothCanDie(delays, favoured: favoured, other: other))

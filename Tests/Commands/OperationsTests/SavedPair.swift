@@ -92,6 +92,31 @@ final class SavedPair: CommandRunner {
     func read() throws -> CIBReading { try CIBReading(XMLTree(parsing: TextFile.read(path))) }
     func configuration() throws -> String { try #require(read().stored.child("configuration")).serialised }
 
+    /// Runs setup on node-a or node-b; `bmcOf` is the server whose BMC answers at the peer's address.
+    @discardableResult
+    func setUp(
+        on letter: String, converts: Bool = true, bmcOf: String? = nil, unproven: Bool = false
+    ) async throws -> SetupPlan {
+        let (cib, other) = (try read(), letter == "a" ? "b" : "a")
+        var device: NodeReport.Device?
+        if let task = FenceTask(for: "node-\(other)", in: cib), converts || !task.isConversion {
+            var settings = task.adjustments
+            settings["bmc_identity"] = "a123456789abcdefa12345677f00000\(bmcOf ?? other)/1/2/3"
+            if task.device == nil { settings["ip"] = other == "a" ? "192.0.2.1" : "192.0.2.2" }
+            device = NodeReport.Device(basis: task.basis, settings: settings)
+        }
+        let facts = SetupPlan.Facts(
+            local: "node-\(letter)", peer: "node-\(other)",
+            report: NodeReport(uuid: "a1234567-89ab-cdef-a123-45677f00000\(letter)", peerDevice: device),
+            converts: converts, isUnproven: unproven)
+        let plan = try await PairSetup.provenPlan(for: cib, facts: facts, runner: self)
+        if !plan.draft.steps.isEmpty {
+            try await ClusterAccess(runner: self).change(from: cib, to: plan.draft.tree)
+            try await shell("settle")
+        }
+        return plan
+    }
+
     func doctor() async throws -> DoctorReport {
         DoctorReport(try await PairDoctor(socket: "", configurationPath: "").offline(path))
     }

@@ -1,6 +1,7 @@
 import AgentConfiguration
 import Cluster
 import LinuxAccess
+import PowerControl
 import Testing
 
 @testable import Operations
@@ -19,31 +20,6 @@ import Testing
             }.joined()
     }
 
-    /// Runs setup on node-a or node-b; `bmcOf` is the server whose BMC answers at the peer's address.
-    @discardableResult
-    private func run(
-        _ pair: SavedPair, on letter: String, converts: Bool = true, bmcOf: String? = nil, unproven: Bool = false
-    ) async throws -> SetupPlan {
-        let (cib, other) = (try pair.read(), letter == "a" ? "b" : "a")
-        var device: NodeReport.Device?
-        if let task = FenceTask(for: "node-\(other)", in: cib), converts || !task.isConversion {
-            var settings = task.adjustments
-            settings["bmc_identity"] = "a123456789abcdefa12345677f00000\(bmcOf ?? other)/1/2/3"
-            if task.device == nil { settings["ip"] = other == "a" ? "192.0.2.1" : "192.0.2.2" }
-            device = NodeReport.Device(basis: task.basis, settings: settings)
-        }
-        let facts = SetupPlan.Facts(
-            local: "node-\(letter)", peer: "node-\(other)",
-            report: NodeReport(uuid: "a1234567-89ab-cdef-a123-45677f00000\(letter)", peerDevice: device),
-            converts: converts, isUnproven: unproven)
-        let plan = try await PairSetup.provenPlan(for: cib, facts: facts, runner: pair)
-        if !plan.draft.steps.isEmpty {
-            try await ClusterAccess(runner: pair).change(from: cib, to: plan.draft.tree)
-            try await pair.shell("settle")
-        }
-        return plan
-    }
-
     private func undo(_ pair: SavedPair) async throws -> [String] {
         var draft = CIBDraft(try pair.read())
         let kept = try draft.undo()
@@ -60,30 +36,30 @@ import Testing
     func twoRunsProtectAPairAndUndoRestoresIt(type: String?) async throws {
         let pair = try await SavedPair(type.map(stock) ?? SavedPair.service + SavedPair.bundle)
         let original = try pair.configuration()
-        let first = try await run(pair, on: "a")
+        let first = try await pair.setUp(on: "a")
         #expect(try first.deferred.count == 2 && !pair.configuration().contains("fence_forewarn"))
         #expect(try pair.read().options["stonith-enabled"] == "false")
-        #expect(try await run(pair, on: "a").draft.steps == [])
-        let second = try await run(pair, on: "b")
+        #expect(try await pair.setUp(on: "a").draft.steps == [])
+        let second = try await pair.setUp(on: "b")
         #expect(second.deferred == [] && !(first.draft.steps + second.draft.steps).joined().contains("cret"))
         #expect(try await pair.doctor().results.problems == ["warn second-level node-a", "warn second-level node-b"])
         let devices = ConfiguredDevice.devices(in: try pair.read().tree)
         #expect(devices.map(\.type) == ["fence_forewarn", "fence_forewarn"])
         #expect(devices.allSatisfy { ($0.text("transport") == "redfish") == (type == "fence_redfish") })
-        #expect(try await run(pair, on: "a").draft.steps == [])
+        #expect(try await pair.setUp(on: "a").draft.steps == [])
         #expect(try await undo(pair) == [] && pair.configuration() == original)
         try await pair.shell("grep -q 'a remark' cib.xml")
     }
 
     @Test func aMeasurementShortensTheDelaysAndUndoKeepsTheOperatorsChanges() async throws {
         let pair = try await SavedPair(stock())
-        for node in ["a", "b"] { try await run(pair, on: node) }
-        #expect(try pair.read().options["priority-fencing-delay"] == "16s")
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        #expect(try pair.read().options["priority-fencing-delay"] == "18s")
         try await pair.shell(
             "for n in a b; do crm_resource -r ipmi-$n --meta -p forewarn-power-off-ms -v 130; done; "
                 + "crm_attribute -n node-health-yellow -v 7")
-        try await run(pair, on: "a")
-        #expect(try pair.read().options["priority-fencing-delay"] == "6s")
+        try await pair.setUp(on: "a")
+        #expect(try pair.read().options["priority-fencing-delay"] == "8s")
         try await pair.shell("crm_resource -r ipmi-a -p password_file -v /p")
         await expectRefusal("does not support") { _ = try await undo(pair) }
         try await pair.shell("crm_resource -r ipmi-a -d password_file")
@@ -91,25 +67,73 @@ import Testing
         #expect(try pair.read().options == ["stonith-enabled": "false", "node-health-yellow": "7"])
     }
 
+    @Test(arguments: ["crm_attribute -n stonith-action -v reboot", "crm_attribute -n stonith-action -D"])
+    func aRerunKeepsTheOperatorsFencingAction(choice: String) async throws {
+        let pair = try await SavedPair(stock())
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        try await pair.shell(choice)
+        let plan = try await pair.setUp(on: "a")
+        #expect(
+            FencingConfiguration(try pair.read()).action == "reboot"
+                && plan.notes.contains { $0.contains("stays reboot") })
+        #expect(try await pair.doctor().ready)
+    }
+
+    @Test func redfishGetsTimeoutsThatCoverTheDelaysAndTheAgent() async throws {
+        let pair = try await SavedPair(stock("fence_redfish"))
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        let fencing = FencingConfiguration(try pair.read())
+        let options = ["transport": "redfish"]
+        #expect(fencing.timeout > .seconds(27) + FenceDevice.timeLimit(ofAction: "off", options: options))
+        let monitor = try #require(fencing.devices[0].text("pcmk_monitor_timeout").flatMap(ClusterTime.duration))
+        #expect(monitor > FenceDevice.timeLimit(ofAction: "monitor", options: options))
+    }
+
+    @Test(arguments: [
+        ("crm_resource -r fence-node-a -p power_wait -v 4", ["fence-node-a"]),
+        ("crm_resource -r fence-node-a -p ip -v 192.0.2.9", ["fence-node-a"]),
+        (#"cibadmin -M -X '<op id="fence-node-a-monitor" interval="120s"/>'"#, ["fence-node-a"]),
+        ("crm_resource -r fence-node-a --meta -p forewarn-power-off-ms -v 130", []),
+    ])
+    func undoKeepsACreatedDeviceWholeIfItWasEdited(edit: String, expected: [String]) async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        try await pair.shell(edit)
+        let device = try pair.read().primitives.filter { expected.contains($0["id"] ?? "") }.map(\.serialised)
+        #expect(try await undo(pair) == expected)
+        #expect(try pair.read().primitives.filter { $0["class"] == "stonith" }.map(\.serialised) == device)
+        #expect(try pair.configuration().contains("fence-node-a-place") == !expected.isEmpty)
+    }
+
+    @Test func undoKeepsAMonitorAndABanThatWereEdited() async throws {
+        let pair = try await SavedPair(stock())
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        try await pair.shell(
+            #"cibadmin -M -X '<op id="ipmi-a-monitor" timeout="90s"/>'; cibadmin -M -X '<rsc_location id="ipmi-b-place" score="-5"/>'"#
+        )
+        #expect(try await undo(pair).sorted() == ["ipmi-a-monitor", "ipmi-b-place"])
+        #expect(try !pair.configuration().contains("ipmi-b-monitor"))
+    }
+
     @Test func aConfiguredPairNeedsNothingAndConversionIsOnlyOffered() async throws {
-        #expect(try await run(SavedPair(document: SavedPair.correct.value), on: "a").draft.steps == [])
-        let plan = try await run(SavedPair(stock()), on: "a", converts: false)
+        #expect(try await SavedPair(document: SavedPair.correct.value).setUp(on: "a").draft.steps == [])
+        let plan = try await SavedPair(stock()).setUp(on: "a", converts: false)
         #expect(plan.deferred == [] && plan.notes.count { $0.contains("--convert") } == 2)
     }
 
     @Test func aWrongBMCNeverBecomesADevice() async throws {
         let pair = try await SavedPair(SavedPair.service)
-        try await run(pair, on: "a", bmcOf: "c")
-        await expectRefusal("another server") { try await run(pair, on: "b") }
-        await expectRefusal("share one BMC") { try await run(pair, on: "b", bmcOf: "c", unproven: true) }
-        #expect(try await run(pair, on: "b", unproven: true).deferred == [])
+        try await pair.setUp(on: "a", bmcOf: "c")
+        await expectRefusal("another server") { try await pair.setUp(on: "b") }
+        await expectRefusal("share one BMC") { try await pair.setUp(on: "b", bmcOf: "c", unproven: true) }
+        #expect(try await pair.setUp(on: "b", unproven: true).deferred == [])
     }
 
     @Test func aCheckIsVoidAfterTheDeviceWasChanged() async throws {
         let pair = try await SavedPair(stock())
-        try await run(pair, on: "a")
+        try await pair.setUp(on: "a")
         try await pair.shell("crm_resource -r ipmi-b -p ipaddr -v 192.0.2.9; settle")
-        #expect(try await run(pair, on: "b").deferred == ["convert ipmi-b to fence_forewarn"])
+        #expect(try await pair.setUp(on: "b").deferred == ["convert ipmi-b to fence_forewarn"])
     }
 
     @Test(arguments: [
@@ -137,13 +161,13 @@ import Testing
     func aHarmfulPlanIsRefused(words: String, fault: String) async throws {
         let pair = try await SavedPair(stock())
         try await pair.shell(fault)
-        await expectRefusal(words) { try await run(pair, on: "a") }
+        await expectRefusal(words) { try await pair.setUp(on: "a") }
     }
 
     @Test func anOptInClusterGetsNoHealthOptions() async throws {
         let pair = try await SavedPair(SavedPair.service)
         try await pair.shell("crm_attribute -n symmetric-cluster -v false")
-        for node in ["a", "b"] { try await run(pair, on: node) }
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
         #expect(try pair.read().options["node-health-base"] == nil)
         #expect(try await !pair.doctor().results.problems.contains { $0.contains(" fencing ") })
     }

@@ -1,3 +1,4 @@
+import Cluster
 import LinuxAccess
 import Testing
 
@@ -41,7 +42,7 @@ import Testing
     }
 
     private func check(_ document: [UInt8]) throws -> SurvivalCheck {
-        SurvivalCheck(plan: try PairPlan(document), devices: try ConfiguredDevice.devices(in: document))
+        SurvivalCheck(try CIBReading(XMLTree(parsing: document)))
     }
 
     private func commands(_ rows: [Diagnosis]) -> [String] {
@@ -62,7 +63,6 @@ import Testing
                 + "</instance_attributes></primitive><clone id='db'><meta_attributes id-ref='d'/></clone>")
         let device = try #require(ConfiguredDevice.devices(in: document).first)
         #expect(device.id == "spare" && device.targets == ["node-a"] && device.options["ip"] == Array("own".utf8))
-        #expect(try PairPlan(document).services.map(\.id) == ["db", "svc"])
     }
 
     private func advice(_ document: [UInt8], busiest: String? = nil, qdevice: Bool? = nil) throws -> [String] {
@@ -79,44 +79,44 @@ import Testing
             bare.busiest = busiest
             #expect(
                 commands(bare.rows(for: "node-a")) == [
-                    "crm_resource --resource fence-\(idle) --set-parameter pcmk_delay_base --parameter-value 3s",
-                    "crm_attribute --name priority-fencing-delay --update 6s",
+                    "crm_resource --resource fence-\(idle) --set-parameter pcmk_delay_base --parameter-value 4s",
+                    "crm_attribute --name priority-fencing-delay --update 8s",
                 ])
-            let done = configuration(options: ["priority-fencing-delay": "6s"], delay: "3s")
+            let done = configuration(options: ["priority-fencing-delay": "8s"], delay: "4s")
             #expect(try advice(done, busiest: busiest) == ["ok"])
         }
     }
 
     @Test func equalDelaysDecideNothing() throws {
-        let options = ["priority-fencing-delay": "6s"]
+        let options = ["priority-fencing-delay": "8s"]
         #expect(
-            try advice(configuration(options: options, delay: "3s", otherDelay: "3s")) == [
+            try advice(configuration(options: options, delay: "4s", otherDelay: "4s")) == [
                 "fail", "pcmk_delay_base=0s",
             ])
-        let map = "node-a:0s;node-b:3s"
+        let map = "node-a:0s;node-b:4s"
         #expect(
-            try advice(configuration(options: options, delay: "3s", shared: true)) == [
+            try advice(configuration(options: options, delay: "4s", shared: true)) == [
                 "fail", "pcmk_delay_base=\(map)",
             ])
         #expect(try advice(configuration(options: options, delay: map, shared: true)) == ["ok"])
     }
 
     @Test func theDelaysFollowTheMeasuredPowerOffTime() throws {
-        let short = configuration(options: ["priority-fencing-delay": "6s"], otherDelay: "3s")
-        let longer = ["pcmk_delay_base=8s", "priority-fencing-delay=16s"]
+        let short = configuration(options: ["priority-fencing-delay": "8s"], otherDelay: "4s")
+        let longer = ["pcmk_delay_base=9s", "priority-fencing-delay=18s"]
         #expect(try advice(short.replacing("124".utf8, with: "5200".utf8)) == ["fail"] + longer)
         #expect(try advice(short.replacing("124".utf8, with: "".utf8)) == ["warn"] + longer)
         let long = configuration(options: ["priority-fencing-delay": "16s"], otherDelay: "8s")
-        #expect(try advice(long) == ["ok", "pcmk_delay_base=3s", "priority-fencing-delay=6s"])
+        #expect(try advice(long) == ["ok", "pcmk_delay_base=4s", "priority-fencing-delay=8s"])
         #expect(try advice(long.replacing("pcmk_delay_base".utf8, with: "pcmk_delay_max".utf8)).first == "warn")
     }
 
     @Test func onlyAMeasurementShortensAMargin() throws {
         let slow = configuration(otherDelay: "20s").replacing("124".utf8, with: "".utf8)
-        #expect(try advice(slow) == ["warn", "priority-fencing-delay=40s"])
+        #expect(try advice(slow) == ["warn", "stonith-timeout=100s", "priority-fencing-delay=40s"])
         let half = configuration(options: ["priority-fencing-delay": "40s"], otherDelay: "20s")
             .replacing("124".utf8, with: "".utf8, maxReplacements: 1)
-        #expect(try advice(half) == ["ok", "priority-fencing-delay=23s"])
+        #expect(try advice(half) == ["ok", "stonith-timeout=90s", "priority-fencing-delay=24s"])
         var unasked = try check(slow)
         unasked.totem = TotemTimes("quorum {\ndevice {\n}\n}\n")
         #expect(unasked.rows(for: "node-a").flatMap(\.settings) == [])
@@ -124,7 +124,7 @@ import Testing
 
     @Test func aQuorumDeviceNeedsNoDelayUnlessQuorumIsIgnored() throws {
         #expect(try advice(configuration(), qdevice: true) == ["ok"])
-        #expect(try advice(configuration(delay: "3s"), qdevice: true) == ["ok", "pcmk_delay_base=0s"])
+        #expect(try advice(configuration(delay: "4s"), qdevice: true) == ["ok", "pcmk_delay_base=0s"])
         #expect(try advice(configuration(options: ["no-quorum-policy": "ignore"]), qdevice: true).first == "fail")
     }
 
@@ -147,8 +147,8 @@ import Testing
             "<fencing-level id=\"1\" target=\"\($0)\" index=\"1\" devices=\"fence-\($0)\"/>"
                 + "<fencing-level id=\"2\" target=\"\($0)\" index=\"2\" devices=\"pdu\"/>"
         }.joined()
-        let options = ["priority-fencing-delay": "6s"]
-        let document = configuration(options: options, delay: "3s", priority: 10, levels: levels, more: strip)
+        let options = ["priority-fencing-delay": "8s"]
+        let document = configuration(options: options, delay: "4s", priority: 10, levels: levels, more: strip)
         #expect(commands(try check(document).rows(for: "node-a")) == [])
     }
 
@@ -165,7 +165,7 @@ import Testing
 
     /// stonith_admin(8) --query is content with `list` where `monitor` fails.
     @Test func aDeviceWhoseTestTellsNothingIsNamed() throws {
-        let document = configuration(options: ["priority-fencing-delay": "6s"], delay: "3s", priority: 10)
+        let document = configuration(options: ["priority-fencing-delay": "8s"], delay: "4s", priority: 10)
         let text = String(decoding: document, as: UTF8.self).replacing("pcmk_list_action", with: "other")
         #expect(
             commands(try check(Array(text.utf8)).rows(for: "node-a")) == [
@@ -174,13 +174,13 @@ import Testing
     }
 
     @Test func whatTheClusterSaysForAllResourcesCounts() throws {
-        let options = ["priority-fencing-delay": "6s"]
+        let options = ["priority-fencing-delay": "8s"]
         let defaults = "<nvpair id=\"p\" name=\"priority\" value=\"1\"/>"
-        let all = try check(configuration(options: options, delay: "3s", defaults: defaults))
+        let all = try check(configuration(options: options, delay: "4s", defaults: defaults))
         #expect(commands(all.rows(for: "node-a")) == [])
         let off = try check(
             configuration(
-                options: ["stonith-enabled": "false", "priority-fencing-delay": "6s"], delay: "3s", priority: 1))
+                options: ["stonith-enabled": "false", "priority-fencing-delay": "8s"], delay: "4s", priority: 1))
         #expect(off.rows(for: "node-a").first?.text == "No node can be fenced: stonith-enabled is false.")
     }
 
@@ -213,7 +213,7 @@ import Testing
     ) throws -> [Diagnosis] {
         var check = try check(
             configuration(
-                options: options.merging(["have-watchdog": "true", "priority-fencing-delay": "6s"]) { $1 }, delay: "3s",
+                options: options.merging(["have-watchdog": "true", "priority-fencing-delay": "8s"]) { $1 }, delay: "3s",
                 priority: 1))
         check.sbd = SBDSettings(settings)
         check.totem = TotemTimes(corosync)
@@ -278,9 +278,9 @@ import Testing
 
     /// As it is usual with fence_ipmilan. The node of the services would shoot after 15 s, and the other after 6.
     @Test func theAgentsOwnDelayCounts() throws {
-        let document = configuration(options: ["priority-fencing-delay": "6s"], delay: "15", priority: 10)
+        let document = configuration(options: ["priority-fencing-delay": "8s"], delay: "15", priority: 10)
         let own = document.replacing("pcmk_delay_base".utf8, with: "delay".utf8)
-        #expect(try advice(own) == ["warn", "delay=0", "pcmk_delay_base=3s"])
+        #expect(try advice(own) == ["warn", "delay=0", "pcmk_delay_base=4s"])
     }
 
     @Test func aDelayOfADeviceThatIsNotAskedFirstDecidesNoSplit() throws {
@@ -314,8 +314,8 @@ import Testing
     }
 
     @Test func aNodeThatNobodyCanFenceWinsEverySplit() throws {
-        let whole = try check(configuration(options: ["priority-fencing-delay": "6s"], delay: "3s", priority: 10))
-        let rows = SurvivalCheck(plan: whole.plan, devices: whole.devices.dropLast()).rows(for: "node-a")
+        let whole = configuration(options: ["priority-fencing-delay": "8s"], delay: "4s", priority: 10)
+        let rows = try check(whole.replacing(#"value="node-b""#.utf8, with: #"value="other""#.utf8)).rows(for: "node-a")
         #expect(rows.first?.text.contains("node-b has no enabled") == true && !rows.contains { $0.isGood })
     }
 
@@ -326,7 +326,9 @@ import Testing
             <nvpair id="r1" name="ip" value="\(host)"/><nvpair id="r2" name="ipport" value="443"/>
             <nvpair id="r3" name="pcmk_host_list" value="node-a"/></instance_attributes></primitive>
             """
-        let rows = try check(configuration(address: "127.0.0.1", more: redfish)).rows(for: "node-a")
+        let document = configuration(address: "127.0.0.9", more: redfish)
+            .replacing("127.0.0.9".utf8, with: "127.0.0.1".utf8, maxReplacements: 1)
+        let rows = try check(document).rows(for: "node-a")
         #expect(rows.last?.isGood == isGood)
     }
 

@@ -29,7 +29,7 @@ package struct ClusterAccess: Sendable {
 
     /// Has this node's fencer test every device that can fence `node`.
     package func testFencing(of node: String) async throws(ClusterError) -> FencingTest {
-        try await FencingTester(runner: runner, clock: .system, timeoutSeconds: 20).test(node)
+        try await FencingTester(runner: runner, clock: .system, timeoutSeconds: 30).test(node)
     }
 
     /// Makes all changes in one step, or none if the configuration is no longer that of `old`.

@@ -8,6 +8,8 @@ package struct Rehearsal: Sendable {
         case nothing
         case crash(node: String)
         case change(PreviewRequest)
+        /// A transient node attribute changes, as when a ping resource loses its gateway.
+        case attribute(String, value: String, node: String)
     }
 
     package let before: [Placement]
@@ -25,6 +27,8 @@ package struct Rehearsal: Sendable {
             case .nothing: try await simulator.simulate(cib.stored)
             case .crash(let node): try await simulator.simulate(cib.stored, options: ["--node-fail=\(node)"])
             case .change(let request): try await simulator.simulate(PreviewEdit.apply(request, to: cib))
+            case .attribute(let name, let value, let node):
+                try await simulator.simulate(PreviewEdit.setting(name, to: value, on: node, in: cib))
             }
         let initial: XMLTree? = result.child("cluster_status")
         // Pacemaker 3.0.0 prints nothing in XML after an injected event, so the node is failed in the CIB instead.
@@ -53,7 +57,7 @@ package struct Rehearsal: Sendable {
     }
 
     /// The cluster before the event, as the daemon on `node` would see it, but without the agents' status messages.
-    package func view(from node: String) throws(ClusterError) -> ClusterView {
+    package func view(from node: String, hasQuorumDevice: Bool = false) throws(ClusterError) -> ClusterView {
         func flag(_ value: String?, or standard: String) -> String { "\(PacemakerBoolean.holds(value ?? standard))" }
         // crm_simulate prints nodes and resources as crm_mon does, but no summary.
         let dc = XMLTree("current_dc", ["present": "true", "with_quorum": flag(cib.tree["have-quorum"], or: "false")])
@@ -68,7 +72,7 @@ package struct Rehearsal: Sendable {
         let sections = status.children + [XMLTree("summary", [:], [dc, options]), XMLTree(name: "nodes")]
         var view = ClusterView(
             cib: cib, monitor: try MonitorReading(XMLTree(name: "", children: sections)), statements: [:], local: node,
-            observedAt: MonotonicClock.now(), wallTime: Date())
+            observedAt: MonotonicClock.now(), wallTime: Date(), hasQuorumDevice: hasQuorumDevice)
         view.guests = GuestLayout(cib: cib, view: view)?.guests.map(\.view)
         return view
     }

@@ -1,4 +1,5 @@
 internal import Curl
+internal import HealthModel
 internal import RedfishClient
 
 /// Redfish over HTTPS. Each session is a new connection.

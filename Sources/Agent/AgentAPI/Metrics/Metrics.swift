@@ -37,6 +37,9 @@ package struct Metrics {
         out.add(
             "protection_faults", "Obstacles to failover, other than maintenance and rate limits.", [:],
             Double(protection.reasons.count { !$0.isPlanned }))
+        guard let outlook = protection.outlook else { return }
+        out.add("crash_recovery_ready", "Services would fail over after a crash.", if: outlook.crashRecovery == .ready)
+        out.add("evacuation_ready", "An unhealthy node would be evacuated.", if: outlook.evacuation == .ready)
     }
 
     private mutating func addProblems(_ status: StatusDocument) {

@@ -6,7 +6,17 @@ internal import HealthPolicy
 struct ConfigurationCheck {
     let cib: CIBReading
 
-    func diagnoses() -> [Diagnosis] { leftovers + negativeScores + stickiness }
+    func diagnoses() -> [Diagnosis] { leftovers + negativeScores + stickiness + startupFencing }
+
+    private var startupFencing: [Diagnosis] {
+        guard !PacemakerBoolean.holds(cib.options["startup-fencing"] ?? "true") else { return [] }
+        return [
+            Diagnosis(
+                .warn, "requires", "",
+                "startup-fencing is false, so a node that starts alone may run the services while its peer still does.",
+                affects: .crashRecovery, set: [ClusterSetting(.option, "startup-fencing", "true")])
+        ]
+    }
 
     private var locations: [XMLTree] { cib.section("constraints").filter { $0.name == "rsc_location" } }
 
@@ -42,9 +52,5 @@ struct ConfigurationCheck {
                 "resource-stickiness is \(value), so a minor fault or a node that rejoins can move services.",
                 set: [ClusterSetting(.resourceDefault, "resource-stickiness", "1000")])
         ]
-    }
-
-    static func removal(of location: String) -> String {
-        "cibadmin --delete --xml-text " + XMLTree("rsc_location", ["id": location]).serialised.shellWord
     }
 }

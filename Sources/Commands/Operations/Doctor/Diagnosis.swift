@@ -1,3 +1,6 @@
+internal import Cluster
+internal import HealthModel
+
 /// The result of one check on one object.
 struct Diagnosis: Equatable, Encodable {
     enum Status: String, CaseIterable, Encodable {
@@ -11,7 +14,7 @@ struct Diagnosis: Equatable, Encodable {
     }
 
     private enum CodingKeys: String, CodingKey {
-        case status, check, subject, commands
+        case status, check, subject, commands, affects
         case text = "message"
     }
 
@@ -24,17 +27,52 @@ struct Diagnosis: Equatable, Encodable {
     /// The part of the remedy that setup can apply.
     let settings: [ClusterSetting]
     let commands: [String]
+    /// What a failure prevents.
+    let affects: ReadinessCheck.Effect
+    /// An operator's command or a rate limit is in the way, not a fault.
+    private(set) var isPlanned: Bool = false
 
     init(
-        _ status: Status, _ check: String, _ subject: String = "", _ text: String, set settings: [ClusterSetting] = [],
+        _ status: Status, _ check: String, _ subject: String = "", _ text: String,
+        affects: ReadinessCheck.Effect = .both, set settings: [ClusterSetting] = [],
         run commands: [String] = []
     ) {
         self.status = status
         self.check = check
         self.subject = subject
         self.text = text
+        self.affects = affects
         self.settings = settings
         self.commands = settings.map(\.command) + commands
+    }
+
+    /// A hold or a rate limit is only a warning, since crash recovery works.
+    init(_ check: ReadinessCheck) {
+        let status: Status =
+            switch check.verdict {
+            case .passed: .ok
+            case .degraded: .warn
+            case .failed, .unknown: check.isPlanned && check.affects == .evacuation ? .warn : .fail
+            }
+        self.init(
+            status, check.code, check.subject,
+            check.commands.isEmpty && !check.refersToDoctor ? check.message : check.cause, affects: check.affects,
+            run: check.commands)
+        isPlanned = check.isPlanned
+    }
+
+    /// The remedy gets its own line, where it is not wrapped.
+    init(_ alarm: Alarm) {
+        self.init(
+            alarm.severity == .critical ? .fail : .warn, alarm.code.rawValue, alarm.subject, alarm.cause,
+            affects: alarm.affects ?? .evacuation, run: alarm.remedy.map { [$0] } ?? [])
+    }
+
+    /// nil unless it stands in the way, or leaves failover unchecked.
+    var obstacle: ReadinessCheck? {
+        guard status == .fail || isPlanned || status == .skip && check == "crash" else { return nil }
+        return ReadinessCheck(
+            check, subject: subject, status == .skip ? .unknown : .failed, affects: affects, isPlanned: isPlanned, text)
     }
 
     var isGood: Bool { status == .ok }

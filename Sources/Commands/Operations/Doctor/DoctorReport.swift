@@ -1,4 +1,6 @@
+internal import AgentAPI
 internal import FoundationEssentials
+internal import HealthModel
 internal import TerminalText
 
 /// The answer of `forewarn doctor`.
@@ -8,12 +10,17 @@ struct DoctorReport: Encodable {
     let results: [Diagnosis]
     /// No check failed, and failover was simulated.
     let ready: Bool
+    let crashRecovery: FailoverOutlook.State
+    let evacuation: FailoverOutlook.State
 
     init(_ diagnoses: [Diagnosis]) {
         var seen: Set<[String]> = []
         let unique = diagnoses.filter { seen.insert([$0.check, $0.subject, $0.text]).inserted }
         results = Diagnosis.Status.allCases.flatMap { status in unique.filter { $0.status == status } }
         ready = !results.contains { $0.status == .fail || ($0.status == .skip && $0.check == "crash") }
+        let outlook: FailoverOutlook = FailoverOutlook(
+            results.compactMap(\.obstacle), acts: !results.contains { $0.check == "mode" })
+        (crashRecovery, evacuation) = (outlook.crashRecovery, outlook.evacuation)
     }
 
     func exitCode(isStrict: Bool) -> Int32 {
@@ -28,18 +35,25 @@ struct DoctorReport: Encodable {
 
     func lines(on terminal: Terminal) -> [String] {
         let styles: [Diagnosis.Status: TextStyle] = [.fail: .red, .warn: .yellow, .ok: .green]
-        let pinned = results.filter { $0.status == .warn && $0.check == "crash" }.map(\.subject)
-        let answer =
-            ready
-            ? (pinned.isEmpty
-                ? "READY: failover would work now" : "PARTLY READY: workloads are pinned to \(pinned.listed)")
-            : count(.fail) > 0 ? "NOT READY: failover is at risk" : "UNKNOWN: failover was not simulated"
-        return [terminal.styled("\(answer) (failures: \(count(.fail)), warnings: \(count(.warn)))", .bold), ""]
+        let outlook: FailoverOutlook = FailoverOutlook(crashRecovery: crashRecovery, evacuation: evacuation)
+        return [
+            terminal.styled("\(answer) (failures: \(count(.fail)), warnings: \(count(.warn)))", .bold), outlook.line,
+            "",
+        ]
             + results.flatMap { result in
                 terminal.paragraph(
                     "\(result.check): \(result.text)", label: result.status.rawValue.uppercased().padded(to: 6),
                     style: styles[result.status]) + result.commands.map { "        \($0.withoutControls)" }
             }
+    }
+
+    private var answer: String {
+        guard ready else {
+            return count(.fail) > 0 ? "NOT READY: failover is at risk" : "UNKNOWN: failover was not simulated"
+        }
+        let pinned: [String] = results.filter { $0.status == .warn && $0.check == "crash" }.map(\.subject)
+        if !pinned.isEmpty { return "PARTLY READY: some workload would not survive a crash of \(pinned.listed)" }
+        return evacuation == .paused ? "PARTLY READY: evacuation is paused" : "READY: failover would work now"
     }
 
     private func count(_ status: Diagnosis.Status) -> Int { results.count { $0.status == status } }

@@ -6,84 +6,76 @@ internal import HealthPolicy
 struct FailoverCheck: Sendable {
     let cib: CIBReading
     let view: ClusterView
+    let loss: ServiceLoss
     let runner: any CommandRunner
+    /// Reports a scheduler that fails.
+    let onError: @Sendable (ClusterError) -> Diagnosis
 
     func diagnoses() async -> [Diagnosis] {
         var found: [Diagnosis] = []
         for node in view.nodes where node.online {
-            async let crash = attempt("crash", node.name, self.crash)
-            async let evacuation = attempt("evacuation", node.name, self.evacuation)
+            async let crash = attempt(node.name, self.crash)
+            async let evacuation = attempt(node.name, self.evacuation)
             found += await [crash, evacuation]
         }
         return found
     }
 
-    private func attempt(
-        _ check: String, _ node: String, _ body: @Sendable (String) async throws -> Diagnosis
-    ) async -> Diagnosis {
+    private func attempt(_ node: String, _ body: @Sendable (String) async throws(ClusterError) -> Diagnosis) async
+        -> Diagnosis
+    {
         do {
             return try await body(node)
         } catch {
-            return Diagnosis(
-                .fail, check, node, "Pacemaker cannot schedule the \(check) of \(node): \(error)",
-                run: ["crm_verify --live-check -V"])
+            return onError(error)
         }
     }
 
-    private func crash(_ node: String) async throws -> Diagnosis {
+    private func crash(_ node: String) async throws(ClusterError) -> Diagnosis {
         let result = try await Rehearsal(.crash(node: node), on: cib, runner: runner)
-        let stranded = result.stranded(on: node)
-        guard stranded.isEmpty else {
-            return obstacle("crash", node, stranded, "If \(node) crashes, \(stranded.listed) would start nowhere")
+        // What cannot be stopped, because it is unmanaged or its node is not fenced, still shows on the dead node.
+        let lost: [String] = loss.lost(after: result.after.filter { $0.node != node })
+        guard lost.isEmpty else {
+            return loss.diagnosis(
+                "crash", node: node, lost: lost, after: result.after,
+                text: "If \(node) crashes, \(lost.listed) would run nowhere")
         }
-        return Diagnosis(.ok, "crash", node, "If \(node) crashes, \(outcome("fail over", node, result)).")
+        return Diagnosis(
+            .ok, "crash", node, "If \(node) crashes, \(outcome("fail over", node, result)).", affects: .crashRecovery)
     }
 
-    private func evacuation(_ node: String) async throws -> Diagnosis {
+    private func evacuation(_ node: String) async throws(ClusterError) -> Diagnosis {
         let result = try await Rehearsal(
             .change(.health(node: node, value: RungValue.evacuate)), on: cib, runner: runner)
-        let staying = result.stranded(on: node)
+        let staying: [String] = loss.staying(on: node, in: result)
         let event = "If \(node) becomes unhealthy"
         guard !staying.isEmpty else {
-            return Diagnosis(.ok, "evacuation", node, "\(event), \(outcome("move", node, result)).")
+            let lost: [String] = loss.lost(after: result.after)
+            guard lost.isEmpty else {
+                return loss.diagnosis(
+                    "evacuation", node: node, lost: lost, after: result.after,
+                    text: "\(event), it is not evacuated, because \(lost.listed) would stop")
+            }
+            return Diagnosis(
+                .ok, "evacuation", node, "\(event), \(outcome("move", node, result)).", affects: .evacuation)
         }
-        let stranded = try await Rehearsal(.change(.standby(node: node)), on: cib, runner: runner).stranded(on: node)
+        let standby: Rehearsal = try await Rehearsal(.change(.standby(node: node)), on: cib, runner: runner)
+        let stranded: [String] = loss.staying(on: node, in: standby)
         guard stranded.isEmpty else {
-            return obstacle("evacuation", node, stranded, "\(event), \(stranded.listed) could not leave it")
+            return loss.diagnosis(
+                "evacuation", node: node, lost: stranded, after: standby.after,
+                text: "\(event), \(stranded.listed) could not leave it")
         }
         return Diagnosis(
             .warn, "evacuation", node,
             "\(event), its health score would not move \(staying.listed); only a standby would. Check the health "
-                + "options, and lower any stickiness or preference that outweighs the score.", run: [Self.scores])
+                + "options, and lower any stickiness or preference that outweighs the score.", affects: .evacuation,
+            run: ["crm_simulate --live-check --show-scores"])
     }
-
-    private static let scores: String = "crm_simulate --live-check --show-scores"
 
     private func outcome(_ verb: String, _ node: String, _ result: Rehearsal) -> String {
         let names = result.before.filter { $0.isWorkload && $0.node == node }.map(\.resource)
         return names.isEmpty ? "it has no workload to \(verb)" : "\(names.listed) would \(verb)"
-    }
-
-    /// A ban that the operator wrote is taken as intended, unlike one that `crm_resource` left.
-    private func obstacle(_ check: String, _ node: String, _ stranded: [String], _ text: String) -> Diagnosis {
-        let bans = view.constraints.filter {
-            $0.kind == .ban && $0.node != node && $0.resources.contains(where: stranded.contains)
-        }
-        guard !bans.isEmpty else {
-            return Diagnosis(
-                .fail, check, node, text + ". Check the other node, fail counts and unmanaged resources.",
-                run: ["crm_mon -1 --failcounts", Self.scores])
-        }
-        guard !bans.contains(where: { $0.id.hasPrefix("drbd-fence-") }) else {
-            return Diagnosis(
-                .fail, check, node, text + ": DRBD has banned the other copy as outdated. Let it resynchronise.",
-                run: ["drbdadm status"])
-        }
-        let intended = Set(bans.filter { !$0.id.hasPrefix("cli-") }.flatMap(\.resources))
-        return Diagnosis(
-            intended.isSuperset(of: stranded) ? .warn : .fail, check, node,
-            text + " because of the constraint \(bans.map(\.id).listed). Remove it unless that is intended.",
-            run: Set(bans.map(\.id)).sorted().map(ConfigurationCheck.removal))
     }
 }
 

@@ -54,10 +54,8 @@ enum HostCheck {
                 .warn, "unmonitored", $0.component,
                 "\($0.component) is not monitored, so its faults go unnoticed. \($0.advice)", run: ["forewarn scan"])
         }
-        // The same obstacles as in `forewarn status`, so that the two never disagree.
-        return found
-            + Protection(status).reasons.filter { reason in !status.alarms.contains { reason.message.contains($0) } }
-            .map { Diagnosis($0.isPlanned ? .warn : .fail, "readiness", "", $0.message) }
+        // Doctor has made the checks of the cluster itself, on a newer reading.
+        return found + AgentReadiness(status).checks.filter { $0.code == AgentReadiness.code }.map(Diagnosis.init)
     }
 
     static func agreement(_ statements: [String: PeerStatement], path: String) -> [Diagnosis] {
@@ -81,15 +79,5 @@ enum HostCheck {
                     run: ["editor \(path.shellWord)", "systemctl reload forewarnd"]))
         }
         return found
-    }
-}
-
-extension Diagnosis {
-    /// A command at the end of the message gets its own line, where it is not wrapped.
-    init(_ alarm: Alarm) {
-        let remedy = alarm.message.wholeMatch(of: #/(.*)[;.] [Rr]un `([^`]+)`\.?/#)
-        self.init(
-            alarm.severity == .critical ? .fail : .warn, alarm.code.rawValue, alarm.subject,
-            remedy.map { "\($0.1)." } ?? alarm.message, run: remedy.map { [String($0.2)] } ?? [])
     }
 }

@@ -2,7 +2,6 @@ internal import AgentAPI
 internal import AgentConfiguration
 internal import Cluster
 internal import HealthModel
-internal import HealthPolicy
 internal import LinuxAccess
 internal import TerminalText
 
@@ -44,7 +43,15 @@ package struct PairDoctor {
         }
         let skipped =
             "A CIB does not show Corosync, a quorum device, sbd or the agents. Run doctor on a node for those."
-        return try await examine(cib, SurvivalCheck(cib), tests: []) + [Diagnosis(.skip, "agent", "", skipped)]
+        var found: [Diagnosis] = [Diagnosis(.skip, "agent", "", skipped)]
+        var survival: SurvivalCheck = SurvivalCheck(cib)
+        if survival.fencing.nodes.count == 2, survival.fencing.waitsForWatchdog, !survival.unfenceable.isEmpty {
+            survival.totem.hasQuorumDevice = true
+            let text: String =
+                "This pair relies on the watchdog, which works only with a quorum device. A CIB does not show whether there is one."
+            found.append(Diagnosis(.skip, "crash", "", text, run: ["forewarn doctor   # on a node"]))
+        }
+        return try await ClusterExamination(survival: survival, runner: node.runner, isLive: false).diagnoses() + found
     }
 
     private func live() async throws -> [Diagnosis] {
@@ -59,24 +66,28 @@ package struct PairDoctor {
         survival.usesQuorumDevice = await node.usesQuorumDevice()
         let local = try await node.cluster.localName()
         var tests: [FencingTest] = []
-        for peer in survival.plan.nodes where peer != local {
+        for peer in survival.fencing.nodes where peer != local {
             tests.append(try await node.cluster.testFencing(of: peer))
         }
-        return try await examine(cib, survival, tests: tests) + (node.corosync.map(HostCheck.corosync) ?? [])
-            + agent(tests: tests)
+        let found: [Diagnosis] = try await ClusterExamination(
+            survival: survival, runner: node.runner, isLive: true, tests: tests
+        ).diagnoses()
+        // The daemon raises the alarms about cluster options too.
+        let reported: [Diagnosis] = await agent().filter { row in
+            !found.contains { !$0.isGood && $0.check == row.check && $0.subject == row.subject }
+        }
+        return try await found + (node.corosync.map(HostCheck.corosync) ?? []) + reported
             + HostCheck.agreement(node.cluster.statements(), path: configurationPath)
     }
 
-    func agent(tests: [FencingTest] = []) async -> [Diagnosis] {
+    func agent() async -> [Diagnosis] {
         var found: [Diagnosis] = []
         do {
-            var status = try await APIClient(socket: socket).status()
-            // The daemon's test is older than the one just made.
-            status.fencingTests?.removeAll { tests.map(\.target).contains($0.target) }
-            found += HostCheck.agent(status)
+            found += HostCheck.agent(try await APIClient(socket: socket).status())
         } catch {
             let text = "forewarnd does not answer, so this node's hardware is not monitored. \(error)"
-            found.append(Diagnosis(.fail, "agent", "", text, run: ["systemctl restart forewarnd"]))
+            found.append(
+                Diagnosis(.fail, "agent", "", text, affects: .evacuation, run: ["systemctl restart forewarnd"]))
         }
         do {
             found += HostCheck.notification(try Configuration.load(path: configurationPath), path: configurationPath)
@@ -85,38 +96,5 @@ package struct PairDoctor {
             found.append(Diagnosis(.warn, "agent", configurationPath, text, run: ["forewarnd check-config"]))
         }
         return found
-    }
-
-    private func examine(_ cib: CIBReading, _ survival: SurvivalCheck, tests: [FencingTest]) async throws -> [Diagnosis]
-    {
-        var found = ConfigurationCheck(cib: cib).diagnoses()
-        let view: ClusterView
-        do {
-            view = try await Rehearsal(.nothing, on: cib, runner: node.runner).view(from: "")
-        } catch {
-            guard error.code == .commandFailed else { throw error }
-            let text = "Pacemaker's scheduler fails on this configuration: \(error)"
-            let guards = (BundleReading.unguarded(in: cib) ?? []).map {
-                "cibadmin --create --scope constraints --xml-text " + BundleReading.rule(for: $0).serialised.shellWord
-            }
-            return found + [Diagnosis(.fail, "cluster", "", text, run: guards + ["crm_verify --live-check -V"])]
-        }
-        var survival = survival
-        survival.busiest = view.busiestNode
-        found += SettingsCheck.alarms(view).map(Diagnosis.init)
-        // The daemon's alarm above covers disabled fencing.
-        found += survival.plan.nodes.flatMap(survival.rows).filter { $0.check != "fencing-disabled" }
-        guard cib.tree.child("status")?.children.isEmpty == false else {
-            let text = "The CIB has no status, so it does not show what runs where."
-            return found + [Diagnosis(.skip, "crash", "", text, run: ["cibadmin --query >FILE"])]
-        }
-        return await found + StateCheck(view: view, tests: tests).diagnoses()
-            + FailoverCheck(cib: cib, view: view, runner: node.runner).diagnoses()
-    }
-}
-
-extension SurvivalCheck {
-    init(_ cib: CIBReading) {
-        self.init(plan: PairPlan(cib), devices: ConfiguredDevice.devices(in: cib.tree))
     }
 }

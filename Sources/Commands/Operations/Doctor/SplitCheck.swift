@@ -1,115 +1,117 @@
+internal import Cluster
 internal import HealthModel
 
 /// Compares a pair's fencing delays with `FencingDelays`.
 struct SplitCheck {
-    let plan: PairPlan
-    let devices: [ConfiguredDevice]
+    let fencing: FencingConfiguration
+    let race: SplitRace
     /// nil if one is configured, but Corosync was not asked whether it votes.
     let hasQuorumDevice: Bool?
     /// The node that runs most of the workload, if known.
     let busiest: String?
 
     func diagnoses() -> [Diagnosis] {
-        guard plan.nodes.count == 2, plan.nodes.allSatisfy({ !firstDevices(for: $0).isEmpty }) else { return [] }
         guard let hasQuorumDevice else {
             return [
                 Diagnosis(
                     .skip, "fencing-delays", "", "The delays depend on the quorum device.", run: ["forewarn doctor"])
             ]
         }
-        // With no-quorum-policy=ignore the side without quorum fences too.
-        guard hasQuorumDevice, plan.options["no-quorum-policy"]?.lowercased() != "ignore" else {
-            return [delays()] + priorities()
+        guard hasQuorumDevice, race.respectsQuorum else {
+            return [race.cutsStorage ? storageRace() : delays()] + priorities()
         }
-        let needless = settings(.withQuorumDevice, favouring: plan.nodes[0])
+        let needless = settings(.withQuorumDevice, favouring: fencing.nodes[0])
         let advice = needless.isEmpty ? "" : " The fencing delays only slow down recovery from a crash."
         let text = "The quorum device decides a split by its tie_breaker, wherever the services run."
         return [Diagnosis(.ok, "fencing-delays", "", text + advice, set: needless)]
     }
 
-    private var priorityDelay: Duration { plan.duration("priority-fencing-delay") ?? .zero }
+    private var priorityDelay: Duration { fencing.priorityDelay }
+
+    /// The device itself must not be changed: Pacemaker would unfence both nodes and restart their services.
+    private func storageRace() -> Diagnosis {
+        guard priorityDelay == .zero else {
+            return Diagnosis(
+                .ok, "fencing-delays", "",
+                "In a split the node that runs the services cuts the other off from the disks first.")
+        }
+        let wanted: Duration = FencingDelays.smallest(favoured: nil, other: nil).base
+        return Diagnosis(
+            .warn, "fencing-delays", "",
+            "In a split the node that runs the services may be cut off from the disks: priority-fencing-delay is not set.",
+            set: [ClusterSetting(.option, "priority-fencing-delay", ClusterTime.text(wanted))])
+    }
 
     private func delays() -> Diagnosis {
-        let nodes = plan.nodes.sorted { delay(for: $0) > delay(for: $1) }
-        let (favoured, other) = (powerOffTime(of: nodes[0]), powerOffTime(of: nodes[1]))
-        let current = FencingDelays(base: delay(for: nodes[0]) - delay(for: nodes[1]), priority: priorityDelay)
+        let nodes: [String] = race.nodes
+        let (favoured, other) = (race.powerOffTime(of: nodes[0]), race.powerOffTime(of: nodes[1]))
+        let current: FencingDelays = race.delays
         // A crash of the favoured node waits for both delays, so it should be the one that runs less.
-        let (idle, busy) = busiest == plan.nodes[1] ? (plan.nodes[0], plan.nodes[1]) : (plan.nodes[1], plan.nodes[0])
+        let (idle, busy) =
+            busiest == fencing.nodes[1] ? (fencing.nodes[0], fencing.nodes[1]) : (fencing.nodes[1], fencing.nodes[0])
         // Only a measurement may shorten a margin: the operator may know that a device is slow.
         func time(of node: String) -> Duration {
             let isByPriority = current.priority > current.base && (node == nodes[0] || current.base == .zero)
             let margin = isByPriority ? current.priority - current.base : current.base
-            return powerOffTime(of: node) ?? max(FencingDelays.assumedPowerOffTime, margin - FencingDelays.skew)
+            return race.powerOffTime(of: node) ?? max(FencingDelays.assumedPowerOffTime, margin - FencingDelays.skew)
         }
         let wanted = FencingDelays.smallest(favoured: time(of: idle), other: time(of: busy))
-        let unmeasured = plan.nodes.filter { powerOffTime(of: $0) == nil }
+        let unmeasured = fencing.nodes.filter { race.powerOffTime(of: $0) == nil }
         func result(_ status: Diagnosis.Status, _ text: String, changes: Bool = true) -> Diagnosis {
             let assumption =
                 " The power-off time of \(unmeasured.joined(separator: " and ")) is not measured, so "
                 + "\(ClusterTime.text(FencingDelays.assumedPowerOffTime)) is assumed (see forewarn test-fence --help)."
             return Diagnosis(
-                status, "fencing-delays", "", text + (unmeasured.isEmpty ? "" : assumption),
+                status, "fencing-delays", "", text + (unmeasured.isEmpty ? "" : assumption), affects: .crashRecovery,
                 set: changes ? settings(wanted, favouring: idle) : [])
         }
-        let race = "In a split both nodes could power each other off: "
-        if plan.nodes.flatMap(firstDevices).contains(where: { $0.randomDelay > .zero }) {
-            return result(.warn, race + "random delays (pcmk_delay_max) can coincide.")
+        let risk: String = "In a split both nodes could power each other off: "
+        if race.isRandom {
+            return result(.warn, risk + "random delays (pcmk_delay_max) can coincide.")
         }
         guard current.isSafe(favoured: favoured, other: other) else {
-            let isCertain = !current.isSafe(favoured: favoured ?? .zero, other: other ?? .zero)
-            return result(isCertain ? .fail : .warn, race + "their fencing delays are too close together.")
+            return result(race.isCertainlyUnsafe ? .fail : .warn, risk + "their fencing delays are too close together.")
         }
         guard current.priority > current.base else {
             return result(
                 .warn, "In a split the node that runs the services may be fenced: priority-fencing-delay is too short.")
         }
-        let canShorten = unmeasured.count < 2 && current.priority + delay(for: nodes[1]) > wanted.priority
+        let canShorten = unmeasured.count < 2 && current.priority + race.delay(for: nodes[1]) > wanted.priority
         return result(
-            .ok, "One node survives a split." + (canShorten ? " Shorter delays would be safe too." : ""),
+            .ok,
+            "One node survives a split of an idle cluster. During a move both could be powered off; only a quorum device prevents that."
+                + (canShorten ? " Shorter delays would be safe too." : ""),
             changes: canShorten)
     }
 
     /// A default covers resources that are added later. Fence devices must not count as workload.
     private func priorities() -> [Diagnosis] {
-        guard plan.defaultPriority == 0, plan.services.allSatisfy({ plan.priority(of: $0) == 0 }) else { return [] }
+        let kinds: [String] = ["primitive", "group", "clone", "master", "bundle"]
+        // The instances of a plain clone add the same to both nodes.
+        let services: [XMLTree] = fencing.cib.section("resources").filter {
+            kinds.contains($0.name) && $0["class"] != "stonith"
+                && ($0.name != "clone" || PacemakerBoolean.holds(CIBReading.meta("promotable", of: $0)))
+        }
+        let values: [String?] = services.flatMap { [$0] + kinds.flatMap($0.descendants) }.map {
+            CIBReading.meta("priority", of: $0)
+        }
+        guard (values + [fencing.cib.resourceDefault("priority")]).allSatisfy({ HealthOptions.score($0 ?? "0") == 0 })
+        else { return [] }
         return [
             Diagnosis(
                 .warn, "priority", "",
                 "No resource has a priority, so in a split the node that runs the services may be fenced.",
                 set: [ClusterSetting(.resourceDefault, "priority", "10")]
-                    + devices.map { ClusterSetting(.meta(of: $0.id), "priority", "0") })
+                    + fencing.devices.map { ClusterSetting(.meta(of: $0.id), "priority", "0") })
         ]
-    }
-
-    /// The devices that Pacemaker tries first: all of the lowest level in turn, or without levels any one.
-    private func firstDevices(for node: String) -> [ConfiguredDevice] {
-        let able = devices.filter { $0.switchesOff(node) }
-        guard hasLevels(node) else {
-            let named = able.filter { $0.targets.contains(node) }
-            return named.isEmpty ? able.filter(\.targets.isEmpty) : named
-        }
-        return plan.levels.filter { $0.isMeant(for: node) }.sorted { $0.index < $1.index }
-            .map { $0.devices.compactMap { id in able.first { $0.id == id } } }.first { !$0.isEmpty } ?? []
-    }
-
-    private func hasLevels(_ node: String) -> Bool { plan.levels.contains { $0.isMeant(for: node) } }
-
-    private func delay(for node: String) -> Duration {
-        let each = firstDevices(for: node).map { $0.delay(for: node) }
-        return hasLevels(node) ? each.reduce(.zero, +) : each.min() ?? .zero
-    }
-
-    private func powerOffTime(of node: String) -> Duration? {
-        let each = firstDevices(for: node).map(\.powerOffTime)
-        return each.contains(nil) ? nil : each.compactMap { $0 }.reduce(.zero, +)
     }
 
     /// Only what differs from the configuration.
     private func settings(_ wanted: FencingDelays, favouring favoured: String) -> [ClusterSetting] {
-        let delayed = firstDevices(for: favoured).prefix(hasLevels(favoured) ? 1 : .max).map(\.id)
+        let delayed = race.firstDevices(for: favoured).prefix(race.hasLevels(favoured) ? 1 : .max).map(\.id)
         var settings: [ClusterSetting] = []
-        for device in devices {
-            let bases = plan.nodes.filter { firstDevices(for: $0).contains { $0.id == device.id } }
+        for device in fencing.devices where !device.needsUnfencing {
+            let bases = fencing.nodes.filter { race.firstDevices(for: $0).contains { $0.id == device.id } }
                 .map { (node: $0, time: $0 == favoured && delayed.contains(device.id) ? wanted.base : .zero) }
             guard let first = bases.first else { continue }
             let place = ClusterSetting.Place.parameter(of: device.id)

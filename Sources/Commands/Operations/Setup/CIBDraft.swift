@@ -90,15 +90,21 @@ struct CIBDraft {
         return id
     }
 
+    /// Whether setup has ever added this cluster option.
+    func hasSet(option name: String) -> Bool { records.contains { $0.id.hasPrefix("cib-bootstrap-options-\(name)") } }
+
     /// Reverts every recorded change.
     /// - Returns: the ids of elements that stay because the operator has changed them since.
     mutating func undo() throws(OperationsError) -> [String] {
-        var kept: [String] = []
-        for record in records.reversed() {
+        let devices: [XMLTree] = editedDevices
+        var kept: [String] = devices.compactMap { $0["id"] }
+        let spared: Set<String> = Set(devices.flatMap(\.ids))
+        for record in records.reversed() where !spared.contains(record.id) {
             guard let path = find(record.id) else { continue }
             let element = tree[keyPath: path]
+            if element.name == "rsc_location", spared.contains(element["rsc"] ?? "") { continue }
             let isSet = element.name.hasSuffix("_attributes") || element.name == "cluster_property_set"
-            if element.setting != record.new {
+            if element.setting != record.new || record.old == nil && SetupElements.isEdited(element) {
                 kept.append(record.id)
             } else if let old = record.old {
                 guard !element.descendants("nvpair").contains(where: { $0["name"] == "password_file" }) else {
@@ -117,6 +123,21 @@ struct CIBDraft {
         if find(Self.notesID) != nil { steps.append("cluster: remove setup's records") }
         remove(Self.notesID)
         return kept.filter { find($0) != nil }
+    }
+
+    /// The devices that setup created and the operator has changed since. Each stays whole, with its constraints.
+    private var editedDevices: [XMLTree] {
+        func isEdited(_ element: XMLTree) -> Bool {
+            if let record = records.first(where: { $0.id == element["id"] }) {
+                if record.old != nil || element.setting != record.new || SetupElements.isEdited(element) { return true }
+            } else if !element.name.hasSuffix("_attributes"), element.name != "operations" {
+                // `forewarn test-fence` stores its measurement in the device.
+                return element["name"] != "forewarn-power-off-ms"
+            }
+            return element.children.contains(where: isEdited)
+        }
+        return records.filter { $0.old == nil }.compactMap { find($0.id).map { tree[keyPath: $0] } }
+            .filter { $0.name == "primitive" && isEdited($0) }
     }
 
     private func requireUnused(_ device: String) throws(OperationsError) {
@@ -176,6 +197,8 @@ struct CIBDraft {
 }
 
 extension XMLTree {
+    fileprivate var ids: [String] { [self["id"]].compactMap { $0 } + children.flatMap(\.ids) }
+
     /// The one attribute of an element that setup may change.
     fileprivate var setting: String {
         get { self[name == "primitive" ? "type" : "value"] ?? "" }

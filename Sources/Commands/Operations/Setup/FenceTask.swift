@@ -15,17 +15,27 @@ enum FenceTask {
         } else if let device = own.first {
             self = .convert(device)
         } else {
-            guard !ConfiguredDevice.devices(in: cib.tree).contains(where: { $0.switchesOff(node) }) else { return nil }
+            // A watchdog alone is a way, but no reason to do without the BMC.
+            let ways: [FencingConfiguration.Way] = FencingConfiguration(cib).ways(to: node)
+            guard !ways.compactMap(\.device).contains(where: { $0.isEnabled && $0.kind.isolates && $0.mayTarget(node) })
+            else { return nil }
             self = .create
         }
     }
 
-    /// Enabled devices for this node's BMC alone that are plain resources: not in a group or clone, not from a template.
-    static func bmcDevices(of node: String, in cib: CIBReading) -> [ConfiguredDevice] {
+    /// Enabled devices for this node alone that are plain resources: not in a group or clone, not from a template.
+    static func dedicatedDevices(of node: String, in cib: CIBReading) -> [ConfiguredDevice] {
         let plain = cib.section("resources").filter { $0["template"] == nil }.map { $0["id"] }
         return ConfiguredDevice.devices(in: cib.tree).filter {
-            ["fence_forewarn", "fence_ipmilan", "fence_redfish"].contains($0.type) && plain.contains($0.id)
-                && Set($0.targets) == [node] && $0.switchesOff(node)
+            plain.contains($0.id) && $0.isEnabled && $0.kind.isolates && !$0.needsUnfencing && $0.mayTarget(node)
+                && Set($0.targets.map { $0.lowercased() }) == [node.lowercased()]
+        }
+    }
+
+    /// Those of them that are ours, or can be converted.
+    static func bmcDevices(of node: String, in cib: CIBReading) -> [ConfiguredDevice] {
+        dedicatedDevices(of: node, in: cib).filter {
+            FenceAgentKind.ipmiAgents.union(["fence_forewarn", "fence_redfish"]).contains($0.type)
         }
     }
 

@@ -52,7 +52,7 @@ package struct PairSetup {
 
     private func configure(_ first: CIBReading, checked: PeerBMCCheck?, joining: String? = nil) async throws {
         let local = try await node.cluster.localName()
-        let others = Set(PairPlan(first).nodes + request.pair.nodes.keys + [joining ?? local]).subtracting([local])
+        let others = Set(first.memberNames + request.pair.nodes.keys + [joining ?? local]).subtracting([local])
         guard others.count == 1, let peer = others.first else {
             throw OperationsError(
                 "Setup needs exactly two nodes, but found \(([local] + others.sorted()).listed). Check the names with "
@@ -128,7 +128,7 @@ package struct PairSetup {
         console.list("Kept, because they were changed after setup:", kept)
         var check = SurvivalCheck(try draft.reading())
         check.usesQuorumDevice = await node.usesQuorumDevice()
-        let risks = check.plan.nodes.flatMap(check.rows)
+        let risks = check.fencing.nodes.flatMap(check.rows)
             .filter { $0.status == .fail || ($0.status == .warn && $0.check == "fencing-delays") }
         for text in Set(risks.map(\.text)).sorted() { console.say(text, label: "After the undo: ") }
         console.say("Simulated: no workload moves, stops or restarts. The cluster and any password files stay.")

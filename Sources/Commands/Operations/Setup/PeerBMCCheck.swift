@@ -1,3 +1,4 @@
+internal import Cluster
 internal import LinuxAccess
 internal import PowerControl
 

@@ -1,5 +1,6 @@
 internal import Cluster
 internal import HealthModel
+internal import LinuxAccess
 internal import PowerControl
 
 /// The changes that a cluster still needs. Pure: planning again on the result gives no change.
@@ -113,8 +114,7 @@ struct SetupPlan {
             if !view.symmetric {
                 let other = node == facts.local ? facts.peer : facts.local
                 draft.add(
-                    XMLTree(
-                        "rsc_location", ["id": draft.unusedID("\(id)-allow"), "rsc": id, "node": other, "score": "0"]),
+                    SetupElements.permission(id: draft.unusedID("\(id)-allow"), for: id, on: other),
                     toSection: "constraints", step: "\(id): allow on \(other)")
             }
         case .convert(let device):
@@ -136,45 +136,85 @@ struct SetupPlan {
     /// A device shows that fencing works only while it is monitored from the other node.
     private mutating func planMonitoring(of node: String) throws {
         let cib = try draft.reading()
-        for id in FenceTask.bmcDevices(of: node, in: cib).map(\.id) {
+        for device in FenceTask.dedicatedDevices(of: node, in: cib) {
+            let id: String = device.id
             guard let primitive = cib.primitives.first(where: { $0["id"] == id }) else { continue }
             for (name, value) in [("allow-unhealthy-nodes", "true"), ("failure-timeout", "300s")]
             where CIBReading.meta(name, of: primitive) == nil {
                 draft.apply(ClusterSetting(.meta(of: id), name, value))
             }
+            if device.type == "fence_forewarn", device.text("pcmk_monitor_timeout") == nil {
+                // It also limits the monitor with which the device starts, for which Pacemaker allows 20 s by default.
+                let limit: Duration = FenceDevice.timeLimit(ofAction: "monitor", options: device.plainOptions)
+                if limit > .seconds(20) {
+                    draft.apply(
+                        ClusterSetting(
+                            .parameter(of: id), "pcmk_monitor_timeout", ClusterTime.text(limit + .seconds(1))))
+                }
+            }
             if !primitive.descendants("op").contains(where: { $0["name"] == "monitor" }) {
-                let monitor = XMLTree(
-                    "op",
-                    ["id": draft.unusedID("\(id)-monitor"), "name": "monitor", "interval": "60s", "timeout": "30s"])
+                let monitor: XMLTree = SetupElements.monitor(id: draft.unusedID("\(id)-monitor"))
                 draft.add(operation: monitor, to: id, step: "\(id): monitor every 60 s")
             }
             if !view.constraints.contains(where: { $0.kind == .ban && $0.node == node && $0.resources.contains(id) }) {
-                let ban = XMLTree(
-                    "rsc_location",
-                    ["id": draft.unusedID("\(id)-place"), "rsc": id, "node": node, "score": "-INFINITY"])
+                let ban: XMLTree = SetupElements.ban(id: draft.unusedID("\(id)-place"), of: id, from: node)
                 draft.add(ban, toSection: "constraints", step: "\(id): ban from \(node)")
             }
         }
     }
 
-    /// Applies the remedies of doctor's fencing checks.
-    private mutating func planFencingOptions() throws {
-        let cib = try draft.reading()
-        var check = SurvivalCheck(cib)
+    private func survival() throws -> SurvivalCheck {
+        var check: SurvivalCheck = SurvivalCheck(try draft.reading())
+        check.totem.hasQuorumDevice = facts.usesQuorumDevice
         check.usesQuorumDevice = facts.usesQuorumDevice
         check.busiest = view.busiestNode
+        return check
+    }
+
+    /// Applies the remedies of doctor's fencing checks.
+    private mutating func planFencingOptions() throws {
         // Pacemaker starts no resource if fencing is enabled without a device.
-        guard check.unfenceable.isEmpty else { return }
-        let isEnrolled = check.plan.nodes.allSatisfy { node in
-            check.devices.contains { $0.type == "fence_forewarn" && $0.pin != nil && $0.targets.contains(node) }
+        guard try survival().unfenceable.isEmpty else { return }
+        try planAction()
+        let check: SurvivalCheck = try survival()
+        let isEnrolled = check.fencing.nodes.allSatisfy { node in
+            check.fencing.devices.contains { $0.type == "fence_forewarn" && $0.pin != nil && $0.names(node) }
         }
-        var rows = check.plan.nodes.flatMap(check.rows)
+        var rows = check.fencing.nodes.flatMap(check.rows).filter { $0.check != "fence-timeout" }
         if !isEnrolled, let disabled = rows.first(where: { $0.check == "fencing-disabled" }) {
             rows.removeAll { $0 == disabled }
             notes.append(
                 "Fencing stays disabled until both BMCs are enrolled: an unchecked device could fence the wrong node.")
         }
-        for setting in rows.flatMap(\.settings) { draft.apply(setting) }
-        draft.apply(ClusterSetting(.option, FencingOption.action.name(in: cib.options), "off"))
+        apply(rows.flatMap(\.settings), check.fencing)
+        apply(TimeoutCheck(fencing: try survival().fencing).settings, check.fencing)
+    }
+
+    /// An action that the operator has set stays, and so does the default if the operator has removed setup's "off".
+    private mutating func planAction() throws {
+        let check: SurvivalCheck = try survival()
+        let name: String = FencingOption.action.name(in: check.cib.options)
+        guard check.cib.options[name] != nil || draft.hasSet(option: name) else {
+            return apply(check.powerOffSettings, check.fencing)
+        }
+        guard check.fencing.action != "off" else { return }
+        notes.append(
+            "\(name) stays reboot, as you chose. A node that can corrupt data is then evacuated, but not powered off.")
+    }
+
+    private mutating func apply(_ settings: [ClusterSetting], _ fencing: FencingConfiguration) {
+        for setting in settings {
+            guard
+                let device = fencing.devices.first(where: {
+                    $0.needsUnfencing && setting.place == .parameter(of: $0.id)
+                })
+            else {
+                draft.apply(setting)
+                continue
+            }
+            let note: String =
+                "Changing \(device.id) would restart the services. At a quiet time, run: \(setting.command)"
+            if !notes.contains(note) { notes.append(note) }
+        }
     }
 }

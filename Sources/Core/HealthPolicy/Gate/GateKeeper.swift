@@ -320,7 +320,6 @@ package struct GateKeeper: Sendable {
             let option = FencingOption.enabled.name(renamed: view.renamedFencingOptions)
             return GateAnswer(.fencePathProved, .no, "\(option) is false", ageMilliseconds: viewAge)
         }
-        let paths = view.fencePaths.filter { $0.target == node }
         // The device's monitor may have run anywhere. Who would have to do it has tried it from where it stands.
         if node == source, !targets.isEmpty, targets.allSatisfy({ $0.cannotFence.contains(node) }) {
             let names = targets.map(\.node).joined(separator: ", ")
@@ -329,14 +328,10 @@ package struct GateKeeper: Sendable {
                 "\(names) failed its latest fencing test of \(node); see forewarn status there",
                 ageMilliseconds: targets.compactMap(\.ageMilliseconds).max())
         }
-        if let way = (paths.count == 1 ? [paths] : paths.fencingLevels(\.level)).first(where: {
-            $0.allSatisfy(\.proved)
-        }) {
-            return GateAnswer(
-                .fencePathProved, .yes, way.map(\.evidence).joined(separator: " "), ageMilliseconds: viewAge)
-        }
-        let evidence = paths.first { !$0.proved }?.evidence ?? "no fence device can target \(node)"
-        return GateAnswer(.fencePathProved, paths.isEmpty ? .no : .unknown, evidence, ageMilliseconds: viewAge)
+        let verdict: FencingVerdict = FencingVerdict(of: node, paths: view.fencePaths)
+        return GateAnswer(
+            .fencePathProved, verdict.state == .verified ? .yes : verdict.state == .impossible ? .no : .unknown,
+            verdict.evidence, ageMilliseconds: viewAge)
     }
 
     package func moveIntervalOver() -> GateAnswer {

@@ -9,7 +9,7 @@ struct ReplicaJudge: Sendable {
     var isForPromotable = false
     let judge: @Sendable (ReplicaQuestion) -> ReplicaVerdict
 
-    static let all = [drbd, postgresql, paf, mysql, mariadb, redis, promotable]
+    static let all = [drbd, postgresql, paf, mysql, mariadb, redis, hana, promotable]
 
     static func judge(for resource: ReplicatedResource) -> ReplicaJudge? {
         let type = resource.agent?.split(separator: ":").last.map { $0.lowercased() } ?? ""
@@ -151,6 +151,17 @@ struct ReplicaJudge: Sendable {
             .unknown,
             "ocf:heartbeat:redis does not report whether \(question.target) is connected to its primary (redis-cli info replication); move "
                 + "it by hand")
+    }
+
+    /// SAP HANA's replication hook reports a failure at once, and the resource agent then refuses to promote. Its promotion
+    /// score follows only with the next monitor.
+    private static let hana: ReplicaJudge = ReplicaJudge(
+        agents: ["saphana", "saphanacontroller"], isForPromotable: true
+    ) { question in
+        guard let status = question.attribute("-sync-status"), !["SOK", "PRIM"].contains(status) else {
+            return promotable.judge(question)
+        }
+        return ReplicaVerdict(.no, "the system replication status of \(question.target) is \(status)")
     }
 
     /// Any other: what its resource agent says it could promote.

@@ -44,7 +44,7 @@ struct GuestCheck: Sendable {
                 Alarm(
                     .migrationUnsafe, subject: guest.resource, .critical,
                     "A failed live migration would stop \(guest.resource), so its node is evacuated only when it is about to stop "
-                        + "or can corrupt data; run `\($0)`")
+                        + "or can corrupt data", remedy: $0)
             }
         }
         guard view.transition == .idle else { return alarms }
@@ -52,7 +52,8 @@ struct GuestCheck: Sendable {
             alarms.append(
                 Alarm(
                     .drainUnfinished, subject: other, .critical,
-                    "\(other) has an unfinished drain, which bans VMs from it; run forewarn drain \(other) or forewarn undrain \(other)"
+                    "\(other) has an unfinished drain, which bans VMs from it; run forewarn drain \(other) or forewarn undrain \(other)",
+                    affects: .both
                 )
             )
         }

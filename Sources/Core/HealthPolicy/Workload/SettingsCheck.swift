@@ -16,39 +16,50 @@ package enum SettingsCheck {
         let message: String =
             "The quorum device does not vote for both nodes, so losing one may stop everything; run "
             + "`corosync-qdevice-tool -s` on each node, and check corosync-qnetd"
-        return [Alarm(.quorumDeviceDown, .critical, message)]
+        return [Alarm(.quorumDeviceDown, .critical, message, affects: .both)]
     }
 
     private static func options(_ view: ClusterView) -> [Alarm] {
         var alarms: [Alarm] = []
-        func wrong(_ option: String, is value: String?, wanted: String, _ consequence: String) {
-            let message =
-                "\(option) is \(value ?? "not set"), so \(consequence); run `crm_attribute -n \(option) -v \(wanted)`"
-            alarms.append(Alarm(.clusterOption, subject: option, .critical, message))
+        func wrong(
+            _ option: String, is value: String?, _ consequence: String, _ severity: Alarm.Severity = .critical,
+            remedy: String?, affects: ReadinessCheck.Effect? = nil
+        ) {
+            alarms.append(
+                Alarm(
+                    .clusterOption, subject: option, severity, "\(option) is \(value ?? "not set"), so \(consequence)",
+                    remedy: remedy, affects: affects))
         }
         if !view.stonithEnabled {
+            let option: String = FencingOption.enabled.name(renamed: view.renamedFencingOptions)
+            // With fencing enabled and no device, Pacemaker recovers nothing.
+            let hasDevices: Bool = view.nodes.allSatisfy { node in view.fencePaths.contains { $0.target == node.name } }
             wrong(
-                FencingOption.enabled.name(renamed: view.renamedFencingOptions), is: "false", wanted: "true",
-                "nothing is moved and no node powered off")
+                option, is: "false", "nothing is moved and no node powered off",
+                remedy: hasDevices ? "crm_attribute -n \(option) -v true" : "forewarn setup", affects: .both)
         }
         if view.stonithAction != "off" {
+            // Doctor also knows the device timeouts that have to change with the action.
             wrong(
                 FencingOption.action.name(renamed: view.renamedFencingOptions),
                 is: view.stonithAction ?? "not set (reboot)",
-                wanted: "off", "no node is powered off at its own request")
+                "a node that can corrupt data is evacuated but not powered off", .warning, remedy: "forewarn doctor")
+        }
+        // The health options, like symmetric-cluster=true, would let every resource of an opt-in cluster run everywhere.
+        guard view.symmetric else {
+            wrong("symmetric-cluster", is: "false", "Forewarn cannot evacuate this cluster", remedy: nil)
+            return alarms
         }
         if view.healthStrategy != "progressive" {
             wrong(
-                "node-health-strategy", is: view.healthStrategy, wanted: "progressive",
-                "Pacemaker does not act on Forewarn's health values")
+                "node-health-strategy", is: view.healthStrategy, "Pacemaker does not act on Forewarn's health values",
+                remedy: "crm_attribute -n node-health-strategy -v progressive")
         }
         if !(90_000..<1_000_000).contains(view.healthBase ?? 0) {
             wrong(
-                "node-health-base", is: view.healthBase.map(String.init), wanted: "100000",
-                "health values that would move something are refused")
-        }
-        if !view.symmetric {
-            wrong("symmetric-cluster", is: "false", wanted: "true", "no health value is written and nothing is moved")
+                "node-health-base", is: view.healthBase.map(String.init),
+                "health values that would move something are refused",
+                remedy: "crm_attribute -n node-health-base -v 100000")
         }
         return alarms
     }
@@ -60,8 +71,8 @@ package enum SettingsCheck {
             + "value=\"container\"/></rule></rsc_location>"
         return Alarm(
             .bundleUnguarded, subject: bundle, .critical,
-            "With node-health-base set, bundle \(bundle) can crash Pacemaker's scheduler at the next standby or failover; "
-                + "run `cibadmin --create --scope constraints --xml-text '\(rule)'`")
+            "With node-health-base set, bundle \(bundle) can crash Pacemaker's scheduler at the next standby or failover",
+            remedy: "cibadmin --create --scope constraints --xml-text '\(rule)'", affects: .both)
     }
 
     /// What `crm_resource --ban` and `--move` leave behind goes unnoticed until the node fails. Other constraints are deliberate.
@@ -83,7 +94,7 @@ package enum SettingsCheck {
             return Alarm(
                 .leftoverConstraint, subject: constraint.id, .critical,
                 "\(name) cannot leave \(view.localNode) if that node fails, because \(constraint.id) was left behind; remove it "
-                    + "with crm_resource --clear -r \(name)")
+                    + "with crm_resource --clear -r \(name)", affects: constraint.kind == .ban ? .both : nil)
         }
     }
 
@@ -102,7 +113,8 @@ package enum SettingsCheck {
         return [
             Alarm(
                 .serviceDown, .critical,
-                "\(names) runs nowhere: every online node is in standby. \(remedy) lets it start on \(node.name)")
+                "\(names) runs nowhere: every online node is in standby. \(remedy) lets it start on \(node.name)",
+                affects: .both)
         ]
     }
 }

@@ -26,15 +26,16 @@ const EVENTS = ["decision", "health", "fence", "power-off.requested", "refused",
  * @type {number} */
 let updated = 0;
 
-/** @type {(tone: string, title: string, summary: string, reasons: string[]) => void} */
-function showVerdict(tone, title, summary, reasons) {
+/** @type {(tone: string, title: string, summary: string, reasons: string[], outlook?: string) => void} */
+function showVerdict(tone, title, summary, reasons, outlook) {
   document.title = `${title} · Forewarn`;
   show("verdict", html(`div.card.verdict.${tone}`, icon(tone), html("div",
-    html("h1", title), html("p", summary), reasons.length && html("ul", reasons.map((text) => html("li", text))))));
+    html("h1", title), html("p", summary), outlook && html("p", outlook),
+    reasons.length && html("ul", reasons.map((text) => html("li", text))))));
 }
 
 /** @type {(overview: any) => void} */
-function showProtection({ protection: { state, summary, reasons }, status }) {
+function showProtection({ protection: { state, summary, reasons, crashRecovery, evacuation }, status }) {
   let [tone, title] = PROTECTION[state];
   if (reasons.length && reasons.every((reason) => reason.isPlanned)) tone = "warn";
   if (status.standalone) [tone] = HEALTH[status.health];
@@ -43,7 +44,8 @@ function showProtection({ protection: { state, summary, reasons }, status }) {
   const startsWithName = [status, ...status.peer, ...status.cluster.resources]
     .some((item) => sentence.startsWith(`${item.node ?? item.id} `));
   showVerdict(tone, title, startsWithName ? sentence : sentence[0].toUpperCase() + sentence.slice(1),
-    rest.filter((reason) => !status.alarms.includes(reason)));
+    rest.filter((reason) => !status.alarms.includes(reason)),
+    crashRecovery && `Crash recovery: ${crashRecovery}. Evacuation: ${evacuation}.`.replaceAll("-", " "));
 }
 
 /** @type {(member: any, agent: any) => string} */

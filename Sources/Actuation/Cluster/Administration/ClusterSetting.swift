@@ -1,23 +1,25 @@
+internal import HealthModel
+
 /// One value in the cluster's configuration. Doctor prints its command; setup applies it.
-struct ClusterSetting: Equatable {
-    enum Place: Equatable {
+package struct ClusterSetting: Equatable, Sendable {
+    package enum Place: Equatable, Sendable {
         case option
         case resourceDefault
         case parameter(of: String)
         case meta(of: String)
     }
 
-    let place: Place
-    let name: String
-    let value: String
+    package let place: Place
+    package let name: String
+    package let value: String
 
-    init(_ place: Place, _ name: String, _ value: String) {
+    package init(_ place: Place, _ name: String, _ value: String) {
         self.place = place
         self.name = name
         self.value = value
     }
 
-    var command: String {
+    package var command: String {
         let value = value.shellWord
         return switch place {
         case .option: "crm_attribute --name \(name) --update \(value)"
@@ -27,13 +29,5 @@ struct ClusterSetting: Equatable {
         case .meta(let id):
             "crm_resource --resource \(id.shellWord) --meta --set-parameter \(name) --parameter-value \(value)"
         }
-    }
-}
-
-extension String {
-    /// Quoted where a shell would interpret it.
-    var shellWord: String {
-        let isPlain = !isEmpty && allSatisfy { $0.isLetter || $0.isNumber || "-_./:=,".contains($0) }
-        return isPlain ? self : "'\(replacing("'", with: #"'\''"#))'"
     }
 }

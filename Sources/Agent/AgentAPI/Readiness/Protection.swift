@@ -1,4 +1,4 @@
-internal import HealthModel
+package import HealthModel
 
 /// Whether automatic failover and fencing would work now, and if not, why. What cannot be determined counts against it.
 package struct Protection: Codable, Equatable, Sendable {
@@ -16,6 +16,10 @@ package struct Protection: Codable, Equatable, Sendable {
         package var message: String
         /// It follows from an operator's command or from configured pacing, not from a fault.
         package var isPlanned: Bool
+        /// The doctor check or alarm, and its node, resource or device.
+        package var code: String
+        package var subject: String
+        package var affects: ReadinessCheck.Effect
     }
 
     package var state: State
@@ -23,6 +27,14 @@ package struct Protection: Codable, Equatable, Sendable {
     package var summary: String
     /// Most fundamental first. Includes the critical alarms; empty unless `state` is `notProtected`.
     package var reasons: [Reason]
+    /// Whether each would work now; nil on a standalone server.
+    package var crashRecovery: FailoverOutlook.State?
+    package var evacuation: FailoverOutlook.State?
+
+    package var outlook: FailoverOutlook? {
+        guard let crashRecovery, let evacuation else { return nil }
+        return FailoverOutlook(crashRecovery: crashRecovery, evacuation: evacuation)
+    }
 
     package var isProtected: Bool { state == .protected }
     package var headline: String { "\(label): \(summary)" }
@@ -43,13 +55,20 @@ package struct Protection: Codable, Equatable, Sendable {
             summary = "hardware health is \(status.health.rawValue); there is no cluster to fail over to"
             return
         }
-        let obstacles: [FailoverObstacle] = FailoverObstacle.all(in: status)
+        let obstacles: [ReadinessCheck] = AgentReadiness(status).checks.filter(\.isObstacle)
         let modes: [(node: String, mode: String)] =
             [(status.node, status.mode)] + status.peer.map { ($0.node, $0.mode ?? "unknown") }
+        let outlook: FailoverOutlook = FailoverOutlook(
+            obstacles, acts: modes.allSatisfy { AgentMode(rawValue: $0.mode) == .act })
+        (crashRecovery, evacuation) = (outlook.crashRecovery, outlook.evacuation)
         if let first = obstacles.first {
             state = .notProtected
             summary = "\(first.summary) (mode: \(status.mode))"
-            reasons = obstacles.map { Reason(message: $0.message, isPlanned: $0.isPlanned) }
+            reasons = obstacles.map {
+                Reason(
+                    message: $0.message, isPlanned: $0.isPlanned, code: $0.code, subject: $0.subject,
+                    affects: $0.affects)
+            }
         } else if let passive = modes.first(where: { AgentMode(rawValue: $0.mode) != .act }) {
             state = .monitoringOnly
             let subject: String = modes.allSatisfy { $0.mode == passive.mode } ? "a failing node" : passive.node

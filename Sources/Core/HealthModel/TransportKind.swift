@@ -24,7 +24,7 @@ package enum TransportKind: String, CaseIterable, Sendable {
         }
     }
 
-    package var standardPort: UInt16 { self == .ipmi ? BMCTarget.standardPort : 443 }
+    package var standardPort: UInt16 { self == .ipmi ? 623 : 443 }
 
     /// Splits `host:port` and `[IPv6]`, which fence_redfish accepts as `ip`.
     package func endpoint(_ ip: String, port: UInt16?) -> (host: String, port: UInt16) {

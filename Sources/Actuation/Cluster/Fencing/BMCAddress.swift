@@ -1,18 +1,18 @@
+internal import HealthModel
 internal import LinuxAccess
-internal import PowerControl
 
 /// Where a BMC is, to be compared: the same address may be written in several ways.
-struct BMCAddress: Hashable {
+package struct BMCAddress: Hashable, Sendable {
     private let host: String
     private let port: UInt16
     /// The path of one of the systems of a Redfish service.
     private let system: [Substring]?
 
     /// - Parameter port: nil for the standard one.
-    init(host: String, port: UInt16?, system: String? = nil) {
+    package init(host: String, port: UInt16?, system: String? = nil) {
         self.system = system?.lowercased().split(separator: "/")
         self.host = InternetAddress.parse(host).flatMap { InternetAddress.text($0) } ?? host.lowercased()
-        self.port = port ?? BMCTarget.standardPort
+        self.port = port ?? TransportKind.ipmi.standardPort
     }
 
     /// The address of a fence device of type `agent`.
@@ -23,14 +23,21 @@ struct BMCAddress: Hashable {
     }
 
     /// The same whatever the port and the protocol, and for a name and its address where that can be looked up here.
-    var controller: String { InternetAddress.find(host) ?? host }
+    package var controller: String { InternetAddress.find(host) ?? host }
 
     /// Whether both are one BMC, also where one has a name and the other an address; nil where a name cannot be looked up here.
-    func isSame(as other: BMCAddress) -> Bool? {
-        guard port == other.port else { return false }
-        if let system, let theirs = other.system, system != theirs { return false }
+    package func isSame(as other: BMCAddress) -> Bool? {
+        guard mayShareSystem(with: other) else { return false }
         guard host != other.host else { return true }
         guard let here = InternetAddress.find(host), let there = InternetAddress.find(other.host) else { return nil }
         return here == there
+    }
+
+    /// Whether both are one BMC as written. It never waits for a name server.
+    func isWrittenLike(_ other: BMCAddress) -> Bool { host == other.host && mayShareSystem(with: other) }
+
+    /// One Redfish service can manage several systems; two addresses are distinct only if both name theirs.
+    private func mayShareSystem(with other: BMCAddress) -> Bool {
+        port == other.port && (system == nil || other.system == nil || system == other.system)
     }
 }

@@ -1,0 +1,65 @@
+internal import HealthModel
+
+/// Services that are down, or that no other node could take over because of a fault there.
+struct ServiceFaults {
+    let cib: CIBReading
+    let graph: ResourceGraph
+    let view: ClusterView
+
+    var all: [ReadinessCheck] { clones + blockedTakeovers }
+
+    /// A stopped instance of a clone is no workload, so these are not seen among the resources.
+    private var clones: [ReadinessCheck] {
+        cib.section("resources").compactMap { clone in
+            guard ["clone", "master"].contains(clone.name), let id = clone["id"] else { return nil }
+            let instances: [ResourceView] = view.resources.filter { $0.clone == id && !$0.isFenceDevice }
+            guard !instances.isEmpty, instances.allSatisfy({ $0.managed && $0.isOff != true }) else { return nil }
+            let running: Set<String> = Set(instances.filter { !$0.nodes.isEmpty }.map(\.id))
+            if let down = instances.first(where: { !$0.isWorkload && !running.contains($0.id) }) {
+                return ReadinessCheck(
+                    "resource", subject: down.id, affects: .both, "\(down.id) is not running",
+                    remedy: "See crm_mon -1rf.")
+            }
+            guard !running.isEmpty, wantsPromotion(clone), graph.ticketed.isDisjoint(with: running),
+                !instances.contains(where: { ["Promoted", "Master", "Promoting"].contains($0.role) })
+            else { return nil }
+            return ReadinessCheck(
+                "resource", subject: id, affects: .both, "\(id) has no promoted instance", remedy: "See crm_mon -1rfA.")
+        }
+    }
+
+    private func wantsPromotion(_ clone: XMLTree) -> Bool {
+        let roles: [String] = ([clone] + clone.descendants("primitive")).compactMap {
+            CIBReading.meta("target-role", of: $0)
+        }
+        return (clone.name == "master" || PacemakerBoolean.holds(CIBReading.meta("promotable", of: clone)))
+            && !roles.contains { ["unpromoted", "slave"].contains($0.lowercased()) }
+            && CIBReading.meta("promoted-max", of: clone) ?? CIBReading.meta("master-max", of: clone) != "0"
+    }
+
+    private var blockedTakeovers: [ReadinessCheck] {
+        let causes: PlacementBlockers = PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints)
+        let serving: [String] = view.serving.map(\.name)
+        guard serving.count > 1, serving.contains(where: causes.mayHaveFault) else { return [] }
+        return serving.compactMap { node in
+            for resource in view.resources where !resource.isFenceDevice && resource.nodes == [node] {
+                let runsElsewhere: Bool = view.resources.contains {
+                    $0.id == resource.id && $0.nodes.contains { $0 != node }
+                }
+                guard !runsElsewhere else { continue }
+                let found: [[PlacementBlockers.Blocker]] = serving.filter { $0 != node }.map {
+                    causes.blockers(of: resource.id, on: $0)
+                }
+                guard !found.contains(where: \.isEmpty), let fault = found.joined().first(where: { $0.kind == .fault })
+                else {
+                    continue
+                }
+                return ReadinessCheck(
+                    "crash", subject: node, affects: .both, "\(resource.id) cannot fail over from \(node)",
+                    detail: fault.text,
+                    remedy: ReadinessCheck.seeDoctor, commands: fault.commands)
+            }
+            return nil
+        }
+    }
+}

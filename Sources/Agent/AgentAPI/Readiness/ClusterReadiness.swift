@@ -1,0 +1,132 @@
+package import HealthModel
+
+/// The readiness checks that need only Pacemaker's state. Status and doctor both make them here.
+package struct ClusterReadiness {
+    private let cluster: ClusterDocument
+    /// A third node in standby only provides a vote.
+    package let nodes: [NodeDocument]
+
+    package init(_ cluster: ClusterDocument) {
+        self.cluster = cluster
+        let active: [NodeDocument] = cluster.nodes.filter { !$0.standby }
+        nodes = active.count >= 2 ? active : cluster.nodes
+    }
+
+    package var quorum: [ReadinessCheck] {
+        var found: [ReadinessCheck] = []
+        if !cluster.quorate {
+            found.append(
+                ReadinessCheck(
+                    "cluster", affects: .both, "the cluster has no quorum", remedy: "Check corosync-quorumtool -s.",
+                    commands: ["corosync-quorumtool -s"]))
+        }
+        if cluster.nodes.count < 2 {
+            found.append(
+                ReadinessCheck(
+                    "cluster", affects: .both, "the cluster has no second node", remedy: "Add one.",
+                    commands: ["forewarn setup"]))
+        }
+        if cluster.maintenance {
+            found.append(
+                ReadinessCheck(
+                    "cluster", affects: .both, isPlanned: true, "the cluster is in maintenance mode",
+                    remedy: "Pacemaker moves nothing.",
+                    commands: ["maintenance-mode", "stop-all-resources"].map {
+                        "crm_attribute --name \($0) --update false"
+                    }))
+        }
+        return found
+    }
+
+    /// nil for a node that can take over.
+    package func membership(of node: NodeDocument) -> ReadinessCheck? {
+        let (name, word): (String, String) = (node.name, node.name.shellWord)
+        // Two other nodes still cover for each other, but an absent one closes the gate.
+        let others: Int = nodes.count { $0.name != name && $0.online && !$0.unclean && !$0.standby && !$0.maintenance }
+        func obstacle(
+            _ state: String, detail: String? = nil, _ remedy: String, _ command: String, isPlanned: Bool = false
+        ) -> ReadinessCheck {
+            ReadinessCheck(
+                "node", subject: name, affects: others >= 2 && !node.online && !node.unclean ? .evacuation : .both,
+                isPlanned: isPlanned, "\(name) is \(state)", detail: detail, remedy: remedy, commands: [command])
+        }
+        if node.unclean {
+            return obstacle(
+                "lost and not fenced yet", "See stonith_admin --history \(name).", "stonith_admin --history \(word)")
+        }
+        if node.standby, let owner = node.standbyOwner {
+            guard owner != StandbyMark.agentOwner else {
+                return obstacle(
+                    "out of service", detail: node.standbyReason, "Repair it, then run forewarn clear there.",
+                    "forewarn clear \(word)   # after the repair")
+            }
+            return obstacle(
+                "drained",
+                detail: "\(node.standbyReason ?? "maintenance"), by \(StandbyMark.displayName(ofOwner: owner))",
+                "Run forewarn undrain \(name) when the work is done.", "forewarn undrain \(word)", isPlanned: true)
+        }
+        if !node.online {
+            return obstacle(
+                "offline", "Check its power, then start Pacemaker there.", "systemctl start pacemaker   # on \(word)")
+        }
+        if node.standby {
+            return obstacle(
+                "in standby", "End it with crm_standby -N \(name) -D.", "crm_standby -N \(word) --delete",
+                isPlanned: true)
+        }
+        guard node.maintenance else { return nil }
+        return obstacle(
+            "in maintenance", "Pacemaker moves nothing.", "crm_attribute -N \(word) -n maintenance --delete",
+            isPlanned: true)
+    }
+
+    /// One check for each node. A node that left cleanly needs no fencing, and it was the one to monitor its peer's device.
+    package func fencing(paths: [FencePath], verdict: (String) -> FencingVerdict) -> [ReadinessCheck] {
+        guard nodes.allSatisfy({ $0.unclean || $0.online && !$0.standby }) else { return [] }
+        return nodes.map(\.name).map { name in
+            let result: FencingVerdict = verdict(name)
+            let unproved: [FencePath] = paths.filter { $0.target == name && !$0.proved }
+            let repairs: [String] = unproved.flatMap { $0.commands ?? [] }
+            let blocksRecovery: Bool = result.state != .unverified
+            switch result.state {
+            case .verified where unproved.isEmpty:
+                return ReadinessCheck("fencing", subject: name, .passed, affects: .both, "\(name) can be fenced")
+            case .verified:
+                return ReadinessCheck(
+                    "fencing", subject: name, .degraded, affects: .both,
+                    "\(name) can be fenced, but not by every device",
+                    detail: unproved.map(\.evidence).joined(separator: " "), commands: repairs)
+            case .unverified, .failing, .impossible:
+                return ReadinessCheck(
+                    "fencing", subject: name, affects: blocksRecovery ? .both : .evacuation,
+                    blocksRecovery ? "\(name) cannot be fenced" : "fencing of \(name) is not verified",
+                    detail: result.evidence,
+                    remedy: ReadinessCheck.seeDoctor, commands: repairs)
+            }
+        }
+    }
+
+    /// Faults of the configuration, which stand whatever the nodes do.
+    package var configuration: [ReadinessCheck] { (cluster.faults ?? []).filter { !Self.isAboutServices($0) } }
+
+    package var services: [ReadinessCheck] {
+        let running: Set<String> = Set(cluster.resources.filter { !$0.nodes.isEmpty }.map(\.id))
+        let isIdle: Bool = cluster.transition == .idle
+        var seen: Set<String> = []
+        let own: [ReadinessCheck] = cluster.resources.filter { $0.workload && $0.disabled != true }.compactMap {
+            resource in
+            func obstacle(_ state: String, _ remedy: String, isPlanned: Bool = false) -> ReadinessCheck? {
+                guard seen.insert(resource.id).inserted else { return nil }
+                return ReadinessCheck(
+                    "resource", subject: resource.id, affects: .both, isPlanned: isPlanned, "\(resource.id) \(state)",
+                    remedy: remedy)
+            }
+            if resource.failed { return obstacle("has failed", "See crm_mon -1rf.") }
+            if !resource.managed { return obstacle("is unmanaged", "Pacemaker does not move it.", isPlanned: true) }
+            return isIdle && !running.contains(resource.id) ? obstacle("is not running", "See crm_mon -1rf.") : nil
+        }
+        return own + (isIdle ? (cluster.faults ?? []).filter(Self.isAboutServices) : [])
+    }
+
+    private static func isAboutServices(_ fault: ReadinessCheck) -> Bool { ["resource", "crash"].contains(fault.code) }
+}

@@ -1,0 +1,106 @@
+internal import AgentAPI
+internal import Cluster
+internal import HealthModel
+internal import HealthPolicy
+
+/// Doctor's checks of one CIB, live or saved.
+struct ClusterExamination {
+    let survival: SurvivalCheck
+    let runner: any CommandRunner
+    /// It is this node's cluster, so this node's scheduler is the one that would decide.
+    let isLive: Bool
+    /// Tests that this node's fencer has just made.
+    var tests: [FencingTest] = []
+
+    private var cib: CIBReading { survival.cib }
+
+    func diagnoses() async throws -> [Diagnosis] {
+        var found: [Diagnosis] = ConfigurationCheck(cib: cib).diagnoses()
+        let rest: Rehearsal
+        var view: ClusterView
+        do {
+            rest = try await Rehearsal(.nothing, on: cib, runner: runner)
+            view = try rest.view(from: "", hasQuorumDevice: survival.fencing.hasQuorumDevice)
+        } catch {
+            guard [.commandFailed, .simulationRefused, .unreadableAnswer].contains(error.code) else { throw error }
+            return [schedulerFailure(error)]
+        }
+        view.transition = .idle
+        var survival: SurvivalCheck = survival
+        survival.busiest = view.busiestNode
+        found += SettingsCheck.alarms(view).map { survival.diagnosis(of: $0) }
+        // The daemon's alarm above covers disabled fencing.
+        let rows: [Diagnosis] = survival.fencing.nodes.flatMap(survival.rows).filter { $0.check != "fencing-disabled" }
+        let cluster: ClusterReadiness = ClusterReadiness(ClusterDocument(view, unchangedAt: nil, at: view.observedAt))
+        // The rows have these faults too, with their remedies.
+        found +=
+            rows
+            + cluster.configuration.filter { !["fence-timeout", "fencing-delays"].contains($0.code) }.map(
+                Diagnosis.init)
+            + survival.outage.diagnoses()
+        guard cib.tree.child("status")?.children("node_state").isEmpty == false else {
+            let text: String = "The CIB has no status, so it does not show what runs where."
+            return found + [Diagnosis(.skip, "crash", "", text, run: ["cibadmin --query >FILE"])]
+        }
+        let loss: ServiceLoss = ServiceLoss(cib: cib, view: view, rest: rest.after)
+        found += (cluster.quorum + cluster.nodes.compactMap(cluster.membership)).map(Diagnosis.init)
+        if view.stonithEnabled { found += fencing(cluster, view).filter { !survival.unfenceable.contains($0.subject) } }
+        if !view.maintenanceMode { found += services(cluster, loss, rest: rest.after) }
+        return await found + ReplicationCheck(view: view).diagnoses()
+            + FailoverCheck(cib: cib, view: view, loss: loss, runner: runner, onError: schedulerFailure).diagnoses()
+            + ConnectivityCheck(cib: cib, view: view, runner: runner).diagnoses()
+    }
+
+    private func fencing(_ cluster: ClusterReadiness, _ view: ClusterView) -> [Diagnosis] {
+        cluster.fencing(paths: view.fencePaths) { node in
+            FencingVerdict(of: node, paths: view.fencePaths, test: tests.first { $0.target == node })
+        }.map { check in
+            let failures: [FencingTest.Way] = tests.first { $0.target == check.subject }?.failures ?? []
+            guard check.verdict == .passed, !failures.isEmpty else { return Diagnosis(check) }
+            return Diagnosis(
+                .warn, check.code, check.subject,
+                "\(check.subject) can be fenced, but not by every device: "
+                    + failures.map { "\($0.device): \($0.failure ?? "")" }.joined(separator: " "))
+        }
+    }
+
+    /// The simulated crashes say more than the daemon's guess at them, and the simulation shows what is about to start.
+    private func services(_ cluster: ClusterReadiness, _ loss: ServiceLoss, rest: [Placement]) -> [Diagnosis] {
+        cluster.services.filter { $0.code == "resource" }.compactMap { check in
+            guard !check.isPlanned else { return Diagnosis(check) }
+            let graph: ResourceGraph = ResourceGraph(cib)
+            let isClone: Bool = !cib.primitives.contains { $0["id"] == check.subject }
+            let recovers: Bool = rest.contains {
+                $0.node != nil && graph.isPart($0.resource, of: check.subject)
+                    && (!isClone || !$0.isCloneInstance || $0.isWorkload)
+            }
+            guard !recovers else {
+                return Diagnosis(
+                    .warn, check.code, check.subject, "\(check.cause) Pacemaker is about to recover it.",
+                    run: ["crm_mon -1rf"])
+            }
+            let causes: [PlacementBlockers.Blocker] = loss.blockers(of: check.subject)
+            guard !causes.isEmpty else { return Diagnosis(check) }
+            return Diagnosis(
+                .fail, check.code, check.subject, "\(check.summary): \(causes.map(\.text).joined(separator: "; ")).",
+                run: causes.flatMap(\.commands).removingDuplicates)
+        }
+    }
+
+    /// A saved CIB may come from another version of Pacemaker, whose own scheduler handles it.
+    @Sendable private func schedulerFailure(_ error: ClusterError) -> Diagnosis {
+        let guards: [String] = (BundleReading.unguarded(in: cib) ?? []).map {
+            "cibadmin --create --scope constraints --xml-text " + BundleReading.rule(for: $0).serialised.shellWord
+        }
+        guard isLive || !guards.isEmpty else {
+            return Diagnosis(
+                .skip, "crash", "",
+                "This machine's crm_simulate cannot handle the CIB (feature set \(cib.tree["crm_feature_set"] ?? "unknown"), schema "
+                    + "\(cib.tree["validate-with"] ?? "unknown")), so failover was not checked. Run doctor on a node of that cluster. \(error)"
+            )
+        }
+        return Diagnosis(
+            .fail, "cluster", "", "Pacemaker's scheduler fails on this configuration: \(error)",
+            run: guards + ["crm_verify --live-check -V"])
+    }
+}

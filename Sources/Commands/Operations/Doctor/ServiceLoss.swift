@@ -1,0 +1,122 @@
+internal import Cluster
+internal import HealthModel
+
+/// The services that a simulated event leaves down, and why.
+struct ServiceLoss {
+    private let cib: CIBReading
+    private let view: ClusterView
+    private let graph: ResourceGraph
+    /// What runs once the pending actions are done.
+    private let rest: [Placement]
+    private let primitives: Set<String>
+
+    init(cib: CIBReading, view: ClusterView, rest: [Placement]) {
+        (self.cib, self.view, self.rest) = (cib, view, rest)
+        graph = ResourceGraph(cib)
+        primitives = Set(cib.primitives.compactMap { $0["id"] })
+    }
+
+    /// What runs at rest, and afterwards has no instance or no promoted one.
+    func lost(after: [Placement]) -> [String] {
+        func services(_ placements: [Placement], promoted: Bool) -> Set<String> {
+            Set(
+                placements.filter { !$0.isFenceDevice && $0.node != nil && (!promoted || Self.isPromoted($0)) }.map(
+                    service))
+        }
+        return Set([false, true].flatMap { services(rest, promoted: $0).subtracting(services(after, promoted: $0)) })
+            .sorted()
+    }
+
+    /// The workload that stays on `node`, without the unpromoted instances of clones that also run elsewhere.
+    func staying(on node: String, in result: Rehearsal) -> [String] {
+        result.stranded(on: node).filter { id in
+            result.before.contains {
+                $0.resource == id && $0.node == node && (!$0.isCloneInstance || Self.isPromoted($0))
+            }
+                || !result.after.contains { service($0) == service(id) && $0.node != nil && $0.node != node }
+        }.map(service).removingDuplicates
+    }
+
+    /// A loss that the operator has configured is a warning; any other is a failure.
+    /// - Parameter after: the placements once `node` is out.
+    func diagnosis(_ check: String, node: String, lost: [String], after: [Placement], text: String) -> Diagnosis {
+        let causes: PlacementBlockers = PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints)
+        let targets: [String] = view.serving.map(\.name).filter { $0 != node }
+        var blockers: [String: [PlacementBlockers.Blocker]] = [:]
+        var intended: Set<String> = []
+        for id in lost where !targets.isEmpty {
+            let found: [[PlacementBlockers.Blocker]] = targets.map {
+                causes.blockers(of: id, on: $0) + separation(of: id, on: $0, after)
+            }
+            blockers[id] = found.flatMap { $0 }
+            if found.allSatisfy({ $0.contains { $0.kind == .intended } }) { intended.insert(id) }
+        }
+        let faulty: [String] = lost.filter { graph.requirements(of: $0).isDisjoint(with: intended) }
+        let shown: [PlacementBlockers.Blocker] = (faulty.isEmpty ? lost : faulty).flatMap { blockers[$0] ?? [] }
+            .removingDuplicates
+        let affects: ReadinessCheck.Effect = check == "crash" ? .crashRecovery : .evacuation
+        guard !shown.isEmpty else {
+            return Diagnosis(
+                .fail, check, node, "\(text). \(otherCause(of: faulty, hasTarget: !targets.isEmpty))", affects: affects,
+                run: ["crm_mon -1 --failcounts", "crm_simulate --live-check --show-scores --show-utilization"])
+        }
+        let commands: [String] = shown.flatMap(\.commands).removingDuplicates
+        let advice: String =
+            faulty.isEmpty && !commands.isEmpty ? " Remove the constraint unless that is intended." : ""
+        return Diagnosis(
+            faulty.isEmpty ? .warn : .fail, check, node,
+            "\(text): \(shown.map(\.text).prefix(5).joined(separator: "; ")).\(advice)",
+            affects: affects, run: commands)
+    }
+
+    /// Why a service that is down cannot start on any node.
+    func blockers(of id: String) -> [PlacementBlockers.Blocker] {
+        let causes: PlacementBlockers = PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints)
+        return view.serving.flatMap { causes.blockers(of: id, on: $0.name) }.removingDuplicates
+    }
+
+    /// Colocations that keep a service off the node that is left.
+    private func separation(of id: String, on target: String, _ after: [Placement]) -> [PlacementBlockers.Blocker] {
+        if graph.followsStandby(id) {
+            return [PlacementBlockers.Blocker(kind: .intended, text: "\(id) runs only beside a replica", commands: [])]
+        }
+        return view.constraints.filter { constraint in
+            guard constraint.kind == .apart, constraint.resources.contains(id), let other = constraint.other else {
+                return false
+            }
+            return after.contains { $0.node == target && graph.isPart($0.resource, of: other) }
+        }.map {
+            PlacementBlockers.Blocker(
+                kind: .intended, text: "the constraint \($0.id) keeps \(id) apart from \($0.other ?? "")", commands: [])
+        }
+    }
+
+    private func otherCause(of lost: [String], hasTarget: Bool) -> String {
+        guard hasTarget else { return "No other node is available." }
+        if view.resources.contains(where: { !$0.managed && lost.contains($0.id) }) {
+            return "Pacemaker does not move unmanaged resources."
+        }
+        if view.replicated.contains(where: { lost.contains($0.primitive ?? "") }) {
+            return "Check the replica and its promotion score."
+        }
+        guard cib.options["placement-strategy"] ?? "default" != "default" else {
+            return "Check the other node and the constraints."
+        }
+        return "Check that the remaining nodes have the capacity (utilization) for everything."
+    }
+
+    private static func isPromoted(_ placement: Placement) -> Bool { ["Promoted", "Master"].contains(placement.role) }
+
+    private func service(_ placement: Placement) -> String { service(placement.resource) }
+
+    /// The instances of a unique clone are one service, and so are the containers, addresses and connections of a bundle.
+    private func service(_ id: String) -> String {
+        guard !primitives.contains(id) else { return id }
+        let base: String = String(id.prefix { $0 != ":" })
+        guard !primitives.contains(base) else { return base }
+        return cib.section("resources").filter { $0.name == "bundle" }.compactMap { $0["id"] }.filter {
+            id.hasPrefix("\($0)-")
+        }
+        .max { $0.count < $1.count } ?? id
+    }
+}
