@@ -118,10 +118,12 @@ repetitions:
 	lab/units-check.sh .build/release
 	@$(MAKE) --no-print-directory soak endurance
 
-recovery: test-packages build ## the outage after a crash by phase, and 25 partitions with the derived fencing delays
+recovery: test-packages build ## the outage after a crash by phase, 25 partitions with the derived fencing delays, and slow Redfish BMCs
+	lab/recovery.py .build/release defaults
 	lab/recovery.py .build/release crash
 	lab/recovery.py .build/release partitions
 	lab/recovery.py .build/release slow-bmc
+	lab/redfish_fencing.py .build/release
 
 soak: build ## 10,000 polls of a BMC with random errors, and 1,000,000 readings for the daemon: all stays flat
 	lab/soak-bmc.sh
