@@ -291,7 +291,10 @@ let package = Package(
             swiftSettings: strict),
         .testTarget(
             name: "CompatibilityTests",
-            dependencies: ["AgentAPI", "AgentConfiguration", "AgentCore", "Cluster", "HealthStore", "Replay"],
+            dependencies: [
+                "AgentAPI", "AgentConfiguration", "AgentCore", "Assessing", "Cluster", "HealthStore", "Notifications",
+                "Operations", "Replay", "SensorHistory",
+            ],
             exclude: ["Fixtures"], swiftSettings: strict),
         .testTarget(
             name: "RedfishServerTests",

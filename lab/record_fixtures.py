@@ -1,11 +1,13 @@
 #!/usr/bin/python3
 """record_fixtures.py BUILD FOLDER: saves what the programs of a release store and answer, for the compatibility tests.
 
-node-a has an uncorrectable memory error, is powered off by node-b, returns, and is put on hold.
+node-a has an uncorrectable memory error, is powered off by node-b, returns, and is put on hold. Its monitor cannot
+deliver its notifications. On a second pair, `forewarn setup` converts fence devices, and creates them from pair.toml.
 """
 
 import json
 import pathlib
+import re
 import shutil
 import signal
 import sys
@@ -13,9 +15,10 @@ import time
 
 sys.dont_write_bytecode = True
 
-from fwlab import agent, bmc, cluster, health, lab, profile  # noqa: E402
+from fwlab import agent, bmc, cluster, health, lab, monitor, product, profile  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
-from fwlab.shell import boottime, wait_for  # noqa: E402
+from fwlab.drills import notify, setup  # noqa: E402
+from fwlab.shell import LabError, boottime, wait_for  # noqa: E402
 
 DRIVE: dict[str, object] = {
     "component": {"kind": "drive", "id": "lab-drive", "name": "lab drive"},
@@ -38,6 +41,17 @@ ANSWERS: dict[str, list[str]] = {
     "explain-peer": ["explain", "node-b"],
     "ledger": ["report"],
 }
+PAIR: str = f"""cluster_name = "lab"
+
+[bmc]
+username = "{profile.FENCE_USER}"
+cipher = 3
+privlvl = "operator"
+workaround_flags = "opensesspriv"
+""" + "".join(
+    f'\n[nodes.{node}]\naddresses = ["10.61.0.{index}", "10.62.0.{index}"]\nbmc.ip = "{profile.BMCS[node]}"\n'
+    for node, index in profile.INDEX.items()
+)
 
 
 def report_drive(node: str) -> None:
@@ -56,34 +70,83 @@ def report_drive(node: str) -> None:
     nodes.enter(node, ["setpriv", "--reuid", "forewarn-disk", "/usr/bin/python3", "-c", SEND, json.dumps(report)])
 
 
-def main(build: pathlib.Path, out: pathlib.Path) -> None:
+def record_monitor(node: str, out: pathlib.Path) -> None:
+    """No receiver runs, so the notifications stay in the queue."""
+    state: pathlib.Path = monitor.state_directory(node)
+    with monitor.running(node, notify.SETTINGS):
+        wait_for("the sensor history", (state / "history.sqlite").exists, 90)
+        wait_for("a failed delivery", lambda: '"lastError"' in (state / "notifications.json").read_text(), 90)
+    (out / "monitor").mkdir()
+    for name in ("history.sqlite", "notifications.json"):
+        shutil.copy(state / name, out / "monitor")
+    shutil.copy(monitor.disk(node) / "etc-forewarn/monitor.toml", out / "monitor/forewarn.toml")
+    (out / "monitor/history.jsonl").write_text(agent.command(node, "history", "-o", "json", check=True).stdout)
+
+
+def record_scan(node: str, out: pathlib.Path) -> None:
+    (out / "scan.jsonl").write_text(agent.command(node, "scan", "-o", "json", "--save", "/run/scan.json").stdout)
+    (out / "scan.json").write_text(nodes.enter(node, ["cat", "/run/scan.json"]).stdout)
+
+
+def record_agents(out: pathlib.Path) -> None:
     failing, peer = profile.NODES
     disk = nodes.directory(failing) / "disk"
-    out.mkdir(parents=True, exist_ok=True)
-    profile.BINARIES = tuple(name for name in profile.BINARIES if (build / name).exists())  # type: ignore[assignment]
-    lab.up(build)
-    try:
-        health.bring_about(True)
-        bmc.add_sel(failing, bmc.UNCORRECTABLE_MEMORY)
-        wait_for("the power-off", lambda: agent.first(peer, "fence", 0), 90)
-        bmc.set_power(failing, "on")
-        wait_for("the node's return", lambda: agent.status(failing).peer_freshness == "fresh", 90)
-        agent.command(failing, "hold", "--reason", "DIMM on order", check=True)
-        report_drive(failing)
-        wait_for("the drive history", (disk / "forewarn/drives.history").exists, 90)
-        for name, words in ANSWERS.items():
-            (out / f"{name}.json").write_text(agent.command(failing, *words, "-o", "json").stdout)
-        (out / "statement.json").write_text(json.dumps(cluster.statement(failing)) + "\n")
-        for node in profile.NODES:
-            nodes.enter(node, ["touch", "/run/lab/forewarnd.hold"])
-            nodes.signal_process(node, "forewarnd", signal.SIGTERM)
-        wait_for("the daemons to stop", lambda: not any(nodes.processes(n, "forewarnd") for n in profile.NODES), 30)
-        for node in profile.NODES:
-            shutil.copytree(nodes.state_directory(node), out / node, dirs_exist_ok=True)
-        shutil.copy(disk / "etc-forewarn/forewarn.toml", out)
-        shutil.copy(nodes.directory(peer) / "disk/forewarn-actuator/power-offs.json", out)
-    finally:
-        lab.down()
+    bmc.add_sel(failing, bmc.UNCORRECTABLE_MEMORY)
+    wait_for("the power-off", lambda: agent.first(peer, "fence", 0), 90)
+    bmc.set_power(failing, "on")
+    wait_for("the node's return", lambda: agent.status(failing).peer_freshness == "fresh", 90)
+    agent.command(failing, "hold", "--reason", "DIMM on order", check=True)
+    report_drive(failing)
+    wait_for("the drive history", (disk / "forewarn/drives.history").exists, 90)
+    record_monitor(failing, out)
+    record_scan(failing, out)
+    for name, words in ANSWERS.items():
+        (out / f"{name}.json").write_text(agent.command(failing, *words, "-o", "json").stdout)
+    (out / "statement.json").write_text(json.dumps(cluster.statement(failing)) + "\n")
+    for node in profile.NODES:
+        nodes.enter(node, ["touch", "/run/lab/forewarnd.hold"])
+        nodes.signal_process(node, "forewarnd", signal.SIGTERM)
+    wait_for("the daemons to stop", lambda: not any(nodes.processes(n, "forewarnd") for n in profile.NODES), 30)
+    for node in profile.NODES:
+        shutil.copytree(nodes.state_directory(node), out / node)
+    shutil.copy(disk / "etc-forewarn/forewarn.toml", out)
+    shutil.copy(nodes.directory(peer) / "disk/forewarn-actuator/power-offs.json", out)
+
+
+def save_cib(path: pathlib.Path) -> None:
+    """Without the status section, which setup does not change."""
+    text: str = nodes.enter(setup.A, ["cibadmin", "--query"]).stdout
+    path.write_text(re.sub(r"<status>.*</status>", "<status/>", text, flags=re.DOTALL))
+
+
+def record_setup(out: pathlib.Path) -> None:
+    (out / "setup").mkdir()
+    (out / "setup/pair.toml").write_text(PAIR)
+    for node in profile.NODES:
+        shutil.copy(out / "setup/pair.toml", nodes.directory(node) / "disk/etc-forewarn")
+        product.write_secret(node, f"bmc-{profile.other(node)}.password", profile.FENCE_PASSWORD, 0)
+    for name, devices, words in (
+        ("converted", setup.ipmilan(setup.A) + setup.ipmilan(setup.B), ["--convert"]),
+        ("created", "", ["--from", "/etc/forewarn/pair.toml"]),
+    ):
+        with setup.stock_cluster(devices):
+            save_cib(out / f"setup/{name}-before.xml")
+            for node in profile.NODES:
+                done = setup.forewarn(node, "setup", *words, "--apply")
+                if done.returncode != 0:
+                    raise LabError(f"forewarn setup failed on {node}: {done.stdout}{done.stderr}")
+            save_cib(out / f"setup/{name}-after.xml")
+
+
+def main(build: pathlib.Path, out: pathlib.Path) -> None:
+    out.mkdir(parents=True)
+    for record in (record_agents, record_setup):
+        lab.up(build)
+        try:
+            health.bring_about(True)
+            record(out)
+        finally:
+            lab.down()
 
 
 if __name__ == "__main__":

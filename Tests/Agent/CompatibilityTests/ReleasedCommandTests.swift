@@ -1,0 +1,54 @@
+import AgentConfiguration
+import Assessing
+import Cluster
+import FoundationEssentials
+import HealthPolicy
+import Testing
+
+@testable import Operations
+
+/// What `forewarn scan` and `forewarn setup` of 0.2.0 read and wrote keeps its meaning.
+@Suite struct ReleasedCommandTests {
+    private let files: ReleasedFiles
+
+    init() throws { files = try ReleasedFiles("0.2.0") }
+
+    private func cib(_ name: String) throws -> CIBReading {
+        try CIBReading(XMLTree(parsing: Array(files.data("setup/\(name).xml"))))
+    }
+
+    /// One line for each element, without the white space between them.
+    private func outline(_ element: XMLTree, depth: Int = 0) -> [String] {
+        let attributes: [String] = element.attributes.map { "\($0.name)=\($0.value)" }.sorted()
+        return ["\(depth) \(element.name) \(attributes)"] + element.children.flatMap { outline($0, depth: depth + 1) }
+    }
+
+    @Test func aSavedScanGivesTheRecordedVerdicts() throws {
+        let saved: Data = try files.data("scan.json")
+        try ReleasedFiles.whole(ScanReport.self, saved)
+        let printed: [AssessRecord] = try files.data("scan.jsonl").split(separator: 0x0A).map {
+            try ReleasedFiles.whole(AssessRecord.self, $0)
+        }
+        let assessment = DocumentAssessment(of: ForeignDocument(name: "scan", bytes: Array(saved)))
+        let verdicts: [Verdict] = printed.filter { $0.component != nil }.map(\.verdict)
+        #expect(assessment.verdict == .failing && assessment.judgements.map(\.verdict) == verdicts)
+    }
+
+    @Test func pairFile() throws {
+        let pair = try PairFile(path: files.path("setup/pair.toml"))
+        #expect(pair.clusterName == "lab" && pair.nodes.count == 2)
+        #expect(
+            pair.bmc == ["username": "fence", "cipher": "3", "privlvl": "operator", "workaround_flags": "opensesspriv"])
+        #expect(pair.nodes["node-b"]?.addresses == ["10.61.0.2", "10.62.0.2"])
+        #expect(pair.nodes["node-b"]?.bmc == ["ip": "10.63.0.12"])
+    }
+
+    @Test(arguments: ["converted", "created"]) func undoRestoresTheEarlierConfiguration(devices: String) throws {
+        let before: [String] = try outline(#require(cib("\(devices)-before").stored.child("configuration")))
+        var draft = CIBDraft(try cib("\(devices)-after"))
+        #expect(outline(draft.tree).count { $0.contains("type=fence_forewarn") } == 2)
+        let kept = try draft.undo()
+        #expect(kept.isEmpty)
+        #expect(try outline(#require(draft.tree.child("configuration"))) == before)
+    }
+}

@@ -1,0 +1,47 @@
+import FoundationEssentials
+import HealthModel
+import Testing
+
+/// What the programs of a release stored and answered. `lab/record_fixtures.py` recorded the files, and they are never edited.
+final class ReleasedFiles {
+    /// 0.1.0 is commit 8bbcd48, and 0.2.0 is afe5072.
+    static let releases: [String] = ["0.1.0", "0.2.0"]
+
+    let folder: String = FileManager.default.temporaryDirectory.path + "/released-\(UUID())"
+
+    /// The stores write, and refuse files that others may read, so each test has a private copy.
+    init(_ release: String) throws {
+        let source: String = URL(filePath: #filePath).deletingLastPathComponent().path + "/Fixtures/\(release)"
+        try FileManager.default.copyItem(atPath: source, toPath: folder)
+        for name in try FileManager.default.subpathsOfDirectory(atPath: folder) {
+            try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: path(name))
+        }
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: folder) }
+
+    func path(_ name: String) -> String { "\(folder)/\(name)" }
+
+    func data(_ name: String) throws -> Data { try Data(contentsOf: URL(filePath: path(name))) }
+
+    /// A renamed optional member decodes as absent without any error, so the value is encoded again and compared.
+    @discardableResult
+    static func whole<Value: Codable>(_ type: Value.Type, _ data: Data) throws -> Value {
+        let value = try JSONDecoder().decode(type, from: data)
+        let lost = try lost(of: JSONValue(Array(data)), in: JSONValue(Array(JSONEncoder().encode(value))), "\(type)")
+        #expect(lost.isEmpty)
+        return value
+    }
+
+    private static func lost(of old: JSONValue, in new: JSONValue?, _ path: String) -> [String] {
+        switch (old, new) {
+        case (.object(let members), .object): members.flatMap { lost(of: $1, in: new?[$0], "\(path).\($0)") }
+        // Sets, whose order differs from run to run.
+        case _ where [".relied", ".lost"].contains(where: path.hasSuffix):
+            old.strings?.sorted() == new?.strings?.sorted() ? [] : [path]
+        case (.array(let old), .array(let new)) where old.count == new.count:
+            zip(old, new).flatMap { lost(of: $0, in: $1, "\(path)[]") }
+        default: old == new ?? .null ? [] : [path]
+        }
+    }
+}

@@ -1,0 +1,37 @@
+import AgentConfiguration
+import FoundationEssentials
+import Testing
+
+@testable import Notifications
+@testable import SensorHistory
+
+/// The files of the monitor of 0.2.0 open whole.
+@Suite struct ReleasedMonitorTests {
+    private let files: ReleasedFiles
+
+    init() throws { files = try ReleasedFiles("0.2.0") }
+
+    @Test func queuedNotificationsAreStillDue() throws {
+        try ReleasedFiles.whole(NotifierState.self, files.data("monitor/notifications.json"))
+        let state = try #require(StateFile(directory: files.path("monitor")) { Issue.record("\($0)") }.load())
+        let channels = try Configuration.load(path: files.path("monitor/forewarn.toml")).channels
+        #expect(channels.count == 2)
+        for channel in channels {
+            let due: [Notice] = try #require(state.due(on: channel, at: .now)).notifications
+            #expect(due.contains { $0.kind == .finding && $0.component == "DIMM ECC" })
+        }
+    }
+
+    @Test func sensorHistoryGivesTheRecordedAnswers() throws {
+        let answers: [HistoryDocument] = try files.data("monitor/history.jsonl").split(separator: 0x0A).map {
+            try ReleasedFiles.whole(HistoryDocument.self, $0)
+        }
+        #expect(answers.contains { $0.series.component == "CPU Temp" && $0.points.first?.mean == 45 })
+        let file = try HistoryFile(path: files.path("monitor/history.sqlite"), writable: true)
+        #expect(try file.allSeries() == answers.map(\.series))
+        for answer in answers {
+            let period = try #require(Period("\((answer.to - answer.from) / 60)m"))
+            #expect(try file.history(of: answer.series, period, until: answer.to) == answer)
+        }
+    }
+}
