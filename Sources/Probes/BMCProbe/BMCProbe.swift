@@ -9,6 +9,8 @@ package import ProbeRuntime
 package actor BMCProbe {
     /// The probe's name in its reports.
     package static let name = "bmc"
+    /// A single report goes on reading a long SEL until it has taken this long; `forewarn scan` waits five minutes.
+    private static let longLogPatience: Duration = .seconds(180)
 
     private let target: BMCTarget
     private nonisolated let reader: BMCReader
@@ -61,12 +63,37 @@ package actor BMCProbe {
         while lastPass.take()?.effort.isUnfinished == true {
             (outcome, readings) = await makePass(MonotonicClock.now(), scope: scope)
         }
+        if readings.contains(where: { if case .sensor = $0 { true } else { false } }) {
+            await readRestOfLog(&outcome, &readings, began: began)
+        }
         sequence += 1
         return ProbeReport(
             probe: Self.name, source: Printable.clean(target.source), sequence: sequence, observedAt: began,
             wallTime: wallTime,
             durationMilliseconds: Double(began.age(at: MonotonicClock.now()).wholeNanoseconds / 1000) / 1000,
             outcome: outcome, readings: readings)
+    }
+
+    /// A long SEL comes in pieces, and its newest entries last.
+    private func readRestOfLog(_ outcome: inout ProbeOutcome, _ readings: inout [Reading], began: MonotonicInstant)
+        async
+    {
+        func entries(ofFirstLook readings: [Reading]) -> [Reading] {
+            let isFirst: Bool = readings.contains {
+                if case .selStatus(let log) = $0 { log.change == .first } else { false }
+            }
+            return isFirst ? readings.filter { if case .selEntry = $0 { true } else { false } } : []
+        }
+        var piece: [Reading] = entries(ofFirstLook: readings)
+        while outcome.status == .partial, !piece.isEmpty, !Task.isCancelled,
+            began.age(at: MonotonicClock.now()) < Self.longLogPatience
+        {
+            let (next, more): (ProbeOutcome, [Reading]) = await makePass(
+                MonotonicClock.now(), scope: BMCScope(records: []))
+            piece = entries(ofFirstLook: more)
+            readings += piece
+            if !piece.isEmpty { outcome = next }
+        }
     }
 
     /// The last report has reached its reader: its SEL entries are not reported again.
