@@ -1,14 +1,15 @@
 internal import AgentAPI
 internal import ArgumentParser
 internal import Assessing
+internal import Operations
 
 extension Forewarn {
     struct Scan: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             abstract: "Checks this machine's hardware once, without a daemon.",
             discussion: """
-                Needs no configuration or cluster. Drives and the BMC need root. Exit codes: 0 healthy, 1 warning, \
-                2 failing, 3 unknown, 74 not saved.
+                Needs no configuration or cluster. Drives and the BMC need root. Event log entries count until \
+                forewarn clear acknowledges them. Exit codes: 0 healthy, 1 warning, 2 failing, 3 unknown, 74 not saved.
 
                 EXAMPLES:
                   sudo forewarn scan
@@ -28,8 +29,8 @@ extension Forewarn {
 
         func run() async throws {
             let result: ResultOutput = ResultOutput()
-            let code: Int32 = await ScanRun(configuration: config).run(format: output, saveTo: save, print: result.line)
-            {
+            let scan: ScanRun = ScanRun(configuration: config, cleared: ClearedLogReader.read(configuration: config))
+            let code: Int32 = await scan.run(format: output, saveTo: save, print: result.line) {
                 StandardStream.error.line("forewarn scan: \($0)")
             }
             throw ExitCode(result.end(code, program: "forewarn scan"))

@@ -20,7 +20,8 @@ package struct ScanRedaction {
                 ScanReport.Source(
                     probe: source.probe,
                     outcome: ProbeOutcome(status: source.outcome.status, code: source.outcome.code),
-                    readings: source.readings.compactMap { redaction.redact($0, probe: source.probe) })
+                    readings: source.readings.compactMap { redaction.redact($0, probe: source.probe) },
+                    acknowledgedRecords: source.acknowledgedRecords ?? [])
             })
     }
 

@@ -7,11 +7,25 @@ package struct ScanReport: Codable, Equatable, Sendable {
         package var probe: String
         package var outcome: ProbeOutcome
         package var readings: [Reading]
+        /// IDs of the SEL records among the readings that `forewarn clear` had acknowledged; nil for none.
+        package var acknowledgedRecords: [Int]?
 
-        package init(probe: String, outcome: ProbeOutcome = .complete, readings: [Reading] = []) {
+        package init(
+            probe: String, outcome: ProbeOutcome = .complete, readings: [Reading] = [], acknowledgedRecords: [Int] = []
+        ) {
             self.probe = probe
             self.outcome = outcome
             self.readings = readings
+            self.acknowledgedRecords = acknowledgedRecords.isEmpty ? nil : acknowledgedRecords
+        }
+
+        /// Without acknowledged events. Deassertions stay, because they only end events.
+        var currentReadings: [Reading] {
+            let acknowledged: Set<Int> = Set(acknowledgedRecords ?? [])
+            return readings.filter { reading in
+                guard case .selEntry(let entry) = reading else { return true }
+                return entry.direction == .deassertion || !acknowledged.contains(entry.recordID)
+            }
         }
 
         var measurements: [Measurement] {
@@ -37,7 +51,7 @@ package struct ScanReport: Codable, Equatable, Sendable {
 
     /// With an unreadable component for each incomplete probe, so that a partial scan is never healthy.
     var readings: [Reading] {
-        sources.flatMap(\.readings)
+        sources.flatMap(\.currentReadings)
             + sources.filter(\.isIncomplete).map { source in
                 .measurement(
                     Measurement(

@@ -1,7 +1,7 @@
 internal import FoundationEssentials
 internal import Glibc
 internal import HealthModel
-internal import HealthPolicy
+package import HealthPolicy
 internal import LinuxAccess
 internal import TerminalText
 
@@ -18,10 +18,16 @@ package struct ScanRun: Sendable {
 
     private let program: String
     private let arguments: [String]
+    private let cleared: ClearedLog
 
-    /// - Parameter configuration: nil for the installed file, or the defaults if there is none.
-    package init(program: String = ScanRun.installedProbe, configuration: String? = nil) {
+    /// - Parameters:
+    ///   - configuration: nil for the installed file, or the defaults if there is none.
+    ///   - cleared: the SEL records that do not count.
+    package init(
+        program: String = ScanRun.installedProbe, configuration: String? = nil, cleared: ClearedLog = .noDaemon
+    ) {
         self.program = program
+        self.cleared = cleared
         // The child runs in the root directory.
         let path: String? = configuration.map {
             $0.hasPrefix("/") ? $0 : "\(FileManager.default.currentDirectoryPath)/\($0)"
@@ -41,12 +47,15 @@ package struct ScanRun: Sendable {
         async let redfish: [ScanReport.Source] = read("redfish")
         let report: ScanReport = ScanReport(sources: await [bmc, disk, host, raid, redfish].flatMap(\.self))
         let gaps: [String] = ScanText.gaps(in: report, isRoot: geteuid() == 0)
+        let events: ScanLog = ScanLog(report, cleared: cleared)
         let assessment: DocumentAssessment = DocumentAssessment(
-            name: "scan", format: ScanReport.name, judgements: SnapshotJudge.judge(report.readings),
+            name: "scan", format: ScanReport.name, judgements: events.explained(SnapshotJudge.judge(report.readings)),
             message: gaps.isEmpty ? nil : gaps.joined(separator: " "))
         switch format {
-        case .text: ScanText.lines(assessment, gaps: gaps, on: .standardOutput).forEach(print)
-        case .json: AssessRecord.records(of: assessment).map(\.line).forEach(print)
+        case .text: ScanText.lines(assessment, gaps: gaps, events: events, on: .standardOutput).forEach(print)
+        case .json:
+            AssessRecord.records(of: assessment).map(\.line).forEach(print)
+            events.remedy(for: assessment.judgements).map(log)
         }
         if let path {
             if let failure = Self.save(ScanRedaction.redact(report), to: path) {
@@ -72,7 +81,11 @@ package struct ScanRun: Sendable {
                 try JSONDecoder().decode(ProbeReport.self, from: Data($0))
             }
             if let reports, !reports.isEmpty {
-                return reports.map { ScanReport.Source(probe: $0.probe, outcome: $0.outcome, readings: $0.readings) }
+                return reports.map {
+                    ScanReport.Source(
+                        probe: $0.probe, outcome: $0.outcome, readings: $0.readings,
+                        acknowledgedRecords: cleared.recordIDs(in: $0.readings))
+                }
             }
         case .notStarted(let reason): problem = "\(reason) Reinstall the forewarn package."
         case .silent: problem = "The \(probe) probe timed out. Check dmesg for a hung device."

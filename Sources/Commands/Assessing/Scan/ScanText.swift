@@ -4,7 +4,9 @@ internal import TerminalText
 
 /// The text of `forewarn scan`: the verdict, the components, their problems, and what could not be read.
 enum ScanText {
-    static func lines(_ assessment: DocumentAssessment, gaps: [String], on terminal: Terminal) -> [String] {
+    static func lines(_ assessment: DocumentAssessment, gaps: [String], events: ScanLog, on terminal: Terminal)
+        -> [String]
+    {
         let parts: [ComponentJudgement] = assessment.judgements.filter { $0.component.kind != ScanReport.probeKind }
             .sorted { $0.verdict.urgency > $1.verdict.urgency }
         var table: TextTable = TextTable(header: ["VERDICT", "KIND", "COMPONENT"])
@@ -21,6 +23,8 @@ enum ScanText {
                     style: style(part.verdict))
             }
         }
+        let dismissed: [String] = events.dismissed.flatMap { terminal.paragraph($0, label: "CLEARED   ") }
+        let remedy: [String] = events.remedy(for: parts).map { terminal.paragraph($0, label: "NOTE      ") } ?? []
         let unknown: [String] = parts.filter { $0.verdict == .unknown }.map {
             named($0.message ?? "no data", $0.component)
         }
@@ -35,7 +39,9 @@ enum ScanText {
                 : counts.joined(separator: ", ") + (unseen.isEmpty ? "" : "; not everything was seen"),
             label: "\(assessment.verdict.rawValue.uppercased()): ", style: style(assessment.verdict))
         // A server has more components than a screen has rows, so the result comes last.
-        let sections: [[String]] = [parts.isEmpty ? [] : table.lines(on: terminal), unseen, problems, summary]
+        let sections: [[String]] = [
+            parts.isEmpty ? [] : table.lines(on: terminal), unseen, dismissed, problems + remedy, summary,
+        ]
         return Array(sections.filter { !$0.isEmpty }.joined(separator: [""]))
     }
 
