@@ -61,6 +61,17 @@ import Testing
         #expect(bmc.requests.count { $0 == "POST SessionService" } == 2)
     }
 
+    /// The setting that the manual advises for this case.
+    @Test func aLongerPowerTimeoutCoversSessionLoginsAndA503() {
+        for busy in 1...20 {
+            let bmc: ScriptedRedfish = ScriptedRedfish(latency: 4, isOn: false)
+            bmc.needsSession = true
+            bmc.options = ["power_timeout": "180"]
+            bmc.isBusy = { $0 == busy }
+            #expect((try? bmc.controller().off()) == .alreadyOff, "503 at request \(busy)")
+        }
+    }
+
     @Test(arguments: latencies, ["On", "Off"]) func i4ACachedStateIsWaitedOut(latency: Double, state: String) {
         for seconds in [1, 10, 20, 30] {
             withOne503(latency, isOn: true) { bmc, which in
