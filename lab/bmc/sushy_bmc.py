@@ -3,14 +3,63 @@
     sushy_bmc.py DIRECTORY ADDRESS UUID CHASSIS_SCRIPT NODE
 
 Serves fence/fencepass on port 443, and writes the pin of its key to DIRECTORY/pin once it listens.
+DIRECTORY/behaviour.json, which may be replaced at any time, makes it slow or busy (see `Misbehaviour`).
 """
 
+import io
+import json
 import pathlib
 import subprocess
 import sys
+import time
+from collections.abc import Callable, Iterable
 from importlib import import_module
+from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
 from redfish_server import make_certificate, tls_context
+
+
+class Misbehaviour:
+    """Adds what real BMCs do and sushy-tools does not, if behaviour.json exists.
+
+    Every request takes `latency` seconds, and ForceOff gets 409 while the chassis is off, as from an iDRAC. Unless
+    `busy_after` is null, one request gets 503: the first that comes so many seconds after the first ForceOff.
+    These errors are appended to DIRECTORY/errors.
+    """
+
+    def __init__(self, app: WSGIApplication, directory: pathlib.Path, is_off: Callable[[], bool]) -> None:
+        self.app: WSGIApplication = app
+        self.directory: pathlib.Path = directory
+        self.is_off: Callable[[], bool] = is_off
+        self.version: int = 0
+        self.busy_at: float | None = None
+
+    def error(self, environ: WSGIEnvironment) -> str | None:
+        file = self.directory / "behaviour.json"
+        if not file.exists():
+            return None
+        if (version := file.stat().st_mtime_ns) != self.version:
+            self.version, self.busy_at = version, None
+        behaviour = json.loads(file.read_text())
+        body = environ["wsgi.input"].read(int(environ.get("CONTENT_LENGTH") or 0))
+        environ["wsgi.input"] = io.BytesIO(body)
+        time.sleep(behaviour["latency"])
+        if self.busy_at is not None and time.monotonic() >= self.busy_at:
+            self.busy_at = float("inf")
+            return "503 Service Unavailable"
+        if b"ForceOff" not in body:
+            return None
+        if self.busy_at is None and behaviour["busy_after"] is not None:
+            self.busy_at = time.monotonic() + behaviour["busy_after"]
+        return "409 Conflict" if self.is_off() else None
+
+    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        if (status := self.error(environ)) is None:
+            return self.app(environ, start_response)
+        with (self.directory / "errors").open("a") as log:
+            print(status.split()[0], file=log)
+        start_response(status, [("Content-Length", "0")])
+        return []
 
 
 def main() -> None:
@@ -37,7 +86,8 @@ def main() -> None:
         }
     )
     pin = make_certificate(directory, address)
-    server = import_module("werkzeug.serving").make_server(address, 443, app, threaded=True)
+    service = Misbehaviour(app, directory, lambda: chassis("get", "power") == "power:0")
+    server = import_module("werkzeug.serving").make_server(address, 443, service, threaded=True)
     # A node that loses power in mid-handshake must not block the accepting thread.
     server.socket = tls_context(directory).wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
     (directory / "pin").write_text(pin)

@@ -1,6 +1,7 @@
 """A Redfish service (sushy-tools) beside a simulated BMC. Both switch the same chassis, so IPMI can check Redfish."""
 
 import fcntl
+import json
 import os
 import pathlib
 import subprocess
@@ -55,6 +56,17 @@ def start(name: str) -> None:
 
 def stop(name: str) -> None:
     Recorded(directory(name) / "pid").end()
+
+
+def misbehave(name: str, latency: float, busy_after: float | None) -> None:
+    """From now on the service is slow and rejects a needless ForceOff; see `Misbehaviour` in bmc/sushy_bmc.py."""
+    (directory(name) / "errors").write_text("")
+    bmc.write(directory(name) / "behaviour.json", json.dumps({"latency": latency, "busy_after": busy_after}))
+
+
+def errors(name: str) -> list[int]:
+    """The HTTP errors that the last `misbehave` has caused."""
+    return [int(word) for word in (directory(name) / "errors").read_text().split()]
 
 
 def enrolment(name: str) -> dict[str, str]:
