@@ -65,7 +65,7 @@ import Testing
             ["web"], ["fencing-action"], "reboot"
         )
         let alarms = SettingsCheck.alarms(view).map(\.message)
-        #expect(alarms.contains { $0.contains("crm_attribute -n fencing-action -v off") })
+        #expect(alarms.contains { $0.hasPrefix("fencing-action is reboot") })
         #expect(alarms.contains { $0.contains("rsc=\"web\"") && $0.contains("#kind") })
     }
 }
