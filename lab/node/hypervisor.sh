@@ -9,7 +9,7 @@ mkdir -p /var/log/libvirt
 
 replica_of() {
     echo "{\"driver\": \"nbd\", \"export\": \"replica\","
-    echo "\"server\": {\"type\": \"inet\", \"host\": \"10.62.0.$1\", \"port\": \"10809\"}}"
+    echo "\"server\": {\"type\": \"inet\", \"host\": \"10.62.0.$1\", \"port\": \"10809\", \"keep-alive\": true}}"
 }
 
 case $verb in

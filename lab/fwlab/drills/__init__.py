@@ -63,5 +63,5 @@ TABLE = {
     "pg-lag": database.lag,
 }
 
-# What `make test` runs: of the VM drills and of the PostgreSQL drills only one each.
-SHORT = [name for name in TABLE if not name.startswith(("vm-", "pg-")) or name in ("vm-heat", "pg-heat")]
+# What `make test` runs: of the VM and PostgreSQL drills only these.
+SHORT = [name for name in TABLE if not name.startswith(("vm-", "pg-")) or name in ("vm-heat", "vm-crash", "pg-heat")]

@@ -12,6 +12,9 @@ from ..shell import LabError, run, wait_for
 from .resources import PATIENCE
 
 BRIDGE = "guests"
+# QEMU's NBD client has no timeout, so the mirror waits for a crashed peer until TCP gives up: 15 minutes by default.
+# These settings make that about 3 s, as DRBD's pings would. Keepalives cover a request that the peer had acknowledged.
+TCP_TIMEOUTS: dict[str, str] = {"retries2": "3", "keepalive_time": "1", "keepalive_intvl": "1", "keepalive_probes": "3"}
 
 
 def images(node: str) -> pathlib.Path:
@@ -48,12 +51,22 @@ def add_bridge(node: str) -> None:
     nodes.enter(node, ["ip", "link", "set", "eth3", "master", BRIDGE, "up"])
 
 
+def set_tcp(node: str, settings: dict[str, str]) -> dict[str, str]:
+    """Sets net.ipv4.tcp_* in the node's network namespace. Returns the earlier values."""
+    script = 'cat "$0" && echo "$1" >"$0"'
+    return {
+        name: nodes.enter(node, ["sh", "-c", script, f"/proc/sys/net/ipv4/tcp_{name}", value]).stdout.strip()
+        for name, value in settings.items()
+    }
+
+
 @contextlib.contextmanager
 def running(domain: str) -> Iterator[None]:
     """Both nodes can run the domain with this XML definition, on an empty disk."""
     guest = profile.RUN / "guest"
     if not (guest / "initrd").exists():
         run([profile.LAB / "guest/build.sh", guest], timeout=900)
+    earlier = {node: set_tcp(node, TCP_TIMEOUTS) for node in profile.NODES}
     try:
         for node in profile.NODES:
             shutil.copytree(guest, images(node), dirs_exist_ok=True)
@@ -70,6 +83,8 @@ def running(domain: str) -> Iterator[None]:
         for node in profile.NODES:
             for process in ("libvirtd", "qemu-system-x86_64", "qemu-nbd"):
                 kill(node, process)
+            if nodes.running(node):
+                set_tcp(node, earlier[node])
 
 
 @contextlib.contextmanager
