@@ -1,9 +1,10 @@
 """The command line as an operator uses it: on a terminal, against a real pair."""
 
 import json
+import re
 import signal
 
-from .. import agent, bmc, cluster, placement, profile, terminal
+from .. import agent, bmc, cluster, health, placement, profile, terminal
 from .. import node as nodes
 from ..drill import Drill
 from ..shell import say
@@ -14,6 +15,8 @@ ESCAPE: str = "\x1b"
 WARM: int = 85
 # Keeps a drain busy long enough to interrupt it or let it time out.
 STOP_SECONDS: int = 6
+# IPMI 2.0 table 42-3, sensor type 0Ch offset 5: the logging limit for correctable errors. A warning, so nothing moves.
+MEMORY_WARNING: str = "0x20 0x02 0 0 0 0 0x20 0 0x04 0x0c 11 0x6f 0xa5 0 3"
 
 
 def command_line(drill: Drill) -> None:
@@ -21,6 +24,7 @@ def command_line(drill: Drill) -> None:
     source: str = drill.active()
     status(drill, source)
     warning(drill, profile.other(source))
+    event_log(drill, profile.other(source))
     interrupted_drain(drill, source)
     rolled_back_drain(drill, profile.other(source))
 
@@ -68,6 +72,38 @@ def warning(drill: Drill, node: str) -> None:
     drill.check(agent.command(node, "scan", "--save", saved).returncode == 74, "scan replaced a file")
     bmc.nominal(node)
     drill.until(f"{node} green", lambda: agent.status(node).rung == "observe", 40, 0.5)
+
+
+def event_log(drill: Drill, node: str) -> None:
+    """A SEL entry counts in a scan until it is cleared, whether or not the daemon runs. A newer one counts again."""
+    for turn in ("first", "second"):
+        drill.inject(f"{turn} memory warning in the SEL of {node}")
+        bmc.add_sel(node, MEMORY_WARNING)
+        drill.health(node, "yellow")
+        dated = re.search(r"WARNING +SEL record \d+ \(\d{4}-\d\d-\d\d ", screen(drill, node, 1, "scan"))
+        drill.check(dated, "scan does not show the entry with its date")
+        drill.until("forewarn clear", lambda: agent.command(node, "clear").returncode == 0, 30, 0.5)
+        memory_is_healthy(drill, node)
+        if turn == "first":
+            restart_daemon(drill, node)
+    health.wait_for_agents(60)
+
+
+def memory_is_healthy(drill: Drill, node: str) -> None:
+    """The exit code also depends on this machine's own clock and drives."""
+    text = agent.command(node, "scan").stdout
+    drill.check(re.search("healthy +memory +DIMM ECC", text), f"scan counts a cleared entry: {text}")
+    drill.check(re.search("CLEARED .*logging limit", text), f"scan does not show the cleared entry: {text}")
+
+
+def restart_daemon(drill: Drill, node: str) -> None:
+    nodes.enter(node, ["touch", "/run/lab/forewarnd.hold"])
+    nodes.signal_process(node, "forewarnd", signal.SIGKILL)
+    drill.until("the daemon to end", lambda: not nodes.processes(node, "forewarnd"), 10)
+    memory_is_healthy(drill, node)
+    nodes.enter(node, ["rm", "/run/lab/forewarnd.hold"])
+    drill.health(node, "green", 60)
+    memory_is_healthy(drill, node)
 
 
 def interrupted_drain(drill: Drill, node: str) -> None:
