@@ -150,6 +150,7 @@ def prepare(node, build, binaries, cib, schedules="lab"):
     product.users(layer / "etc")
     hosts = "".join(f"10.61.0.{index} {name}\n" for name, index in profile.INDEX.items())
     (layer / "etc/hosts").write_text(f"127.0.0.1 localhost\n{hosts}")
+    install(profile.LAB / "node/fence_rack", layer / "usr/sbin/fence_rack")
     postgresql_agents(layer / "usr/lib/ocf/resource.d")
     product.configure(node, disk, schedules=schedules)
     for name in binaries:
