@@ -1,7 +1,8 @@
 #!/usr/bin/python3
-"""recovery.py BUILD crash|partitions|slow-bmc [COUNT]: the fencing delays that `forewarn doctor` derives, in the lab.
+"""recovery.py BUILD crash|defaults|partitions|slow-bmc [COUNT]: the fencing delays that Forewarn derives, in the lab.
 
 crash       the outage after a crash by phase: fixed delays, derived delays, fence_ipmilan, a quorum device (3 each)
+defaults    the same with Corosync's default timeouts and setup's unmeasured delays, beside doctor's estimate (2 each)
 partitions  the node that runs the service survives every split (20)
 slow-bmc    the same with BMCs that take 5 s to cut the power (5)
 """
@@ -20,13 +21,13 @@ sys.dont_write_bytecode = True
 from fwlab import agent, bmc, cluster, crash_pairs, health, lab, profile  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.drill import Drill  # noqa: E402
-from fwlab.drills import partition  # noqa: E402
+from fwlab.drills import partition, setup  # noqa: E402
 from fwlab.shell import LabError, say, wait_for  # noqa: E402
 
 ACTIVE, STANDBY = profile.NODES
 PHASES: tuple[str, ...] = ("detection", "scheduling", "delay", "power-off", "confirmation", "start", "total")
 # The longest time between the two nodes' fencing requests that the derivation allows for.
-SKEW_SECONDS: int = 2
+SKEW_SECONDS: int = 3
 
 
 @contextlib.contextmanager
@@ -82,18 +83,19 @@ def derive_delays() -> None:
         nodes.enter(ACTIVE, ["sh", "-c", command])
 
 
-def crash(drill: Drill) -> dict[str, float]:
-    """Seconds of each phase of one crash of the active node."""
-    serve_on(ACTIVE)
-    waits = delay(ACTIVE)
-    drill.inject(f"{ACTIVE} crashes")
-    nodes.power(ACTIVE, "crash")
-    answered = drill.served_by(STANDBY, 60)
+def crash(drill: Drill, node: str = ACTIVE) -> dict[str, float]:
+    """Seconds of each phase of one crash of a node while it runs the service."""
+    survivor = profile.other(node)
+    serve_on(node)
+    waits = delay(node)
+    drill.inject(f"{node} crashes")
+    nodes.power(node, "crash")
+    answered = drill.served_by(survivor, 90)
     lost, requested, confirmed = (
-        cluster.log_events(STANDBY, pattern, drill.t0)[0][0]
-        for pattern in (f"{ACTIVE} state is now lost", "Requesting fencing", rf"Operation 'off'.* {ACTIVE} .*OK")
+        cluster.log_events(survivor, pattern, drill.t0)[0][0]
+        for pattern in (f"{node} state is now lost", "Requesting fencing", rf"Operation 'off'.* {node} .*OK")
     )
-    marks = [drill.t0, lost, requested, requested + waits * 10**9, drill.power_confirmed(ACTIVE)[0], confirmed]
+    marks = [drill.t0, lost, requested, requested + waits * 10**9, drill.power_confirmed(node)[0], confirmed]
     spans = [after - before for before, after in zip(marks, [*marks[1:], answered], strict=True)]
     return {phase: span / 1e9 for phase, span in zip(PHASES, [*spans, answered - drill.t0], strict=True)}
 
@@ -121,6 +123,41 @@ def crashes(build: pathlib.Path, count: int) -> None:
         say(f"{name:16}" + "".join(f"{value:13.2f}" for value in (*medians, medians[-1] / baseline)))
 
 
+def set_up_delays() -> None:
+    """Lets `forewarn setup` write the delays for power-off times that were not measured."""
+    serve_on(ACTIVE)
+    set_delays(0, 0)
+    cluster.wait_settled()
+    for node in profile.NODES:
+        done = setup.forewarn(node, "setup", "--apply")
+        if done.returncode != 0:
+            raise LabError(f"forewarn setup failed on {node}: {done.stdout}{done.stderr}")
+
+
+def estimate(node: str) -> str:
+    """What doctor expects of a crash of this node while it runs the service."""
+    serve_on(node)
+    results = json.loads(agent.command(node, "doctor", "-o", "json").stdout)["results"]
+    found = [each["message"] for each in results if (each["check"], each["subject"]) == ("outage", node)]
+    return " ".join(found) or "no estimate"
+
+
+def defaults(build: pathlib.Path, count: int) -> None:
+    os.environ["FOREWARN_LAB_TIMEOUTS"] = "default"
+    lines: list[str] = [f"{'seconds':24}" + "".join(f"{title:>13}" for title in (*PHASES, "load"))]
+    for name, quorum in (("two nodes", ""), ("quorum device", "device")):
+        os.environ["FOREWARN_LAB_QUORUM"] = quorum
+        with pair(build) as drill:
+            set_up_delays()
+            for node in profile.NODES:
+                expected: str = estimate(node)
+                for _ in range(count):
+                    values: list[float] = [*crash(drill, node).values(), os.getloadavg()[0]]
+                    lines.append(f"{name + ', ' + node:24}" + "".join(f"{value:13.2f}" for value in values))
+                lines.append(f"  doctor: {expected}")
+    say("\n".join(lines))
+
+
 def partitions(build: pathlib.Path, count: int, power_off_seconds: int) -> None:
     with pair(build) as drill:
         for node in profile.NODES if power_off_seconds else ():
@@ -137,6 +174,8 @@ def main(words: list[str]) -> None:
     match words:
         case [build, "crash", *count]:
             crashes(pathlib.Path(build).absolute(), int(count[0]) if count else 3)
+        case [build, "defaults", *count]:
+            defaults(pathlib.Path(build).absolute(), int(count[0]) if count else 2)
         case [build, "partitions", *count]:
             partitions(pathlib.Path(build).absolute(), int(count[0]) if count else 20, 0)
         case [build, "slow-bmc", *count]:

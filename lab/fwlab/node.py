@@ -14,9 +14,7 @@ COROSYNC = """totem {{
   transport: knet
   crypto_cipher: aes256
   crypto_hash: sha256
-  token: 1000
-  consensus: 1200
-  interface {{
+{timeouts}  interface {{
     linknumber: 0
     knet_link_priority: 2
   }}
@@ -179,7 +177,9 @@ def cluster_files(disk, cib):
         f"    ring1_addr: 10.62.0.{index}\n  }}\n"
         for name, index in profile.INDEX.items()
     )
-    (disk / "etc-corosync/corosync.conf").write_text(COROSYNC.format(nodes=nodes, quorum=quorum.section()))
+    timeouts = "" if quorum.has_default_timeouts() else "  token: 1000\n  consensus: 1200\n"
+    text = COROSYNC.format(timeouts=timeouts, nodes=nodes, quorum=quorum.section())
+    (disk / "etc-corosync/corosync.conf").write_text(text)
     key = profile.RUN / "authkey"
     if not key.exists():
         key.touch(mode=0o600)

@@ -9,11 +9,11 @@ from .shell import Recorded
 ADDRESS: str = "10.63.0.254"
 TWO_NODE: str = "  two_node: 1\n  wait_for_all: 1\n"
 # A dead node keeps its vote for 1.2 times the timeout. The default of 10 s is shortened here, as the token is.
+SHORT_TIMEOUT: str = "    timeout: 2000\n"
 DEVICE: str = f"""  device {{
     model: net
     votes: 1
-    timeout: 2000
-    net {{
+{SHORT_TIMEOUT}    net {{
       host: {ADDRESS}
       algorithm: ffsplit
       tls: off
@@ -28,9 +28,16 @@ def has_device() -> bool:
     return os.environ.get("FOREWARN_LAB_QUORUM") == "device"
 
 
+def has_default_timeouts() -> bool:
+    """Corosync's token and consensus and the quorum device's timeout are not shortened."""
+    return os.environ.get("FOREWARN_LAB_TIMEOUTS") == "default"
+
+
 def section() -> str:
     """The body of `quorum` in corosync.conf."""
-    return DEVICE if has_device() else TWO_NODE
+    if not has_device():
+        return TWO_NODE
+    return DEVICE.replace(SHORT_TIMEOUT, "") if has_default_timeouts() else DEVICE
 
 
 def start() -> None:
