@@ -51,7 +51,7 @@ struct SurvivalCheck {
                 "The periodic test of \($0.id) can miss a failure: pcmk_list_action is not monitor.",
                 set: $0.testSettings)
         }
-        rows += unfenceable.map(missingDevice)
+        rows += unfenceable.map(missingDevice) + pitfalls(for: node, among: own)
         if let race = SplitRace(fencing) {
             let hasVote: Bool? = usesQuorumDevice ?? (totem.hasQuorumDevice ? nil : false)
             rows += SplitCheck(fencing: fencing, race: race, hasQuorumDevice: hasVote, busiest: busiest).diagnoses()
@@ -109,12 +109,39 @@ struct SurvivalCheck {
 
     private func missingDevice(for node: String) -> Diagnosis {
         let refused: [FencingConfiguration.Way] = fencing.ways(to: node).filter { $0.refusal != nil }
+        let strangers: [String] = fencing.devices.flatMap(\.targets).filter { name in
+            name.prefix { $0 != "." } == node.prefix { $0 != "." }
+                && !fencing.nodes.contains { $0.lowercased() == name.lowercased() }
+        }
         let reasons: String = refused.map { " \($0.id) does not count: \($0.refusal ?? "")." }.joined()
         return Diagnosis(
             .fail, "fence-device", node,
             "\(node) has no enabled fence device that can isolate it. If it crashes, its services start nowhere."
-                + reasons,
-            run: refused.isEmpty ? ["forewarn setup"] : [])
+                + reasons
+                + (strangers.isEmpty
+                    ? "" : " The devices name \(strangers.listed), which the cluster does not know; correct that."),
+            run: refused.isEmpty && strangers.isEmpty
+                ? ["forewarn setup"] : refused.flatMap { $0.device?.listRepair ?? [] })
+    }
+
+    /// Arrangements that report success too easily, or leave a node locked out.
+    private func pitfalls(for node: String, among own: [ConfiguredDevice]) -> [Diagnosis] {
+        var rows: [Diagnosis] = own.filter { $0.kind == .storage && !$0.needsUnfencing }.map {
+            Diagnosis(
+                .warn, "unfencing", $0.id,
+                "\($0.id) lacks provides=unfencing, so a node may start services before it has access to the disks again. "
+                    + "Setting it can restart the services, so choose a quiet time.",
+                run: [ClusterSetting(.meta(of: $0.id), "provides", "unfencing").command])
+        }
+        let strips: [String] = own.filter { FenceAgentKind.outletAgents.contains($0.type) }.map(\.id)
+        if strips.count > 1, fencing.attempts(on: node).first?.level == nil {
+            rows.append(
+                Diagnosis(
+                    .warn, "fence-device", node,
+                    "Pacemaker uses only one of \(strips.listed) to fence \(node). If they feed different power supplies, the node keeps "
+                        + "running while it counts as fenced. Put them into one fencing level."))
+        }
+        return rows
     }
 
     // MARK: - A second way

@@ -35,8 +35,8 @@ package struct FencingVerdict: Equatable, Sendable {
         } else if let level = levels.first(where: { $0.allSatisfy { $0.proved || $0.isUnverified == true } }) {
             (state, evidence) = (.unverified, level.first { !$0.proved }?.evidence ?? noDevice)
         } else {
-            // The fencer also uses a device that is stopped after a failure, and the test shows that it works again.
-            state = own.isEmpty ? .impossible : test == nil ? .failing : .unverified
+            // A test that has passed may be older than the failure.
+            state = own.isEmpty ? .impossible : .failing
             evidence = own.first { !$0.proved }?.evidence ?? noDevice
         }
     }

@@ -40,7 +40,8 @@ import Testing
 
     @Test func ourAgentListsItsPlug() throws {
         #expect(try ways([("f", "fence_forewarn", ["ip": "bmc", "port": "b"])]) == ["", "f"])
-        #expect(try ways([("f", "fence_apc", ["plug": "b"])]) == ["f", "f"])
+        // Any other agent may list both nodes, and would switch the same plug for each.
+        #expect(try ways([("f", "fence_apc", ["plug": "b"])]) == ["", ""])
     }
 
     @Test(arguments: ["true", "yes", "1"]) func theWatchdogNeedsATimeoutAndAThirdVote(word: String) throws {

@@ -154,7 +154,7 @@ import Testing
                         + (check.map { #"<nvpair id="c" name="pcmk_host_check" value="\#($0)"/>"# } ?? "")
                 }
         }
-        runner.answer(query("fence-a"), .done)
+        runner.answer(query("fence-a"), .done).answer(self.list, listing("fence-a"))
         #expect(try await tester(runner).test("node-b").works == works)
     }
 

@@ -1,3 +1,4 @@
+import HealthModel
 import HealthTestKit
 import LinuxAccess
 import Testing

@@ -65,6 +65,11 @@ import Testing
         expect("not ready", "ready") {
             $0.cluster.faults = [ReadinessCheck("requires", affects: .crashRecovery, "fs starts early")]
         }
+        expect("not ready", "not ready") {
+            let way = FencingTest.Way(device: "fence-b", level: nil, failure: nil)
+            let earlier = FencingTest(target: "b", testedAt: MonotonicInstant(nanoseconds: 0), ways: [way])
+            ($0.fencing[1].proved, $0.fencingTests) = (false, [FencingTestDocument(earlier, at: earlier.testedAt)])
+        }
         expect("paused", "paused", drain)
         expect("unknown", "unknown") { $0.cluster = ClusterDocument(unreachable: "") }
     }

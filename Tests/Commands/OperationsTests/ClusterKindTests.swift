@@ -122,6 +122,67 @@ import Testing
         Kind(
             "a level that times out before one that works", "param fence-node-a power_wait 70",
             warns: "fence-timeout fence-node-a"),
+        Kind(
+            "a list action that hides the targets",
+            "no_levels; param fence-node-b plug node-b; crm_resource -r fence-node-b -d pcmk_host_list",
+            fails: ["fail fence-device node-b"], says: "pcmk_host_list --parameter-value node-b"),
+        Kind(
+            "the same on a device that lists its nodes",
+            "no_devices; new xvm stonith:fence_xvm pcmk_list_action=monitor pcmk_delay_base=node-b:9s",
+            fails: both, says: "--delete-parameter pcmk_list_action"),
+        Kind(
+            "one outlet for both nodes",
+            "no_devices; new strip stonith:fence_apc ip=p 'pcmk_host_map=node-a:1,2;node-b:2'", fails: both,
+            says: "could switch off the other"),
+        Kind(
+            "a copied device for one virtual machine",
+            "no_devices; for n in a b; do new vm-$n stonith:fence_virsh ip=host plug=vm-a pcmk_host_list=node-$n; done",
+            fails: both),
+        Kind(
+            "the same outlet of two strips",
+            "no_devices; for n in a b; do new p-$n stonith:fence_apc ip=$n plug=1 pcmk_host_list=node-$n pcmk_list_action=monitor; done; param p-b pcmk_delay_base 9"
+        ),
+        Kind(
+            "two supplies without a level",
+            "no_devices; for n in 1 2; do new p$n stonith:fence_apc ip=$n 'pcmk_host_map=node-a:1;node-b:2' pcmk_delay_base=node-b:9s; done",
+            warns: "fence-device node-a"),
+        Kind(
+            "an action that powers nothing off", "no_levels; param fence-node-a pcmk_off_action diag",
+            fails: ["fail fence-device node-a"]),
+        Kind(
+            "host names that the cluster does not use",
+            "no_levels; param fence-node-a pcmk_host_list node-a.example.org",
+            fails: ["fail fence-device node-a"], says: "node-a.example.org"),
+        Kind(
+            "storage fencing with a device on each target",
+            """
+            no_devices; for n in a b; do new key-$n stonith:fence_mpath pcmk_host_list=node-$n key=$n
+              add constraints "<rsc_location id='p$n' rsc='key-$n' node='node-$n' score='5000'/>"; done
+            """, warns: "unfencing key-a"),
+        Kind(
+            "two mounts, each after its own DRBD",
+            """
+            drbd; add resources "<clone id='more'>$(rsc drbd1 linbit:drbd drbd_resource=r1)</clone>"; meta more promotable true
+            for n in a b; do crm_attribute -N node-$n -n master-drbd1 -v 10000; done
+            add resources "<group id='g'>$(rsc fs0 heartbeat:Filesystem device=/dev/drbd0)$(rsc fs1 heartbeat:Filesystem device=/dev/drbd1)</group>"
+            follow g Promoted; after fs0 promote
+            add constraints "<rsc_colocation id='c' rsc='g' with-rsc='more' with-rsc-role='Promoted' score='INFINITY'/>"
+            add constraints "<rsc_order id='o' first='more' first-action='promote' then='fs1' then-action='start'/>"
+            """),
+        Kind(
+            "a SAN mount beside a DRBD mount",
+            """
+            drbd; new fs heartbeat:Filesystem device=/dev/drbd0; follow fs Promoted; after fs promote
+            new san heartbeat:Filesystem device=/dev/sdb; add constraints "<rsc_colocation id='c' rsc='san' with-rsc='fs' score='INFINITY'/>"
+            """),
+        Kind(
+            "a volume group with the promoted DRBD, but not after it",
+            "drbd; new vg heartbeat:LVM-activate vgname=v; follow vg Promoted",
+            fails: ["fail ordering vg"]),
+        Kind(
+            "a mount beside any instance",
+            "drbd; new fs heartbeat:Filesystem device=/dev/drbd0; follow fs Started; after fs promote",
+            fails: ["fail ordering fs"], says: "no colocation"),
         Kind("a quorum node beside DRBD", "third; drbd; meta data clone-max 2"),
         Kind(
             "a mount after the promotion",

@@ -42,6 +42,11 @@ package struct ResourceGraph: Sendable {
         reach(from: id) { (companions[$0] ?? []) + (predecessors[$0] ?? []).filter(\.isMandatory).map(\.id) }
     }
 
+    /// A colocation or an order ties the two together without another resource between them.
+    func isDirectlyTied(_ id: String, to other: String) -> Bool {
+        companions[id]?.contains(other) == true || predecessors[id]?.contains { $0.id == other } == true
+    }
+
     /// Everything that its start is ordered after.
     func waits(of id: String) -> [Predecessor] {
         reach(from: id) { (predecessors[$0] ?? []).map(\.id) }.sorted().flatMap { predecessors[$0] ?? [] }

@@ -114,6 +114,35 @@ package struct ConfiguredDevice: Sendable {
         !goesByList && hostCheck != "none" && (hostCheck == "status" || ownList.isEmpty)
     }
 
+    /// The fencer asks it with `list`, but `pcmk_list_action` runs a monitor instead, which lists nothing.
+    var hidesTargets: Bool {
+        let canList: Bool = kind != .storage && (kind != .bmc || type == "fence_forewarn" || !type.hasPrefix("fence_"))
+        return canList && !goesByList && hostCheck ?? "dynamic-list" == "dynamic-list"
+            && text("pcmk_list_action") == "monitor"
+    }
+
+    /// The commands that undo `hidesTargets`.
+    package var listRepair: [String] {
+        guard hidesTargets else { return [] }
+        guard ownList.isEmpty || hostCheck != nil else {
+            return [ClusterSetting(.parameter(of: id), "pcmk_host_list", ownList.joined(separator: " ")).command]
+        }
+        return ["crm_resource --resource \(id.shellWord) --delete-parameter pcmk_list_action"]
+    }
+
+    /// The outlets or virtual machines that it switches for `node`. A `plug` of its own overrides Pacemaker's.
+    func outlets(for node: String) -> Set<Substring> {
+        Set((text("plug").flatMap { $0 == "dynamic" ? nil : $0 } ?? plug(for: node)).split(separator: ","))
+    }
+
+    /// Both reach one power strip or hypervisor, since they differ only in what they switch, and when.
+    func hasSameController(as other: ConfiguredDevice) -> Bool {
+        func login(_ device: ConfiguredDevice) -> [String: [UInt8]] {
+            device.options.filter { !$0.key.hasPrefix("pcmk_") && !["plug", "delay"].contains($0.key) }
+        }
+        return type == other.type && login(self) == login(other)
+    }
+
     /// Whether Pacemaker may use it for `node`, as far as the configuration tells.
     package func mayTarget(_ node: String) -> Bool {
         if goesByList { return hasHosts && names(node) }
@@ -130,7 +159,7 @@ package struct ConfiguredDevice: Sendable {
         options.merging(["plug": Array(plug(for: node).utf8)]) { own, _ in own }
     }
 
-    /// The options that hold no secret.
+    /// The options as text, without the secrets that our agent takes.
     package var plainOptions: [String: String] {
         options.filter { !["password", "kg", "hexadecimal_kg"].contains($0.key) }
             .mapValues { String(decoding: $0, as: UTF8.self) }

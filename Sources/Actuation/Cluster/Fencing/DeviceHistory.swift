@@ -20,7 +20,10 @@ struct DeviceHistory {
             .map { $0.record }
         guard let newest = done.last(where: { $0["operation"] == "start" || Self.recurs($0) }) else { return nil }
         self.newest = newest
-        monitor = done.last(where: Self.recurs)
+        // Of several monitors the most frequent one counts.
+        monitor = done.filter(Self.recurs).reversed().min {
+            Int($0["interval"] ?? "") ?? 0 < Int($1["interval"] ?? "") ?? 0
+        }
         isMonitored = done.last.map(Self.recurs) ?? false
     }
 

@@ -20,6 +20,14 @@ package enum FenceAgentKind: Equatable, Sendable {
         "fence_idrac", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_imm", "fence_ipmilan", "fence_ipmilanplus",
     ]
 
+    /// Agents of switched power strips.
+    package static let outletAgents: Set<String> = [
+        "fence_apc", "fence_apc_snmp", "fence_cdu", "fence_cyberpower_ssh", "fence_eaton_snmp", "fence_eaton_ssh",
+        "fence_emerson",
+        "fence_eps", "fence_ipdu", "fence_lindypdu", "fence_netio", "fence_raritan", "fence_raritan_px3",
+        "fence_tripplite_snmp", "fence_wti",
+    ]
+
     private static let bmcAgents: Set<String> = ipmiAgents.union([
         "fence_forewarn", "fence_redfish", "fence_ilo", "fence_ilo2", "fence_ilo_mp", "fence_ilo_ssh",
         "fence_ilo3_ssh", "fence_ilo4_ssh", "fence_ilo5_ssh", "fence_drac", "fence_rsa", "fence_rsb", "fence_alom",

@@ -79,8 +79,7 @@ struct FencePathReading {
     /// Why a failure would go unnoticed. The peer's agent tests the device from its side, if that reaches the device.
     private func gap(in history: DeviceHistory, of device: ConfiguredDevice, isOnTarget: Bool) -> String? {
         guard !device.canBeTested else { return nil }
-        // A device for several nodes always runs on one of its targets.
-        if isOnTarget, !fencing.isShared(device) {
+        if isOnTarget, !fencing.mayRunOnTarget(device) {
             return "it is monitored on the target itself only, and pcmk_list_action is not monitor"
         }
         guard device.hasRecurringMonitor else { return "no recurring monitor is configured, so nothing tests it" }

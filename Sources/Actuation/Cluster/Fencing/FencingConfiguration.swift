@@ -88,8 +88,11 @@ package struct FencingConfiguration: Sendable {
         ways(to: node).fencingLevels { $0.level }.filter { level in level.allSatisfy { $0.refusal == nil } }
     }
 
-    /// Whether Pacemaker may use the device for more than one member.
-    package func isShared(_ device: ConfiguredDevice) -> Bool { claims(of: device).count > 1 }
+    /// Whether its monitor counts on any node. A device for several nodes always runs on one of its targets, and one that
+    /// unfences works on storage that all nodes reach.
+    func mayRunOnTarget(_ device: ConfiguredDevice) -> Bool {
+        device.kind == .storage || device.needsUnfencing || claims(of: device).count > 1
+    }
 
     private func way(_ id: String, level: Int?, to node: String) -> Way {
         let device: ConfiguredDevice? = devices.first { $0.id == id }
@@ -106,7 +109,15 @@ package struct FencingConfiguration: Sendable {
     private func refusal(of device: ConfiguredDevice, for node: String) -> String? {
         guard device.mayTarget(node) else { return "neither its pcmk_host_list nor its pcmk_host_map names \(node)" }
         guard device.isEnabled else { return "it is disabled (target-role is Stopped)" }
-        if let reason = device.kind.refusal ?? wrongMachine(device) { return reason }
+        if let reason = device.kind.refusal ?? wrongMachine(device) ?? wrongOutlet(device) { return reason }
+        if device.hidesTargets {
+            return "without pcmk_host_list, pcmk_list_action=monitor keeps it from listing any node"
+        }
+        if let other = device.text("pcmk_\(action)_action"),
+            !["off", "reboot", "poweroff", "reset", "cycle", "disable"].contains(other.lowercased())
+        {
+            return "pcmk_\(action)_action is \(other), which powers nothing off"
+        }
         guard nodes.count > 1, !hasOtherHost(device, than: node) else { return nil }
         return "its location constraints allow it on no node other than \(node)"
     }
@@ -124,13 +135,33 @@ package struct FencingConfiguration: Sendable {
         }
     }
 
+    /// A list is taken at its word: with a ban, a node could still fence its peer through the wrong device.
+    private func users(of device: ConfiguredDevice) -> [String] {
+        device.goesByList ? nodes.filter(device.names) : claims(of: device)
+    }
+
+    /// Two nodes on one outlet, or with the name of one virtual machine.
+    private func wrongOutlet(_ device: ConfiguredDevice) -> String? {
+        guard device.kind == .other, device.type.hasPrefix("fence_") else { return nil }
+        let alike: [ConfiguredDevice] = devices.filter { $0.isEnabled && $0.hasSameController(as: device) }
+        let uses: [(node: String, outlets: Set<Substring>)] = alike.flatMap { other in
+            users(of: other).map { ($0, other.outlets(for: $0)) }
+        }
+        for node in users(of: device) {
+            let own: Set<Substring> = device.outlets(for: node)
+            guard let clash = uses.first(where: { $0.node != node && !$0.outlets.isDisjoint(with: own) }) else {
+                continue
+            }
+            return
+                "its plug \(own.intersection(clash.outlets).min() ?? "") is set for \(node) and \(clash.node), so that fencing one "
+                + "could switch off the other; give each node its own plug in pcmk_host_map"
+        }
+        return nil
+    }
+
     /// A BMC has one machine behind it: for two nodes it would power off the same one each time.
     private func wrongMachine(_ device: ConfiguredDevice) -> String? {
         guard device.kind == .bmc else { return nil }
-        // A list is taken at its word: with a ban, a node could still fence its peer through the wrong BMC.
-        func users(of other: ConfiguredDevice) -> [String] {
-            other.goesByList ? nodes.filter(other.names) : claims(of: other)
-        }
         let own: [BMCAddress] = users(of: device).compactMap(device.address)
         // `target` of fence_ipmilan is a controller behind the one that answers.
         let others: [ConfiguredDevice] = devices.filter {

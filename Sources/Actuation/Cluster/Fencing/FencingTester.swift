@@ -36,7 +36,7 @@ package actor FencingTester {
         var unlisted: [FencingTest.Way] = []
         for way in fencing.ways(to: node) {
             var result: FencingTest.Way = await self.test(way, for: node, in: fencing)
-            if result.failure == nil, way.device?.isAskedForTargets == true,
+            if result.failure == nil, way.device?.goesByList == false,
                 let failure = await listingFailure(of: way.id, for: node)
             {
                 result.failure = failure
@@ -64,7 +64,7 @@ package actor FencingTester {
         }
         var gap: String? = device.strayMonitor(for: node)
         if gap == nil {
-            result.failure = await queryFailure(of: device)
+            result.failure = await queryFailure(of: device, for: node)
             if result.failure == nil { gap = missingMonitor(of: device, for: node, in: fencing) }
         }
         if let gap { (result.failure, result.isUnverified) = ("Nothing tests it: \(gap).", true) }
@@ -76,10 +76,11 @@ package actor FencingTester {
             .stonithAdmin, arguments + ["--timeout", String(timeoutSeconds)], deadline: .seconds(timeoutSeconds + 5))
     }
 
-    private func queryFailure(of device: ConfiguredDevice) async -> String? {
+    private func queryFailure(of device: ConfiguredDevice, for node: String) async -> String? {
         guard PlainWord.holds(device.id, limit: 255) else { return "Its name has unsupported characters; rename it." }
         let query: PacemakerCommand = command(["--query", device.id])
-        return ClusterError(await runner.run(query), of: query)?.message
+        let hint: String = device.type == "fence_forewarn" ? " forewarn test-fence \(node) shows the cause." : ""
+        return ClusterError(await runner.run(query), of: query).map { $0.message + hint }
     }
 
     /// Asks the fencer which devices it would use, since only the device knows its nodes.
@@ -99,12 +100,12 @@ package actor FencingTester {
         of device: ConfiguredDevice, for node: String, in fencing: FencingConfiguration
     ) -> String? {
         guard !device.canBeTested else { return nil }
-        let isShared: Bool = fencing.isShared(device)
+        let anywhere: Bool = fencing.mayRunOnTarget(device)
         let isMonitored: Bool = fencing.nodes.contains {
-            (isShared || $0 != node) && DeviceHistory(of: device.id, on: $0, in: fencing.cib)?.isTested == true
+            (anywhere || $0 != node) && DeviceHistory(of: device.id, on: $0, in: fencing.cib)?.isTested == true
         }
         guard !isMonitored else { return nil }
-        return "no recurring monitor of it succeeds\(isShared ? "" : " on another node than \(node)") (crm_mon -rf); "
+        return "no recurring monitor of it succeeds\(anywhere ? "" : " on another node than \(node)") (crm_mon -rf); "
             + (device.testSettings.isEmpty ? "give it one" : "give it pcmk_list_action=monitor")
     }
 }

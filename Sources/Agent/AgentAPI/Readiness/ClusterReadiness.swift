@@ -99,7 +99,7 @@ package struct ClusterReadiness {
             case .unverified, .failing, .impossible:
                 return ReadinessCheck(
                     "fencing", subject: name, affects: blocksRecovery ? .both : .evacuation,
-                    blocksRecovery ? "\(name) cannot be fenced" : "fencing of \(name) is not verified",
+                    blocksRecovery ? "\(name) cannot be fenced" : "fencing of \(name) is untested",
                     detail: result.evidence,
                     remedy: ReadinessCheck.seeDoctor, commands: repairs)
             }
@@ -110,7 +110,9 @@ package struct ClusterReadiness {
     package var configuration: [ReadinessCheck] { (cluster.faults ?? []).filter { !Self.isAboutServices($0) } }
 
     package var services: [ReadinessCheck] {
-        let running: Set<String> = Set(cluster.resources.filter { !$0.nodes.isEmpty }.map(\.id))
+        // The instances of a unique clone are numbered after a colon, and there may be more of them than nodes.
+        func service(_ resource: ResourceDocument) -> Substring { resource.id.prefix { $0 != ":" } }
+        let running: Set<Substring> = Set(cluster.resources.filter { !$0.nodes.isEmpty }.map(service))
         let isIdle: Bool = cluster.transition == .idle
         var seen: Set<String> = []
         let own: [ReadinessCheck] = cluster.resources.filter { $0.workload && $0.disabled != true }.compactMap {
@@ -123,7 +125,8 @@ package struct ClusterReadiness {
             }
             if resource.failed { return obstacle("has failed", "See crm_mon -1rf.") }
             if !resource.managed { return obstacle("is unmanaged", "Pacemaker does not move it.", isPlanned: true) }
-            return isIdle && !running.contains(resource.id) ? obstacle("is not running", "See crm_mon -1rf.") : nil
+            return isIdle && !running.contains(service(resource))
+                ? obstacle("is not running", "See crm_mon -1rf.") : nil
         }
         return own + (isIdle ? (cluster.faults ?? []).filter(Self.isAboutServices) : [])
     }

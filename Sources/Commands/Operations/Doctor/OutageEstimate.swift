@@ -29,7 +29,8 @@ struct OutageEstimate {
     func diagnoses() -> [Diagnosis] { fencing.isEnabled ? fencing.nodes.compactMap(diagnosis) : [] }
 
     private func diagnosis(of node: String) -> Diagnosis? {
-        guard let level = fencing.usableLevels(for: node).first else { return nil }
+        guard let level = fencing.usableLevels(for: node).first, FencingTimeLimit.expired(for: node, in: fencing) == nil
+        else { return nil }
         let devices: [ConfiguredDevice] = level.compactMap(\.device)
         let noticed: Duration = totem.untilNoticed(nodes: fencing.nodes.count)
         // Pacemaker adds the priority delay only where the survivors are no majority.

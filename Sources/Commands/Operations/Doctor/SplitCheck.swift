@@ -61,6 +61,9 @@ struct SplitCheck {
             let assumption =
                 " The power-off time of \(unmeasured.joined(separator: " and ")) is not measured, so "
                 + "\(ClusterTime.text(FencingDelays.assumedPowerOffTime)) is assumed (see forewarn test-fence --help)."
+                + (changes && unmeasured.contains { time(of: $0) > FencingDelays.assumedPowerOffTime }
+                    ? " The longer margin that is configured is kept for both directions, in case the device needs it."
+                    : "")
             return Diagnosis(
                 status, "fencing-delays", "", text + (unmeasured.isEmpty ? "" : assumption), affects: .crashRecovery,
                 set: changes ? settings(wanted, favouring: idle) : [])
