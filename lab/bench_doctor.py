@@ -36,9 +36,11 @@ def main() -> None:
             raise SystemExit(f"The benchmark's pair is not ready: {report}")
         bare = [SIMULATE, "--simulate", "--output-as=xml", f"--node-fail={profile.NODES[0]}", "--xml-file", str(path)]
         pairs = [(milliseconds(doctor), milliseconds(bare)) for _ in range(9)]
+        timed = subprocess.run(["/usr/bin/time", "--format=%M", *doctor], capture_output=True, text=True, check=True)
     ours, theirs = (statistics.median(times) for times in zip(*pairs, strict=True))
     print(f"{RESOURCES} guests, median of {len(pairs)} runs: doctor {ours:.0f} ms, crm_simulate {theirs:.0f} ms")
     print(f"time ratio: {ours / theirs:.2f} (target: at most 10)")
+    print(f"peak resident memory: {int(timed.stderr.split()[-1]) * 1024 / 1e6:.0f} MB (target: under 60)")
 
 
 if __name__ == "__main__":
