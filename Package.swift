@@ -98,7 +98,8 @@ let package = Package(
         .target(
             name: "Operations",
             dependencies: [
-                "AgentAPI", "AgentConfiguration", "AgentCore", "Cluster", "HealthModel", "HealthPolicy", "LinuxAccess",
+                "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "HealthStore",
+                "LinuxAccess",
                 "PowerControl", "TerminalText",
             ],
             swiftSettings: strict),

@@ -43,7 +43,8 @@ import Testing
         "Cluster": ["HealthModel", "LinuxAccess", "CXML"],
         "PowerControl": ["Curl", "RedfishClient", "HealthModel", "LinuxAccess", "CFreeIPMI"],
         "Operations": [
-            "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "LinuxAccess", "PowerControl",
+            "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "HealthStore", "LinuxAccess",
+            "PowerControl",
             "TerminalText",
         ],
         "HealthStore": ["HealthModel", "HealthPolicy", "LinuxAccess"],
