@@ -8,7 +8,7 @@ from ..drill import Drill
 from ..workloads import resources
 from ..workloads.resources import PATIENCE
 from .heat import evacuate_by_heat
-from .setup import forewarn, succeed
+from .setup import configuration, forewarn, replace, succeed
 from .steps import crash_and_fence
 
 # Stronger than the lab's stickiness.
@@ -47,6 +47,7 @@ def fallback(drill: Drill) -> None:
 def conversion(drill: Drill) -> None:
     """A pair with the options of 0.2.0 evacuates by node health, is converted, and then evacuates by preferences."""
     words = ("setup", "--convert-placement", "--apply")
+    original = configuration()
     for name, value in reversed(cib.HEALTH_OPTIONS.items()):
         resources.command("crm_attribute", "--name", name, f"--update={value}")
     for node in profile.NODES:
@@ -58,12 +59,21 @@ def conversion(drill: Drill) -> None:
     bmc.nominal(source)
     wait_level(drill, source, "#health-forewarn")
 
-    drill.inject("forewarn setup --convert-placement")
-    drill.note(succeed(drill, target, *words))
-    health.wait_for_agents(PATIENCE)
-    drill.no_move()
-    left = cluster.query("//nvpair[starts-with(@name, 'node-health') or @name='#health-forewarn']")
-    drill.check(left is None, "the conversion left a health option or attribute")
+    try:
+        offer = " ".join(succeed(drill, target, "setup", "--apply").split())
+        drill.check("run forewarn setup --convert-placement" in offer, f"setup did not offer to convert: {offer}")
+        drill.check("node-health" in configuration()["crm_config"], "setup converted without being asked")
+        drill.inject("forewarn setup, accepting its offer")
+        drill.note(succeed(drill, target, "setup", typed="y\ny\n"))
+        health.wait_for_agents(PATIENCE)
+        drill.no_move()
+        left = cluster.query("//nvpair[starts-with(@name, 'node-health') or @name='#health-forewarn']")
+        drill.check(left is None, "the conversion left a health option or attribute")
+    finally:
+        # Setup also derives fencing delays, and the other drills expect the lab's.
+        for section, content in original.items():
+            replace(section, content)
+    cluster.wait_settled()
     drill.check("Nothing to change" in succeed(drill, source, *words), "a second conversion has a plan")
     evacuate_by_heat(drill)
     drill.check(cluster.preferences(), "the converted pair did not evacuate by preferences")
