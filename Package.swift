@@ -157,9 +157,11 @@ let package = Package(
                 .product(name: "NIOPosix", package: "swift-nio"), .product(name: "NIOHTTP1", package: "swift-nio"),
             ],
             swiftSettings: strict),
+        .target(name: "PartRecords", dependencies: ["AgentAPI", "HealthModel", "HealthPolicy"], swiftSettings: strict),
         .target(
             name: "HealthAgent",
             dependencies: [
+                "PartRecords",
                 "AgentAPI", "AgentConfiguration", "AgentCore", "Cluster", "HealthModel", "HealthPolicy", "HealthStore",
                 "History",
                 "LinuxAccess", "PolicyConfiguration",
@@ -191,7 +193,7 @@ let package = Package(
                 "AgentAPI", "LinuxAccess", "SensorHistory", .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"), .product(name: "NIOPosix", package: "swift-nio"),
             ],
-            resources: ["index.html", "icon.svg", "page.css", "common.js", "page.js", "plots.js"]
+            resources: ["index.html", "icon.svg", "page.css", "common.js", "page.js", "parts.js", "plots.js"]
                 .map { .embedInCode("Page/\($0)") },
             swiftSettings: strict),
 
@@ -243,7 +245,10 @@ let package = Package(
             swiftSettings: strict),
         .testTarget(
             name: "NotificationsTests",
-            dependencies: ["AgentAPI", "AgentConfiguration", "HealthModel", "LinuxAccess", "Notifications"],
+            dependencies: [
+                "AgentAPI", "AgentConfiguration", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess",
+                "Notifications", "PartRecords",
+            ],
             swiftSettings: strict),
         .testTarget(name: "DriveDataTests", dependencies: ["DriveData", "HealthModel"], swiftSettings: strict),
         .testTarget(

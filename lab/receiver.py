@@ -1,19 +1,22 @@
 """An SMTP server (aiosmtpd) and an HTTP server for testing notifications. Run it with Debian's /usr/bin/python3.
 
 It writes its ports to DIRECTORY/ports, and each decoded message as a line of JSON to DIRECTORY/received.
-A recipient named gone is rejected, and the path /status/NNN is answered with that status.
+A recipient named gone is rejected, one named later is deferred once, and mail from denied is rejected after DATA.
+The path /status/NNN is answered with that status, and below /ahead the server's clock is 15 minutes ahead.
 """
 
 import argparse
 import asyncio
 import email
 import email.policy
+import email.utils
 import http.server
 import importlib
 import json
 import ssl
 import subprocess
 import threading
+import time
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +29,7 @@ class Mailbox:
 
     def __init__(self, directory: Path) -> None:
         self.path = directory / "received"
+        self.has_deferred = False
         self.handle_RCPT, self.handle_DATA = self.recipient, self.data
 
     def record(self, fields: dict[str, str]) -> None:
@@ -35,10 +39,15 @@ class Mailbox:
     async def recipient(self, _server: Any, _session: Any, envelope: Any, address: str, _options: Any) -> str:
         if address.startswith("gone@"):
             return "550 No such user"
+        if address.startswith("later@") and not self.has_deferred:
+            self.has_deferred = True
+            return "450 Greylisted"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
     async def data(self, _server: Any, session: Any, envelope: Any) -> str:
+        if envelope.mail_from.startswith("denied@"):
+            return "554 SendAsDenied"
         message: Any = email.message_from_bytes(envelope.content, policy=email.policy.strict)
         headers = {name.lower(): str(value) for name, value in message.items()}
         transport = {"recipients": " ".join(envelope.rcpt_tos), "login": session.auth_data or ""}
@@ -48,12 +57,20 @@ class Mailbox:
 
 def web_server(mailbox: Mailbox, address: str, tls: ssl.SSLContext | None) -> int:
     class Handler(http.server.BaseHTTPRequestHandler):
+        def date_time_string(self, timestamp: float | None = None) -> str:
+            return email.utils.formatdate(time.time() + (900 if self.path.startswith("/ahead") else 0), usegmt=True)
+
+        def do_GET(self) -> None:
+            self.do_POST()
+
         def do_POST(self) -> None:
-            body = self.rfile.read(int(self.headers["Content-Length"])).decode()
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
             headers = {name.lower(): value for name, value in self.headers.items()}
-            mailbox.record(headers | {"path": self.path, "body": body})
+            mailbox.record(headers | {"method": self.command, "path": self.path, "body": body})
             self.send_response(int(self.path[-3:]) if self.path.startswith("/status/") else 200)
             self.send_header("Content-Length", "0")
+            if self.path == "/status/429":
+                self.send_header("Retry-After", "60")
             self.end_headers()
 
     server = http.server.ThreadingHTTPServer((address, 0), Handler)

@@ -153,3 +153,40 @@ tests:
               summary: "Alarm example on a"
               description: "Run forewarn status for the cause and the remedy."
       - {alertname: ForewarnAlarm, eval_time: 3m, exp_alerts: []}
+  # One failing part is one alert, which outlasts its probe.
+  - interval: 1m
+    input_series:
+      - series: 'forewarn_problem{node="a", component="sda", serial="Z1", rule="r", severity="failing"}'
+        values: 1x20
+      - series: 'forewarn_finding{node="a", component="sda", rule="r", confidence="confirmed", severity="failing"}'
+        values: 1x20
+      - series: 'forewarn_health{node="a", state="red"}'
+        values: 1x10 0x10
+      - series: 'forewarn_alarm{node="a", code="node-unhealthy", severity="critical"}'
+        values: 1x10
+      - series: 'forewarn_protection_faults{node="a"}'
+        values: 1x20
+      - series: 'forewarn_crash_recovery_ready{node="a"}'
+        values: 1x20
+    promql_expr_test:
+      - {expr: count(ALERTS), eval_time: 9m, exp_samples: [{labels: "{}", value: 1}]}
+    alert_rule_test:
+      - alertname: ForewarnNodeUnhealthy
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: {node: a, state: red, severity: critical, component: sda, serial: Z1, rule: r}
+            exp_annotations:
+              summary: "The hardware of a is failing: sda, serial Z1"
+              description: "Run forewarn explain on the node."
+  - interval: 1m
+    input_series:
+      - series: 'forewarn_notification_channel_up{node="a", channel="mail"}'
+        values: 0x6
+    alert_rule_test:
+      - alertname: ForewarnChannelFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {node: a, channel: mail, severity: warning}
+            exp_annotations:
+              summary: "Notification channel mail on a is failing"
+              description: "Run forewarn notify test."

@@ -10,10 +10,13 @@ groups:
           summary: "Forewarn on {{ $labels.instance }} does not answer"
           description: "Check the node, then systemctl status forewarnd forewarn-monitor."
       - alert: ForewarnNodeUnhealthy
-        expr: forewarn_health{state="red"} == 1
+        # One page for each failing part. It keeps firing while the part cannot be read. Agents of 0.2.0 name no part.
+        expr: >-
+          label_replace(max without (severity) (forewarn_problem{severity=~"failing|failed"}), "state", "red", "", "")
+          or on (node) forewarn_health{state="red"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "The hardware of {{ $labels.node }} is failing"
+          summary: "The hardware of {{ $labels.node }} is failing{{ with $labels.component }}: {{ . }}{{ end }}{{ with $labels.location }}, {{ . }}{{ end }}{{ with $labels.serial }}, serial {{ . }}{{ end }}"
           description: "Run forewarn explain on the node."
       - alert: ForewarnHealthUnknown
         expr: forewarn_health{state="unknown"} == 1
@@ -23,13 +26,18 @@ groups:
           summary: "The health of {{ $labels.node }} is unknown"
           description: "Run forewarn status to see which probe is missing."
       - alert: ForewarnComponentFault
-        expr: max without (severity) (forewarn_finding{confidence="confirmed", severity!="advisory"})
+        expr: >-
+          max without (severity) (forewarn_finding{confidence="confirmed", severity!="advisory"})
+          unless on (node, rule, component) forewarn_problem{severity=~"failing|failed"}
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.component }} on {{ $labels.node }}: {{ $labels.rule }}"
           description: "Run forewarn status for the evidence and the repair."
       - alert: ForewarnNotProtected
-        expr: forewarn_protection_faults > 0
+        # An unhealthy node has paged already, unless a crash would not be survived either.
+        expr: >-
+          forewarn_protection_faults > 0 unless on (node) (forewarn_crash_recovery_ready == 1
+          and on (node) (forewarn_health{state="red"} == 1 or forewarn_peer_unhealthy == 1))
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -64,8 +72,15 @@ groups:
         annotations:
           summary: "The {{ $labels.probe }} probe on {{ $labels.node }} is not reporting"
           description: "Run forewarn status for the probe's error."
+      - alert: ForewarnChannelFailing
+        expr: forewarn_notification_channel_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Notification channel {{ $labels.channel }} on {{ $labels.node }} is failing"
+          description: "Run forewarn notify test."
       - alert: ForewarnAlarm
-        expr: forewarn_alarm == 1
+        expr: forewarn_alarm{code!="node-unhealthy"} == 1
         for: 1m
         # The alarm has its own severity label.
         annotations:

@@ -39,7 +39,7 @@ package struct APIClient: Sendable {
 
     /// Sends an order and hands over every line of the answer as it comes, undecoded.
     package func order(
-        _ path: String, _ order: OperatorRequest, _ onLine: (_ line: [UInt8]) -> Void
+        _ path: String, _ order: some Encodable, _ onLine: (_ line: [UInt8]) -> Void
     ) async throws(APIError) {
         let body: [UInt8]
         do {

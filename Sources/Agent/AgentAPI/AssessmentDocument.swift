@@ -35,6 +35,11 @@ package struct FindingDocument: Codable, Equatable, Sendable {
     package var reserve: ReserveDocument?
     /// Where its component drifts ("input rises by 6 celsius an hour"); nil where no slope fits.
     package var trend: String?
+    /// The state of the part itself, where `severity` is lower because the workload does not depend on it.
+    package var partSeverity: Finding.Severity?
+    /// `component` with its entity, where other sensors have the same name.
+    package var title: String?
+    package var part: Part?
 
     /// - Parameter now: what the ages are counted to.
     package init(_ finding: Finding, at now: MonotonicInstant) {
@@ -42,7 +47,9 @@ package struct FindingDocument: Codable, Equatable, Sendable {
         rule = finding.rule
         component = finding.component.name
         kind = finding.component.kind
-        severity = finding.severity
+        severity = finding.attention
+        partSeverity = finding.partSeverity
+        if finding.entity != nil { title = finding.partName }
         confidence = finding.confidence
         scope = finding.scope
         consequence = finding.consequence

@@ -14,17 +14,37 @@ package struct CheckResult: Equatable, Sendable {
     package let lines: [String]
 
     /// Prints the result and returns the exit code. Errors go to standard output too, where the monitoring system reads them.
-    package static func run(socket: String, includesSensors: Bool) async -> Int32 {
-        let client: APIClient = APIClient(socket: socket)
-        let result: CheckResult
-        do throws(APIError) {
-            result = CheckResult(try await client.status(), sensors: includesSensors ? try await client.sensors() : nil)
-        } catch {
-            result = CheckResult(error)
+    package static func run(socket: String, includesSensors: Bool, timeout: Duration? = nil) async -> Int32 {
+        let late: CheckResult = CheckResult(APIError(.unreachable, "forewarnd did not answer within the timeout."))
+        let result: CheckResult = await withTaskGroup { group in
+            group.addTask { await query(APIClient(socket: socket), includesSensors: includesSensors) }
+            if let timeout {
+                group.addTask {
+                    try? await Task.sleep(for: timeout)
+                    return late
+                }
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? late
         }
         let output: ResultOutput = ResultOutput()
         result.lines.forEach(output.line)
         return min(output.end(result.state.rawValue, program: "forewarn"), State.unknown.rawValue)
+    }
+
+    private static func query(_ client: APIClient, includesSensors: Bool) async -> CheckResult {
+        do throws(APIError) {
+            return CheckResult(try await client.status(), sensors: includesSensors ? try await client.sensors() : nil)
+        } catch {
+            return CheckResult(error)
+        }
+    }
+
+    /// Whoever runs this check is notified by it, and needs no channel.
+    private static func problems(_ status: StatusDocument) -> [StatusMessage] {
+        StatusMessage.all(in: status, Protection(status)).filter {
+            $0.level > .note && $0.text != StatusMessage.noChannel
+        }
     }
 
     package init(_ error: APIError) {
@@ -34,11 +54,11 @@ package struct CheckResult: Equatable, Sendable {
 
     package init(_ status: StatusDocument, sensors: SensorsDocument? = nil) {
         let protection: Protection = Protection(status)
-        let problems: [StatusMessage] = StatusMessage.all(in: status, protection).filter { $0.level > .note }
+        let problems: [StatusMessage] = Self.problems(status)
         // Unknown health is UNKNOWN, unless something else is critical.
         var known: StatusDocument = status
         if known.health == .unknown { known.health = .green }
-        let worst: StatusMessage.Level? = StatusMessage.all(in: known, Protection(known)).first?.level
+        let worst: StatusMessage.Level? = Self.problems(known).first?.level
         state =
             if status.health == .red || worst == .critical {
                 .critical

@@ -120,6 +120,21 @@ package struct Command: Sendable {
         }.joined()
     }
 
+    package func inventory() async throws(APIError) -> CommandOutcome {
+        let body: [UInt8] = try await client.get("/v1/inventory")
+        let inventory: InventoryDocument = try APIClient.decode(InventoryDocument.self, body)
+        print(body, or: inventory.lines)
+        return .ok
+    }
+
+    /// - Parameter seconds: how far back; nil for everything.
+    package func events(since seconds: Int64?) async throws(APIError) -> CommandOutcome {
+        var events: EventsDocument = try APIClient.decode(EventsDocument.self, await client.get("/v1/events"))
+        if let seconds { events.keep(since: Int64(Date().timeIntervalSince1970) - seconds) }
+        if format == .json { print(json: events) } else { print(events.lines) }
+        return .ok
+    }
+
     package func report(since seconds: Int64) async throws(APIError) -> CommandOutcome {
         let body: [UInt8] = try await client.get("/v1/ledger")
         let ledger: LedgerDocument = try APIClient.decode(LedgerDocument.self, body)

@@ -70,7 +70,7 @@ enum DetailText {
         let head: String =
             "finding   \(finding.component) (\(finding.kind.rawValue)): \(finding.severity.rawValue), "
             + "\(finding.confidence.rawValue)\(finding.latched ? ", latched" : ""), -\(finding.penalty) points [\(finding.id)]"
-        return [head] + finding.evidence.map { "            \($0)" }
+        return [head] + ([finding.part?.words].compactMap(\.self) + finding.evidence).map { "            \($0)" }
     }
 
     private static func cluster(_ cluster: ClusterDocument) -> String {

@@ -27,7 +27,8 @@ package enum ExplainText {
     private static func meaning(_ status: StatusDocument) -> [String] {
         let findings = status.assessment.findings
         guard !findings.isEmpty else { return ["No findings\(points(status))"] }
-        return ["Findings\(points(status))"] + findings.flatMap(finding)
+        return ["Findings\(points(status))"]
+            + findings.flatMap { finding($0) + [$0.part?.words].compactMap { $0.map { "    part: \($0)" } } }
     }
 
     /// "; score 85 = 100 - 15 (PSU1 Status)": every point named.
@@ -68,7 +69,9 @@ package enum ExplainText {
         let decision = status.decision
         var lines = ["Last decision\(AgeText.ago(decision.ageMilliseconds)): \(decision.step)"]
         lines.append("  reason   \(decision.reason)")
-        if !decision.causes.isEmpty { lines.append("  causes   \(decision.causes.joined(separator: ", "))") }
+        if !decision.causes.isEmpty {
+            lines.append("  causes   \(decision.causes.map(Finding.label).joined(separator: ", "))")
+        }
         if let underWay = decision.underWay { lines.append("  running  \(underWay)") }
         if let recheck = decision.recheckMilliseconds { lines.append("  recheck  in \(AgeText.words(recheck))") }
         if !decision.gate.isEmpty {

@@ -1,8 +1,8 @@
 internal import HealthModel
 
-/// The body of `POST /v1/drain`, `/v1/undrain`, `/v1/clear`, `/v1/hold` and `/v1/unhold`.
+/// The body of `POST /v1/drain`, `/v1/undrain`, `/v1/clear`, `/v1/hold`, `/v1/unhold`, `/v1/ack`, `/v1/mute` and `/v1/unmute`.
 package struct OperatorRequest: Codable, Equatable, Sendable {
-    /// In place of a name: the node of the daemon that is asked. Of `hold` and `unhold` only.
+    /// In place of a name: the node of the daemon that is asked. Not for `drain`, `undrain` and `clear`.
     package static let thisNode = "."
 
     package var node: String
@@ -18,6 +18,8 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
     package var skipChecks: [String]?
     /// For a drain or undrain: how long to wait in all ("10m"), instead of `cluster.vacate_deadline`.
     package var timeout: String?
+    /// For `ack`: a component's name, ID or serial number.
+    package var component: String?
 
     package init(node: String, reason: String? = nil, duration: String? = nil, dryRun: Bool? = nil) {
         self.node = node
@@ -27,7 +29,7 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
     }
 
     private enum CodingKeys: String, CodingKey, CaseIterable {
-        case node, reason, duration, dryRun, allowStop, skipChecks, timeout
+        case node, reason, duration, dryRun, allowStop, skipChecks, timeout, component
     }
 
     private struct AnyKey: CodingKey {
@@ -54,6 +56,7 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
         allowStop = try container.decodeIfPresent(Bool.self, forKey: .allowStop)
         skipChecks = try container.decodeIfPresent([String].self, forKey: .skipChecks)
         timeout = try container.decodeIfPresent(String.self, forKey: .timeout)
+        component = try container.decodeIfPresent(String.self, forKey: .component)
     }
 }
 
@@ -71,7 +74,7 @@ extension OperatorRequest {
         }
         for case (let flag, let text?) in [("--for", duration), ("--timeout", timeout)]
         where (DurationText.parse(text) ?? .zero) <= .zero {
-            return "\(flag) takes a whole number above zero with s, m or h, such as 30m or 2h, not " + Self.quoted(text)
+            return "\(flag) takes a duration above zero, such as 30m, 1h30m or 1d, not " + Self.quoted(text)
         }
         return nil
     }

@@ -23,11 +23,7 @@ package enum PastTime {
     package static func parse(_ text: String) -> Double? { parse(text, now: Date().timeIntervalSince1970) }
 
     private static func ago(_ text: Substring, now: Double) -> Double? {
-        let units: [Character: Double] = ["d": 86_400, "h": 3600, "m": 60, "s": 1]
-        guard let unit = text.last.flatMap({ units[$0] }), let count = number(text.dropLast(), digits: 1...6) else {
-            return nil
-        }
-        return now - Double(count) * unit
+        DurationText.parse(String(text)).map { now - $0 / .seconds(1) }
     }
 
     /// "12:00", "12:00:05", "12:00:05.5": seconds of the day.

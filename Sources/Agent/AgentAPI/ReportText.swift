@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import HealthModel
 
 /// What was moved, or would have been, for a person.
 package enum ReportText {
@@ -51,7 +52,9 @@ package enum ReportText {
         let undone = entry.stoppedBy == nil ? "only recorded" : "blocked"
         let what = entry.carriedOut ? "\(done) (\(entry.outcome ?? "no outcome"))" : undone
         let verdict = entry.verdict.map { "\($0) alarm" } ?? "no verdict yet"
-        var lines = ["  \(entry.number)  \(time)  \(what), \(verdict): \(entry.causes.joined(separator: ", "))"]
+        var lines = [
+            "  \(entry.number)  \(time)  \(what), \(verdict): \(entry.causes.map(Finding.label).joined(separator: ", "))"
+        ]
         lines += (entry.evidence ?? []).map { "      evidence \($0)" }
         if let rung = entry.rung { lines.append("      level    \(rung)") }
         lines += (entry.stoppedBy ?? [:]).map { "      blocked  \($0.key): \($0.value)" }.sorted()
@@ -63,11 +66,7 @@ package enum ReportText {
 
     /// "7d", "24h", "30m": seconds; nil for what is none.
     package static func seconds(_ text: String) -> Int64? {
-        let units: [Character: Int64] = ["d": 86_400, "h": 3600, "m": 60, "s": 1]
-        guard let unit = text.last.flatMap({ units[$0] }), let count = Int64(text.dropLast()),
-            (1...100_000).contains(count)
-        else { return nil }
-        return count * unit
+        DurationText.parse(text).flatMap { $0 >= .seconds(1) ? $0.components.seconds : nil }
     }
 
     private static func words(_ seconds: Int64) -> String {

@@ -33,6 +33,7 @@ package struct SensorsDocument: Codable, Equatable, Sendable {
         package var states: [String]
         /// IDs of the component's findings, worst first.
         package var findings: [String]
+        package var part: Part?
 
         package init(
             id: String, name: String, kind: ComponentKind, probe: String, verdict: String, fresh: Bool = true,

@@ -8,7 +8,7 @@ package enum SensorsText {
 
     /// - Parameter showsAll: otherwise a component with several values shows only temperatures and those with thresholds.
     package static func lines(_ sensors: SensorsDocument, showsAll: Bool, on terminal: Terminal = .plain) -> [String] {
-        var table: TextTable = TextTable(header: ["COMPONENT", "STATUS", "READING", "WARNING", "CRITICAL"])
+        var table: TextTable = TextTable(header: ["COMPONENT", "STATUS", "READING", "WARNING", "CRITICAL", "ID"])
         var hidden: Int = 0
         for entry in sensors.components {
             let main: SensorsDocument.Value? = entry.values.first { $0.name == "input" }
@@ -18,9 +18,13 @@ package enum SensorsText {
             let isStale: Bool = !entry.fresh && !(entry.values.isEmpty && entry.states.isEmpty)
             let style: TextStyle =
                 entry.verdict == "failing" ? .red : entry.verdict == "healthy" && !isStale ? .green : .yellow
-            table.row(
-                [entry.name, entry.verdict + (isStale ? " (stale)" : "")] + (readings.first ?? []), styles: [1: style])
+            let first: [String] = Array(((readings.first ?? []) + ["", "", ""]).prefix(3))
+            let isShared: Bool = sensors.components.count { $0.name == entry.name } > 1
+            let name: String = [isShared ? entry.part?.location : nil, entry.name].compactMap(\.self).joined(
+                separator: " ")
+            table.row([name, entry.verdict + (isStale ? " (stale)" : "")] + first + [entry.id], styles: [1: style])
             for reading in readings.dropFirst() { table.row(["", ""] + reading) }
+            if let serial: String = entry.part?.serial { table.row(["  serial", "", serial]) }
             for value in entry.values where value != main {
                 if showsAll || value.thresholds != nil || value.unit == .celsius {
                     table.row(["  \(value.name)", ""] + cells(value))

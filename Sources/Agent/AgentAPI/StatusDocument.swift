@@ -41,6 +41,14 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var replicas: [ReplicaState]?
     /// The conclusion from all of the above, for scripts. nil from an older agent.
     package var protection: Protection?
+    /// Open hardware problems, worst first. Unlike findings, they outlast a silent probe. nil from an older agent.
+    package var problems: [ProblemDocument]?
+    /// Model and service tag; nil if unknown.
+    package var server: Part?
+    /// nil from an older agent.
+    package var notifications: NotificationsDocument?
+    /// Since the daemon started. nil from an older agent.
+    package var uptimeMilliseconds: Int64?
 
     package init(
         node: String, mode: String, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],

@@ -2,8 +2,8 @@ internal import HealthModel
 internal import TerminalText
 
 /// One thing in a status that needs an operator's attention.
-struct StatusMessage {
-    enum Level: Comparable {
+package struct StatusMessage: Encodable {
+    enum Level: Comparable, Encodable {
         case note, warning, critical
 
         var label: String {
@@ -13,6 +13,8 @@ struct StatusMessage {
             case .critical: "CRITICAL"
             }
         }
+
+        func encode(to encoder: any Encoder) throws { try label.lowercased().encode(to: encoder) }
 
         var style: TextStyle? { self == .critical ? .red : self == .warning ? .yellow : nil }
     }
@@ -25,14 +27,36 @@ struct StatusMessage {
         self.text = text
     }
 
-    /// Most severe first.
+    static let noChannel: String =
+        "No notification channel is configured, so nobody is notified. Add a [[channel]] to forewarn.toml."
+
+    /// Most severe first, and each problem once.
     static func all(in status: StatusDocument, _ protection: Protection) -> [StatusMessage] {
-        var messages: [StatusMessage] = status.assessment.findings.map { finding($0, node: status.node) }
+        var consequence: String? = FaultResponse(status).consequence
+        let faults: [ProblemDocument] = status.openProblems.filter { $0.severity > .advisory }
+        let messages: [StatusMessage] = faults.map { problem($0, node: status.node, consequence: consequence.take()) }
+        return (messages + besidesFaults(in: status, protection)).sorted { $0.level > $1.level }
+    }
+
+    /// Everything but this node's faulty parts, which the status page shows in more detail.
+    package static func besidesFaults(in status: StatusDocument, _ protection: Protection) -> [StatusMessage] {
+        let faults: [ProblemDocument] = status.openProblems.filter { $0.severity > .advisory }
+        var messages: [StatusMessage] = status.assessment.findings
+            .filter { finding in !faults.contains { $0.id == ProblemDocument.id(ofFinding: finding.id) } }
+            .map { finding($0, node: status.node) }
         messages += status.peer.compactMap(peer)
-        messages += protection.reasons.map { StatusMessage($0.isPlanned ? .warning : .critical, $0.message) }
+        let explained: [String] =
+            status.peer.filter { $0.health == .red }.map(\.node)
+            + (status.health == .red && !faults.isEmpty ? [status.node] : [])
+        messages += protection.reasons.filter {
+            !($0.code == AgentReadiness.code && $0.affects == .evacuation && !$0.isPlanned
+                && explained.contains($0.subject))
+        }.map { StatusMessage($0.isPlanned ? .warning : .critical, $0.message) }
         messages += status.typedAlarms.map {
             StatusMessage($0.severity == .critical ? .critical : .warning, $0.message)
         }
+        messages += (status.notifications?.faults ?? []).map { StatusMessage(.warning, $0) }
+        if status.notifications?.channels == [] { messages.append(StatusMessage(.warning, noChannel)) }
         messages += status.assessment.senses.filter { [.never, .stale, .failed].contains($0.freshness) }.map {
             StatusMessage(
                 status.health == .unknown ? .warning : .note,
@@ -40,20 +64,37 @@ struct StatusMessage {
                     + ($0.message ?? "See journalctl -u 'forewarn-probe@*'."))
         }
         messages += notes(status, protection).map { StatusMessage(.note, $0) }
-        var seen: Set<String> = []
+        var seen: Set<String> = Set(FaultResponse(status).alarms.map(\.message))
         return messages.filter { seen.insert($0.text).inserted }.sorted { $0.level > $1.level }
     }
 
+    private static func problem(_ problem: ProblemDocument, node: String, consequence: String?) -> StatusMessage {
+        let age: String =
+            "for \(AgeText.words(problem.ageMilliseconds))" + (problem.observed ? "" : ", no longer visible")
+        let sentences: [String?] = [
+            "\(node): \(cause(problem)) (\(age)).", problem.advice,
+            problem.part.flatMap { $0.isIdentified ? $0.words : nil }.map { "Part: \($0)." }, consequence,
+        ]
+        return StatusMessage(
+            problem.severity == .degraded ? .warning : .critical, sentences.compactMap(\.self).joined(separator: " "))
+    }
+
+    /// An advisory or a suspicion.
     private static func finding(_ finding: FindingDocument, node: String) -> StatusMessage {
-        let isConfirmed: Bool = finding.confidence == .confirmed
-        let level: Level =
-            !isConfirmed || finding.severity == .advisory ? .note : finding.severity == .degraded ? .warning : .critical
-        var evidence: String = finding.evidence.first ?? finding.rule
-        if !evidence.contains(finding.component) { evidence = "\(finding.component): \(evidence)" }
-        if evidence.hasSuffix(".") { evidence.removeLast() }
-        let age: String = isConfirmed ? "for \(AgeText.words(finding.firstSeenMilliseconds))" : "not confirmed"
-        let reset: String = finding.latched && !finding.advice.contains("clear") ? " Then run forewarn clear." : ""
-        return StatusMessage(level, "\(node): \(evidence) (\(age)). \(finding.advice)\(reset)")
+        let problem: ProblemDocument = ProblemDocument(finding, others: [])
+        let age: String =
+            finding.confidence == .confirmed ? "for \(AgeText.words(problem.ageMilliseconds))" : "not confirmed"
+        return StatusMessage(.note, "\(node): \(cause(problem)) (\(age)). \(problem.advice)")
+    }
+
+    /// The first evidence of each finding, with the part's name once.
+    private static func cause(_ problem: ProblemDocument) -> String {
+        let more: [String] = problem.evidence.prefix(problem.findings.count).dropFirst()
+            .map { String($0.trimmingPrefix("\(problem.component): ")) }
+        let text: String = ([problem.evidence.first ?? problem.rule] + more)
+            .map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }.joined(separator: "; ")
+        return text.contains(problem.component)
+            ? text.replacing(problem.component, with: problem.title, maxReplacements: 1) : "\(problem.title): \(text)"
     }
 
     private static func peer(_ peer: PeerDocument) -> StatusMessage? {
@@ -61,8 +102,9 @@ struct StatusMessage {
             return peer.reason.map { StatusMessage(.warning, "\(peer.node) last reported: \($0.asSentence)") }
         }
         guard peer.health == .yellow || peer.health == .red else { return nil }
-        // The reason starts with the escalation level, which adds nothing to a warning.
-        let why: String = String((peer.reason ?? "health is \(peer.health.rawValue)").trimmingPrefix("avoid: "))
+        // The reason starts with the escalation level, which adds nothing here.
+        let why: String = String(
+            (peer.reason ?? "health is \(peer.health.rawValue)").trimmingPrefix("avoid: ").trimmingPrefix("evacuate: "))
         return StatusMessage(
             peer.health == .red ? .critical : .warning, "\(peer.node): \(why.asSentence) Run forewarn status there.")
     }
@@ -70,6 +112,11 @@ struct StatusMessage {
     private static func notes(_ status: StatusDocument, _ protection: Protection) -> [String] {
         var notes: [String] = status.decision.underWay.map { ["In progress: \($0)"] } ?? []
         notes += (status.notices ?? []) + PlacementText.notes(status.cluster)
+        if let mute: NotificationsDocument.Mute = status.notifications?.mute {
+            notes.append(
+                "Notifications are muted until \(CivilDate.text(mute.until)) UTC (\(mute.reason), by \(mute.owner)). Run forewarn unmute to end that."
+            )
+        }
         if protection.state == .monitoringOnly {
             notes.append(
                 "Pacemaker still fails over after a crash. To move services before one, set policy.mode = \"act\" on both nodes."

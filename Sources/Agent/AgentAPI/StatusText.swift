@@ -11,6 +11,11 @@ package enum StatusText {
         var lines: [String] = terminal.paragraph(
             protection.summary, label: "\(protection.label): ", style: style(protection.state))
         if !protection.isProtected, let outlook = protection.outlook { lines.append(outlook.line) }
+        if let server: String = status.server?.words,
+            isVerbose || status.openProblems.contains(where: { $0.severity > .advisory })
+        {
+            lines += terminal.paragraph(server, label: "Server: ")
+        }
         lines += [""] + nodes(status, on: terminal)
         let messages: [[String]] = StatusMessage.all(in: status, protection).map {
             terminal.paragraph($0.text, label: $0.level.label.padded(to: 10), style: $0.level.style)

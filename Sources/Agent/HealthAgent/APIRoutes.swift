@@ -14,6 +14,7 @@ struct APIRoutes: Sendable {
     let desk: OperatorDesk
     let rule: AccessRule
     let summary: @Sendable () async -> ConfigurationSummary
+    private let monitorUser: UInt32? = try? UserDatabase.uid(named: "forewarn-monitor")
 
     func router() -> Router<AgentRequestContext> {
         let router = Router(context: AgentRequestContext.self)
@@ -22,12 +23,24 @@ struct APIRoutes: Sendable {
         router.get("/v1/sensors") { _, _ in APIRoutes.answer(await loop.sensors()) }
         router.get("/v1/journal") { _, _ in APIRoutes.answer(RecentJournalDocument(entries: await loop.recentJournal()))
         }
+        router.get("/v1/inventory") { _, _ in APIRoutes.answer(await loop.inventory()) }
+        router.get("/v1/events") { _, _ in APIRoutes.answer(await loop.events()) }
         router.get("/metrics") { _, _ in await metrics() }
         router.get("/v1/config-summary") { _, _ in APIRoutes.answer(await summary().document) }
         router.get("/v1/ledger") { _, _ in APIRoutes.answer(await loop.ledgerDocument()) }
         for verb in OperatorVerb.allCases {
-            router.post("/v1/\(verb.rawValue)") { request, context in try await order(verb, request, context) }
+            router.post("/v1/\(verb.rawValue)") { request, context in
+                await authorised(request, context) { order(verb, $0, owner: $1) }
+            }
         }
+        for name in ["mute", "unmute"] {
+            router.post("/v1/\(name)") { request, context in
+                await authorised(request, context) { wanted, owner in
+                    APIRoutes.answer(await loop.mute(name == "mute" ? wanted : nil, on: wanted.node, owner: owner))
+                }
+            }
+        }
+        router.post(RouterPath(NotificationsDocument.reportPath)) { await channels($0, $1) }
         return router
     }
 
@@ -58,9 +71,22 @@ struct APIRoutes: Sendable {
 
     // MARK: - Orders
 
-    private func order(_ verb: OperatorVerb, _ request: Request, _ context: AgentRequestContext) async throws
-        -> Response
-    {
+    /// The monitor's report is only displayed. Other readers must not hide a failing channel with one of their own.
+    private func channels(_ request: Request, _ context: AgentRequestContext) async -> Response {
+        guard let peer = await context.peer(), peer.uid == monitorUser || rule.permits(peer) else {
+            return APIRoutes.refusal(.forbidden, "Only forewarn-monitor reports its channels")
+        }
+        guard let body = try? await request.body.collect(upTo: 16 * APIRoutes.bodyLimit),
+            let channels = try? JSONDecoder().decode(
+                [NotificationsDocument.Channel].self, from: Data(body.readableBytesView))
+        else { return APIRoutes.refusal(.badRequest, "The body must be a JSON list of channels") }
+        await loop.channelsReported(channels)
+        return Response(status: .ok)
+    }
+
+    private func authorised(
+        _ request: Request, _ context: AgentRequestContext, _ act: (OperatorRequest, _ owner: String) async -> Response
+    ) async -> Response {
         guard let peer = await context.peer(), rule.permits(peer) else {
             return APIRoutes.refusal(
                 .forbidden,
@@ -71,11 +97,14 @@ struct APIRoutes: Sendable {
         else {
             return APIRoutes.refusal(
                 .badRequest,
-                "The body must be a JSON object with node, nothing besides but reason, duration, dryRun, timeout, allowStop and "
-                    + "skipChecks, and at most \(APIRoutes.bodyLimit) bytes")
+                "The body must be a JSON object of at most \(APIRoutes.bodyLimit) bytes. Required: node. Optional: reason, "
+                    + "duration, dryRun, timeout, allowStop, skipChecks, component")
         }
         if let defect = wanted.defect { return APIRoutes.refusal(.badRequest, defect) }
-        let owner = UserDatabase.name(ofUser: peer.uid) ?? "uid-\(peer.uid)"
+        return await act(wanted, UserDatabase.name(ofUser: peer.uid) ?? "uid-\(peer.uid)")
+    }
+
+    private func order(_ verb: OperatorVerb, _ wanted: OperatorRequest, owner: String) -> Response {
         let (lines, incoming) = AsyncStream.makeStream(of: ProgressLine.self)
         let taken = desk.take {
             await loop.command(verb, wanted, owner: owner) { incoming.yield($0) }

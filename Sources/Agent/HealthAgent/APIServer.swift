@@ -85,7 +85,7 @@ package struct APIServer: Service {
             let response: Response
             do {
                 response =
-                    isReadOnly && request.method != .get
+                    isReadOnly && request.method != .get && request.uri.path != NotificationsDocument.reportPath
                     ? Self.readOnlyRefusal : try await responder.respond(to: request, context: context)
             } catch let error as HTTPParserError {
                 // The server answers it with 400 and closes the connection.

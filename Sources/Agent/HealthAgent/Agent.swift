@@ -7,6 +7,7 @@ internal import HealthStore
 internal import History
 internal import LinuxAccess
 package import Logging
+internal import PartRecords
 internal import PolicyConfiguration
 package import ServiceLifecycle
 internal import UnixSignals
@@ -143,6 +144,9 @@ package struct Agent: Sendable {
         func connection() -> ClusterActuator {
             ClusterActuator(socket: socket, fenceTimeout: configuration.cluster.fenceTimeout)
         }
+        let file: RecordsFile = RecordsFile(directory: directory)
+        var (records, damage): (NodeRecords, String?) = await file.load()
+        let carried: [CarriedFinding] = records.resume(at: MonotonicClock.now(), wall: Int64(WallClock.now()))
         let loop = await AgentRuntime(
             settings: AgentSettings(configuration),
             time: AgentTime(
@@ -150,11 +154,27 @@ package struct Agent: Sendable {
             actuators: Actuators(hand: connection(), voice: connection(), fencer: connection()),
             store: store, journal: journal, logger: logger, history: history,
             // Longer than the actuator's deadline, whose error names the command that hangs.
-            patience: OrderPatience(total: min(configuration.cluster.callDeadline + .seconds(2), .seconds(20)))
-        ) { Assessor(configuration: assessing, memory: $0.awaiting(Installation.senses)) }
+            patience: OrderPatience(total: min(configuration.cluster.callDeadline + .seconds(2), .seconds(20))),
+            keeper: RecordsKeeper(
+                records, file: file, channels: configuration.channels.map(\.name), at: MonotonicClock.now())
+        ) { stored in
+            var memory: AssessorMemory = stored.awaiting(Installation.senses)
+            memory.carried = carried
+            return Assessor(configuration: assessing, memory: memory)
+        }
+        await loop.setAlarm(.problemsUnreadable, damage)
+        // A standalone server loses nothing by shadow mode, so there the refusal stays a warning.
+        let isStandalone: Bool = configuration.node.isStandalone
+        if isStandalone {
+            await loop.setAlarm(
+                .configurationRefused,
+                found.refusal.map { "\($0). Correct the file and run systemctl reload forewarnd" })
+        }
         let probation = Probation(directory: Environment.value("RUNTIME_DIRECTORY"))
-        let doubts = [found.refusal, loop.damagedState?.reason, probation.begin(at: MonotonicClock.now())]
-            .compactMap { $0 }
+        let doubts = [
+            isStandalone ? nil : found.refusal, loop.damagedState?.reason, probation.begin(at: MonotonicClock.now()),
+        ]
+        .compactMap { $0 }
         if !doubts.isEmpty {
             await loop.send(.observeOnly(reason: doubts.joined(separator: "; "), lacksConfiguration: found.isDefault))
         }

@@ -4,6 +4,7 @@ package import HealthModel
 package import HealthPolicy
 package import History
 package import Logging
+internal import PartRecords
 
 /// Runs the state machine in the daemon: every request and timer becomes a task, and its result an event. The actor is
 /// never held across a request, so it answers while Pacemaker hangs.
@@ -23,6 +24,7 @@ package actor AgentRuntime {
     private let store: any AgentStateStore
     private let journal: any JournalPort
     private var agent: RecordedAgent
+    private var keeper: RecordsKeeper
     private var requests: [RequestID: Task<Void, Never>] = [:]
     private var timers: [CommandID: Task<Void, Never>] = [:]
     private var waiters: [Int: Waiter] = [:]
@@ -32,7 +34,8 @@ package actor AgentRuntime {
     package init(
         settings: AgentSettings, time: AgentTime, actuators: Actuators, store: any AgentStateStore,
         journal: any JournalPort, logger: Logger, history: HistoryInbox? = nil,
-        patience: OrderPatience = OrderPatience(), makeAssessor: (AssessorMemory) -> any AssessorPort
+        patience: OrderPatience = OrderPatience(), keeper: RecordsKeeper = RecordsKeeper(),
+        makeAssessor: (AssessorMemory) -> any AssessorPort
     ) async {
         let stored: StoredState = await store.read()
         let agent: RecordedAgent = RecordedAgent(
@@ -44,17 +47,24 @@ package actor AgentRuntime {
         self.journal = journal
         self.logger = logger
         self.agent = agent
+        self.keeper = keeper
         damagedState = agent.machine.persistence.damage
     }
 
     // MARK: - Events
 
-    package func send(_ event: AgentEvent) { run { $0.handle(event) } }
+    package func send(_ event: AgentEvent) {
+        if case .report(let report) = event { keeper.received(report, agent.machine, at: time.moment) }
+        run { $0.handle(event) }
+    }
 
     /// Returns when the evaluation has ended.
     package func wake() async {
         send(.wake)
         await wait { !self.agent.machine.isEvaluating }
+        guard keeper.records.hasOpenProblems || !agent.machine.assessment.findings.isEmpty else { return }
+        keeper.update(agent.machine, at: time.moment)
+        storeRecords()
     }
 
     /// Returns when the heartbeat has been read back or has failed.
@@ -75,6 +85,26 @@ package actor AgentRuntime {
         await wait { [id] in !self.agent.isRunning(id) }
     }
 
+    /// Returns once the mute is stored.
+    /// - Parameter request: nil ends the mute.
+    func mute(_ request: OperatorRequest?, on node: String, owner: String) async -> ProgressLine {
+        let local: String = agent.machine.node
+        var (result, message): (ProgressLine.Result, String) =
+            [local, OperatorRequest.thisNode].contains(node)
+            ? keeper.mute(request, owner: owner, at: time.moment)
+            : (.refused, "Each node keeps its own mute, and this is \(local)")
+        if result == .ok {
+            run { $0.note(.mute, message, ["owner": .string(owner)]) }
+            await wait { !self.keeper.isWriting }
+            if let error: String = keeper.writeError { (result, message) = (.failed, "\(message). \(error)") }
+        }
+        return ProgressLine(.done, node: local, message, elapsedMilliseconds: 0, result: result)
+    }
+
+    func channelsReported(_ channels: [NotificationsDocument.Channel]) {
+        keeper.channels?.received(channels, at: time.now())
+    }
+
     /// Raises or clears an alarm of one of the daemon's other services.
     package func setAlarm(_ code: Alarm.Code, subject: String = "", _ message: String?) {
         run { $0.setAlarm(code, subject: subject, message) }
@@ -84,7 +114,7 @@ package actor AgentRuntime {
 
     /// Finishes the state write, then starts nothing more. An action in flight stays unconfirmed in the state file, and the next run follows it up.
     package func stop() async {
-        await wait { self.agent.machine.persistence.isSettled }
+        await wait { self.agent.machine.persistence.isSettled && !self.keeper.isWriting }
         run { $0.stopped() }
         isStopped = true
         for task in Array(requests.values) + timers.values { task.cancel() }
@@ -97,12 +127,26 @@ package actor AgentRuntime {
         query(agent.machine, time.now())
     }
 
-    package func status() -> StatusDocument { agent.status() }
+    package func status() -> StatusDocument {
+        var status: StatusDocument = agent.status()
+        keeper.complete(&status, agent.machine, at: time.moment)
+        storeRecords()
+        return status
+    }
+
+    func inventory() -> InventoryDocument { keeper.records.inventory(node: agent.machine.node, readings) }
+
+    func events() -> EventsDocument { keeper.records.events(node: agent.machine.node, readings) }
+
+    private var readings: [ComponentReading] { agent.machine.assessor.readings(at: time.now()) }
 
     package func ledgerDocument() -> LedgerDocument { LedgerDocument(agent.machine, wall: time.wall()) }
 
     package func sensors() -> SensorsDocument {
-        read { SensorsDocument(node: $0.node, readings: $0.assessor.readings(at: $1), at: $1) }
+        let readings: [ComponentReading] = readings
+        var sensors: SensorsDocument = SensorsDocument(node: agent.machine.node, readings: readings, at: time.now())
+        for index in readings.indices { sensors.components[index].part = keeper.records.part(of: readings[index]) }
+        return sensors
     }
 
     package func recentJournal() async -> [JournalDocument] { (try? await journal.tail(200)) ?? [] }
@@ -133,7 +177,7 @@ package actor AgentRuntime {
     }
 
     private var explanation: Explanation {
-        Explanation(agent.machine, status: agent.status(), journal: journal, at: time.moment)
+        Explanation(agent.machine, status: status(), journal: journal, at: time.moment)
     }
 
     // MARK: - Effects
@@ -141,6 +185,10 @@ package actor AgentRuntime {
     private func run(_ change: (inout RecordedAgent) -> Void) {
         guard !isStopped else { return }
         change(&agent)
+        if let dismissal: Dismissal = agent.dismissal.take() {
+            keeper.update(agent.machine, after: dismissal, at: time.moment)
+        }
+        storeRecords()
         for work in agent.takeWork() {
             switch work {
             case .request(let id, let request): requests[id] = Task { finished(id, await reply(to: request)) }
@@ -157,6 +205,15 @@ package actor AgentRuntime {
             }
         }
         resumeWaiters()
+    }
+
+    private func storeRecords() {
+        guard !isStopped, let write = keeper.takeWrite(at: time.now()) else { return }
+        Task {
+            let error: String? = await write()
+            keeper.written(error: error)
+            setAlarm(.problemsUnwritable, error)
+        }
     }
 
     private func finished(_ id: RequestID, _ reply: Reply) {

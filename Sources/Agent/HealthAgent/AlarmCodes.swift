@@ -11,4 +11,6 @@ extension Alarm.Code {
     package static let probeConnectionLimit: Alarm.Code = Alarm.Code(rawValue: "probe-connection-limit")
     package static let probeKeepsExiting: Alarm.Code = Alarm.Code(rawValue: "probe-keeps-exiting")
     package static let probeReportInvalid: Alarm.Code = Alarm.Code(rawValue: "probe-report-invalid")
+    package static let problemsUnreadable: Alarm.Code = Alarm.Code(rawValue: "problems-unreadable")
+    package static let problemsUnwritable: Alarm.Code = Alarm.Code(rawValue: "problems-unwritable")
 }

@@ -36,11 +36,11 @@ struct Chronicle: Sendable {
             } else if let before, !Chronicle.weighsTheSame(before, finding) {
                 let words =
                     "\(finding.severity.rawValue), \(finding.confidence.rawValue)\(finding.latched ? ", latched" : "")"
-                notes.append(note(.changed, finding, "\(finding.id) is now \(words), \(finding.penalty) points"))
+                notes.append(note(.changed, finding, "\(finding.label) is now \(words), \(finding.penalty) points"))
             }
         }
         for finding in known.values.sorted(by: { $0.id < $1.id }) where present[finding.id] == nil {
-            notes.append(note(.gone, finding, "\(finding.id) is no longer found"))
+            notes.append(note(.gone, finding, "\(finding.label) is no longer found"))
         }
         known = present
         if health != assessment.health {

@@ -8,7 +8,7 @@ internal import LinuxAccess
 package typealias ProgressSink = @Sendable (ProgressLine) -> Void
 
 package enum OperatorVerb: String, CaseIterable, Sendable {
-    case drain, undrain, hold, unhold, clear, verdict
+    case drain, undrain, hold, unhold, clear, verdict, ack
 }
 
 /// How long an operator's command waits for `forewarn-actuator`.
@@ -62,6 +62,8 @@ struct CommandSession {
     private var waited: Duration = .zero
     /// Guests that a first round has moved.
     private var moved: [DrainMove] = []
+    /// The confirmed faults before a clear, which also ends those of missing parts.
+    private var faults: [Finding] = []
 
     init(
         _ verb: OperatorVerb, _ request: OperatorRequest, owner: String, localNode: String, time: AgentTime,
@@ -73,8 +75,8 @@ struct CommandSession {
         self.time = time
         self.patience = patience
         self.emit = emit
-        let isHold: Bool = verb == .hold || verb == .unhold
-        node = verb == .verdict || (isHold && request.node == OperatorRequest.thisNode) ? localNode : request.node
+        let isLocal: Bool = [.hold, .unhold, .ack].contains(verb)
+        node = verb == .verdict || (isLocal && request.node == OperatorRequest.thisNode) ? localNode : request.node
         startedAt = time.now()
         markID = time.nonce()
     }
@@ -105,7 +107,12 @@ struct CommandSession {
             let reason: String = Printable.clean(request.reason ?? "", limit: OperatorRequest.longestReason)
             return submit(.hold(owner: login, reason: reason.isEmpty ? "no reason given" : reason, duration: duration))
         case .unhold: return submit(.unhold)
-        case .clear: return submit(.clear)
+        case .clear:
+            faults = machine.assessor.assess(at: time.now()).findings.filter {
+                $0.confidence == .confirmed && $0.severity > .advisory
+            }
+            return submit(.clear)
+        case .ack: return submit(.acknowledge(component: Printable.clean(request.component ?? "")))
         case .verdict:
             guard let entry = Int(request.node), let verdict = DecisionLedger.Verdict(rawValue: request.reason ?? "")
             else { return done(.refused, "A verdict needs an entry number from forewarn report, and true or false") }
@@ -128,7 +135,10 @@ struct CommandSession {
         if let view = machine.cluster.lastView, view.node(named: node) == nil { return (.refused, view.lacks(node)) }
         return verb == .clear
             ? (.refused, "Each node keeps its own findings: run forewarn clear \(node) on \(node)")
-            : (.refused, "Each node keeps its own hold: run forewarn \(verb) on \(node)")
+            : (
+                .refused,
+                "Each node keeps its own \(verb == .ack ? "findings" : "hold"): run forewarn \(verb) on \(node)"
+            )
     }
 
     private mutating func submit(_ command: OperatorCommand) -> [Step] { [restartTimer(), .submit(command)] }
@@ -177,7 +187,8 @@ struct CommandSession {
         case .holdLifted(let hold?):
             return holdChanged(hold, "\(login) lifted the hold set by \(hold.owner): \(hold.reason)")
         case .holdLifted(nil): return done(.ok, "No hold is set; nothing to do")
-        case .cleared(.refused(let reason)): return done(.refused, reason)
+        case .acknowledged(.accepted(let component, let values)): return acknowledged(component, values)
+        case .cleared(.refused(let reason)), .acknowledged(.refused(let reason)): return done(.refused, reason)
         case .cleared(.cleared(let lifted, let remaining)): return cleared(lifted, remaining: remaining)
         case .judged(nil):
             return done(.refused, "The ledger of \(node) has no entry \(request.node); see forewarn report")
@@ -196,10 +207,27 @@ struct CommandSession {
         return [.journal(.hold, message, ["owner": .string(login), "reason": .string(hold.reason)])]
     }
 
+    private mutating func acknowledged(_ component: Component, _ values: [String: Double]) -> [Step] {
+        let counts: String = values.map { "\($0) \(UInt64(exactly: $1)?.description ?? $1.description)" }.sorted()
+            .joined(separator: ", ")
+        let message: String = "\(login) acknowledged \(counts) on \(component.name); growth is reported again"
+        phase = .applied(.ok, message)
+        let reason: String = Printable.clean(request.reason ?? "", limit: OperatorRequest.longestReason)
+        return [
+            .journal(
+                .ack, message, ["owner": .string(login), "component": .string(component.id), "reason": .string(reason)])
+        ]
+    }
+
     private mutating func cleared(_ lifted: [String], remaining: [String]) -> [Step] {
+        func names(_ ids: [String]) -> String {
+            ids.map { id in faults.first { $0.id == id }?.label ?? Finding.label(ofID: id) }.joined(separator: ", ")
+        }
+        let ended: [String] = lifted + faults.map(\.id).filter { !(lifted + remaining).contains($0) }
         let message: String =
-            (lifted.isEmpty ? "Nothing was latched" : "Cleared: \(lifted.joined(separator: ", "))")
-            + (remaining.isEmpty ? "" : "; still faulty, not cleared: \(remaining.joined(separator: ", "))")
+            (ended.isEmpty ? "Nothing was latched" : "Cleared: \(names(ended))")
+            + (remaining.isEmpty
+                ? "" : "; still faulty, not cleared: \(names(remaining))")
         let detail: JSONValue = [
             "lifted": .array(lifted.map(JSONValue.string)), "remaining": .array(remaining.map(JSONValue.string)),
             "owner": .string(owner),

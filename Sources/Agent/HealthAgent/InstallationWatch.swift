@@ -33,7 +33,11 @@ struct InstallationWatch {
         let previous: InstallationFlaw? = flaw
         flaw = files?.flaw.map { InstallationFlaw($0.what, until: $0.until) }
         if flaw == nil, needsBMC, case .missing(let message) = bmc {
-            flaw = InstallationFlaw(String(message.dropLast(message.hasSuffix(".") ? 1 : 0)), until: "the BMC is read")
+            flaw = InstallationFlaw(
+                String(message.dropLast(message.hasSuffix(".") ? 1 : 0)),
+                until:
+                    "the BMC is read. On a server without a BMC, set required = false under [bmc] and restart forewarnd"
+            )
         }
         return flaw != previous
     }

@@ -31,6 +31,8 @@ package struct JournalEntry: Equatable, Sendable {
         package static let drain = Kind(rawValue: "drain")
         package static let verdict = Kind(rawValue: "verdict")
         package static let hold = Kind(rawValue: "hold")
+        package static let ack: Kind = Kind(rawValue: "ack")
+        package static let mute: Kind = Kind(rawValue: "mute")
     }
 
     package var kind: Kind

@@ -117,7 +117,8 @@ struct JournalRecorder {
         let verdict: String = entry.verdict?.rawValue ?? ""
         return Note(
             kind: .verdict,
-            message: "Entry \(entry.number) (\(entry.causes.joined(separator: ", "))) was a \(verdict) alarm",
+            message:
+                "Entry \(entry.number) (\(entry.causes.map(Finding.label).joined(separator: ", "))) was a \(verdict) alarm",
             detail: [
                 "entry": .integer(Int64(entry.number)), "verdict": .string(verdict), "owner": .string(owner),
                 "rules": .array(entry.rules.map(JSONValue.string)), "demoted": .array(demoted.map(JSONValue.string)),

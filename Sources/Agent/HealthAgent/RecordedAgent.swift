@@ -4,6 +4,7 @@ package import HealthModel
 internal import HealthPolicy
 package import History
 package import Logging
+internal import PartRecords
 
 /// The state machine with its journal, its history and the replies to operators. Still synchronous: `AgentRuntime`
 /// does its `Work` in real time, and the scenarios in virtual time.
@@ -18,6 +19,8 @@ package struct RecordedAgent {
 
     package private(set) var machine: AgentStateMachine
     var installation: InstallationWatch = InstallationWatch()
+    /// The last command that ended findings, until the runtime takes it.
+    var dismissal: Dismissal?
 
     private let time: AgentTime
     private let patience: OrderPatience
@@ -69,7 +72,10 @@ package struct RecordedAgent {
             case .wakeSoon: work.append(.wake)
             // This answer can submit the next command, whose effects must follow the present ones.
             case .answer(let id, .finished(let outcome)): answers.append((id, .finished(outcome)))
-            case .answer(let id, let answer): advance(id) { $0.received(answer, $1) }
+            case .answer(let id, let answer):
+                if case .cleared(.cleared) = answer { dismissal = .cleared }
+                if case .acknowledged(.accepted(let component, _)) = answer { dismissal = .acknowledged(component) }
+                advance(id) { $0.received(answer, $1) }
             case .evaluated: journal.update(alarms, node: machine.node, at: now)
             case .record(let record):
                 history?.write(record, machine.engine, at: now)
@@ -139,7 +145,7 @@ package struct RecordedAgent {
         note(.otherwise, "It \(first.sentence)", ["changes": .array(changes.map { .string($0.sentence) })])
     }
 
-    private mutating func note(_ kind: JournalEntry.Kind, _ message: String, _ detail: JSONValue) {
+    mutating func note(_ kind: JournalEntry.Kind, _ message: String, _ detail: JSONValue) {
         journal.write(
             [Chronicle.Note(kind: kind, message: message, detail: detail)], node: machine.node, at: time.moment)
     }

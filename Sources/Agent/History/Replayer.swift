@@ -113,6 +113,9 @@ package struct Replayer: Sendable {
             assessing.overrides = recorded.overrides
             assessor.setOverrides(recorded.overrides ?? [])
         }
+        for counts in chapter.memory.accepted ?? [] where assessor.memory.accepted?.contains(counts) != true {
+            assessor.accept(counts)
+        }
         // In the middle of what is known the chapter says nothing new.
         if case .cold = warmth {} else if !chapter.isStart { return }
         boot = chapter.boot

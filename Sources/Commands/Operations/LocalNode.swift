@@ -13,6 +13,9 @@ struct LocalNode {
         (try? TextFile.read(CorosyncSection.standardPath)).map { CorosyncSection(String(decoding: $0, as: UTF8.self)) }
     }
 
+    /// Debian's default corosync.conf lists one node.
+    var hasPeers: Bool { corosync?.sections("nodelist", "node").count ?? 0 > 1 }
+
     static func requireRoot(for command: String) throws(OperationsError) {
         guard geteuid() != 0 else { return }
         throw OperationsError("forewarn \(command) needs root to access the cluster and the BMCs. Run it with sudo.")

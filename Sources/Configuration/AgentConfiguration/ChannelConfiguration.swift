@@ -2,13 +2,13 @@ extension Configuration {
     /// One `[[channel]]`: where notifications go. It has the keys that its kind requires, and none that the kind ignores.
     package struct Channel: Equatable, Sendable {
         package enum Kind: String, Sendable, CaseIterable {
-            case mail, webhook, slack, ntfy, alertmanager, hook
+            case mail, webhook, slack, teams, ntfy, alertmanager, hook, heartbeat
 
             package var schemes: [String] { self == .mail ? ["smtp", "smtps"] : ["http", "https"] }
         }
 
         package enum Threshold: String, Sendable, CaseIterable {
-            case warning, critical
+            case advisory, warning, critical
         }
 
         package var kind: Kind
@@ -92,14 +92,14 @@ extension Configuration.Channel {
             require(url != nil, "url", "\(subject) needs a `url`, such as \"smtp://localhost\".")
             require(from != nil, "from", "\(subject) needs a `from` address.")
             require(!to.isEmpty, "to", "\(subject) needs at least one address in `to`.")
-        case .webhook, .slack, .ntfy, .alertmanager:
+        case .webhook, .slack, .teams, .ntfy, .alertmanager, .heartbeat:
             used += ["url_file", "token_file", "proxy"]
             require(
                 given.contains("url") != given.contains("url_file"), "url",
                 "\(subject) needs either `url` or `url_file`.")
             require(username == nil || tokenFile == nil, "token_file", "Set `username` or `token_file`, not both.")
         }
-        used += ["type", "name", "min_severity"]
+        used += ["type", "name"] + (kind == .heartbeat ? [] : ["min_severity"])
         for key in ChannelKeys.all.map(\.name) where given.contains(key) {
             require(used.contains(key), key, "\(subject) does not use `\(key)`: remove it, or change `type`.")
         }

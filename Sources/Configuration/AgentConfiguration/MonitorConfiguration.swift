@@ -14,6 +14,7 @@ extension Configuration {
         package var minimumInterval: Duration = .seconds(60)
         package var repeatInterval: Duration = .seconds(43_200)
         package var alarmDelay: Duration = .seconds(30)
+        package var heartbeatInterval: Duration = .seconds(60)
     }
 }
 
@@ -29,7 +30,8 @@ extension Configuration.Notify {
     init(_ reader: inout ConfigurationReader) {
         self.init(
             groupWait: reader.value(NotifyKeys.groupWait), minimumInterval: reader.value(NotifyKeys.minimumInterval),
-            repeatInterval: reader.value(NotifyKeys.repeatInterval), alarmDelay: reader.value(NotifyKeys.alarmDelay))
+            repeatInterval: reader.value(NotifyKeys.repeatInterval), alarmDelay: reader.value(NotifyKeys.alarmDelay),
+            heartbeatInterval: reader.value(NotifyKeys.heartbeatInterval))
     }
 }
 
@@ -64,8 +66,12 @@ enum NotifyKeys {
     static let alarmDelay: Key<Duration> = .duration(
         "notify", "alarm_delay", defaults.alarmDelay, .seconds(1)...(.seconds(3600)),
         "How long an alarm must last to be sent, and a problem be absent to be resolved.")
+    static let heartbeatInterval: Key<Duration> = .duration(
+        "notify", "heartbeat_interval", defaults.heartbeatInterval, .seconds(1)...(.seconds(86_400)),
+        "Time between requests on a `heartbeat` channel.")
 
     static let all: [KeyDescription] = [
         groupWait.description, minimumInterval.description, repeatInterval.description, alarmDelay.description,
+        heartbeatInterval.description,
     ]
 }

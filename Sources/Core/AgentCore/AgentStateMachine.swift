@@ -126,7 +126,10 @@ package struct AgentStateMachine {
         if decision?.reportsFault != true { all.append(derived.unhealthy) }
         all += [standalone.alarm, cluster.alarm, ledger.demotionAlarm]
         all += derived.overdueDrains(wall: moment.wall) + powerOffs.alarms + fencing.alarms(of: node)
-        all += [startup.alarm, modes.installationAlarm, derived.leftoverEvacuation, modes.observeOnlyAlarm]
+        all += [
+            startup.alarm, modes.installationAlarm(isStandalone: settings.isStandalone), derived.leftoverEvacuation,
+            modes.observeOnlyAlarm,
+        ]
         all += [derived.fullEventLog] + persistence.alarms(isObserveOnly: modes.observeOnlyAlarm != nil)
         all += derived.otherVersions(than: run.release)
         // An unreachable cluster already explains a failed statement.
@@ -565,6 +568,9 @@ package struct AgentStateMachine {
             setHold(nil)
             answer = .holdLifted(previous)
         case .clear: answer = .cleared(clear())
+        case .acknowledge(let component):
+            answer = .acknowledged(assessor.acceptCounters(of: component, at: now))
+            out.record(.checkpoint(checkpoint))
         case .verdict(let entry, let verdict, let owner): answer = .judged(judge(entry, verdict, owner: owner))
         }
         out.add(.answer(id, answer))
@@ -681,9 +687,10 @@ package struct AgentStateMachine {
     }
 
     private mutating func save() {
-        let state: AgentState = AgentState(
+        var state: AgentState = AgentState(
             decision: pending?.stateToSave(engine) ?? engine.state, assessor: assessor.memory, mode: modes.recorded,
             ledger: ledger, release: startup.provedRelease, loss: persistence.loss)
+        state.assessor.carried = nil
         persistence.save(state, &out)
     }
 

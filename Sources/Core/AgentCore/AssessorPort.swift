@@ -7,6 +7,7 @@ package protocol AssessorPort: Sendable {
     func assess(at now: MonotonicInstant) -> Assessment
     func readings(at now: MonotonicInstant) -> [ComponentReading]
     mutating func clear(at now: MonotonicInstant) -> ClearResult
+    mutating func acceptCounters(of name: String, at now: MonotonicInstant) -> AcceptResult
     /// Findings of these rules only advise.
     mutating func demote(_ rules: [String])
     mutating func setOverrides(_ entries: [HealthOverride])
@@ -36,6 +37,9 @@ extension AssessorPort {
 extension AssessorPort {
     package func readings(at now: MonotonicInstant) -> [ComponentReading] { [] }
     package mutating func setOverrides(_ entries: [HealthOverride]) {}
+    package mutating func acceptCounters(of name: String, at now: MonotonicInstant) -> AcceptResult {
+        .refused("This assessor has no counters.")
+    }
     package mutating func demote(_ rules: [String]) {}
     package mutating func workloadUses(_ paths: WorkloadPaths?) {}
     package var paths: WorkloadPaths? { nil }

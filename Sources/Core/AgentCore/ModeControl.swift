@@ -30,8 +30,13 @@ struct ModeControl: Sendable {
     var isForced: Bool { observeOnlyAlarm != nil || localFlaw != nil || versionMismatch != nil }
     var current: AgentMode { isForced ? .shadow : configured }
 
-    var installationAlarm: Alarm? {
-        (localFlaw ?? versionMismatch).map {
+    /// A standalone server loses nothing by shadow mode.
+    func installationAlarm(isStandalone: Bool) -> Alarm? {
+        if isStandalone, let localFlaw {
+            return Alarm(
+                .installationIncomplete, .warning, "\(localFlaw.problem); this warning stays until \(localFlaw.remedy)")
+        }
+        return (localFlaw ?? versionMismatch).map {
             Alarm(
                 localFlaw == nil ? .versionMismatch : .installationIncomplete, .critical,
                 "\($0.problem); this agent only observes (mode shadow) until \($0.remedy)")

@@ -8,6 +8,7 @@ package enum OperatorCommand: Sendable {
     case hold(owner: String, reason: String, duration: Duration?)
     case unhold
     case clear
+    case acknowledge(component: String)
     case verdict(entry: Int, DecisionLedger.Verdict, owner: String)
     case cluster(ClusterCommand)
 }
@@ -32,6 +33,7 @@ package enum CommandAnswer: Sendable {
     /// nil if there was no hold.
     case holdLifted(DecisionState.OperatorHold?)
     case cleared(ClearResult)
+    case acknowledged(AcceptResult)
     /// nil if there is no such entry.
     case judged(DecisionLedger.Entry?)
     /// The state has been saved, or that has failed. nil if the cluster was not changed.

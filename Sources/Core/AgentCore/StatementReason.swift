@@ -13,7 +13,7 @@ package enum StatementReason {
     static func words(_ decision: Decision?, _ assessment: Assessment) -> String? {
         guard let decision, decision.wanted != .observe || !decision.causes.isEmpty else { return nil }
         let causes = decision.causes.map { id in
-            assessment.findings.first { $0.id == id }.map { "\($0.component.name) \($0.rule)" } ?? id
+            assessment.findings.first { $0.id == id }.map { "\($0.partName) \($0.rule)" } ?? Finding.label(ofID: id)
         }
         let more = causes.count > named ? " and \(causes.count - named) more" : ""
         let why = causes.isEmpty ? "" : ": " + causes.prefix(named).joined(separator: ", ") + more

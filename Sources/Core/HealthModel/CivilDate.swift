@@ -17,6 +17,17 @@ package enum CivilDate {
         return (year, month, days - start(year, month) + 1)
     }
 
+    /// "2026-01-31 12:00:05", from seconds since 1970.
+    package static func text(_ time: Int64) -> String {
+        let seconds: Int = Int(max(0, time))
+        let (year, month, day): (Int, Int, Int) = date(days: seconds / 86_400)
+        func padded(_ numbers: [Int], _ separator: String) -> String {
+            numbers.map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: separator)
+        }
+        return padded([year, month, day], "-") + " "
+            + padded([seconds / 3600 % 24, seconds / 60 % 60, seconds % 60], ":")
+    }
+
     private static let daysBeforeMonth: [Int] = [0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334, 365]
 
     /// The first day of a month; month 13 is the end of the year.

@@ -11,6 +11,14 @@ package struct Component: Hashable, Codable, Sendable {
         self.id = id
         self.name = name
     }
+
+    /// The device names in a drive's name: "sda" and "sdc" of "sda, sdc (ST4000NM0035)".
+    package var kernelNames: [String] {
+        guard kind == .drive else { return [] }
+        let words: [Substring] = name.prefix { $0 != "(" }.split(separator: " ")
+        guard words.dropLast().allSatisfy({ $0.last == "," }) else { return [] }
+        return words.dropLast().map { String($0.dropLast()) } + words.suffix(1).map(String.init)
+    }
 }
 
 /// The kinds of component. A struct, so that a kind that a newer probe or an extension reports survives the way through.

@@ -1,20 +1,26 @@
-/// Durations as a person writes them: a whole number and a unit, "500ms", "15s", "10m", "24h".
+/// Durations as a person writes them: whole numbers with units, largest first: "500ms", "15s", "1h30m", "1d".
 package enum DurationText {
     private static let units: [(suffix: String, duration: Duration)] = [
         ("ms", .milliseconds(1)), ("s", .seconds(1)), ("m", .seconds(60)), ("h", .seconds(3600)),
     ]
 
+    private static let day: Duration = .seconds(86_400)
+
     /// nil if the text is anything else, or longer than a hundred years.
     package static func parse(_ text: String) -> Duration? {
-        let digits = text.utf8.prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
-        let suffix = String(decoding: text.utf8.dropFirst(digits.count), as: UTF8.self)
-        guard (1...12).contains(digits.count), let number = Int64(String(decoding: digits, as: UTF8.self)),
-            let unit = units.first(where: { $0.suffix == suffix })
-        else { return nil }
-        let longest = 100 * 365 * 24 * 3600 * (unit.duration == .milliseconds(1) ? 1000 : 1)
-        guard number <= longest else { return nil }
-        let duration = unit.duration * Int(number)
-        return duration <= .seconds(100 * 365 * 24 * 3600) ? duration : nil
+        var allowed: ArraySlice<(suffix: String, duration: Duration)> = (units + [("d", day)])[...]
+        var rest: Substring = text[...]
+        var total: Duration = .zero
+        repeat {
+            let digits: Substring = rest.prefix { $0.isASCII && $0.isNumber }
+            let suffix: Substring = rest.dropFirst(digits.count).prefix(while: \.isLetter)
+            guard digits.count <= 12, let number: Int = Int(digits),
+                let index: Int = allowed.firstIndex(where: { $0.suffix == suffix })
+            else { return nil }
+            total += allowed[index].duration * number
+            (allowed, rest) = (allowed[..<index], rest[suffix.endIndex...])
+        } while !rest.isEmpty
+        return total <= day * 36_500 ? total : nil
     }
 
     /// In the largest unit that keeps it whole.

@@ -23,6 +23,17 @@ package struct Finding: Codable, Hashable, Sendable {
     package var isReceding: Bool?
     /// Its rule was wrong too often, and only advises. nil is no.
     package var isDemoted: Bool?
+    /// The state of the part itself, where `severity` is lower because the workload does not depend on it.
+    package var partSeverity: Severity?
+    /// The entity of a sensor whose name other sensors share: "power supply 2".
+    package var entity: String?
+    /// It was confirmed before the daemon started, and has been neither confirmed nor disproved since. nil is no.
+    package var isCarried: Bool?
+
+    /// How much attention it needs: a faulty part is at least a warning, even if nothing depends on it.
+    package var attention: Severity { max(severity, min(partSeverity ?? severity, .degraded)) }
+    /// The component's name, made unambiguous.
+    package var partName: String { entity.map { "\($0) \(component.name)" } ?? component.name }
 
     /// How bad. Loss of redundancy is `degraded`; loss of function or its imminent loss is `failing`.
     package enum Severity: String, Codable, Sendable, Comparable, CaseIterable {
@@ -31,7 +42,7 @@ package struct Finding: Codable, Hashable, Sendable {
         case failing
         case failed
 
-        private var order: Int {
+        package var order: Int {
             switch self {
             case .advisory: 0
             case .degraded: 1
@@ -83,5 +94,14 @@ package struct Finding: Codable, Hashable, Sendable {
         self.latched = latched
         self.evidence = evidence
         self.advice = advice
+    }
+}
+
+extension Finding {
+    /// For a sentence, where only the ID is known: "DIMM ECC: memory.uncorrectable-error". Other text is unchanged.
+    package static func label(ofID id: String) -> String {
+        let pieces: [Substring] = id.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false)
+        guard pieces.count == 3 else { return id }
+        return "\(pieces[2].lastIndex(of: "#").map { pieces[2][..<$0] } ?? pieces[2]): \(pieces[0])"
     }
 }

@@ -29,7 +29,9 @@ package struct HealthOverride: Codable, Hashable, Sendable {
 
     /// An id must match exactly: ids end in a sensor number, which a glob such as "FAN*1" would match by accident.
     package func selects(_ candidate: Component) -> Bool {
-        component.map { $0.text == candidate.id || $0.matches(candidate.name) } ?? true
+        component.map {
+            $0.text == candidate.id || $0.matches(candidate.name) || candidate.kernelNames.contains($0.text)
+        } ?? true
     }
 
     package func selects(rule id: String) -> Bool { rule?.matches(id) ?? true }

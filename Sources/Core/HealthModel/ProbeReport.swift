@@ -25,6 +25,8 @@ package struct ProbeReport: Codable, Equatable, Sendable {
     /// When the next report of this sense is due at the latest, after `observedAt`; nil: as configured. Readings age by
     /// it (the daemon bounds it), because a drive is not read as often as a fan.
     package var nextWithinMilliseconds: Double?
+    /// Everything that the probe knows from FRU data or SMBIOS; nil if this report does not say. No decision uses it.
+    package var parts: [Part]?
 
     package init(
         probe: String, source: String, sequence: UInt64, observedAt: MonotonicInstant, wallTime: Double,

@@ -7,7 +7,7 @@ extension Forewarn {
             abstract: "Runs as a Nagios or Icinga plugin.",
             discussion: """
                 Exit codes: 0 OK, 1 WARNING (degraded hardware, a warning alarm, planned maintenance), 2 CRITICAL \
-                (failing hardware, or failover would not work), 3 UNKNOWN.
+                (failing hardware, or failover would not work), 3 UNKNOWN or a usage error.
 
                 EXAMPLES:
                   forewarn check
@@ -16,9 +16,15 @@ extension Forewarn {
 
         @ParentCommand var parent: Forewarn
         @Flag(help: "Add sensor readings to the performance data.") var sensors: Bool = false
+        @Option(name: .shortAndLong, help: ArgumentHelp("Report UNKNOWN after this time.", valueName: "seconds"))
+        var timeout: Seconds?
+        @Flag(name: .customShort("V"), help: "Show the version.") var showsVersion: Bool = false
 
         func run() async throws {
-            throw ExitCode(await CheckResult.run(socket: parent.socket, includesSensors: sensors))
+            if showsVersion { throw CleanExit.message("forewarn \(AgentVersion.text)") }
+            throw ExitCode(
+                await CheckResult.run(
+                    socket: parent.socket, includesSensors: sensors, timeout: timeout.map { .seconds($0.count) }))
         }
     }
 }

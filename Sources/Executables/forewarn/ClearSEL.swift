@@ -19,7 +19,7 @@ extension Forewarn.BMC {
         @Option(help: "The file to create; default: /var/log/forewarn-sel-NODE-TIME.raw.", completion: .file())
         var archive: String?
         @Option(help: "Seconds between archiving and clearing, in which the probe reads the newest entries.")
-        var settle: Int = 15
+        var settle: Seconds = Seconds(15)
         @Option(help: "Without a node: the OpenIPMI device; default: /dev/ipmi0.", completion: .file())
         var ipmiDevice: String?
         @Option(help: "The fence device, if several are for the node.") var device: String?
@@ -29,7 +29,7 @@ extension Forewarn.BMC {
         var cib: String?
 
         func validate() throws {
-            guard (0...600).contains(settle) else { throw ValidationError("--settle takes 0 to 600 seconds.") }
+            guard (0...600).contains(settle.count) else { throw ValidationError("--settle takes 0 to 600 seconds.") }
             guard archive != "" else { throw ValidationError("--archive needs a file name.") }
             guard node != nil || (device == nil && cib == nil && set.isEmpty) else {
                 throw ValidationError("--device, --set and --cib need a node.")
@@ -52,7 +52,7 @@ extension Forewarn.BMC {
             let output: ResultOutput = ResultOutput()
             var code: Int32 = 0
             do {
-                try SELClearCommand(route, archive: archive, settleSeconds: settle).run { output.line($0) }
+                try SELClearCommand(route, archive: archive, settleSeconds: settle.count).run { output.line($0) }
             } catch {
                 StandardStream.error.line("forewarn: \(error)")
                 code = 1

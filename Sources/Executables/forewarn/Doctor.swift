@@ -8,7 +8,7 @@ extension Forewarn {
             abstract: "Checks whether failover would work right now.",
             discussion: """
                 Simulates the crash and the evacuation of each node, tests fencing and checks the configuration. It \
-                changes nothing. Exit codes: 0 ready, 1 not ready, 3 could not check.
+                changes nothing. On a standalone server it checks probes and notifications. Exit codes: 0 ready, 1 not ready, 3 could not check.
 
                 EXAMPLES:
                   forewarn doctor

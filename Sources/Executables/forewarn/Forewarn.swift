@@ -19,13 +19,35 @@ struct Forewarn: AsyncParsableCommand {
         groupedSubcommands: [
             CommandGroup(
                 name: "Health",
-                subcommands: [Status.self, Sensors.self, History.self, Check.self, Scan.self, Assess.self]),
+                subcommands: [
+                    Status.self, Sensors.self, Inventory.self, Events.self, History.self, Check.self, Scan.self,
+                    Assess.self,
+                ]),
             CommandGroup(
-                name: "Maintenance", subcommands: [Drain.self, Undrain.self, Hold.self, Unhold.self, Clear.self]),
+                name: "Maintenance",
+                subcommands: [
+                    Drain.self, Undrain.self, Hold.self, Unhold.self, Clear.self, Ack.self, Mute.self, Unmute.self,
+                    SelfTest.self,
+                ]),
             CommandGroup(name: "Review", subcommands: [Explain.self, Report.self, Verdict.self, Replay.self]),
             CommandGroup(name: "Setup", subcommands: [Setup.self, Doctor.self, BMC.self, TestFence.self, Notify.self]),
         ])
 
     @Option(help: "The daemon's socket.", completion: .file())
     var socket = AgentDefaults.apiSocket
+
+    static func main() async {
+        let words: [String] = Array(CommandLine.arguments.dropFirst())
+        let subcommand: String? = words.dropFirst(words.first == "--socket" ? 2 : 0).first { !$0.hasPrefix("-") }
+        do {
+            if subcommand == "check" { _ = try parseAsRoot() }
+        } catch {
+            // Nagios reads standard output, and knows no exit code above 3.
+            if exitCode(for: error) == .validationFailure {
+                StandardStream.output.line("FOREWARN UNKNOWN - \(message(for: error)). See forewarn check --help.")
+                exit(withError: ExitCode(CheckResult.State.unknown.rawValue))
+            }
+        }
+        await main(nil)
+    }
 }

@@ -14,6 +14,7 @@ extension Forewarn {
                   forewarn setup --bmc a=10.0.9.1 --bmc b=10.0.9.2 --bmc-user fence
                   forewarn setup --from pair.toml --apply
                   forewarn setup --undo
+                  forewarn setup --standalone
                 """)
 
         @Flag(help: "Apply the plan without asking.") var apply: Bool = false
@@ -21,6 +22,9 @@ extension Forewarn {
         @Flag(help: "Convert fence_ipmilan and fence_redfish devices to fence_forewarn.") var convert: Bool = false
         @Flag(help: "Only convert the cluster from node health scores to location preferences.") var convertPlacement:
             Bool = false
+        @Flag(help: "Configure a single server without a cluster.") var standalone: Bool = false
+        @Option(help: "With --standalone: the agent's configuration.", completion: .file())
+        var config: String = "/etc/forewarn/forewarn.toml"
         @Option(help: .init("Read the pair's description from this file.", valueName: "file"), completion: .file())
         var from: String?
         @Option(help: .init("A node's BMC; once for each node.", valueName: "node=address")) var bmc: [String] = []
@@ -36,6 +40,12 @@ extension Forewarn {
         @Option(help: .init("New cluster: Corosync's token timeout.", valueName: "ms")) var token: UInt32?
 
         func run() async throws {
+            if standalone {
+                guard !convert, !convertPlacement, from == nil, (bmc + node + set).isEmpty else {
+                    throw ValidationError("--standalone takes only --apply, --undo and --config.")
+                }
+                throw ExitCode(await StandaloneSetup(path: config, applies: apply, undoes: undo).run())
+            }
             guard !convertPlacement || !(undo || convert) else {
                 throw ValidationError("--convert-placement is a step of its own. Run it without --undo and --convert.")
             }

@@ -19,16 +19,19 @@ extension Forewarn {
         @Flag(name: .shortAndLong, help: "Also show probes, resources, fence devices and evidence.") var verbose: Bool =
             false
         @Flag(name: .shortAndLong, help: "Refresh until interrupted.") var watch: Bool = false
-        @Option(help: ArgumentHelp("Time between refreshes with --watch.", valueName: "seconds")) var interval: Int = 2
+        @Option(help: ArgumentHelp("Time between refreshes with --watch.", valueName: "seconds")) var interval:
+            Seconds = Seconds(2)
 
         func validate() throws {
-            guard (1...3600).contains(interval) else { throw ValidationError("--interval takes 1 to 3600 seconds.") }
+            guard (1...86_400).contains(interval.count) else {
+                throw ValidationError("--interval takes 1 second to 1d.")
+            }
         }
 
         func run() async throws {
             try await options.end {
                 watch
-                    ? await $0.watchStatus(isVerbose: verbose, seconds: interval)
+                    ? await $0.watchStatus(isVerbose: verbose, seconds: interval.count)
                     : try await $0.status(isVerbose: verbose)
             }
         }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
@@ -15,25 +16,54 @@ struct Notice: Codable, Equatable, Sendable {
         case event
     }
 
+    enum Severity: String, Codable, Sendable, CaseIterable, Comparable {
+        case advisory, warning, critical
+
+        static func < (left: Severity, right: Severity) -> Bool { allCases.prefix { $0 != right }.contains(left) }
+    }
+
+    /// Why an incident is sent again.
+    enum Change: String, Codable, Sendable {
+        /// To a higher severity.
+        case escalated
+        /// A worse rule or another lost member, at the same severity.
+        case worse
+        case unobserved
+        /// It has returned soon after it was resolved.
+        case flapping
+        /// Its evacuation goes as planned.
+        case progress
+    }
+
     /// The same from a problem's beginning to its end.
     let id: String
     let kind: Kind
     var state: State
-    var severity: Alarm.Severity
+    var severity: Severity
     /// The node concerned, which may be the sender's peer.
     let node: String
     let component: String
-    let summary: String
-    let evidence: [String]
+    var summary: String
+    var evidence: [String]
     /// What Forewarn did, or would have done.
     let action: String
     let advice: String
     /// Seconds since 1970.
     var startedAt: Int64
     var endedAt: Int64?
+    var part: Part?
+    /// Of the sender, if the notice is about it.
+    var server: Part?
+    /// Shared by one occurrence of a problem and the evacuation that it causes.
+    var incident: String?
+    var change: Change?
+    /// How it ended. Only some outcomes are repairs.
+    var outcome: ProblemDocument.Outcome?
+    /// Of the override that silenced it.
+    var reason: String?
 
     init(
-        _ kind: Kind, key: String, _ severity: Alarm.Severity, node: String, component: String = "", summary: String,
+        _ kind: Kind, key: String, _ severity: Severity, node: String, component: String = "", summary: String,
         evidence: [String] = [], action: String = "", advice: String = "", at time: Int64
     ) {
         id = Self.id(kind, key: key)
@@ -43,7 +73,7 @@ struct Notice: Codable, Equatable, Sendable {
         self.node = Printable.clean(node)
         self.component = Printable.clean(component)
         self.summary = Printable.clean(summary)
-        self.evidence = evidence.prefix(6).map { Printable.clean($0, limit: 600) }
+        self.evidence = evidence.prefix(8).map { Printable.clean($0, limit: 600) }
         self.action = Printable.clean(action, limit: 600)
         self.advice = Printable.clean(advice, limit: 600)
         startedAt = time
@@ -54,16 +84,40 @@ struct Notice: Codable, Equatable, Sendable {
     static func timestamp(_ time: Int64) -> String { Date(timeIntervalSince1970: Double(time)).formatted(.iso8601) }
 
     var headline: String {
-        let label: String = state == .resolved ? "RESOLVED" : severity.rawValue.uppercased()
-        return "\(label)\(state == .reminder ? " (reminder)" : "") \(node): \(summary)"
+        guard state != .resolved else { return "\((outcome ?? .resolved).words.uppercased()) \(node): \(summary)" }
+        let label: String = change == .progress ? "UPDATE" : severity.rawValue.uppercased()
+        let remarks: [Change?: String] = [
+            .worse: ", worse than before", .unobserved: ", no longer visible", .flapping: ", flapping",
+        ]
+        return "\(label)\(state == .reminder ? " (reminder)" : "") \(node): \(summary)\(remarks[change] ?? "")"
+    }
+
+    private var explanation: String {
+        switch (outcome, change) {
+        case (.resolved, _): kind == .finding ? "Current readings no longer show this fault." : ""
+        case (.replaced, _): "A part with another serial number is in its place."
+        case (.cleared, _): "An operator reported the repair with forewarn clear."
+        case (.acknowledged, _): "Not repaired: an operator accepted its error counts. Growth is reported again."
+        case (.silenced, _): "Not repaired: an override hides it (\(reason ?? "no reason given"))."
+        case (.unobserved, _): "Nothing on this node reports it any more, and nothing showed a repair."
+        case (nil, .unobserved): "The part cannot be read, and this is its last known state. Run forewarn status."
+        case (nil, .flapping): "It has returned, so it must now stay good for longer before it is resolved."
+        case (nil, _): ""
+        }
     }
 
     var text: String {
-        var rows: [(label: String, value: String)] = [(state == .event ? "Time" : "Since", Self.timestamp(startedAt))]
+        var rows: [(label: String, value: String)] = [("Part", part), ("Server", server)].map {
+            ($0, Printable.clean($1?.words ?? "", limit: 400))
+        }
+        rows.append((state == .event ? "Time" : "Since", Self.timestamp(startedAt)))
         if let endedAt {
-            rows.append(("Ended", Self.timestamp(endedAt)))
+            rows += [("Ended", Self.timestamp(endedAt)), ("Was", evidence.first ?? ""), ("Outcome", explanation)]
         } else {
-            rows += evidence.map { ("Evidence", $0) } + [("Forewarn", action), ("What to do", advice)]
+            rows +=
+                evidence.map { ("Evidence", $0) } + [
+                    ("Note", explanation), ("Forewarn", action), ("What to do", advice),
+                ]
         }
         return ([headline] + rows.filter { !$0.value.isEmpty }.map { "  \($0.label): \($0.value)" })
             .joined(separator: "\n")

@@ -28,16 +28,20 @@ package actor Notifier {
 
     /// Runs until cancelled. A delivery that is cut short by the end of the process is repeated at the next start.
     package func run() async {
-        guard !senders.isEmpty else { return log("No [[channel]] is configured, so nobody is notified.") }
-        for (name, outbox) in state.outboxes where !senders.contains(where: { $0.channel.name == name }) {
+        if senders.isEmpty { log("No [[channel]] is configured, so nobody is notified.") }
+        for (name, outbox) in state.outboxes
+        where !senders.isEmpty && !configuration.channels.flatMap(\.outboxNames).contains(name) {
             log("Channel \(name) is no longer configured: \(outbox.pending.count) queued notifications are dropped.")
         }
-        let daemon: APIClient = APIClient(
+        var daemon: DaemonPoller = DaemonPoller(
             socket: Configuration.Paths.readOnlySocket(beside: configuration.paths.apiSocket))
         while !Task.isCancelled {
-            let poll: NotifierState.Poll = await Self.poll(daemon)
-            guard !Task.isCancelled else { break }
-            handle(poll, at: .now)
+            if !senders.isEmpty {
+                let poll: NotifierState.Poll = await daemon.poll(for: state)
+                guard !Task.isCancelled else { break }
+                handle(poll, at: .now)
+            }
+            await daemon.report(configuration.channels.map(state.health))
             try? await Task.sleep(for: Self.pollInterval)
         }
         // In a task that is not cancelled.
@@ -46,7 +50,7 @@ package actor Notifier {
 
     /// Sends and stores what is queued without waiting for its turn: the node may be shutting down because of it.
     func flush(within limit: Duration, at now: Moment) async {
-        for name in state.outboxes.keys { state.outboxes[name]?.makeDue() }
+        state.makeDue()
         _ = deliver(at: now)
         let deadline: MonotonicInstant = MonotonicClock.now().advanced(by: limit)
         while writer != nil || !sending.isEmpty, MonotonicClock.now() < deadline {
@@ -62,19 +66,24 @@ package actor Notifier {
     }
 
     private func deliver(at now: Moment) -> [Task<Void, Never>] {
-        senders.compactMap { sender in
-            guard let message: Message = state.due(on: sender.channel, at: now),
-                sending.insert(sender.channel.name).inserted
-            else { return nil }
-            return Task { finish(message, on: sender.channel, error: await sender.send(message), at: now) }
+        var deliveries: [Task<Void, Never>] = []
+        for sender in senders {
+            for lane in state.lanes(of: sender.channel) where !sending.contains(lane.name) {
+                guard let message: Message = state.due(on: lane, at: now) else { continue }
+                sending.insert(lane.name)
+                deliveries.append(
+                    Task { finish(message, on: lane, error: await sender.send(message, to: lane.to), at: now) })
+            }
         }
+        return deliveries
     }
 
     /// Sends a test message on every channel at once, past the queue.
     func test() async -> [ChannelTest.Outcome] {
-        let notice: Notice = Notice(
+        var notice: Notice = Notice(
             .test, key: "test", .warning, node: state.node, summary: "test notification",
             advice: "Nothing. An operator ran forewarn notify test.", at: Moment.now.wall)
+        notice.server = state.server
         let message: Message = Message([notice], sender: state.node, dropped: 0)
         var outcomes: [ChannelTest.Outcome] = []
         for (name, attempt) in senders.map({ sender in (sender.channel.name, Task { await sender.send(message) }) }) {
@@ -86,26 +95,14 @@ package actor Notifier {
         return outcomes
     }
 
-    private static func poll(_ daemon: APIClient) async -> NotifierState.Poll {
-        do throws(APIError) {
-            // The ledger first, so that the status describes the cluster after each of its entries.
-            let ledger: LedgerDocument = try APIClient.decode(LedgerDocument.self, await daemon.get("/v1/ledger"))
-            return .success((try await daemon.status(), ledger))
-        } catch {
-            return .failure(error)
-        }
-    }
-
     private func finish(_ message: Message, on channel: Configuration.Channel, error: DeliveryFailure?, at now: Moment)
     {
         sending.remove(channel.name)
-        if let error {
-            state.outboxes[channel.name]?.failed(message, error, at: now)
-        } else {
-            state.outboxes[channel.name]?.delivered(message, timing: channel.timing(configuration.notify), at: now)
-        }
-        save()
-        if let error {
+        state.finish(message, on: channel, failure: error, configuration, at: now)
+        if channel.kind != .heartbeat { save() }
+        if let error, error.deferred != nil {
+            log("Channel \(channel.name) reached only some recipients, and retries a temporary refusal: \(error)")
+        } else if let error {
             log("Channel \(channel.name) failed and will be retried: \(error)")
         } else if message.notifications.contains(where: { $0.state != .reminder }) {
             log("Channel \(channel.name) delivered: \(message.title)")

@@ -7,52 +7,139 @@ internal import HealthModel
 struct NotifierState: Codable, Sendable {
     typealias Poll = Result<(status: StatusDocument, ledger: LedgerDocument), APIError>
 
+    private enum CodingKeys: CodingKey {
+        case node, outboxes, problems, peers, events, server, mutedUntil
+    }
+
     private(set) var node: String
-    /// By channel name.
-    var outboxes: [String: Outbox] = [:]
+    private(set) var server: Part?
+    /// By channel name, and by `backlogName` for a mail recipient that is temporarily refused.
+    private(set) var outboxes: [String: Outbox] = [:]
     private var problems: ProblemTracker = ProblemTracker()
     private var peers: PeerMemory = PeerMemory()
     private var events: EventTracker
+    /// Kept here too, because the daemon may be stopped for the same maintenance.
+    private var mutedUntil: Int64?
+    private var isDaemonUp: Bool = false
 
     init(node: String, at now: Moment) {
         self.node = node
         events = EventTracker(startingAt: now.wall)
     }
 
+    /// The notified hardware problems that are no longer open. Their outcome is among the daemon's past problems.
+    func closed(in status: StatusDocument) -> Set<String> {
+        Set(problems.active.values.filter { $0.kind == .finding }.map(\.id))
+            .subtracting(status.openProblems.map { Notice.id(.finding, key: $0.id) })
+    }
+
     /// - Returns: whether the state has to be stored.
     mutating func update(_ poll: Poll, _ configuration: Configuration, at now: Moment) -> Bool {
-        let before: (EventTracker, PeerMemory) = (events, peers)
-        var happened: [Notice] = []
-        var found: Problems
-        switch poll {
-        case .success((var status, let ledger)):
+        let before: (EventTracker, PeerMemory, [String: ProblemTracker.Course]?, Int64?) = (
+            events, peers, problems.courses, mutedUntil
+        )
+        let names: [String] = configuration.channels.flatMap(\.outboxNames)
+        outboxes = outboxes.filter { names.contains($0.key) }
+        let status: StatusDocument? = try? poll.get().status
+        isDaemonUp = status != nil
+        if let status {
             // A daemon that has never read its cluster does not know the node's name.
             if status.cluster.reachable || status.standalone == true { node = status.node }
-            status.node = node
-            happened = events.update(ledger, status, peers: peers, active: Set(problems.active.keys))
-            peers.update(status)
-            found = Problems(status, peers: peers, at: now.wall)
-        case .failure(let error):
-            found = Problems(daemonError: error.message, node: node, at: now.wall)
+            (server, mutedUntil) = (status.server, status.notifications?.mute?.until)
         }
-        outboxes = outboxes.filter { name, _ in configuration.channels.contains { $0.name == name } }
-        found.present += failingChannels(at: now)
-        let changes: [Notice] = problems.update(found, delay: configuration.notify.alarmDelay, at: now) + happened
-        let active: [Notice] = problems.active.values.sorted { $0.id < $1.id }
-        var isChanged: Bool = !changes.isEmpty || before != (events, peers)
+        // The first poll after a mute finds whatever has changed during it.
+        let changes: [Notice] =
+            isMuted(at: now) ? [] : changes(in: poll, delay: configuration.notify.alarmDelay, at: now)
+        let active: [Notice] = problems.active.values.filter { $0.state != .event }.sorted { $0.id < $1.id }
+        var isChanged: Bool = !changes.isEmpty || before != (events, peers, problems.courses, mutedUntil)
         for channel in configuration.channels {
             let isQueued: Bool = outboxes[channel.name, default: Outbox()].update(
-                changes: changes.filter(channel.takes), active: active.filter(channel.takes),
+                changes: changes.filter(channel.takes).map(withServer),
+                active: active.filter(channel.takes).map(withServer),
                 timing: channel.timing(configuration.notify), at: now)
             isChanged = isChanged || isQueued
         }
         return isChanged
     }
 
-    func due(on channel: Configuration.Channel, at now: Moment) -> Message? {
-        guard let outbox: Outbox = outboxes[channel.name] else { return nil }
-        let notices: [Notice] = outbox.due(bytes: channel.messageBytes, at: now)
-        return notices.isEmpty ? nil : Message(notices, sender: node, dropped: outbox.dropped)
+    private mutating func changes(in poll: Poll, delay: Duration, at now: Moment) -> [Notice] {
+        switch poll {
+        case .success((var status, let ledger)):
+            status.node = node
+            let earlier: PeerMemory = peers
+            peers.update(status)
+            var found: Problems = Problems(status, peers: peers, isBlockSent: events.isBlockSent, at: now.wall)
+            found.present += failingChannels(at: now)
+            let changes: [Notice] = problems.update(found, delay: delay, at: now)
+            return changes + events.update(ledger, status, peers: earlier, active: problems.active)
+        case .failure(let error):
+            var found: Problems = Problems(daemonError: error.message, node: node, at: now.wall)
+            found.present += failingChannels(at: now)
+            return problems.update(found, delay: delay, at: now)
+        }
+    }
+
+    private func isMuted(at now: Moment) -> Bool { now.wall < mutedUntil ?? 0 }
+
+    private func withServer(_ notice: Notice) -> Notice {
+        var named: Notice = notice
+        if notice.node == node { named.server = server }
+        return named
+    }
+
+    // MARK: - Delivery
+
+    /// The channel for the recipients that keep up, and one copy for each that has a backlog.
+    func lanes(of channel: Configuration.Channel) -> [Configuration.Channel] {
+        let behind: [String] = channel.to.filter { outboxes[channel.backlogName($0)] != nil }
+        var main: Configuration.Channel = channel
+        if behind != channel.to { main.to.removeAll(where: behind.contains) }
+        return [main]
+            + behind.map { address in
+                var lane: Configuration.Channel = channel
+                (lane.name, lane.to) = (channel.backlogName(address), [address])
+                return lane
+            }
+    }
+
+    func due(on lane: Configuration.Channel, at now: Moment) -> Message? {
+        guard let outbox: Outbox = outboxes[lane.name], outbox.isDue(at: now) else { return nil }
+        if lane.kind == .heartbeat { return isDaemonUp ? Message([], sender: node, dropped: 0) : nil }
+        // Alertmanager would resolve an alert that is not refreshed.
+        guard !outbox.pending.isEmpty, !isMuted(at: now) || lane.kind == .alertmanager else { return nil }
+        return Message(
+            outbox.batch(bytes: lane.batchBytes), sender: node, dropped: outbox.dropped, limit: lane.textBytes)
+    }
+
+    mutating func finish(
+        _ message: Message, on lane: Configuration.Channel, failure: DeliveryFailure?, _ configuration: Configuration,
+        at now: Moment
+    ) {
+        if let failure, failure.deferred == nil {
+            outboxes[lane.name]?.failed(message, failure, at: now)
+            return
+        }
+        outboxes[lane.name]?.delivered(
+            message, refusal: failure?.refusal, timing: lane.timing(configuration.notify), at: now)
+        guard let channel: Configuration.Channel = configuration.channels.first(where: { $0.name == lane.name }) else {
+            if outboxes[lane.name]?.pending.isEmpty == true { outboxes[lane.name] = nil }
+            return
+        }
+        for address in channel.to.filter({ !lane.to.contains($0) }) + (failure?.deferred ?? []) {
+            outboxes[channel.backlogName(address), default: Outbox()].enqueue(message.notifications)
+        }
+    }
+
+    mutating func makeDue() {
+        for name in outboxes.keys { outboxes[name]?.makeDue() }
+    }
+
+    func health(of channel: Configuration.Channel) -> NotificationsDocument.Channel {
+        let all: [Outbox] = channel.outboxNames.compactMap { outboxes[$0] }
+        return NotificationsDocument.Channel(
+            name: channel.name, failures: all.map(\.failures).max() ?? 0,
+            queued: all.reduce(0) { $0 + $1.pending.count },
+            error: all.compactMap(\.fault).first)
     }
 
     private func failingChannels(at now: Moment) -> [Notice] {
@@ -67,16 +154,27 @@ struct NotifierState: Codable, Sendable {
 }
 
 extension Configuration.Channel {
-    /// ntfy turns more than 4 KiB into an attachment, and a hook's environment variable holds 128 KiB.
-    fileprivate var messageBytes: Int { kind == .ntfy ? 3500 : 20_000 }
+    var outboxNames: [String] { [name] + to.map(backlogName) }
 
-    fileprivate func takes(_ notice: Notice) -> Bool { minimumSeverity == .warning || notice.severity == .critical }
+    fileprivate func backlogName(_ address: String) -> String { "\(name) to \(address)" }
+
+    /// A hook's environment variable holds 128 KiB.
+    fileprivate var batchBytes: Int { kind == .hook ? 20_000 : .max }
+
+    /// Discord's Slack endpoint takes 2,000 characters, ntfy turns more than 4 KiB into an attachment, and Teams takes 28 KB.
+    fileprivate var textBytes: Int { [.slack: 1800, .ntfy: 3500, .teams: 5000, .mail: 200_000][kind] ?? 21_000 }
+
+    fileprivate func takes(_ notice: Notice) -> Bool {
+        kind != .heartbeat && notice.severity >= Notice.Severity(rawValue: minimumSeverity.rawValue) ?? .warning
+    }
 
     /// Alertmanager groups and repeats by itself, and needs its alerts refreshed.
-    func timing(_ configured: Configuration.Notify) -> Configuration.Notify {
-        guard kind == .alertmanager else { return configured }
+    fileprivate func timing(_ configured: Configuration.Notify) -> Configuration.Notify {
         var timing: Configuration.Notify = configured
-        (timing.groupWait, timing.minimumInterval, timing.repeatInterval) = (.zero, .zero, .seconds(60))
+        if kind == .heartbeat { timing.minimumInterval = configured.heartbeatInterval }
+        if kind == .alertmanager {
+            (timing.groupWait, timing.minimumInterval, timing.repeatInterval) = (.zero, .zero, .seconds(60))
+        }
         return timing
     }
 }

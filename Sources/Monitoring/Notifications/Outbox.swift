@@ -18,11 +18,16 @@ struct Outbox: Codable, Sendable {
     /// Consecutive failed attempts.
     private(set) var failures: Int = 0
     private(set) var lastError: String?
+    /// Recipients that refused the last message for good. Not stored: a corrected address takes a restart.
+    private var refusal: String?
     /// nil for a new channel, which is sent the active problems at once.
     private var remindedAt: Int64?
     private var notBefore: MonotonicInstant?
     /// Notices in one message; halved by each rejection, until the queue is empty.
     private var batchLimit: Int = Outbox.capacity
+
+    /// Why it does not reach everybody. One failed attempt is no fault yet.
+    var fault: String? { failures > 1 ? lastError : refusal }
 
     /// - Returns: whether anything was queued.
     mutating func update(changes: [Notice], active: [Notice], timing: Configuration.Notify, at now: Moment) -> Bool {
@@ -37,22 +42,34 @@ struct Outbox: Codable, Sendable {
         }
         guard !additions.isEmpty else { return false }
         if pending.isEmpty { notBefore = max(notBefore ?? now.instant, now.instant.advanced(by: timing.groupWait)) }
-        for notice in additions {
-            pending.removeAll { $0.id == notice.id && ($0.state == notice.state || $0.state == .reminder) }
+        enqueue(additions)
+        return true
+    }
+
+    mutating func enqueue(_ notices: [Notice]) {
+        for notice in notices {
+            pending.removeAll {
+                $0.id == notice.id
+                    && ($0.state == .reminder
+                        || ($0.state == notice.state && ($0.severity <= notice.severity || $0.state == .event)))
+            }
             pending.append(notice)
             guard pending.count > Self.capacity else { continue }
             // A problem is repeated by a reminder; an event is not.
             pending.remove(at: pending.firstIndex { $0.state != .event } ?? 0)
             dropped += 1
         }
-        return true
     }
 
-    /// The notices whose text fits into `bytes`, critical ones first, and at least one; empty if nothing is due.
-    func due(bytes: Int, at now: Moment) -> [Notice] {
-        guard now.instant >= notBefore ?? now.instant else { return [] }
+    func isDue(at now: Moment) -> Bool { now.instant >= notBefore ?? now.instant }
+
+    /// The notices whose text fits into `bytes`, and at least one: critical ones first, and each end after its beginning.
+    func batch(bytes: Int) -> [Notice] {
         let urgent: Set<String> = Set(pending.filter { $0.severity == .critical }.map(\.id))
-        let ordered: [Notice] = pending.filter { urgent.contains($0.id) } + pending.filter { !urgent.contains($0.id) }
+        var groups: [String: [Notice]] = Dictionary(grouping: pending, by: \.id)
+        let ordered: [Notice] = (pending.filter { urgent.contains($0.id) } + pending).flatMap {
+            groups.removeValue(forKey: $0.id) ?? []
+        }
         var room: Int = bytes
         let fitting: ArraySlice<Notice> = ordered.prefix(batchLimit).prefix { notice in
             // As long as when it fired: the JSON of a resolved problem still has its evidence.
@@ -64,11 +81,11 @@ struct Outbox: Codable, Sendable {
         return Array(ordered.prefix(max(1, fitting.count)))
     }
 
-    mutating func delivered(_ message: Message, timing: Configuration.Notify, at now: Moment) {
+    mutating func delivered(_ message: Message, refusal: String?, timing: Configuration.Notify, at now: Moment) {
         pending.removeAll(where: message.notifications.contains)
         if pending.isEmpty { batchLimit = Self.capacity }
         dropped -= message.dropped
-        (failures, lastError) = (0, nil)
+        (failures, lastError, self.refusal) = (0, nil, refusal)
         notBefore = now.instant.advanced(by: timing.minimumInterval)
     }
 
@@ -84,6 +101,6 @@ struct Outbox: Codable, Sendable {
                 dropped += 1
             }
         }
-        notBefore = now.instant.advanced(by: .seconds(min(120, 1 << min(failures, 7))))
+        notBefore = now.instant.advanced(by: .seconds(max(failure.retryAfter, min(120, 1 << min(failures, 7)))))
     }
 }

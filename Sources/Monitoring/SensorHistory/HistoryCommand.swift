@@ -45,7 +45,7 @@ package struct HistoryCommand {
         }
         do {
             let file: HistoryFile = try HistoryFile(path: path, writable: false)
-            let selected: [Series] = select(from: try file.allSeries())
+            let selected: [Series] = select(from: try file.allSeries(hint: component))
             for (index, series) in selected.enumerated() {
                 lines(try file.history(of: series, period, until: now), isFirst: index == 0).forEach(print)
             }
@@ -53,7 +53,7 @@ package struct HistoryCommand {
         } catch {
             throw HistoryError(
                 description: "\(path) cannot be read: \(error). Check --file. If the history is damaged, "
-                    + "move it away; forewarn-monitor starts a new one within a minute.")
+                    + "move it away; forewarn-monitor starts a new one within five minutes.")
         }
         let wanted: String = [component, quantity].compactMap(\.self).joined(separator: " ")
         throw HistoryError(description: "No recorded reading matches '\(wanted)'. `forewarn history` lists them all.")

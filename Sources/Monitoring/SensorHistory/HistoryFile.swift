@@ -21,6 +21,13 @@ struct Summary {
 /// Each resolution is a ring whose new steps overwrite the oldest. That bounds the file without deleting by date, which a
 /// wrong clock would turn into deleting everything. Rows are ordered by slot first, so that a write touches few pages.
 struct HistoryFile {
+    /// Readings that fall into one step of each of these rings.
+    struct Batch {
+        let summaries: [Summary]
+        let rings: [Resolution]
+        let time: Int
+    }
+
     static let seriesLimit: Int = 4096
     private static let version: Int = 1
 
@@ -50,29 +57,38 @@ struct HistoryFile {
     // MARK: - Writing
 
     /// - Returns: the number of series that did not fit within `seriesLimit`.
-    func add(_ summaries: [Summary], at time: Int) throws(HistoryError) -> Int {
-        var skipped: Int = 0
+    func add(_ batches: [Batch]) throws(HistoryError) -> Int {
+        var skipped: Set<String> = []
         try database.transaction { () throws(HistoryError) in
-            // Known series first, so that none of them looks abandoned after a long shutdown.
-            var new: [Summary] = []
-            for summary in summaries where try !append(summary, at: time) { new.append(summary) }
-            for summary in new {
-                try register(summary.series, at: time)
-                if try !append(summary, at: time) { skipped += 1 }
+            for batch in batches {
+                // Known series first, so that none of them looks abandoned after a long shutdown.
+                var new: [Summary] = []
+                for summary in batch.summaries where try !append(summary, to: batch.rings, at: batch.time) {
+                    new.append(summary)
+                }
+                for summary in new {
+                    try register(summary.series, at: batch.time)
+                    if try !append(summary, to: batch.rings, at: batch.time) { skipped.insert(summary.series.key) }
+                }
             }
         }
-        return skipped
+        return skipped.count
     }
 
     /// - Returns: false if the series is not registered.
-    private func append(_ summary: Summary, at time: Int) throws(HistoryError) -> Bool {
-        let description: String = String(decoding: (try? JSONEncoder().encode(summary.series)) ?? Data(), as: UTF8.self)
-        guard
-            let id: Int = try database.integer(
-                "UPDATE series SET description = ?, seen = ? WHERE key = ? RETURNING id",
-                [.text(description), .integer(time), .text(summary.series.key)])
+    private func append(_ summary: Summary, to rings: [Resolution], at time: Int) throws(HistoryError) -> Bool {
+        guard let id: Int = try database.integer("SELECT id FROM series WHERE key = ?", [.text(summary.series.key)])
         else { return false }
-        for ring in Resolution.all {
+        let encoder: JSONEncoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        // Rewriting every description each time would cost more than the samples do.
+        try database.run(
+            "UPDATE series SET description = ?1, seen = ?2 WHERE id = ?3 AND (description IS NOT ?1 OR abs(?2 - seen) >= 3600)",
+            [
+                .text(String(decoding: (try? encoder.encode(summary.series)) ?? Data(), as: UTF8.self)), .integer(time),
+                .integer(id),
+            ])
+        for ring in rings {
             try database.run(
                 """
                 INSERT INTO sample VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) ON CONFLICT DO UPDATE SET time = ?4,
@@ -109,8 +125,14 @@ struct HistoryFile {
 
     // MARK: - Reading
 
-    func allSeries() throws(HistoryError) -> [Series] {
-        try series("SELECT description FROM series ORDER BY key", [])
+    /// - Parameter hint: skips most series whose description does not contain it, in any case, without decoding them.
+    func allSeries(hint: String? = nil) throws(HistoryError) -> [Series] {
+        // SQLite folds only ASCII, and JSON escapes some characters.
+        let plain: Substring = (hint ?? "").prefix {
+            $0.isASCII && ($0.isLetter || $0.isNumber || " -_#.".contains($0))
+        }
+        return try series(
+            "SELECT description FROM series WHERE description LIKE ? ORDER BY +key", [.text("%\(plain.prefix(64))%")])
     }
 
     func series(key: String) throws(HistoryError) -> Series? {

@@ -3,7 +3,8 @@ internal import Glibc
 internal import HealthModel
 internal import LinuxAccess
 
-/// Collects readings and writes them once a minute. A failure of the file is logged and costs history only.
+/// Collects readings, and writes the minutes every five minutes and the longer steps every fifteen: a transaction costs ten
+/// times the bytes of one minute's samples. A failure of the file is logged and costs history only.
 package actor HistoryRecorder {
     /// A stuck disk blocks this queue, not the threads that send notifications.
     private let executor: QueueExecutor = QueueExecutor(label: "forewarn.history")
@@ -12,6 +13,9 @@ package actor HistoryRecorder {
     private let path: String
     private let log: @Sendable (String) -> Void
     private var pending: [String: Summary] = [:]
+    /// For every ring but the finest.
+    private var coarse: [String: Summary] = [:]
+    private var batches: [HistoryFile.Batch] = []
     private var pendingTime: Int = 0
     private var lastScore: Int?
     private var problem: String? {
@@ -25,7 +29,9 @@ package actor HistoryRecorder {
 
     /// - Parameter time: seconds since 1970.
     package func record(_ sensors: SensorsDocument, score: Int?, at time: Int) {
-        if time / 60 != pendingTime / 60 { flush() }
+        if time / 60 != pendingTime / 60 { close(&pending, to: Resolution.all.prefix(1)) }
+        if time / 900 != pendingTime / 900 { flush() }
+        if time / 300 != pendingTime / 300 { write() }
         pendingTime = time
         for entry in sensors.components where entry.fresh {
             for value in entry.values {
@@ -43,15 +49,29 @@ package actor HistoryRecorder {
 
     private func add(_ value: Double, to series: Series) {
         pending[series.key, default: Summary(series: series)].add(value)
+        coarse[series.key, default: Summary(series: series)].add(value)
+        coarse[series.key]?.series = series
     }
 
     package func flush() {
-        guard !pending.isEmpty else { return }
-        let summaries: [Summary] = pending.sorted { $0.key < $1.key }.map(\.value)
-        pending = [:]
+        close(&pending, to: Resolution.all.prefix(1))
+        close(&coarse, to: Resolution.all.dropFirst())
+        write()
+    }
+
+    private func close(_ collected: inout [String: Summary], to rings: ArraySlice<Resolution>) {
+        guard !collected.isEmpty else { return }
+        let summaries: [Summary] = collected.sorted { $0.key < $1.key }.map(\.value)
+        batches.append(HistoryFile.Batch(summaries: summaries, rings: Array(rings), time: pendingTime))
+        collected = [:]
+    }
+
+    private func write() {
+        guard !batches.isEmpty else { return }
+        defer { batches = [] }
         do {
             // Opened each time, so that deleting or restoring the file needs no restart.
-            let skipped: Int = try HistoryFile(path: path, writable: true).add(summaries, at: pendingTime)
+            let skipped: Int = try HistoryFile(path: path, writable: true).add(batches)
             chmod(path, 0o644)
             problem =
                 skipped == 0
@@ -67,6 +87,7 @@ package actor HistoryRecorder {
 
     /// - Returns: nil if the series was never recorded.
     package func history(key: String, _ period: Period, until now: Int) throws(HistoryError) -> HistoryDocument? {
+        write()
         guard !Task.isCancelled, access(path, F_OK) == 0 else { return nil }
         let file: HistoryFile = try HistoryFile(path: path, writable: false)
         guard let series: Series = try file.series(key: key) else { return nil }

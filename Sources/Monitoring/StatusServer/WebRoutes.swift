@@ -14,12 +14,19 @@ struct WebRoutes: Sendable {
         let time: Int = Glibc.time(nil)
         let status: StatusDocument
         let protection: Protection
+        /// What `forewarn status` lists besides this node's faulty parts.
+        let messages: [StatusMessage]
+        /// What a failing part means for the workload.
+        let consequence: String?
         /// By node: why it could not be fenced now.
         var fencingProblems: [String: String] = [:]
 
         init(_ status: StatusDocument) {
             self.status = status
             protection = Protection(status)
+            (messages, consequence) = (
+                StatusMessage.besidesFaults(in: status, protection), FaultResponse(status).consequence
+            )
             for node in [status.node] + status.peer.map(\.node) {
                 fencingProblems[node] = status.fencingProblem(of: node)
             }
@@ -30,6 +37,7 @@ struct WebRoutes: Sendable {
         "/": WebResponse(type: "text/html; charset=utf-8", body: PackageResources.index_html),
         "/page.css": WebResponse(type: "text/css", body: PackageResources.page_css),
         "/page.js": WebResponse(type: "text/javascript", body: PackageResources.page_js),
+        "/parts.js": WebResponse(type: "text/javascript", body: PackageResources.parts_js),
         "/plots.js": WebResponse(type: "text/javascript", body: PackageResources.plots_js),
         "/common.js": WebResponse(type: "text/javascript", body: PackageResources.common_js),
         "/icon.svg": WebResponse(type: "image/svg+xml", body: PackageResources.icon_svg),
@@ -52,7 +60,7 @@ struct WebRoutes: Sendable {
         do {
             switch path {
             case "/metrics": return WebResponse(type: Metrics.contentType, body: try await daemon.get(path))
-            case "/v1/status", "/v1/sensors", "/v1/journal":
+            case "/v1/status", "/v1/sensors", "/v1/journal", "/v1/events", "/v1/inventory":
                 return WebResponse(type: "application/json", body: try await daemon.get(path))
             case "/v1/overview": return try json(Overview(await daemon.document(StatusDocument.self, "/v1/status")))
             case "/v1/history": return try await history(URLComponents(string: request.uri)?.queryItems ?? [])

@@ -92,6 +92,15 @@ int fwbr_sdr_read(fwbr_sdr *sdr, unsigned int index, fwbr_sdr_record *record) {
     return decode(sdr->ctx, bytes, (unsigned int)length, record);
 }
 
+int fwbr_sdr_head(fwbr_sdr *sdr, unsigned int index, uint8_t *head, unsigned int size) {
+    uint8_t bytes[IPMI_SDR_MAX_RECORD_LENGTH] = {0};
+    if (ipmi_sdr_cache_seek(sdr->ctx, index) < 0) return -1;
+    int length = ipmi_sdr_cache_record_read(sdr->ctx, bytes, sizeof bytes);
+    if (length < 0 || (unsigned int)length < size) return -1;
+    memcpy(head, bytes, size);
+    return 0;
+}
+
 int fwbr_sdr_read_with(fwbr_sdr *sdr, uint16_t record_id, const uint8_t *thresholds, fwbr_sdr_record *record) {
     // Offsets of the raw thresholds in a full record (IPMI 2.0 table 43-1, bytes 42, 41, 40, 39, 38, 37), in the order of the
     // answer.

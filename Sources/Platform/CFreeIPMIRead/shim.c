@@ -111,6 +111,23 @@ int fwbr_get_system_guid(fwbr_session *session, uint8_t *guid) {
     return result;
 }
 
+int fwbr_read_fru(fwbr_session *session, uint8_t device, uint16_t offset, uint8_t *bytes, uint8_t *count) {
+    fiid_obj_t answer = fiid_obj_create(tmpl_cmd_read_fru_data_rs);
+    if (answer == NULL) return IPMI_ERR_OUT_OF_MEMORY;
+    int result = IPMI_ERR_SUCCESS;
+    if (ipmi_cmd_read_fru_data(session->ctx, device, offset, *count, answer) < 0) {
+        result = ipmi_ctx_errnum(session->ctx);
+    } else {
+        int length = fiid_obj_get_data(answer, "requested_data", bytes, *count);
+        if (length <= 0)
+            result = FWBR_TRUNCATED;
+        else
+            *count = (uint8_t)length;
+    }
+    fiid_obj_destroy(answer);
+    return result;
+}
+
 int fwbr_get_sel_info(fwbr_session *session, fwbr_sel_info *info) {
     fiid_obj_t answer = fiid_obj_create(tmpl_cmd_get_sel_info_rs);
     if (answer == NULL) return IPMI_ERR_OUT_OF_MEMORY;

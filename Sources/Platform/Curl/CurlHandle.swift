@@ -88,10 +88,12 @@ final class CurlHandle {
     /// - Parameters:
     ///   - upload: what is sent under `CURLOPT_UPLOAD`.
     ///   - limit: most bytes to receive, headers included.
-    func perform(upload: [UInt8] = [], limit: Int) throws(TransferError) -> Reply {
+    func perform(upload: [UInt8] = [], limit: Int, dialogue: SMTPDialogue? = nil) throws(TransferError) -> Reply {
         let buffers: Buffers = Buffers(upload: upload, limit: limit)
         defer { withExtendedLifetime(buffers) { reset() } }
         attach(buffers)
+        buffers.dialogue = dialogue
+        if dialogue != nil { set(CURLOPT_VERBOSE, 1) }
         message.pointee = 0
         check(ccurl_set_pointer(handle, CURLOPT_ERRORBUFFER, message))
         if let optionError { throw optionError }
@@ -114,9 +116,10 @@ final class CurlHandle {
         check(ccurl_set_callback(handle, CURLOPT_READFUNCTION) { Buffers.at($3).send($0, $1 * $2) })
         check(
             ccurl_set_debug_callback(handle) { _, type, data, count, context in
-                if type == CURLINFO_TEXT {
-                    Buffers.at(context).trace(UnsafeRawBufferPointer(start: data, count: count))
-                }
+                let line: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: data, count: count)
+                if type == CURLINFO_TEXT { Buffers.at(context).trace(line) }
+                if type == CURLINFO_HEADER_OUT { Buffers.at(context).dialogue?.sent(line) }
+                if type == CURLINFO_HEADER_IN { Buffers.at(context).dialogue?.received(line) }
                 return 0
             })
     }
@@ -137,6 +140,7 @@ final class CurlHandle {
 private final class Buffers {
     var headers: [UInt8] = []
     var body: [UInt8] = []
+    var dialogue: SMTPDialogue?
     private(set) var room: Int
     private(set) var serverKey: String?
     private var upload: ArraySlice<UInt8>

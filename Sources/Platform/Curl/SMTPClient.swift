@@ -3,13 +3,23 @@ package import LinuxAccess
 
 /// Submits mail to one SMTP server. Blocking, and bounded in time.
 package struct SMTPClient {
+    package struct Refusal: CustomStringConvertible {
+        package let address: String
+        let reply: String
+
+        package var isTemporary: Bool { reply.first == "4" }
+        package var description: String { "\(address) was refused: \(reply)" }
+    }
+
     /// CURLOPT_MAIL_RCPT_ALLOWFAILS, which is spelled differently before libcurl 8.2.
     private static let allowFailedRecipients: CURLoption = CURLoption(rawValue: 290)
 
     private let url: String
-    private let trust: TLSTrust
+    private var trust: TLSTrust
     /// With `smtp://`: fail unless STARTTLS succeeds. If false, it is not attempted.
     package var requiresTLS: Bool = true
+    /// After a refusal in plain text by a server that offers STARTTLS, try that, without verifying its certificate.
+    package var retriesWithTLS: Bool = false
     /// If false, one accepted recipient is a success.
     package var requiresEveryRecipient: Bool = true
     package var credentials: (username: String, password: Secret)?
@@ -20,7 +30,10 @@ package struct SMTPClient {
     }
 
     /// - Parameter message: headers and body, with CRLF line ends.
-    package func send(_ message: [UInt8], from: String, to: [String], timeout: Duration) throws(TransferError) {
+    /// - Returns: the recipients that were refused while others were accepted.
+    package func send(_ message: [UInt8], from: String, to: [String], timeout: Duration) throws(TransferError)
+        -> [Refusal]
+    {
         let handle: CurlHandle = try CurlHandle()
         handle.begin(url: url, protocols: "smtp,smtps", trust: trust, timeout: timeout)
         // 3 is CURLUSESSL_ALL, an enumerator or a macro depending on the version.
@@ -33,6 +46,18 @@ package struct SMTPClient {
             handle.set(CURLOPT_PASSWORD, credentials.password)
         }
         handle.set(CURLOPT_UPLOAD, 1)
-        _ = try handle.perform(upload: message, limit: 65536)
+        let dialogue: SMTPDialogue = SMTPDialogue()
+        do {
+            _ = try handle.perform(upload: message, limit: 65536, dialogue: dialogue)
+            return dialogue.refusals
+        } catch {
+            guard error.kind == .connection, let complaint: String = dialogue.complaint else { throw error }
+            guard retriesWithTLS, !requiresTLS, dialogue.offersTLS, url.hasPrefix("smtp:") else {
+                throw TransferError(.connection, complaint)
+            }
+            var encrypted: SMTPClient = self
+            (encrypted.requiresTLS, encrypted.trust) = (true, .insecure)
+            return try encrypted.send(message, from: from, to: to, timeout: timeout)
+        }
     }
 }

@@ -16,6 +16,7 @@ package actor BMCProbe {
     private nonisolated let reader: BMCReader
     private let mapping: BMCErrorMapping
     private let deadline: Duration
+    private let readsInventory: Bool
     private nonisolated let events: @Sendable () -> AsyncStream<SenseWake>
     private var plan: BMCPlan
     private var sequence: UInt64 = 0
@@ -40,9 +41,11 @@ package actor BMCProbe {
     /// - Throws: `BMCError` with code `configuration` for options that cannot be used.
     package init(
         _ target: BMCTarget, deadline: Duration, interval: Duration = .seconds(10), requestsPerMinute: Int = 6000,
+        readsInventory: Bool = false,
         events: @escaping @Sendable () -> AsyncStream<SenseWake> = { AsyncStream { $0.finish() } }
     ) throws(BMCError) {
         self.events = events
+        self.readsInventory = readsInventory
         self.target = target
         self.deadline = deadline
         plan = BMCPlan(interval: interval, requestsPerMinute: requestsPerMinute, isLAN: target.isLAN)
@@ -244,13 +247,14 @@ extension BMCProbe: Sense {
         isHeard = false
         var scope = BMCScope(entryLimit: plan.entryLimit(for: pass, at: began), allowance: plan.left(at: began))
         if case .look(let records) = pass { scope.records = records }
-        scope.watched = plan.watchedRecords
+        (scope.watched, scope.readsInventory) = (plan.watchedRecords, readsInventory)
         // The rest of the interval is for the SEL and, after a new entry, the reference sensors.
         scope.slice = plan.briskInterval / 2
         let isResting = plan.isResting(at: began)
         let (made, readings) = await makePass(began, scope: scope)
         let outcome = isResting && made.status == .complete ? resting : made
         let isSweep: Bool = pass == .sweep && lastPass?.effort.isUnfinished != true
+        let parts: [Part]? = lastPass?.parts
         settle(pass, began: began)
         // What is left of the log follows at once, but only to somebody who listens.
         let now = MonotonicClock.now()
@@ -260,6 +264,7 @@ extension BMCProbe: Sense {
         if outcome.status == .failed { next = max(next, plan.briskInterval) }
         var result = SenseResult(
             outcome: outcome, readings: readings, sweep: isSweep, next: next, nextWithin: .zero)
+        result.parts = parts
         if wasHeard, pass == .look([]), outcome == .complete, readings.count == 1,
             case .selStatus(let status) = readings[0], status.change == .unchanged
         {

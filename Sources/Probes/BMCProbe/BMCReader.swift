@@ -20,6 +20,8 @@ struct BMCPass: Sendable {
     var sel: Result<SEL, BMCError>?
     /// What the BMC was asked for.
     var effort = BMCEffort()
+    /// From FRU data, with each whole sweep.
+    var parts: [Part]?
 }
 
 /// What a pass is to read.
@@ -36,6 +38,7 @@ struct BMCScope: Equatable, Sendable {
     var slice: Duration?
     /// The SEL is read only in the pass that finishes the sweep.
     var defersLog: Bool = false
+    var readsInventory: Bool = false
 
     static let everything = BMCScope()
 }
@@ -57,6 +60,7 @@ actor BMCReader {
     private var tracker = SELTracker()
     private var collector: SensorCollector
     private var progress: SweepProgress = SweepProgress()
+    private var inventory: FRUInventory = FRUInventory()
     /// A session status of "success" says nothing about a failure and costs the BMC half a session until that times
     /// out: it is not asked again before.
     private var nextDiagnosis = MonotonicInstant(nanoseconds: 0)
@@ -147,9 +151,10 @@ actor BMCReader {
         let isWhole: Bool = batch.isSweep && !effort.isUnfinished
         let samples: [SensorSample] = isWhole ? batch.samples : batch.prioritySamples
         guard isWhole || !samples.isEmpty else { return BMCPass(sel: sel, effort: effort) }
-        return BMCPass(
-            sensors: Self.readings(samples, table: tableWithOwnThresholds(), mapping: mapping), sel: sel, effort: effort
-        )
+        let readings: Result<[SensorReading], BMCError> = Self.readings(
+            samples, table: tableWithOwnThresholds(), mapping: mapping)
+        if isWhole, scope.readsInventory, case .success(let sensors) = readings { inventory.swept(sensors, at: now) }
+        return BMCPass(sensors: readings, sel: sel, effort: effort, parts: isWhole ? inventory.parts : nil)
     }
 
     private func tableWithOwnThresholds() -> SDRTable {
@@ -291,6 +296,20 @@ actor BMCReader {
         }
     }
 
+    /// Takes a quarter of a second, and none of the requests that the next sweep may need.
+    private func readInventory(_ session: BMCSession) {
+        let now: MonotonicInstant = MonotonicClock.now()
+        let (path, end, reserve): (String, PassEnd, Int) = (
+            target.cachePath, end, cost.selLook + cost.sensors(collector.currentTable().count)
+        )
+        inventory.advance(
+            at: now, devices: { SDRCacheFile(path: path)?.fruDevices() ?? [] },
+            while: {
+                now.age(at: end.now()) < .milliseconds(250) && session.allowance - session.requests > 2 * reserve
+            },
+            read: session.fruData)
+    }
+
     // MARK: - SEL
 
     private func proveIdentity(_ session: BMCSession) throws(BMCError) {
@@ -322,6 +341,7 @@ actor BMCReader {
                 source: session, mapping: mapping, deadline: now.advanced(by: now.age(at: deadline) * 9 / 10),
                 entryLimit: min(limit, max(1, session.allowance - session.requests - BMCCost.log)), clock: end.now)
             let (look, news) = try reader.look(&tracker, restarts: restarts)
+            if look.status.change == .unchanged { readInventory(session) }
             return .success(
                 BMCPass.SEL(
                     news: news?.records.map(decode) ?? [], newsChange: news?.status.change, status: look.status,

@@ -49,6 +49,15 @@ final class BMCSession: SELSource {
         return guid.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     }
 
+    /// At least one byte from the start of the range.
+    func fruData(of device: UInt8, _ range: Range<Int>) throws(BMCError) -> [UInt8] {
+        try spend()
+        var (bytes, count): ([UInt8], UInt8) = ([UInt8](repeating: 0, count: range.count), UInt8(range.count))
+        let number: Int32 = fwbr_read_fru(handle, device, UInt16(range.lowerBound), &bytes, &count)
+        guard number == 0 else { throw mapping.freeIPMI(number) }
+        return Array(bytes.prefix(Int(count)))
+    }
+
     func selInfo() throws(BMCError) -> SELInfo {
         try spend()
         var info = fwbr_sel_info()

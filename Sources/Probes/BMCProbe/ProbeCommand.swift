@@ -90,7 +90,8 @@ package struct ProbeCommand: Sendable {
         do throws(BMCError) {
             ProbeCommand.harden()
             let probe = try BMCProbe(
-                target, deadline: deadline, interval: interval, requestsPerMinute: requestsPerMinute, events: events)
+                target, deadline: deadline, interval: interval, requestsPerMinute: requestsPerMinute,
+                readsInventory: true, events: events)
             if let warning = budgetWarning { StandardError.log(warning) }
             await ProbeCommand.service(probe, interval: interval, deadline: deadline, socketPath: socketPath)
                 .serve(farewell: ProbeCommand.farewell)

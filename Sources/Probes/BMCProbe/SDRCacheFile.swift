@@ -24,6 +24,18 @@ struct SDRCacheFile: ~Copyable {
         return SDRTable(sensors)
     }
 
+    /// The logical FRU devices of the BMC itself, besides the server's own (IPMI 2.0 table 43-7).
+    borrowing func fruDevices() -> [FRUInventory.Device] {
+        var devices: [FRUInventory.Device] = []
+        var head: [UInt8] = [UInt8](repeating: 0, count: 14)
+        for index in 0..<fwbr_sdr_count(handle) where fwbr_sdr_head(handle, index, &head, 14) == 0 {
+            guard head[3] == 0x11, head[5] == 0x20, head[6] != 0, head[7] & 0x98 == 0x80 else { continue }
+            let entity: String? = SensorVocabulary.entity(id: head[12], instance: head[13])
+            devices.append(FRUInventory.Device(id: head[6], location: entity ?? "FRU \(head[6])"))
+        }
+        return devices
+    }
+
     /// A sensor with the thresholds that the BMC answered (`BMCSession.thresholds`) in the place of those it began with.
     borrowing func sensor(record: UInt16, with thresholds: [UInt8]) -> SDRSensor? {
         var found = fwbr_sdr_record()

@@ -1,8 +1,8 @@
 internal import CUdev
 
 extension DeviceRecord {
-    /// More properties than any real device has (a disk has about 60); bounds what a device can make us keep.
-    private static let propertyLimit = 512
+    /// More properties than any real device has (dmi/id has about 25 for each memory slot); bounds what a device can make us keep.
+    private static let propertyLimit = 4096
 
     /// Copies everything; nil for a device without subsystem or name, which cannot be told apart from another.
     init?(_ device: UdevDevice) {

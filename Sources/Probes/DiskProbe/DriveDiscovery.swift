@@ -30,8 +30,22 @@ package struct DriveDiscovery {
             (KernelName.mayBeDrive($0) && !$0.hasPrefix("nvme")) || alsoDrives.contains($0)
         }.compactMap(disk)
         drives += DriveDiscovery.joined(others)
+        for index in drives.indices {
+            drives[index].identity["slot"] = drives[index].paths.first.flatMap { slot(of: $0.name) }
+        }
         return DriveDiscovery.unique(drives).sorted {
             KernelName.precedes($0.paths.first?.name ?? $0.id, $1.paths.first?.name ?? $1.id)
+        }
+    }
+
+    /// The bay that an enclosure reports, or else the port that the drive is connected to.
+    private func slot(of name: String) -> String? {
+        let prefix: String = "enclosure_device:"
+        let bay: String? = tree.names("/sys/block/\(name)/device").first { $0.hasPrefix(prefix) }.map {
+            "bay " + $0.dropFirst(prefix.count)
+        }
+        return (bay ?? properties[name]?["ID_PATH"] ?? tree.word("/sys/class/nvme/\(name)/address")).map {
+            Printable.clean($0)
         }
     }
 

@@ -61,6 +61,8 @@ package struct SenseResult: Equatable, Sendable {
     package var nextWithin: Duration
     /// False for a look that found only what its reader knows, and on which no reading's age depends: it is not reported.
     package var isNews = true
+    /// `ProbeReport.parts`.
+    package var parts: [Part]?
 
     package init(
         outcome: ProbeOutcome = .complete, readings: [Reading], sweep: Bool, next: Duration, nextWithin: Duration

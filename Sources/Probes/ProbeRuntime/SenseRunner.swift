@@ -190,12 +190,13 @@ package actor SenseRunner {
         let now = clock.now()
         let elapsed = began.age(at: now)
         let within = min(result.nextWithin, limits.longest) + limits.deadline + elapsed
-        let report = ProbeReport(
+        var report = ProbeReport(
             probe: sense.name, source: Printable.clean(sense.source), sequence: sequence, observedAt: began,
             wallTime: WallClock.now() - Double(elapsed.wholeMilliseconds) / 1000,
             durationMilliseconds: Double(elapsed.wholeNanoseconds / 1000) / 1000, outcome: result.outcome,
             readings: result.readings, sweep: result.sweep,
             nextWithinMilliseconds: result.nextWithin > .zero ? Double(within.wholeMilliseconds) : nil)
+        report.parts = result.parts
         tell(report)
         return report
     }

@@ -22,6 +22,10 @@ package actor SystemSense: Sense {
     private var fileSystems: FileSystems
     private var memory = ChangeMemory()
     private var interval: AdaptiveInterval
+    private let sys: String
+    /// SMBIOS does not change while the machine runs, but udev may not have read it yet at the start.
+    private var parts: [Part] = []
+    private var partReads: Int = 0
 
     /// What it hands to processes of their own.
     package static let reads: [any DeviceRead.Type] = [VolumeRead.self, BatteryRead.self]
@@ -42,6 +46,7 @@ package actor SystemSense: Sense {
         mountTable = "\(configuration.proc)/self/mountinfo"
         errorDirectory = "\(configuration.sys)/fs/ext4"
         self.clock = clock
+        sys = configuration.sys
         fileSystems = FileSystems(configuration)
         interval = AdaptiveInterval(shortest: configuration.shortest, longest: configuration.longest)
     }
@@ -66,10 +71,17 @@ package actor SystemSense: Sense {
         let outcome = problem.map {
             ProbeOutcome(status: mounted.isEmpty && !isSweep ? .failed : .partial, code: "mounts", message: $0)
         }
-        return SenseResult(
+        var result: SenseResult = SenseResult(
             // Without the table of mounts a file system that is not in the report is not gone.
             outcome: outcome ?? .complete, readings: measurements.map { .measurement($0) } + uses.map { .use($0) },
             sweep: isWhole, next: interval.next(isRestless: hasMoved || isTight), nextWithin: interval.within)
+        if isSweep, partReads < 3 {
+            partReads += 1
+            parts = SMBIOSParts.all(
+                sys: sys, properties: DeviceMonitor.devices(subsystems: ["dmi"]).first?.properties ?? [:])
+        }
+        if isSweep, !parts.isEmpty { result.parts = parts }
+        return result
     }
 
     /// A mount, an unmount, a remount, or an error that ext4 noted and goes on after. A file system that becomes read-only

@@ -308,7 +308,8 @@ import Testing
         let (stage, keeper) = try await start(.act)
         await bmcReports(code, to: stage)
         await stage.pass(.seconds(10))
-        let sentence = "No way in; this agent only observes (mode shadow) until the BMC is read"
+        let sentence =
+            "No way in; this agent only observes (mode shadow) until the BMC is read. On a server without a BMC, set required = false under [bmc] and restart forewarnd"
         #expect(await stage.loop.status().alarms == [sentence])
         await keeper.reload()
         #expect(await serviceInTheHeat(stage) == "a")

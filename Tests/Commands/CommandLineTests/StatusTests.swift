@@ -118,7 +118,7 @@ import Testing
             id: "1", name: "PSU Redundancy", kind: .powerSupply, probe: "bmc", verdict: "healthy",
             states: [#"Fully Redundant (formerly "Redundancy Regained")"#])
         let lines = SensorsText.lines(SensorsDocument(node: "a", components: [entry]), showsAll: false)
-        #expect(lines.allSatisfy { $0.count <= 80 } && lines[1].hasSuffix("Fully Redundant"))
+        #expect(lines.allSatisfy { $0.count <= 80 } && lines[1].contains("Fully Redundant  "))
     }
 
     @Test func hostileNamesStayText() {
@@ -135,6 +135,8 @@ import Testing
         #expect(line.hasPrefix("FOREWARN WARNING - a/b [2J | score=100;;;0;100 "))
         #expect(line.hasSuffix(" 'x__/ y'=41;~:80;~:90.5 'x__/ y #2'=U;~:80;~:90.5"))
         #expect(!StatusText.lines(status, isVerbose: true).joined().contains("\u{1B}"))
-        #expect(SensorsText.lines(sensors, showsAll: false)[2] == "x'=| y     healthy (stale)  41 C     >80      >90.5")
+        #expect(
+            SensorsText.lines(sensors, showsAll: false)[2]
+                == "x'=| y     healthy (stale)  41 C     >80      >90.5     false")
     }
 }

@@ -4,14 +4,14 @@ import Testing
 @Suite struct DurationTextTests {
     @Test(arguments: [
         ("500ms", Duration.milliseconds(500)), ("15s", .seconds(15)), ("10m", .seconds(600)), ("24h", .seconds(86400)),
-        ("0s", .zero), ("007s", .seconds(7)),
+        ("0s", .zero), ("007s", .seconds(7)), ("1d", .seconds(86400)), ("1h30m", .seconds(5400)),
     ])
     func durationsAreRead(_ text: String, _ expected: Duration) {
         #expect(DurationText.parse(text) == expected)
     }
 
     @Test(arguments: [
-        "", "s", "1", "-1s", "+1s", "1.5s", "1 s", " 1s", "1S", "1d", "1sec", "1s1s", "٣s", "999999999999h",
+        "", "s", "1", "-1s", "+1s", "1.5s", "1 s", " 1s", "1S", "30m1h", "1h30", "1sec", "1s1s", "٣s", "999999999999h",
         "9999999999999s",
     ])
     func everythingElseIsNot(_ text: String) {

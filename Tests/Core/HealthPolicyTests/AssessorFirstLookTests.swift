@@ -37,7 +37,7 @@ import Testing
         #expect(finding.advice == "If it has been repaired run forewarn clear NODE, else replace the part.")
         #expect(
             finding.evidence == [
-                "SEL record 7 at BMC time 1700000000 of DIMM ECC: Uncorrectable memory error, "
+                "SEL record 7 (2023-11-14 22:13:20 BMC time) of DIMM ECC: Uncorrectable memory error, "
                     + "logged before monitoring began"
             ])
         #expect(LadderChoice.wanted(by: assessment)?.rung == .avoid)

@@ -15,7 +15,8 @@ import Testing
         #expect(finding.consequence == .corruptsData)
         #expect(finding.latched)
         #expect(finding.penalty == 70)
-        #expect(finding.evidence == ["SEL record 7 at BMC time 1700000000 of DIMM ECC: Uncorrectable memory error"])
+        #expect(
+            finding.evidence == ["SEL record 7 (2023-11-14 22:13:20 BMC time) of DIMM ECC: Uncorrectable memory error"])
     }
 
     /// A look between two sweeps may be the first that an ill BMC is asked.

@@ -49,8 +49,9 @@ import Testing
         ],
         "HealthStore": ["HealthModel", "HealthPolicy", "LinuxAccess"],
         "AgentAPI": ["TerminalText", "HealthModel"],
+        "PartRecords": ["AgentAPI", "HealthModel", "HealthPolicy"],
         "HealthAgent": [
-            "AgentCore",
+            "AgentCore", "PartRecords",
             "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "HealthStore", "History",
             "LinuxAccess", "PolicyConfiguration",
         ],

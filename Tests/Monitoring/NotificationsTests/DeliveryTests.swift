@@ -73,14 +73,61 @@ private struct Receiver {
             #expect(try await send(mail("smtp"), receiver.authority, login).contains("STARTTLS"))
             #expect(try await send(mail("smtp"), kind: .test).contains("550"))
             #expect(receiver.received == [])
-            #expect(try await send(mail("smtp")) == "ok")
-            #expect(try await send(mail("smtps"), receiver.authority) == "ok")
-            #expect(try await send(mail("starttls"), receiver.authority, login) == "ok")
-            #expect(receiver.received.map { $0["login"] } == ["", "", "u:pass word"])
+            let partial = "gone@a.example was refused: 550 No such user"
+            #expect(try await send(mail("smtp")) == partial)
+            #expect(try await send(mail("smtps"), receiver.authority) == partial)
+            #expect(try await send(mail("starttls"), receiver.authority, login) == partial)
+            // A local relay that insists on STARTTLS needs no ca_file.
+            #expect(try await send(mail("starttls")) == partial)
+            #expect(try await send(mail("smtp").replacing("f@", with: "denied@")).hasSuffix("554 SendAsDenied"))
+            #expect(receiver.received.map { $0["login"] } == ["", "", "u:pass word", ""])
             for mail in receiver.received {
                 #expect(mail["subject"] == message.title && mail["bcc"] == nil && mail["recipients"] == "ops@a.example")
                 #expect(mail["body"]?.replacing("\r\n", with: "\n") == message.text + "\n")
             }
+        }
+    }
+
+    @Test func aDeferredRecipientAloneGetsTheMailAgain() async throws {
+        try await Receiver.with { receiver throws in
+            var stage = try Stage(
+                "[monitor]\nstate_directory = '\(receiver.directory)'\n[[channel]]\ntype = 'mail'\nurl = '\(receiver.url("smtp"))'\n"
+                    + "from = 'f@a.example'\nto = ['later@a.example', 'ops@a.example']")
+            for severity in [Finding.Severity.degraded, .degraded, .degraded, .failing] {
+                stage.find(severity)
+                let restarted = Notifier(stage.configuration) { _ in }
+                await restarted.handle(stage.poll, at: stage.now)
+                await restarted.flush(within: .seconds(60), at: stage.now)
+            }
+            #expect(
+                receiver.received.map { $0["recipients"] } == [
+                    "ops@a.example", "later@a.example", "later@a.example ops@a.example",
+                ])
+        }
+    }
+
+    @Test func theReceiversClockAndRetryAfterCount() async throws {
+        try await Receiver.with { receiver throws in
+            let earliest = Notice.timestamp(Moment.now.wall + 900 + 580)
+            #expect(
+                try await send("type = 'alertmanager'", "url = '\(receiver.url("http"))/ahead'", kind: .test) == "ok")
+            #expect(
+                try JSONValue(Array((receiver.received.last?["body"] ?? "").utf8)).array.first?["endsAt"]?.string ?? ""
+                    > earliest)
+            var stage = try Stage(
+                "[monitor]\nstate_directory = '\(receiver.directory)'\n[[channel]]\nurl = '\(receiver.url("http"))/status/429'"
+            )
+            stage.find(.failing)
+            let notifier = Notifier(stage.configuration) { _ in }
+            var attempts: [Int64] = []
+            for second in stride(from: Int64(0), through: 100, by: 10) {
+                stage.seconds = second
+                for delivery in await notifier.handle(stage.poll, at: stage.now) {
+                    await delivery.value
+                    attempts.append(second)
+                }
+            }
+            #expect(attempts == [10, 70])
         }
     }
 
@@ -101,6 +148,13 @@ private struct Receiver {
             #expect(receiver.received.last?["authorization"] == "Bearer abc")
             #expect(try await send(url, receiver.authority, "type = 'slack'") == "ok")
             #expect(try body().text.contains("&lt;!channel&gt; &amp;"))
+            #expect(try await send(url, receiver.authority, "type = 'teams'") == "ok")
+            let card = try JSONValue(Array((receiver.received.last?["body"] ?? "").utf8))["attachments"]?.array.first?[
+                "content"]
+            #expect(card?["type"]?.string == "AdaptiveCard")
+            #expect(
+                card?["body"]?.array.first?["inlines"]?.array.first?["text"]?.string
+                    == message.notifications[0].headline)
             #expect(try await send(url, receiver.authority, "type = 'ntfy'") == "ok")
             #expect(
                 ["path", "priority", "body", "bcc"].map { receiver.received.last?[$0] } == [

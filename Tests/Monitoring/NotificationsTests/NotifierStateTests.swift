@@ -1,6 +1,7 @@
 import AgentAPI
 import AgentConfiguration
 import HealthModel
+import PartRecords
 import Testing
 
 @testable import Notifications
@@ -178,6 +179,87 @@ import Testing
         #expect(counts == [1, 0, 1])
     }
 
+    @Test func theEvacuationBelongsToItsIncidentAndPagesOnlyIfItFails() throws {
+        var stage = try Stage()
+        stage.find(.failing)
+        stage.entries = [stage.entry(outcome: "confirmed")]
+        stage.entries[0].causes = stage.status.assessment.findings.map(\.id)
+        stage.status.alarmDetails = [
+            Alarm(
+                Alarm.Code(rawValue: "node-unhealthy"), .critical,
+                "a is unhealthy (CPU: rule.failing) and runs no services")
+        ]
+        let notices = stage.run().flatMap(\.notifications)
+        #expect(
+            notices.map(\.headline) == [
+                "CRITICAL a: CPU is failing (rule.failing)", "UPDATE a: evacuation is complete",
+            ])
+        #expect(
+            notices.map(\.severity) == [.critical, .warning]
+                && notices.allSatisfy { $0.incident == "finding/temperature/CPU@1800000002" })
+        #expect(notices.first?.action == "a is unhealthy and runs no services.")
+        stage.entries[0].outcome = "failed"
+        #expect(stage.headlines() == ["CRITICAL a: evacuation is not confirmed"])
+    }
+
+    @Test func aRestartedDaemonHasTimeToRaiseItsAlarmsAgain() throws {
+        var stage = try Stage()
+        stage.status.alarmDetails = [Alarm(Alarm.Code(rawValue: "code"), .warning, "text")]
+        stage.run()
+        (stage.status.alarmDetails, stage.status.uptimeMilliseconds) = ([], 0)
+        #expect(stage.headlines() == [])
+        stage.status.uptimeMilliseconds = 400_000
+        #expect(stage.headlines() == ["RESOLVED a: alarm code"])
+    }
+
+    @Test(arguments: ["slack", "ntfy"], [false, true])
+    func aStormIsOneSummary(type: String, isDown: Bool) throws {
+        var stage = try Stage("[[channel]]\ntype = '\(type)'\nurl = 'http://localhost/topic'")
+        (stage.rejects, stage.broken) = ({ $0.text.count > (type == "slack" ? 2000 : 4000) }, isDown ? [type] : [])
+        stage.find(.degraded, (1...50).map { "FAN\($0)" })
+        var messages = stage.run()
+        stage.find(.degraded, [])
+        messages += stage.run()
+        stage.broken = []
+        messages += stage.run(900)
+        #expect(
+            messages.map { $0.text.prefix { $0 != "." } }
+                == ["50 open (0 critical), 0 ended", "0 open (0 critical), 50 ended"].suffix(isDown ? 1 : 2))
+    }
+
+    @Test func aBrokenChannelOrAStoppedMonitorShowsInStatusCheckAndMetrics() throws {
+        var stage = try Stage()
+        (stage.status.standalone, stage.broken) = (true, ["webhook"])
+        stage.find(.degraded)
+        stage.run()
+        stage.find(.degraded, [])
+        var watch = ChannelWatch(names: [], at: stage.now.instant)
+        func shown() -> String {
+            stage.status.notifications = watch.document(mute: nil, at: stage.now.instant, wall: 0)
+            return (StatusText.lines(stage.status) + CheckResult(stage.status).lines).joined()
+                + Metrics(status: stage.status, sensors: SensorsDocument(node: "a", components: [])).text
+        }
+        #expect(["WARNING   No notification channel", "FOREWARN OK"].allSatisfy { shown().contains($0) })
+        watch.received(stage.configuration.channels.map(stage.state.health), at: stage.now.instant)
+        let labels = "{node=\"a\",channel=\"webhook\"}"
+        #expect(
+            ["WARNING - Notification channel webhook is failing", "channel_up\(labels) 0", "queue_length\(labels) 1"]
+                .allSatisfy { shown().contains($0) })
+        stage.seconds += 60
+        #expect(shown().contains("WARNING - forewarn-monitor is not running"))
+    }
+
+    @Test func alertmanagerGetsEachWorseningAndNoWarningThatNeverFired() throws {
+        var stage = try Stage()
+        let ends = [Finding.Severity.failing, .failed, .advisory].map { severity in
+            stage.find(severity)
+            return stage.run().flatMap { AlertmanagerAlert.all(in: $0, at: 0) }.map {
+                "\($0.labels["severity"] ?? "") \($0.endsAt?.suffix(6) ?? "open")"
+            }
+        }
+        #expect(ends == [["critical open"], ["critical open", "critical 10:00Z"], ["critical 00:00Z"]])
+    }
+
     @Test func eachPhaseIsItsOwnAlert() throws {
         var stage = try Stage()
         stage.entries = [stage.entry(outcome: "failed")]
@@ -232,7 +314,7 @@ import Testing
         stage.run(2)
         stage.find(.degraded, (1...249).map { "FAN\($0)" })
         let messages = stage.run(240, step: 60)
-        #expect(messages.map(\.dropped) == [50, 0])
+        #expect(messages.map(\.dropped) == [50])
         #expect(messages.flatMap(\.notifications).count == Outbox.capacity)
         #expect(messages.first?.notifications.first?.kind == .evacuation)
     }

@@ -62,19 +62,14 @@ struct Stage {
             seconds += step
             let now = now
             _ = state.update(poll, configuration, at: now)
-            for channel in configuration.channels {
+            for channel in configuration.channels.flatMap(state.lanes) {
                 guard let message = state.due(on: channel, at: now) else { continue }
-                if broken.contains(channel.name) {
-                    state.outboxes[channel.name]?.failed(
-                        message, DeliveryFailure(reason: "refused", output: "token"), at: now)
-                } else if rejects(message) {
-                    state.outboxes[channel.name]?.failed(
-                        message, DeliveryFailure(reason: "413", isRejection: true), at: now)
-                } else {
-                    state.outboxes[channel.name]?.delivered(
-                        message, timing: channel.timing(configuration.notify), at: now)
-                    messages.append(message)
-                }
+                let failure: DeliveryFailure? =
+                    broken.contains(channel.name)
+                    ? DeliveryFailure(reason: "refused", output: "token")
+                    : rejects(message) ? DeliveryFailure(reason: "413", isRejection: true) : nil
+                state.finish(message, on: channel, failure: failure, configuration, at: now)
+                if failure == nil { messages.append(message) }
             }
         }
         return messages

@@ -36,6 +36,14 @@ import Testing
         for (name, wanted) in expected { #expect(values(name, in: text(entry)) == wanted) }
     }
 
+    @Test func pendingSectorsAreAGaugeAndTheDriveHasItsSerial() {
+        var entry = sensor("sda", 41)
+        entry.values = [.init(name: "pending-sectors", value: 8, unit: .count, kind: .counter)]
+        entry.part = Part(serial: "Z\"1")
+        #expect(["reading_value", "device_value_total"].map { values($0, in: text(entry)) } == [[8], [8]])
+        #expect(text(entry).contains(#"serial="Z\"1""#))
+    }
+
     @Test func unknownValuesAreAbsent() {
         let text = text(sensor("CPU Temp", 45, fresh: false))
         for name in ["score", "reading_celsius", "cluster_quorate"] { #expect(values(name, in: text) == []) }

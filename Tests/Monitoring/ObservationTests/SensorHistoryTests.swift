@@ -21,7 +21,7 @@ import Testing
         #expect(try await history.points(at: 26 * 3600 + 60) == [])
     }
 
-    @Test func readingsAreWrittenEachMinuteAndWhenTheScoreChanges() async throws {
+    @Test func finishedMinutesAreServedAndAScoreChangeWritesAtOnce() async throws {
         for (time, value, score, stored) in [
             (0, 40.0, 100, 40.0), (10, 50, 100, 40), (60, 60, 100, 50), (70, 93, 40, 93),
         ] {
@@ -29,6 +29,19 @@ import Testing
             await history.recorder.record(sensors, score: score, at: epoch + time)
             #expect(try await history.points(at: time)?.last?.last == stored)
         }
+    }
+
+    @Test func aMinuteRewritesNeitherDescriptionsNorLongSteps() async throws {
+        let file = { try Database(path: history.path, writable: false) }
+        for minute in 0...15 {
+            #expect(try await history.points(since: "30d", at: 900) ?? [] == [])
+            await history.recorder.record(
+                SensorsDocument(node: "a", components: [sensor("CPU Temp", Double(minute))]), score: nil,
+                at: epoch + minute * 60)
+        }
+        #expect(try file().integer("SELECT seen FROM series") == epoch)
+        #expect(try await history.points(since: "30d", at: 900) == [[0, 7, 14]])
+        #expect(try await history.points(since: "1h30m", at: 900)?.count == 15)
     }
 
     @Test func oldStepsAreOverwrittenButAWrongClockDeletesNothingElse() async throws {

@@ -12,6 +12,7 @@ package struct Metrics {
         out = Exposition(node: status.node)
         addNode(status)
         addProblems(status)
+        if let notifications: NotificationsDocument = status.notifications { add(notifications) }
         if status.standalone != true {
             addCluster(status)
             addGates(status)
@@ -22,6 +23,7 @@ package struct Metrics {
 
     private mutating func addNode(_ status: StatusDocument) {
         out.add("info", "Version and mode of the agent.", ["version": AgentVersion.text, "mode": status.mode], 1)
+        if let server: Part = status.server { out.add("server_info", "Model and service tag.", Self.labels(server), 1) }
         out.add("score", "Hardware health from 0 to 100.", [:], status.score.map(Double.init))
         out.add("hold", "An operator has put the node on hold.", if: status.hold != nil)
         for health in NodeHealth.allCases {
@@ -50,6 +52,15 @@ package struct Metrics {
             ]
             out.add("finding", "An active finding.", labels, 1)
         }
+        for problem in status.openProblems where problem.severity > .advisory {
+            let labels: Exposition.Labels = [
+                "id": problem.id, "component": problem.component, "rule": problem.rule,
+                "severity": problem.severity.rawValue,
+            ]
+            out.add(
+                "problem", "A faulty part, until it is known to be good.", labels + Self.labels(problem.part ?? Part()),
+                1)
+        }
         for alarm in status.typedAlarms {
             out.add(
                 "alarm", "An active alarm.",
@@ -59,10 +70,28 @@ package struct Metrics {
         out.add("alarms", "Number of active alarms.", [:], Double(status.typedAlarms.count))
     }
 
+    private static func labels(_ part: Part) -> Exposition.Labels {
+        ["location": part.location ?? "", "model": part.product ?? "", "serial": part.serial ?? ""]
+    }
+
+    private mutating func add(_ notifications: NotificationsDocument) {
+        out.add("notification_channels", "Configured channels.", [:], Double(notifications.channels.count))
+        out.add("notifications_muted", "An operator has muted notifications.", if: notifications.mute != nil)
+        for channel in notifications.channels {
+            let labels: Exposition.Labels = ["channel": channel.name]
+            out.add(
+                "notification_channel_up", "The channel delivers.", labels,
+                if: channel.error == nil && notifications.monitorRunning != false)
+            out.add("notification_failures", "Consecutive failed deliveries.", labels, Double(channel.failures))
+            out.add("notification_queue_length", "Notifications that wait.", labels, Double(channel.queued))
+        }
+    }
+
     private mutating func addCluster(_ status: StatusDocument) {
         out.add("cluster_reachable", "Pacemaker answers.", if: status.cluster.reachable)
         for peer in status.peer {
             out.add("peer_up", "The peer's agent is reporting.", ["peer": peer.node], if: peer.freshness == .fresh)
+            out.add("peer_unhealthy", "The peer reports that it is red.", ["peer": peer.node], if: peer.health == .red)
             out.add(
                 "fencing_ready", "The target could be fenced now.", ["target": peer.node],
                 if: status.fencingProblem(of: peer.node) == nil)
@@ -107,6 +136,11 @@ package struct Metrics {
             "component": entry.name, "id": entry.id, "kind": entry.kind.rawValue, "probe": entry.probe,
         ]
         out.add("component_health", "Verdict on a component.", component + ["verdict": entry.verdict], 1)
+        if let part: Part = entry.part {
+            out.add(
+                "component_info", "The physical part.",
+                component + Self.labels(part) + ["firmware": part.firmware ?? ""], 1)
+        }
         guard entry.fresh else { return }
         for state in entry.states {
             out.add("component_state", "A state that the component reports.", component + ["state": state], 1)
@@ -116,6 +150,10 @@ package struct Metrics {
             let (unit, convert): (String, (Double) -> Double) = Metrics.baseUnit(value.unit)
             let name: String = value.kind == .counter ? "device_\(unit)_total" : "reading_\(unit)"
             out.add(name, "Newest reading of a component.", labels, convert(value.value))
+            // These fall when sectors are rewritten. Their counter series remains for existing queries.
+            if [QuantityName.pendingSectors, .offlineUncorrectable].contains(QuantityName(value.name)) {
+                out.add("reading_value", "Newest reading of a component.", labels, value.value)
+            }
             guard let limits: SensorThresholds = value.thresholds else { continue }
             let levels: KeyValuePairs<String, Double?> = [
                 "lower-emergency": limits.lowerNonRecoverable, "lower-critical": limits.lowerCritical,

@@ -52,7 +52,10 @@ package struct Protection: Codable, Equatable, Sendable {
         reasons = []
         guard status.standalone != true else {
             state = .standalone
-            summary = "hardware health is \(status.health.rawValue); there is no cluster to fail over to"
+            let isFaulty: Bool = status.health == .green && status.openProblems.contains { $0.severity > .advisory }
+            summary =
+                (isFaulty ? "a part needs repair" : "hardware health is \(status.health.rawValue)")
+                + "; there is no cluster to fail over to"
             return
         }
         let obstacles: [ReadinessCheck] = AgentReadiness(status).checks.filter(\.isObstacle)

@@ -177,6 +177,7 @@ enum RedfishPart {
             if kind == .drive, let bay, !bay.isEmpty, !name.has(bay) { "\(name) (\(bay))" } else { name }
         var part = Measurement(component: Component(kind, id: id, name: label))
         if let model = object["Model"]?.text { part.identity["model"] = Printable.clean(model) }
+        if let serial: String = object["SerialNumber"]?.text { part.identity["serial"] = Printable.clean(serial) }
         switch judged.health?.lowercased() {
         case "ok", "good": part.say(.working)
         case "warning", "degraded": part.say(.reportedWarning)

@@ -57,7 +57,7 @@ struct ScanLog {
     private func explained(_ finding: Finding) -> Finding {
         var result: Finding = finding
         result.evidence = finding.evidence.map { entry(citedBy: $0).map(Self.describe) ?? $0 }
-        if cleared == .noDaemon, result.evidence != finding.evidence {
+        if cleared == .noDaemon, finding.evidence.contains(where: { entry(citedBy: $0) != nil }) {
             result.advice = finding.advice.replacing("forewarn clear", with: "forewarn bmc clear-sel")
         }
         return result
@@ -73,10 +73,7 @@ struct ScanLog {
 
     /// The time has no zone, because a BMC's clock may be set to UTC or to local time.
     private static func describe(_ entry: SELEntry) -> String {
-        let style: Date.ISO8601FormatStyle = Date.ISO8601FormatStyle(dateTimeSeparator: .space)
-        let time: String? = entry.timestamp.map {
-            "\(Date(timeIntervalSince1970: Double($0)).formatted(style).prefix(19)) BMC time"
-        }
+        let time: String? = entry.timestamp.map { "\(CivilDate.text($0)) BMC time" }
         return "SEL record \(entry.recordID) (\(time ?? "undated")) of \(entry.component.name): \(entry.event)"
     }
 }

@@ -122,6 +122,8 @@ package enum ArcconfText: ForeignFormat {
                 case "s.m.a.r.t. warnings":
                     if doubts.counter(in: value, named: label) ?? 0 > 0 { drive.say(.drivePredictiveFailure) }
                 case "s.m.a.r.t.": if value.lowercased() == "yes" { drive.say(.drivePredictiveFailure) }
+                case "serial number": drive.identity["serial"] = value
+                case "firmware": drive.identity["firmware"] = value
                 case "model": drive.identity["model"] = value
                 case "medium errors", "hardware errors", "media failures":
                     if let count = doubts.counter(in: value, named: label), count > 0 {

@@ -184,6 +184,8 @@ package enum SSACLIText: ForeignFormat {
             switch label {
             case "Status": DiskStateWords.apply(value, to: &drive)
             case "Current Temperature (C)": drive.add(.temperature, doubts.celsius(in: value, named: label), .celsius)
+            case "Serial Number": drive.identity["serial"] = value
+            case "Firmware Revision": drive.identity["firmware"] = value
             case "Model": drive.identity["model"] = value
             case "Usage remaining", "SSD Smart Trip Wearout Remaining":
                 let remaining = doubts.gauge(in: value, named: label, within: 0..<101)

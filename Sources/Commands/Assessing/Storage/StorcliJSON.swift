@@ -87,6 +87,11 @@ private struct StorcliWalk {
                 if let state = object["State"]?.text { DiskStateWords.applyVolume(state, to: &$0) }
             }
         }
+        if let serial: String = object["SN"]?.text, let drive: String = driveID(path) {
+            report.change(.drive, drive, name: "drive \(drive)") {
+                ($0.identity["serial"], $0.identity["firmware"]) = (serial, object["Firmware Revision"]?.text)
+            }
+        }
         if object["Media Error Count"] != nil || object["Predictive Failure Count"] != nil, let drive = driveID(path) {
             report.examine(.drive, drive, name: "drive \(drive)") { errors(object, of: &$0, &$1) }
         }

@@ -12,15 +12,18 @@ struct DoctorReport: Encodable {
     let ready: Bool
     let crashRecovery: FailoverOutlook.State
     let evacuation: FailoverOutlook.State
+    /// There is no failover, and `ready` means that a fault would be reported.
+    let standalone: Bool
 
-    init(_ diagnoses: [Diagnosis]) {
+    init(_ diagnoses: [Diagnosis], isStandalone: Bool = false) {
+        standalone = isStandalone
         var seen: Set<[String]> = []
         let unique = diagnoses.filter { seen.insert([$0.check, $0.subject, $0.text]).inserted }
         results = Diagnosis.Status.allCases.flatMap { status in unique.filter { $0.status == status } }
         ready = !results.contains { $0.status == .fail || ($0.status == .skip && $0.check == "crash") }
         let outlook: FailoverOutlook = FailoverOutlook(
             results.compactMap(\.obstacle), acts: !results.contains { $0.check == "mode" })
-        (crashRecovery, evacuation) = (outlook.crashRecovery, outlook.evacuation)
+        (crashRecovery, evacuation) = isStandalone ? (.off, .off) : (outlook.crashRecovery, outlook.evacuation)
     }
 
     func exitCode(isStrict: Bool) -> Int32 {
@@ -37,7 +40,8 @@ struct DoctorReport: Encodable {
         let styles: [Diagnosis.Status: TextStyle] = [.fail: .red, .warn: .yellow, .ok: .green]
         let outlook: FailoverOutlook = FailoverOutlook(crashRecovery: crashRecovery, evacuation: evacuation)
         return [
-            terminal.styled("\(answer) (failures: \(count(.fail)), warnings: \(count(.warn)))", .bold), outlook.line,
+            terminal.styled("\(answer) (failures: \(count(.fail)), warnings: \(count(.warn)))", .bold),
+            standalone ? "This server is standalone, so there is no failover to check." : outlook.line,
             "",
         ]
             + results.flatMap { result in
@@ -48,6 +52,10 @@ struct DoctorReport: Encodable {
     }
 
     private var answer: String {
+        if standalone {
+            return ready
+                ? "READY: a hardware fault would be reported" : "NOT READY: a hardware fault could go unreported"
+        }
         guard ready else {
             return count(.fail) > 0 ? "NOT READY: failover is at risk" : "UNKNOWN: failover was not simulated"
         }

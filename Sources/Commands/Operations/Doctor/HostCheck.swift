@@ -31,19 +31,38 @@ enum HostCheck {
         return found
     }
 
-    static func notification(_ configuration: Configuration, path: String) -> [Diagnosis] {
-        guard configuration.channels.isEmpty else { return [] }
+    static func notification(_ configuration: Configuration, path: String, missing: Diagnosis.Status = .warn)
+        -> [Diagnosis]
+    {
+        guard configuration.channels.allSatisfy({ $0.kind == .heartbeat }) else { return [] }
         return [
             Diagnosis(
-                .warn, "notification", "",
+                missing, "notification", "",
                 "No notification channel is configured, so nobody is notified of a failing node.",
                 run: ["editor \(path.shellWord)", "forewarn notify test"])
         ]
     }
 
     static func agent(_ status: StatusDocument) -> [Diagnosis] {
-        var found = status.typedAlarms.map(Diagnosis.init)
-        found += status.assessment.senses.filter { ![.fresh, .nothingToSay].contains($0.freshness) }.map {
+        // Doctor has made the checks of the cluster itself, on a newer reading.
+        let readiness: [ReadinessCheck] = AgentReadiness(status).checks.filter { $0.code == AgentReadiness.code }
+        return status.typedAlarms.map(Diagnosis.init) + unmonitored(status) + delivery(status, broken: .warn)
+            + readiness.map(Diagnosis.init)
+    }
+
+    static func delivery(_ status: StatusDocument, broken: Diagnosis.Status) -> [Diagnosis] {
+        let faults: [Diagnosis] = (status.notifications?.faults ?? []).map { Diagnosis(broken, "notification", "", $0) }
+        guard let mute: NotificationsDocument.Mute = status.notifications?.mute else { return faults }
+        return faults + [
+            Diagnosis(
+                broken, "notification", "", "Notifications are muted until \(CivilDate.text(mute.until)) UTC.",
+                run: ["forewarn unmute"])
+        ]
+    }
+
+    static func unmonitored(_ status: StatusDocument) -> [Diagnosis] {
+        var found: [Diagnosis] = status.assessment.senses.filter { ![.fresh, .nothingToSay].contains($0.freshness) }.map
+        {
             Diagnosis(
                 .warn, "unmonitored", $0.probe,
                 "The \($0.probe) probe is not reporting, so its faults go unnoticed. \($0.message ?? "")",
@@ -54,8 +73,7 @@ enum HostCheck {
                 .warn, "unmonitored", $0.component,
                 "\($0.component) is not monitored, so its faults go unnoticed. \($0.advice)", run: ["forewarn scan"])
         }
-        // Doctor has made the checks of the cluster itself, on a newer reading.
-        return found + AgentReadiness(status).checks.filter { $0.code == AgentReadiness.code }.map(Diagnosis.init)
+        return found
     }
 
     static func agreement(_ statements: [String: PeerStatement], path: String) -> [Diagnosis] {

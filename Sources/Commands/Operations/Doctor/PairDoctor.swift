@@ -21,8 +21,7 @@ package struct PairDoctor {
     package func run(file: String?, asJSON: Bool, isStrict: Bool) async -> Int32 {
         BMCOperations.harden()
         do {
-            let diagnoses = if let file { try await offline(file) } else { try await live() }
-            let report = DoctorReport(diagnoses)
+            let report: DoctorReport = if let file { DoctorReport(try await offline(file)) } else { try await local() }
             let output = ResultOutput()
             for line in asJSON ? [try report.json()] : report.lines(on: .standardOutput) { output.line(line) }
             return output.end(report.exitCode(isStrict: isStrict), program: "forewarn")
@@ -54,12 +53,26 @@ package struct PairDoctor {
         return try await ClusterExamination(survival: survival, runner: node.runner, isLive: false).diagnoses() + found
     }
 
+    private func local() async throws -> DoctorReport {
+        let configuration: Configuration? = try? Configuration.load(path: configurationPath)
+        guard configuration?.node.isStandalone != false else { return DoctorReport(try await live()) }
+        let status: StatusDocument? = try? await APIClient(socket: socket).status()
+        guard configuration != nil || status?.standalone == true else { return DoctorReport(try await live()) }
+        return DoctorReport(
+            StandaloneCheck.diagnoses(status, configuration, path: configurationPath, hasPeers: node.hasPeers),
+            isStandalone: true)
+    }
+
     private func live() async throws -> [Diagnosis] {
         try LocalNode.requireRoot(for: "doctor")
         guard let cib = try await node.readCIB() else {
             let remedy = node.corosync == nil ? "forewarn setup" : "systemctl start pacemaker"
             let text = "Pacemaker is not running on this node, so nothing can fail over."
-            return [Diagnosis(.fail, "cluster", "", text, run: [remedy])]
+            return [
+                Diagnosis(
+                    .fail, "cluster", "", text,
+                    run: [remedy] + (node.hasPeers ? [] : ["forewarn setup --standalone   # for a single server"]))
+            ]
         }
         var survival = SurvivalCheck(cib)
         survival.readHost()

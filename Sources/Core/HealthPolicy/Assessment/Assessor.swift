@@ -17,6 +17,7 @@ package struct Assessor: Sendable {
     private var probes: ProbeTracker
     private var eventLog: EventLogTracker
     private var replicas: ReplicaTracker
+    private var carried: [CarriedFinding]
 
     package init(
         configuration: AssessorConfiguration = AssessorConfiguration(), latches: [LatchedFinding] = [],
@@ -39,6 +40,7 @@ package struct Assessor: Sendable {
         latchStore = LatchStore(memory.latches)
         eventLog = EventLogTracker(memory)
         replicas = ReplicaTracker(memory)
+        carried = memory.carried ?? []
     }
 
     // MARK: - Stored state
@@ -53,6 +55,7 @@ package struct Assessor: Sendable {
         sensors.save(to: &memory)
         replicas.save(to: &memory)
         measurements.save(to: &memory, paths: paths, configuration)
+        if !carried.isEmpty { memory.carried = carried }
         return memory
     }
 
@@ -95,6 +98,9 @@ package struct Assessor: Sendable {
             probes.received(report, as: pass, isPlausible: isPlausible, coverage, configuration)
         }
         eventLog.received(pass, isNew: isNew, sensors, latches: &latchStore)
+        guard !carried.isEmpty else { return }
+        let evidence: FaultEvidence = evidence(at: now)
+        carried.removeAll { $0.isOver(by: evidence, at: now) }
     }
 
     /// - Returns: false if the pass as a whole is implausible.
@@ -176,8 +182,9 @@ package struct Assessor: Sendable {
             all.append(entry)
         }
         let measured = MeasurementFindings.all(in: measurements, reporter, freshness, configuration)
-        guard !measured.isEmpty else { return all }
-        return all + ImpactAnalysis(measurements, paths, freshness, configuration).weigh(measured)
+        if !measured.isEmpty { all += ImpactAnalysis(measurements, paths, freshness, configuration).weigh(measured) }
+        for entry in carried { entry.add(to: &all) }
+        return all
     }
 
     // MARK: - Details for operators
@@ -192,6 +199,10 @@ package struct Assessor: Sendable {
             all[index].isIgnored = configuration.overrideSet.ignoresEntirely(all[index].component)
         }
         return all.sorted { (ComponentKey($0.component), $0.probe) < (ComponentKey($1.component), $1.probe) }
+    }
+
+    package func evidence(at now: MonotonicInstant) -> FaultEvidence {
+        FaultEvidence(sensors: sensors, measurements: measurements, eventLog: eventLog, freshness: freshness(at: now))
     }
 
     /// How the finding's component drifts, in words; nil if no slope fits.
@@ -233,6 +244,8 @@ package struct Assessor: Sendable {
         var remaining = latches.map(\.id).filter(active.contains)
         var lifted = latches.map(\.id).filter { !active.contains($0) }
         for id in lifted { forget(finding: id) }
+        let evidence: FaultEvidence = evidence(at: now)
+        carried.removeAll { !evidence.outlastsClear($0.finding, $0.part) }
         eventLog.acknowledge()
         sensors.acceptRemovals(configuration)
         measurements.acceptRemovals(configuration)
@@ -249,6 +262,21 @@ package struct Assessor: Sendable {
         return .cleared(lifted: lifted, remaining: remaining)
     }
 
+    /// The operator accepts the present error counts of the component with this name, ID or serial number.
+    package mutating func acceptCounters(of name: String, at now: MonotonicInstant) -> AcceptResult {
+        switch CounterAcceptance(of: name, measurements, findings: assess(at: now).findings) {
+        case .refused(let reason): return .refused(reason)
+        case .possible(let component, let counts):
+            accept(counts)
+            return .accepted(component, values: counts.values)
+        }
+    }
+
+    package mutating func accept(_ counts: AcceptedCounters) {
+        measurements.accept(counts)
+        carried.removeAll { counts.covers($0.finding.component) }
+    }
+
     private func reasonNotToClear(at now: MonotonicInstant) -> String? {
         freshness(at: now).missingPass
             ?? sensors.malfunctions.min { $0.key < $1.key }.map {
@@ -258,6 +286,7 @@ package struct Assessor: Sendable {
 
     private mutating func forget(finding id: String) {
         latchStore.remove(id)
+        carried.removeAll { $0.finding.id == id }
         updateTracks { $0.remove { $0.id == id } }
     }
 

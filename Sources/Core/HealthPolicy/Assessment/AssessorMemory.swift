@@ -15,6 +15,10 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
     var drives: [KnownDrive]?
     /// nil without any, and in what earlier versions wrote.
     var fans: FittedFans?
+    /// Oldest first; nil without any.
+    package var accepted: [AcceptedCounters]?
+    /// The daemon takes these from its problem records at a start. Only history checkpoints store them.
+    package var carried: [CarriedFinding]?
 
     struct Replica: Codable, Equatable, Sendable {
         var probe: String
@@ -41,6 +45,8 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         awaited = try container.decodeIfPresent(Set<String>.self, forKey: .awaited)
         drives = try container.decodeIfPresent([KnownDrive].self, forKey: .drives)
         fans = try container.decodeIfPresent(FittedFans.self, forKey: .fans)
+        accepted = try container.decodeIfPresent([AcceptedCounters].self, forKey: .accepted)
+        carried = try container.decodeIfPresent([CarriedFinding].self, forKey: .carried)
     }
 
     /// Where nothing is known of the node's senses yet, these are missed until each has looked once: a service that never

@@ -19,6 +19,8 @@ package struct ComponentReading: Equatable, Sendable {
     package let isFresh: Bool
     package let values: [Value]
     package let states: [String]
+    /// `Measurement.identity`; of a BMC sensor, its "entity".
+    package let identity: [String: String]
     /// Worst first.
     package internal(set) var findings: [Finding] = []
     /// An override hides all its findings.
@@ -26,8 +28,9 @@ package struct ComponentReading: Equatable, Sendable {
 
     /// By the worst confirmed finding. A component with an unconfirmed fault or no fresh reading is never healthy.
     package var verdict: Verdict {
-        let faults: [Finding] = findings.filter { $0.severity > .advisory }
-        guard let worst = faults.filter({ $0.confidence == .confirmed }).map(\.severity).max() else {
+        let faults: [Finding] = findings.filter { $0.attention > .advisory }
+        guard let worst = faults.filter({ $0.confidence == .confirmed }).map({ $0.partSeverity ?? $0.severity }).max()
+        else {
             return isFresh && faults.isEmpty ? .healthy : .unknown
         }
         return worst >= .failing ? .failing : .warning
@@ -40,6 +43,7 @@ package struct ComponentReading: Equatable, Sendable {
         readAt = record.readAt
         self.isFresh = isFresh
         values = reading.flatMap { Value($0, hasTurned: record.wasPresent) }.map { [$0] } ?? []
+        identity = record.entity.map { ["entity": $0] } ?? [:]
         states = values.isEmpty ? reading?.eventWords ?? [] : []
     }
 
@@ -50,6 +54,7 @@ package struct ComponentReading: Equatable, Sendable {
         readAt = record.readAt
         self.isFresh = isFresh
         values = record.quantities.filter { $0.value.isFinite && names.insert($0.name).inserted }.map(Value.init)
+        identity = record.identity
         states = record.states.map(\.rawValue)
     }
 }

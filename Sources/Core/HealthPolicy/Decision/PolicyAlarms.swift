@@ -47,7 +47,7 @@ extension Proposal {
 
 extension Finding {
     /// For messages: "CPU Temp: temperature.upper-critical". Unlike the evidence, it does not change with each reading.
-    package var label: String { "\(component.name): \(rule)" }
+    package var label: String { "\(partName): \(rule)" }
 }
 
 extension [String] {

@@ -8,6 +8,10 @@ enum DriveGrowthRules {
 
     static let rows: [MeasurementRule] = [
         DriveRules.row(
+            "drive.errors-since-ack", .degraded, .atLeast(.errorsSinceAck, 1), family: "drive.acknowledged", rank: 1,
+            advice: "Plan to replace this drive; its errors have grown since they were acknowledged.",
+            source: "smartd.conf(5): -C and -U with +"),
+        DriveRules.row(
             "drive.interface-errors-growing", .degraded,
             .grew(.interfaceErrors, by: 20, within: .seconds(3600)), family: "drive.interface", rank: 2,
             advice: "Replace the cable or move this drive to another slot; its link is failing now.",

@@ -70,7 +70,16 @@ extension MeasurementCondition {
     /// Nothing but states decide that the device or the kernel keeps until somebody intervenes.
     fileprivate var restsOnKeptStates: Bool { namesState && namesOnlyKeptStates }
 
-    private var namesState: Bool {
+    /// The quantities whose level or growth can make it hold.
+    var counted: [QuantityName] {
+        switch self {
+        case .atLeast(let name, _), .grew(let name, _, _): [name]
+        case .all(let parts), .any(let parts): parts.flatMap(\.counted)
+        case .says, .condition, .measured, .below, .beyond, .inFile, .identity, .not: []
+        }
+    }
+
+    var namesState: Bool {
         switch self {
         case .says: true
         case .all(let parts), .any(let parts): parts.contains { $0.namesState }

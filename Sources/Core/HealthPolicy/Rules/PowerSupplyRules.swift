@@ -50,6 +50,7 @@ enum PowerSupplyRules {
     ]
     /// Those of `lost` where the mains and not the supply is at fault.
     static let mainsLost: Set<String> = ["power-supply.input-lost", "power-supply.input-lost-or-out-of-range"]
+    static let failed: String = "power-supply.failed"
     static let predictive = "power-supply.predictive-failure"
 
     private static func event(

@@ -5,7 +5,7 @@ internal import Glibc
 enum MailFormat {
     static func bytes(_ message: Message, from: String, to: [String], at time: Int64) -> [UInt8] {
         let body: Data = Data((message.text + "\n").replacing("\n", with: "\r\n").utf8)
-        let lines: [String] = [
+        var lines: [String] = [
             "Date: \(date(time))",
             "From: Forewarn <\(from)>",
             "To: \(to.joined(separator: ",\r\n "))",
@@ -21,6 +21,11 @@ enum MailFormat {
             ]),
             "",
         ]
+        if let incident: String = message.incident {
+            // Mail programs show messages with a common reference as one thread.
+            let hash: UInt64 = (message.sender + incident).utf8.reduce(0) { $0 &* 1_000_003 &+ UInt64($1) }
+            lines.insert("References: <incident-\(hash)\(from.drop { $0 != "@" })>", at: 0)
+        }
         return Array(lines.joined(separator: "\r\n").utf8)
     }
 

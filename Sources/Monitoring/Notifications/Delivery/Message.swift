@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import HealthModel
 
 /// A group of notices that is delivered as one. Its JSON is the body of a webhook.
@@ -5,7 +6,7 @@ struct Message: Encodable, Sendable {
     let schema: String = "forewarn.notification/1"
     /// The node that sends it.
     let sender: String
-    /// "critical", "warning" or "resolved": that of the notice in the title.
+    /// "critical", "warning", "advisory" or "resolved": that of the notice in the title.
     let severity: String
     let title: String
     let text: String
@@ -13,19 +14,58 @@ struct Message: Encodable, Sendable {
     /// Notices lost to a full queue or a rejection.
     let dropped: Int
 
-    init(_ notices: [Notice], sender: String, dropped: Int) {
-        // A problem that has ended within this message must not make its title.
-        let current: [Notice] = notices.filter { notice in notices.last { $0.id == notice.id } == notice }
-        let open: [Notice] = current.filter { $0.state != .resolved }
-        let lead: Notice? = open.first { $0.severity == .critical } ?? open.first
+    /// - Parameter limit: bytes of `text`, beyond which it is a summary.
+    init(_ notices: [Notice], sender: String, dropped: Int, limit: Int = .max) {
+        // The end of a problem also says what it was, so a beginning that was still queued is not announced.
+        let shown: [Notice] = notices.enumerated().filter { index, notice in
+            notice.state == .resolved || !notices[index...].contains { $0.id == notice.id && $0.state == .resolved }
+        }.map(\.element)
+        let lead: Notice? = Self.lead(of: shown)
         self.sender = sender
         self.dropped = dropped
         notifications = notices
-        severity = lead?.severity.rawValue ?? "resolved"
-        title =
-            "[Forewarn] \((lead ?? current.first)?.headline ?? "")"
-            + (current.count > 1 ? " (+\(current.count - 1) more)" : "")
+        severity = lead.flatMap { $0.state == .resolved ? nil : $0.severity.rawValue } ?? "resolved"
+        title = "[Forewarn] \(lead?.headline ?? "")" + (shown.count > 1 ? " (+\(shown.count - 1) more)" : "")
         let loss: [String] = dropped > 0 ? ["\(dropped) notifications were dropped: queue full, or rejected."] : []
-        text = (notices.map(\.text) + loss + ["Sent by Forewarn on \(sender)."]).joined(separator: "\n\n")
+        let footer: String = ([""] + loss + ["Sent by Forewarn on \(sender)."]).joined(separator: "\n\n")
+        let room: Int = limit - footer.utf8.count
+        let whole: String = shown.map(\.text).joined(separator: "\n\n")
+        let body: String = whole.utf8.count > room && shown.count > 1 ? Self.summary(shown, room: room) : whole
+        text = String(decoding: body.utf8.prefix(room), as: UTF8.self) + footer
+    }
+
+    var incident: String? { Self.lead(of: notifications)?.incident }
+
+    /// What is open before what has ended, then by severity, and a part that can be replaced before its consequences.
+    private static func lead(of notices: [Notice]) -> Notice? {
+        func rank(_ notice: Notice) -> (Int, Notice.Severity, Int) {
+            (
+                notice.state == .resolved ? 0 : 1, notice.severity,
+                notice.kind != .finding ? 0 : notice.part == nil ? 1 : 2
+            )
+        }
+        return notices.max { rank($0) < rank($1) }
+    }
+
+    private static func summary(_ notices: [Notice], room: Int) -> String {
+        let (open, ended): ([Notice], [Notice]) = (
+            notices.filter { $0.state != .resolved }, notices.filter { $0.state == .resolved }
+        )
+        var lines: [String] = [
+            "\(open.count) open (\(open.count { $0.severity == .critical }) critical), \(ended.count) ended. "
+                + "Run forewarn status and forewarn events for details."
+        ]
+        lines += notices.compactMap { $0.server?.words }.prefix(1).map { "Server: \($0)" }
+        // The last line needs room too.
+        var left: Int = room - lines.joined().utf8.count - 20
+        let headlines: ArraySlice<String> = (open + ended).map {
+            $0.headline + ($0.part?.serial.map { ", serial \($0)" } ?? "")
+        }.prefix { line in
+            left -= line.utf8.count + 1
+            return left >= 0
+        }
+        lines += headlines
+        if headlines.count < notices.count { lines.append("and \(notices.count - headlines.count) more") }
+        return lines.joined(separator: "\n")
     }
 }

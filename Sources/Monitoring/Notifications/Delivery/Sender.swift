@@ -1,19 +1,17 @@
 internal import AgentConfiguration
 internal import Curl
 internal import FoundationEssentials
+internal import HealthModel
 internal import LinuxAccess
 
 /// Delivers messages on one channel. libcurl blocks, so each sender has its own queue. Secrets are read for each attempt.
 actor Sender {
-    private struct SlackMessage: Encodable {
-        let text: String
-        let mrkdwn: Bool = false
-    }
-
     private static let timeout: Duration = .seconds(30)
 
     nonisolated let channel: Configuration.Channel
     private let executor: QueueExecutor = QueueExecutor(label: "forewarn.notify")
+    /// Seconds by which the receiver's clock is ahead of ours.
+    private var clockOffset: Int64 = 0
 
     nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
     private var trust: TLSTrust { channel.caFile.map(TLSTrust.caFile) ?? .system }
@@ -22,18 +20,18 @@ actor Sender {
         self.channel = channel
     }
 
+    /// - Parameter recipients: of a mail; nil for all.
     /// - Returns: nil if the receiver accepted it.
-    func send(_ message: Message) async -> DeliveryFailure? {
+    func send(_ message: Message, to recipients: [String]? = nil) async -> DeliveryFailure? {
         do {
             switch channel.kind {
-            case .mail: try mail(message)
+            case .mail: try mail(message, to: recipients ?? channel.to)
             case .hook: try await runHook(message)
             case .webhook: try post(Self.json(message))
-            case .alertmanager: try post(Self.json(AlertmanagerAlert.all(in: message, at: Moment.now.wall)))
-            case .slack:
-                let text: String = message.text.replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(
-                    ">", with: "&gt;")
-                try post(Self.json(SlackMessage(text: text)))
+            case .alertmanager: try alert(message)
+            case .slack: try post(Self.json(ChatFormat.slack(message)))
+            case .teams: try post(Self.json(ChatFormat.teams(message)))
+            case .heartbeat: try post(nil, headers: [])
             case .ntfy:
                 let headers: [String] = [
                     "Content-Type: text/plain; charset=utf-8",
@@ -51,7 +49,7 @@ actor Sender {
         }
     }
 
-    private func mail(_ message: Message) throws {
+    private func mail(_ message: Message, to recipients: [String]) throws {
         let endpoint: Endpoint = try endpoint()
         let from: String = channel.from ?? ""
         var client: SMTPClient = SMTPClient(url: endpoint.origin + endpoint.path, trust: trust)
@@ -60,24 +58,45 @@ actor Sender {
         // One deleted mailbox must not silence the others, but a test has to reveal it.
         client.requiresEveryRecipient = message.notifications.first?.kind == .test
         client.credentials = try credentials()
-        try client.send(
-            MailFormat.bytes(message, from: from, to: channel.to, at: Moment.now.wall), from: from, to: channel.to,
+        client.retriesWithTLS = endpoint.isLoopback
+        let refusals: [SMTPClient.Refusal] = try client.send(
+            MailFormat.bytes(message, from: from, to: channel.to, at: Moment.now.wall), from: from, to: recipients,
             timeout: Self.timeout)
+        guard !refusals.isEmpty else { return }
+        throw DeliveryFailure(
+            reason: refusals.map(\.description).joined(separator: "; "),
+            deferred: refusals.filter(\.isTemporary).map(\.address),
+            refusal: refusals.first { !$0.isTemporary }?.description)
     }
 
-    private func post(_ body: String, headers: [String] = ["Content-Type: application/json"]) throws {
+    /// Alertmanager compares times with its own clock, so a response that shows a new offset is followed by a correction.
+    private func alert(_ message: Message) throws {
+        let assumed: Int64 = clockOffset
+        func attempt() throws {
+            try post(Self.json(AlertmanagerAlert.all(in: message, at: Moment.now.wall + clockOffset)))
+        }
+        let first: Result<Void, any Error> = Result(catching: attempt)
+        if clockOffset == assumed { try first.get() } else { try attempt() }
+    }
+
+    /// Without a body it is a GET.
+    private func post(_ body: String?, headers: [String] = ["Content-Type: application/json"]) throws {
         let endpoint: Endpoint = try endpoint()
         var url: String = endpoint.origin + endpoint.path
         if channel.kind == .alertmanager, !url.contains("/api/v2/alerts") {
             url += (url.hasSuffix("/") ? "" : "/") + "api/v2/alerts"
         }
-        var request: HTTPClient.Request = HTTPClient.Request("POST", url, headers: headers, body: Array(body.utf8))
+        var request: HTTPClient.Request = HTTPClient.Request(
+            body == nil ? "GET" : "POST", url, headers: headers, body: body.map { Array($0.utf8) })
         request.credentials = try credentials()
         request.proxy = channel.proxy
         if let path: String = channel.tokenFile {
             request.headers.append("Authorization: Bearer \(try Self.word(in: path, key: "token_file"))")
         }
-        let status: Int = try HTTPClient(trust: trust).send(request, timeout: Self.timeout).status
+        let response: HTTPClient.Response = try HTTPClient(trust: trust).send(request, timeout: Self.timeout)
+        let (status, now): (Int, Int64) = (response.status, Moment.now.wall)
+        let times: ResponseTimes = ResponseTimes(response.headers, at: now)
+        if abs(times.date - now - clockOffset) > 10 { clockOffset = times.date - now }
         // The response is not quoted: error pages repeat the URL, which may be a secret.
         let remedy: String
         switch status {
@@ -88,7 +107,8 @@ actor Sender {
         default: remedy = "check the URL and the channel's type"
         }
         throw DeliveryFailure(
-            reason: "\(endpoint.origin) answered HTTP \(status): \(remedy).", isRejection: [400, 413].contains(status))
+            reason: "\(endpoint.origin) answered HTTP \(status): \(remedy).", isRejection: [400, 413].contains(status),
+            retryAfter: times.retryAfter)
     }
 
     private func runHook(_ message: Message) async throws {

@@ -25,10 +25,12 @@ struct EventTracker: Codable, Equatable, Sendable {
         horizon = time - Self.lookBack
     }
 
-    mutating func update(_ ledger: LedgerDocument, _ status: StatusDocument, peers: PeerMemory, active: Set<String>)
+    mutating func update(
+        _ ledger: LedgerDocument, _ status: StatusDocument, peers: PeerMemory, active: [String: Notice]
+    )
         -> [Notice]
     {
-        ineffective = ineffective.filter { active.contains($0.key) }
+        ineffective = ineffective.filter { active[$0.key] != nil }
         horizon = min(horizon, ledger.wall)
         var events: [Notice] = []
         let requests: [LedgerDocument.Entry] = (ledger.withoutMove ?? []).filter { $0.rung == Rung.powerOff.rawValue }
@@ -39,12 +41,23 @@ struct EventTracker: Codable, Equatable, Sendable {
             let mark: String = "\(entry.wall) \(phase.rawValue)"
             guard entries.updateValue(mark, forKey: entry.number) != mark else { continue }
             if !entry.carriedOut, entry.wall >= horizon, let cause: String = entry.causes.first {
-                let problem: String = Notice.id(.finding, key: Problems.part(cause))
+                let problem: String = Notice.id(.finding, key: ProblemDocument.id(ofFinding: cause))
                 guard ineffective[problem, default: []].insert("\(phase.rawValue) \(entry.rung ?? "")").inserted else {
                     continue
                 }
             }
-            events.append(Self.notice(entry, phase, isRequestOfPeer: requests.contains(entry), status))
+            var event: Notice = Self.notice(entry, phase, isRequestOfPeer: requests.contains(entry), status)
+            let causes: [Notice] = entry.causes.compactMap {
+                active[Notice.id(.finding, key: ProblemDocument.id(ofFinding: $0))]
+            }
+            if let cause: Notice = causes.first(where: { $0.severity == .critical }) {
+                (event.incident, event.part) = (cause.incident, cause.part)
+                // The fault has paged already. Only an evacuation that goes wrong pages again.
+                if event.kind == .evacuation, ![.blocked, .failed].contains(phase) {
+                    (event.severity, event.change) = (.warning, .progress)
+                }
+            }
+            events.append(event)
         }
         for node in status.cluster.nodes where node.name != status.node {
             guard let record: FencingRecord = node.lastFencing else { continue }
@@ -55,6 +68,8 @@ struct EventTracker: Codable, Equatable, Sendable {
         }
         return events.filter { $0.startedAt >= horizon }
     }
+
+    var isBlockSent: Bool { ineffective.values.joined().contains { $0.hasPrefix(Phase.blocked.rawValue) } }
 
     /// nil while the outcome is open.
     private static func phase(of entry: LedgerDocument.Entry, in ledger: LedgerDocument) -> Phase? {
@@ -92,7 +107,7 @@ struct EventTracker: Codable, Equatable, Sendable {
         return Notice(
             isEvacuation ? .evacuation : .fencing, key: "\(entry.number)", .critical, node: status.node,
             component: cause?.component ?? "", summary: "\(subject) \(outcome)",
-            evidence: entry.evidence ?? entry.causes,
+            evidence: entry.evidence ?? entry.causes.map(Finding.label),
             action: "\(action) \(status.placement)", advice: (cause.map { "\($0.advice) " } ?? "") + explain,
             at: entry.wall)
     }

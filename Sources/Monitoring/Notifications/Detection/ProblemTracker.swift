@@ -1,53 +1,116 @@
+internal import AgentAPI
 internal import HealthModel
+internal import LinuxAccess
 
-/// Turns the problems of each poll into beginnings, escalations and ends.
+/// Turns the problems of each poll into beginnings, worsenings and ends.
 struct ProblemTracker: Codable, Sendable {
     private enum CodingKeys: CodingKey {
-        case active, lost
+        case active, lost, courses
     }
+
+    /// What has been sent about one problem.
+    struct Course: Codable, Equatable, Sendable {
+        /// The worst of `ProblemDocument.levels`.
+        var levels: [String: Int]
+        /// How often it has returned soon after it was resolved.
+        var returns: Int = 0
+        var resolvedAt: Int64?
+    }
+
+    /// Seconds after its resolution in which a problem that returns is flapping.
+    private static let flapWindow: Int64 = 3600
+    private static let unobserved: String = "unobserved"
 
     /// Notified and not yet resolved, with the newest evidence.
     private(set) var active: [String: Notice] = [:]
+    /// nil in the files of 0.2.0.
+    private(set) var courses: [String: Course]?
     /// Active problems that were notified as `Problems.lost`.
     private var lost: Set<String> = []
-    /// Since when a problem has been present without being active, or the reverse.
-    private var changing: [String: Moment] = [:]
+    private var debounce: Debounce = Debounce()
 
     /// - Parameter delay: how long a change must last. Findings begin at once, because the daemon has confirmed them.
     mutating func update(_ problems: Problems, delay: Duration, at now: Moment) -> [Notice] {
-        var changes: [Notice] = []
-        var waiting: [String: Moment] = [:]
-        func settledSince(_ id: String) -> Int64? {
-            let since: Moment = changing[id] ?? now
-            if since.instant.age(at: now.instant) >= delay { return since.wall }
-            waiting[id] = since
-            return nil
-        }
-        for var problem in problems.present {
-            if let known: Notice = active[problem.id] {
-                problem.startedAt = known.startedAt
-                // Critical until resolved: a reading that hovers at a threshold is notified once.
-                if known.severity == .critical { problem.severity = .critical }
-                let isNewlyLost: Bool = problems.lost.contains(problem.id) && !lost.contains(problem.id)
-                if known.severity != problem.severity || isNewlyLost { changes.append(problem) }
-            } else {
-                guard let since: Int64 = problem.kind == .finding ? problem.startedAt : settledSince(problem.id) else {
-                    continue
-                }
-                problem.startedAt = since
-                changes.append(problem)
-            }
-            active[problem.id] = problem
+        debounce.nextPoll()
+        courses = (courses ?? [:]).filter { abs(now.wall - ($1.resolvedAt ?? now.wall)) < Self.flapWindow }
+        var changes: [Notice] = problems.present.compactMap { problem in
+            guard let known: Notice = active[problem.id] else { return begin(problem, problems, delay: delay, at: now) }
+            return follow(problem, known: known, problems, delay: delay, at: now)
         }
         let present: Set<String> = Set(problems.present.map(\.id))
-        for var problem in active.values.sorted(by: { $0.id < $1.id }) where !present.contains(problem.id) {
-            guard problems.rulesOut(problem), let since: Int64 = settledSince(problem.id) else { continue }
-            (problem.state, problem.endedAt) = (.resolved, since)
-            changes.append(problem)
-            active[problem.id] = nil
-        }
+        changes += active.values.filter { !present.contains($0.id) }.sorted { $0.id < $1.id }
+            .compactMap { end($0, problems, delay: delay, at: now) }
         lost = lost.union(problems.lost).intersection(active.keys)
-        changing = waiting
         return changes
+    }
+
+    private mutating func begin(_ found: Notice, _ problems: Problems, delay: Duration, at now: Moment) -> Notice? {
+        var problem: Notice = found
+        guard
+            let since: Int64 = found.kind == .finding
+                ? found.startedAt : debounce.settled("begin \(found.id)", for: delay, at: now)
+        else { return nil }
+        let returns: Int = courses?[found.id].map { $0.returns + 1 } ?? 0
+        (problem.startedAt, problem.incident, problem.change) = (
+            since, "\(found.id)@\(since)", returns > 0 ? .flapping : nil
+        )
+        courses?[found.id] = Course(levels: problems.records[found.id]?.levels ?? [:], returns: returns)
+        active[found.id] = problem
+        return problem
+    }
+
+    private mutating func follow(_ found: Notice, known: Notice, _ problems: Problems, delay: Duration, at now: Moment)
+        -> Notice?
+    {
+        var problem: Notice = found
+        (problem.startedAt, problem.incident) = (known.startedAt, known.incident)
+        // Critical until resolved: a reading that hovers at a threshold is notified once.
+        problem.severity = max(found.severity, known.severity)
+        var levels: [String: Int] = problems.records[found.id]?.levels ?? [:]
+        // Longer than a restart of the daemon or a probe takes.
+        let isObserved: Bool = problems.records[found.id]?.observed != false
+        if !isObserved, debounce.settled("hidden \(found.id)", for: delay * 4, at: now) != nil {
+            (levels[Self.unobserved], problem.change) = (1, .unobserved)
+        }
+        active[found.id] = problem
+        var course: Course = courses?[found.id] ?? Course(levels: levels)
+        let risen: [String] = levels.filter { $1 > course.levels[$0] ?? -1 }.map(\.key)
+        course.levels.merge(levels, uniquingKeysWith: max)
+        // After a lasting improvement, the same worsening is news again. An array does not hover.
+        let lasting: Duration = found.id.hasPrefix("finding/array/") ? delay : delay * 30
+        for (key, level) in course.levels where isObserved && levels[key] != level {
+            if debounce.settled("better \(found.id) \(key)", for: lasting, at: now) != nil {
+                course.levels[key] = levels[key]
+            }
+        }
+        courses?[found.id] = course
+        if problem.severity > known.severity {
+            problem.change = .escalated
+        } else if risen.contains(where: { $0 != Self.unobserved }) {
+            problem.change = .worse
+        } else if risen.isEmpty, !problems.lost.contains(found.id) || lost.contains(found.id) {
+            return nil
+        }
+        return problem
+    }
+
+    private mutating func end(_ known: Notice, _ problems: Problems, delay: Duration, at now: Moment) -> Notice? {
+        guard let outcome: ProblemDocument.Outcome = problems.outcome(of: known) else { return nil }
+        let returns: Int = outcome == .resolved ? courses?[known.id]?.returns ?? 0 : 0
+        let wait: Duration = returns == 0 ? delay : delay * (10 << min(returns, 5))
+        guard let since: Int64 = debounce.settled("end \(known.id)", for: wait, at: now) else { return nil }
+        active[known.id] = nil
+        // A peer or daemon that is restarted twice is not flapping.
+        let mayFlap: Bool = outcome == .resolved && [.finding, .alarm].contains(known.kind)
+        courses?[known.id] = mayFlap ? Course(levels: [:], returns: returns, resolvedAt: now.wall) : nil
+        guard known.state != .event else { return nil }
+        var problem: Notice = known
+        (problem.state, problem.endedAt, problem.outcome, problem.change) = (.resolved, since, outcome, nil)
+        if let worst: ProblemDocument = problems.records[known.id] {
+            (problem.summary, problem.part) = (Printable.clean(worst.summary), worst.part)
+            problem.evidence = worst.evidence.prefix(8).map { Printable.clean($0, limit: 600) }
+            problem.reason = worst.reason.map { Printable.clean($0) }
+        }
+        return problem
     }
 }

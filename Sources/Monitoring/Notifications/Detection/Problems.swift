@@ -3,10 +3,23 @@ internal import HealthModel
 
 /// What is wrong according to one poll of the daemon.
 struct Problems: Sendable {
+    /// A restarted daemon waits up to five minutes before it raises an alarm again.
+    private static let settlingSeconds: Int64 = 330
+    /// Alarms that the daemon can only raise, or only drop, while it knows the node's health.
+    private static let hardwareAlarms: [String] = [
+        "node-unhealthy", "health-unknown", "standalone-health-unknown", "evacuation-", "power-off-", "environment-",
+        "only-good-copy", "restarted-with-fault", "shutdown-imminent", "last-node-serving", "event-log-full",
+    ]
+
     var present: [Notice]
-    /// The ids of failed parts and offline peers, which are worse than failing or silent ones.
+    /// The ids of offline peers, which are worse than silent ones.
     private(set) var lost: Set<String> = []
+    /// The daemon's newest record of each hardware problem, by notice id.
+    private(set) var records: [String: ProblemDocument] = [:]
+    private var keepsRecords: Bool = false
     private var isHealthUnknown: Bool = false
+    /// When the daemon started, if that was a moment ago.
+    private var restartedAt: Int64?
     /// The poll cannot determine these, so their absence resolves nothing.
     private var unknownKinds: Set<Notice.Kind> = []
     private var unknownIDs: Set<String> = []
@@ -22,53 +35,69 @@ struct Problems: Sendable {
         unknownKinds = [.finding, .alarm, .peer]
     }
 
-    init(_ status: StatusDocument, peers: PeerMemory, at time: Int64) {
-        let serious: [FindingDocument] = status.assessment.findings.filter { $0.severity > .advisory }
-        let parts: [String: [FindingDocument]] = Dictionary(grouping: serious) { Self.part($0.id) }
-        present =
-            parts.sorted { $0.key < $1.key }.compactMap { Self.notice(part: $0.key, $0.value, status, at: time) }
-            + status.peer.compactMap { Self.notice($0, status, peers, at: time) }
-            // A silent peer is reported above, with its last known state.
-            + (status.alarmDetails ?? []).filter { $0.code.rawValue != "peer-silent" }
+    /// - Parameter isBlockSent: a blocked evacuation has been sent as an event.
+    init(_ status: StatusDocument, peers: PeerMemory, isBlockSent: Bool, at time: Int64) {
+        let open: [ProblemDocument] = status.openProblems
+        let response: FaultResponse = FaultResponse(status)
+        let folded: [Alarm] = response.alarms.filter { isBlockSent || $0 != response.blocked }
+        let action: String = response.consequence ?? Self.response(status)
+        present = open.map {
+            Self.notice($0, action: $0.severity >= .failing ? action : Self.noMove(status), status, at: time)
+        }
+        present += status.peer.compactMap { Self.notice($0, status, peers, at: time) }
+        // A silent peer is reported above, with its last known state.
+        present += (status.alarmDetails ?? []).filter { $0.code.rawValue != "peer-silent" && !folded.contains($0) }
             .map { Self.notice($0, status, at: time) }
-        // A restarted daemon has to confirm its findings again.
-        unknownIDs = Set(parts.keys.map { Notice.id(.finding, key: $0) })
+        for record in (status.problems ?? []) + open { records[Notice.id(.finding, key: record.id)] = record }
+        unknownIDs = Set(
+            status.assessment.findings.map {
+                Notice.id(.finding, key: ProblemDocument.id(ofFinding: $0.id, $0.severity))
+            }
+        )
+        .union(folded.map { Self.notice($0, status, at: time).id })
         if status.health == .unknown || !status.assessment.complete { unknownKinds.insert(.finding) }
         if !status.cluster.reachable, status.standalone != true { unknownKinds.formUnion([.peer, .alarm]) }
-        isHealthUnknown = status.health == .unknown
-        let failed: [FindingDocument] = serious.filter { $0.severity == .failed && $0.confidence == .confirmed }
-        lost = Set(failed.map { Notice.id(.finding, key: Self.part($0.id)) })
-            .union(status.cluster.nodes.filter { !$0.online }.map { Notice.id(.peer, key: $0.name) })
+        (keepsRecords, isHealthUnknown) = (status.problems != nil, status.health == .unknown)
+        restartedAt = status.uptimeMilliseconds.flatMap { $0 / 1000 < Self.settlingSeconds ? time - $0 / 1000 : nil }
+        lost = Set(status.cluster.nodes.filter { !$0.online }.map { Notice.id(.peer, key: $0.name) })
     }
 
-    func rulesOut(_ problem: Notice) -> Bool {
-        // A restarted daemon waits before it raises these alarms again.
-        if isHealthUnknown, problem.kind == .alarm, problem.id.contains("health-unknown/") { return false }
-        return !unknownKinds.contains(problem.kind) && !unknownIDs.contains(problem.id)
+    /// How a problem that is not present has ended; nil if this poll does not show that it has.
+    func outcome(of problem: Notice) -> ProblemDocument.Outcome? {
+        if let recorded: ProblemDocument.Outcome = records[problem.id]?.outcome { return recorded }
+        guard !unknownKinds.contains(problem.kind), !unknownIDs.contains(problem.id) else { return nil }
+        if problem.kind == .alarm {
+            if isHealthUnknown, Self.hardwareAlarms.contains(where: { problem.id.hasPrefix("alarm/\($0)") }) {
+                return nil
+            }
+            if let restartedAt, problem.startedAt < restartedAt { return nil }
+        }
+        // The record was lost, or the problem was raised before an upgrade.
+        return problem.kind == .finding && keepsRecords ? .unobserved : .resolved
     }
 
-    /// A finding's id without its rule: a reading that crosses the next threshold is still the same problem.
-    static func part(_ finding: String) -> String {
-        String(finding.drop { $0 != "/" }.dropFirst())
+    private static func notice(_ problem: ProblemDocument, action: String, _ status: StatusDocument, at time: Int64)
+        -> Notice
+    {
+        var notice: Notice = Notice(
+            .finding, key: problem.id,
+            problem.severity >= .failing ? .critical : problem.severity == .advisory ? .advisory : .warning,
+            node: status.node, component: problem.component, summary: problem.summary, evidence: problem.evidence,
+            action: action, advice: problem.advice, at: time - problem.ageMilliseconds / 1000)
+        notice.part = problem.part
+        if problem.isEvent == true { notice.state = .event }
+        return notice
     }
 
-    private static func notice(
-        part: String, _ findings: [FindingDocument], _ status: StatusDocument, at time: Int64
-    ) -> Notice? {
-        let confirmed: [FindingDocument] = findings.filter { $0.confidence == .confirmed }
-        guard let worst: FindingDocument = confirmed.first else { return nil }
-        let verb: String = worst.severity == .failed ? "has failed" : "is \(worst.severity.rawValue)"
-        return Notice(
-            .finding, key: part, worst.severity >= .failing ? .critical : .warning, node: status.node,
-            component: worst.component, summary: "\(worst.component) \(verb) (\(worst.rule))",
-            evidence: confirmed.flatMap(\.evidence), action: response(status), advice: worst.advice,
-            at: time - worst.firstSeenMilliseconds / 1000)
+    private static func noMove(_ status: StatusDocument) -> String {
+        status.standalone == true || status.wanted != .avoid ? response(status) : "Nothing is moved for this."
     }
 
     private static func notice(_ alarm: Alarm, _ status: StatusDocument, at time: Int64) -> Notice {
         let code: String = alarm.code.rawValue
         return Notice(
-            .alarm, key: "\(code)/\(alarm.subject)", alarm.severity, node: status.node, component: alarm.subject,
+            .alarm, key: "\(code)/\(alarm.subject)", alarm.severity == .critical ? .critical : .warning,
+            node: status.node, component: alarm.subject,
             summary: "alarm \(code)" + (alarm.subject.isEmpty ? "" : " (\(alarm.subject))"), evidence: [alarm.message],
             action: response(status), advice: "Run forewarn status on \(status.node); man forewarnd explains \(code).",
             at: time)

@@ -57,6 +57,14 @@ export const icon = (tone) =>
 /** @type {(tone: Tone, text: string) => Element} */
 export const badge = (tone, text) => html(`span.badge.${tone}`, icon(tone), text);
 
+/** @type {(part: any) => string} */
+export function partText({ location, vendor, model, partNumber, serial } = {}) {
+  const product = model?.startsWith(vendor) ? model : [vendor, model].filter(Boolean).join(" ");
+  const pieces = location === "server" ? [product, serial && `service tag ${serial}`]
+    : [location, product, partNumber && `part number ${partNumber}`, serial && `serial ${serial}`];
+  return pieces.filter(Boolean).join(", ");
+}
+
 const DATE = new Intl.DateTimeFormat([], {
   month: "short", day: "numeric", hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23",
 });

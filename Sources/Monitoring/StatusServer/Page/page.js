@@ -1,5 +1,6 @@
 // Polls the node and draws everything but the plots.
-import { badge, date, duration, get, html, icon, show, svg } from "./common.js";
+import { badge, date, duration, get, html, icon, partText, show, svg } from "./common.js";
+import { problemCard, updateParts } from "./parts.js";
 import { updatePlots } from "./plots.js";
 
 const POLL_MILLISECONDS = 2000;
@@ -8,42 +9,63 @@ const PROTECTION = {
   protected: ["good", "Protected"],
   "monitoring-only": ["info", "Monitoring only"],
   "not-protected": ["bad", "Not protected"],
-  standalone: ["info", "Standalone"],
 };
 const HEALTH = {
   green: ["good", "Healthy"], yellow: ["warn", "Degraded"], red: ["bad", "Unhealthy"], unknown: ["unknown", "Unknown"],
 };
 const TONES = {
-  advisory: "info", degraded: "warn", failing: "bad", failed: "bad", warning: "warn", critical: "bad",
-  yes: "good", no: "bad", fresh: "good", "nothing-to-say": "info", stale: "warn",
+  note: "info", failed: "bad", warning: "warn", critical: "bad",
+  yes: "good", no: "bad", fresh: "good", stale: "warn",
 };
 const MODES = { shadow: "Shadow: only warns", advise: "Advise: only marks unhealthy nodes", act: "Act: moves workloads" };
 const LEVELS = { avoid: "avoided", evacuate: "evacuated", standby: "evacuated", "power-off": "power-off requested" };
 const PASSIVE_STEPS = ["wait", "refresh", "preview"];
-const EVENTS = ["decision", "health", "fence", "power-off.requested", "refused", "drain", "hold", "clear"];
+const EVENTS = ["decision", "fence", "power-off.requested", "refused", "drain", "hold", "clear", "ack", "mute"];
 
 /** When the last answer arrived, by the browser's clock.
  * @type {number} */
 let updated = 0;
+/** Past problems are fetched again when the open ones change.
+ * @type {{open?: string, events?: any}} */
+const past = {};
 
-/** @type {(tone: string, title: string, summary: string, reasons: string[], outlook?: string) => void} */
-function showVerdict(tone, title, summary, reasons, outlook) {
-  document.title = `${title} · Forewarn`;
-  show("verdict", html(`div.card.verdict.${tone}`, icon(tone), html("div",
-    html("h1", title), html("p", summary), outlook && html("p", outlook),
-    reasons.length && html("ul", reasons.map((text) => html("li", text))))));
+/** @type {(tone: string, title: string, summary: string, reasons: string[], outlook?: string) => Element} */
+const verdict = (tone, title, summary, reasons, outlook) => html(`div.card.verdict.${tone}`, icon(tone), html("div",
+  html("h1", title), html("p", summary), outlook && html("p", outlook),
+  reasons.length && html("ul", reasons.map((text) => html("li", text)))));
+
+/** @type {(...cards: Element[]) => void} */
+function showVerdict(...cards) {
+  document.title = [...cards.filter(Boolean).map((card) => card.querySelector("h1").textContent), "Forewarn"].join(" · ");
+  show("verdict", cards);
 }
 
-/** @type {(overview: any) => void} */
-function showProtection({ protection: { state, summary, reasons, crashRecovery, evacuation }, status }) {
+/** @type {(status: any) => any[]} */
+const faultsOf = (status) => status.problems.filter((problem) => problem.severity !== "advisory");
+
+/** An open problem counts even if it moves nothing, or cannot be seen now.
+ * @type {(status: any) => Element} */
+function healthCard(status) {
+  const faults = faultsOf(status);
+  const isCritical = faults.some((problem) => problem.severity !== "degraded");
+  const [tone, label] = HEALTH[isCritical ? "red" : faults.length && status.health === "green" ? "yellow" : status.health];
+  const names = faults.slice(0, 3).map((problem) => problem.title).join(", ") + (faults.length > 3 ? ` and ${faults.length - 3} more` : "");
+  const quiet = status.health === "unknown" ? "A probe is not reporting." : "No hardware fault is known.";
+  const { channels = [], monitorRunning, mute } = status.notifications ?? {};
+  const isFailing = channels.some((channel) => channel.error || monitorRunning === false);
+  return verdict(tone, `${status.node}: ${label}`, faults.length ? `Needs attention: ${names}.` : quiet,
+    [isFailing && "A notification channel is failing.", mute && `Notifications are muted until ${date(mute.until)}.`].filter(Boolean));
+}
+
+/** @type {(overview: any) => Element} */
+function protectionCard({ protection: { state, summary, reasons, crashRecovery, evacuation }, status }) {
   let [tone, title] = PROTECTION[state];
   if (reasons.length && reasons.every((reason) => reason.isPlanned)) tone = "warn";
-  if (status.standalone) [tone] = HEALTH[status.health];
   const [first, ...rest] = reasons.map((reason) => reason.message);
   const sentence = first ?? `${summary}.`;
   const startsWithName = [status, ...status.peer, ...status.cluster.resources]
     .some((item) => sentence.startsWith(`${item.node ?? item.id} `));
-  showVerdict(tone, title, startsWithName ? sentence : sentence[0].toUpperCase() + sentence.slice(1),
+  return verdict(tone, title, startsWithName ? sentence : sentence[0].toUpperCase() + sentence.slice(1),
     rest.filter((reason) => !status.alarms.includes(reason)),
     crashRecovery && `Crash recovery: ${crashRecovery}. Evacuation: ${evacuation}.`.replaceAll("-", " "));
 }
@@ -79,7 +101,7 @@ function nodeCard(agent, { status, fencingProblems }) {
   const running = cluster.resources.filter((resource) => resource.workload && resource.nodes.includes(agent.node));
   const problem = fencingProblems[agent.node];
   const fenced = member?.lastFencing;
-  const rows = status.standalone ? [] : [
+  const rows = [
     ["Running", running.length
       ? html("div.chips", running.map(resourceChip)) : html("span.muted", cluster.reachable ? "Nothing" : "Unknown")],
     ["Cluster", membership(member, agent)],
@@ -95,24 +117,15 @@ function nodeCard(agent, { status, fencingProblems }) {
     html("dl", rows.filter(([, value]) => value).map(([name, value]) => [html("dt", name), html("dd", value)])));
 }
 
-/** @type {(status: any) => Element[]} */
-function problems(status) {
-  const alarms = status.alarmDetails ?? status.alarms.map((message) => ({ message, severity: "critical" }));
+/** @type {(overview: any) => Element[]} */
+function problems({ status, protection, messages, consequence }) {
+  const inHeadline = protection.reasons.map((reason) => reason.message).filter((text) => !status.alarms.includes(text));
   const rows = [
-    ...status.assessment.findings.map((finding) => html("article",
-      html("div.bar", badge(TONES[finding.severity], finding.severity), html("b", finding.component),
-        html("small", `${status.node} · ${finding.rule} · ${finding.latched ? "latched" : finding.confidence}`),
-        html("small.end", `for ${duration(finding.firstSeenMilliseconds / 1000)}`)),
-      [...finding.evidence, finding.trend].map((line) => line && html("p", line)),
-      html("p", html("b", "What to do: "), finding.advice))),
-    ...alarms.map((alarm) => html("article",
-      html("div.bar", badge(TONES[alarm.severity], `${alarm.severity} alarm`), html("b", alarm.code)),
-      html("p", alarm.message))),
-    ...(status.notices ?? []).map((notice) => html("article", badge("info", "note"), html("p", notice))),
+    ...faultsOf(status).map((problem, index) => problemCard(problem, !index && consequence)),
+    ...messages.filter(({ text }) => !inHeadline.includes(text))
+      .map(({ level, text }) => html("article", badge(TONES[level], level), html("p", text))),
   ];
-  const urgency = (row) => [".bad", ".warn", ".info"].findIndex((tone) => row.querySelector(tone));
-  rows.sort((a, b) => urgency(a) - urgency(b));
-  return rows.length ? rows : [html("div.muted", `No findings or alarms on ${status.node}.`)];
+  return rows.length ? rows : [html("div.muted", `No problems on ${status.node}.`)];
 }
 
 /** @type {(id: string, when: string, message: string, detail: any) => Element} */
@@ -133,35 +146,44 @@ function event(id, when, message, detail) {
 const isNotable = ({ kind, detail: { step, gate } }) =>
   EVENTS.includes(kind) && (!PASSIVE_STEPS.includes(step) || (step === "wait" && gate?.length > 0));
 
-/** @type {(overview: any, journal: any[]) => void} */
-function render(overview, journal) {
+/** @type {(overview: any, sensors: any, journal: any[]) => void} */
+function render(overview, sensors, journal) {
   const { status } = overview;
-  showProtection(overview);
-  show("origin", `on ${status.node}`);
+  showVerdict(healthCard(status), !status.standalone && protectionCard(overview));
+  for (const section of document.querySelectorAll(".cluster")) section.hidden = status.standalone;
+  show("origin", `on ${status.node}`, status.server && ` · ${partText(status.server)}`);
   show("nodes",
     [status, ...status.peer].sort((a, b) => a.node.localeCompare(b.node)).map((agent) => nodeCard(agent, overview)));
-  show("findings", problems(status));
+  show("findings", problems(overview));
   show("decisions", event("now", "Now", status.decision.underWay ?? status.decision.reason, status.decision),
     journal.filter(isNotable).slice(-12).reverse()
       .map((entry) => event(`${entry.wallTime}`, date(entry.wallTime), entry.message, entry.detail)));
-  show("probes", status.assessment.senses.map(({ probe, freshness, message }) => badge(
-    TONES[freshness] ?? "unknown", `${probe}: ${freshness === "nothing-to-say" ? "no data" : message ?? freshness}`)));
+  show("probes", status.assessment.senses.map(({ probe, freshness, message }) => {
+    // The memory probe also reports processors and PCI devices, where it cannot see memory.
+    const hasData = sensors.components.some((part) => part.probe === probe && part.fresh && (probe !== "memory" || part.kind === probe));
+    return freshness === "nothing-to-say" || (freshness === "fresh" && !hasData)
+      ? badge("unknown", `${probe}: no data`) : badge(TONES[freshness] ?? "unknown", `${probe}: ${message ?? freshness}`);
+  }));
 }
 
 /** @type {(reason: string) => void} */
 function markStale(reason) {
   document.body.classList.add("stale");
+  document.getElementById("detail").close();
   show("updated", badge("warn", updated ? `Stale since ${date(updated / 1000)}` : "No data"));
-  showVerdict("unknown", "Status unknown", reason,
-    updated ? [`Everything below is stale: it dates from ${date(updated / 1000)}.`] : []);
+  showVerdict(verdict("unknown", "Status unknown", reason,
+    updated ? [`Everything below is stale: it dates from ${date(updated / 1000)}.`] : []));
 }
 
 /** @type {() => Promise<void>} */
 async function poll() {
   try {
     const [overview, sensors, journal] = await Promise.all(["v1/overview", "v1/sensors", "v1/journal"].map(get));
-    render(overview, journal.entries);
+    const open = JSON.stringify([Math.floor(overview.time / 300), faultsOf(overview.status).map((problem) => problem.id)]);
+    if (open !== past.open) Object.assign(past, { events: await get("v1/events"), open });
+    render(overview, sensors, journal.entries);
     updatePlots(overview, sensors);
+    updateParts(overview.status, sensors, past.events);
     updated = Date.now();
     show("updated", `Live · ${new Date(updated).toTimeString().slice(0, 8)}`);
     document.body.classList.remove("stale");

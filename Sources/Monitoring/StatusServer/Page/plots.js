@@ -32,12 +32,27 @@ const number = (value) => (Math.abs(value) >= 1e5 || Math.abs(value) < 1 ? COMPA
 /** @type {(points: Point[]) => number[]} */
 const extent = (points) => [Math.min(...points.map((p) => p.min)), Math.max(...points.map((p) => p.max))];
 
-/** Components with findings first, then the score, temperatures, fans and whatever has thresholds.
+/** Readings that show a fault first, then the score, temperatures, fans and whatever has thresholds.
  * @type {(reading: any) => number} */
-const rank = ({ component, unit, thresholds }) => [
-  component.verdict === "failing", component.verdict === "warning", component.kind === "node",
+const rank = ({ component, verdict, unit, thresholds }) => [
+  verdict === "failing", verdict === "warning", component.kind === "node",
   unit === "celsius", unit === "rpm", Boolean(thresholds), true,
 ].indexOf(true);
+
+/** Of a component's readings, those that the evidence of its problem names.
+ * @type {(value: any, component: any, status: any) => boolean} */
+const showsFault = ({ name }, { kind, id }, status) => name === "input" || status.problems.some((problem) =>
+  problem.id === `${kind}/${id}` && problem.evidence.some((line) => line.includes(name.replaceAll("-", " "))));
+
+/** @type {(component: any) => string} */
+export function readingText({ values, fresh }) {
+  const main = values.find(({ name }) => name === "input");
+  return main && fresh ? ` ${number(main.value)} ${UNITS[main.unit] ?? main.unit}` : "";
+}
+
+/** @type {(component: any) => Element[]} */
+export const figuresOf = ({ kind, id }) =>
+  view.readings.filter(({ component }) => component.kind === kind && component.id === id).map(figure);
 
 /** @type {(overview: any, sensors: any) => void} */
 export function updatePlots({ status, time }, sensors) {
@@ -49,7 +64,7 @@ export function updatePlots({ status, time }, sensors) {
   if (time - view.now > LIVE_STEP) live.clear();
   view.now = time;
   view.readings = [score, ...sensors.components].flatMap((component) => component.values.map((value) => ({
-    ...value, component,
+    ...value, component, verdict: showsFault(value, component, status) && component.verdict,
     key: [component.probe, component.kind, component.id, value.name].join("/"),
     title: value.name === "input" ? component.name : `${component.name} ${value.name}`,
   }))).sort((a, b) => rank(a) - rank(b));
@@ -67,7 +82,7 @@ function draw() {
   const matches = view.readings.filter(({ title, component }) => `${title} ${component.kind}`.toLowerCase().includes(wanted));
   show("plots", matches.length ? matches.slice(0, view.shown).map(figure) : html("p.muted", "No reading matches."));
   more.hidden = matches.length <= view.shown;
-  more.textContent = `Show more (${matches.length - view.shown})`;
+  more.textContent = `Show all ${matches.length}`;
 }
 
 /** Returns what is loaded, and reloads it once a minute.
@@ -100,7 +115,7 @@ function figure(reading) {
   const { component, key, title, unit, value } = reading;
   const { points: past, error } = history(key);
   const points = join(past, live.get(key));
-  const tone = VERDICTS[component.verdict];
+  const tone = VERDICTS[reading.verdict];
   return html("figure.card",
     html("figcaption.bar", html("b", title), tone && badge(tone, component.verdict),
       !component.fresh && badge("unknown", "stale"),
@@ -164,6 +179,6 @@ function plot({ title, thresholds, component }, points) {
 filter.addEventListener("input", draw);
 period.addEventListener("change", draw);
 more.addEventListener("click", () => {
-  view.shown += 2 * PAGE_SIZE;
+  view.shown = Infinity;
   draw();
 });

@@ -2,7 +2,7 @@
 #define FOREWARN_CFREEIPMIREAD_H
 
 // The part of libfreeipmi that reads, and nothing else: open, close, Get System GUID, Get SEL Info, Get SEL Entry, Get Sensor Reading,
-// Get Sensor Thresholds, the SDR cache, words. No function here can change power, clear or delete SEL entries, or send a request of the
+// Get Sensor Thresholds, Read FRU Data, the SDR cache, words. No function here can change power, clear or delete SEL entries, or send a request of the
 // caller's making, so that a process that reads a BMC has no name for switching a node off.
 //
 // Why a shim at all: FIID templates are incomplete array types that Swift does not import. It can go when libfreeipmi
@@ -75,6 +75,10 @@ const char *fwbr_error_text(int error);
 /// Reads by which number the BMC knows its machine: 16 bytes as they are sent (IPMI 2.0 section 22.14). 0, FWBR_TRUNCATED or
 /// an error number.
 int fwbr_get_system_guid(fwbr_session *session, uint8_t *guid);
+
+/// Reads up to `*count` bytes of a FRU device of the BMC (IPMI 2.0 section 34.2), and sets `*count` to how many came.
+/// 0, FWBR_TRUNCATED or an error number.
+int fwbr_read_fru(fwbr_session *session, uint8_t device, uint16_t offset, uint8_t *bytes, uint8_t *count);
 
 /// Answer to Get SEL Info (IPMI 2.0 section 31.2).
 typedef struct {
@@ -153,6 +157,9 @@ unsigned int fwbr_sdr_count(fwbr_sdr *sdr);
 
 /// Decodes the record at `index`; 0, or -1 if it cannot be decoded.
 int fwbr_sdr_read(fwbr_sdr *sdr, unsigned int index, fwbr_sdr_record *record);
+
+/// Copies the first `size` bytes of the record at `index`; 0, or -1 if it is shorter.
+int fwbr_sdr_head(fwbr_sdr *sdr, unsigned int index, uint8_t *head, unsigned int size);
 
 /// Decodes the full record with this id as if it had the thresholds that `fwbr_get_sensor_thresholds` gave; 0, or -1 if there
 /// is none.

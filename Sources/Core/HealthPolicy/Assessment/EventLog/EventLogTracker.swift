@@ -8,6 +8,8 @@ struct EventLogTracker: Sendable {
     private(set) var acknowledged: SELAcknowledgement
     /// By finding ID.
     private(set) var suspicions: [String: LogSuspicion] = [:]
+    /// By finding ID: whether its newest entry is an assertion.
+    private(set) var isAsserted: [String: Bool] = [:]
     private var position: Position = Position()
     private var status: SELStatus?
     /// Outlasts the replacement of `acknowledged`, which stores it.
@@ -70,6 +72,7 @@ struct EventLogTracker: Sendable {
             guard let rule = event.rule, var age = age(of: entry, rule, found, lastErase: status?.lastErase ?? 0) else {
                 continue
             }
+            isAsserted[FindingTrack.id(rule: rule, component: event.component)] = event.isAssertion
             guard event.isAssertion else {
                 if !rule.latches { latches.remove(FindingTrack.id(rule: rule, component: event.component)) }
                 suspicions = suspicions.filter { !$1.isEnded(by: entry) }

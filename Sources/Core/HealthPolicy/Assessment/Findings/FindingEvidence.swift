@@ -24,9 +24,9 @@ enum Evidence {
         return "\(sign)\(whole).\(digits)"
     }
 
-    /// "SEL record 17 at 1700000000: Uncorrectable memory error".
+    /// "SEL record 17 (2023-11-14 22:13:20 BMC time) of DIMM 3: Uncorrectable memory error".
     static func log(_ entry: SELEntry) -> String {
-        let time = entry.timestamp.map { " at BMC time \($0)" } ?? ""
+        let time = entry.timestamp.map { " (\(CivilDate.text($0)) BMC time)" } ?? ""
         return "SEL record \(entry.recordID)\(time) of \(entry.component.name): \(entry.event)"
     }
 }

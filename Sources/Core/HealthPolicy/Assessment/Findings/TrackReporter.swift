@@ -16,6 +16,16 @@ struct TrackReporter {
                 rule: track.rule, component: track.component, confidence: track.confirmed ? .confirmed : .suspected,
                 firstSeen: track.firstSeen, lastSeen: track.lastSeen, evidence: [track.evidence] + corroboration)
             if track.isReceding { finding.isReceding = true }
+            // A supply without input often reports a failure too.
+            if track.rule.id == PowerSupplyRules.failed,
+                let input: FindingTrack = set.tracks.first(where: {
+                    $0.confirmed && PowerSupplyRules.mainsLost.contains($0.rule.id)
+                })
+            {
+                finding.evidence.append(input.evidence)
+                finding.advice =
+                    "Check the power cord, outlet and feed first. If they are good, replace this power supply."
+            }
             return JudgedFinding(finding: finding, lastRead: track.lastRead, limit: limit, hasLapsed: track.lapsed)
         }
     }

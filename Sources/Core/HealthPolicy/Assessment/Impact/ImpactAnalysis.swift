@@ -41,6 +41,7 @@ struct ImpactAnalysis {
         var result = findings
         for index in result.indices where result[index].finding.consequence != .corruptsData {
             guard let key = result[index].key else { continue }
+            let own: Severity = result[index].finding.severity
             let reserve = Reserve(configuredFor: key, measurements, configuration) {
                 failing[ComponentKey($0.component)] != nil
             }
@@ -49,8 +50,17 @@ struct ImpactAnalysis {
             } else {
                 weigh(&result[index].finding, by: need.need(of: key))
             }
+            if result[index].finding.severity < own, Self.isDefect(result[index].finding) {
+                result[index].finding.partSeverity = own
+            }
         }
         return chargedOnce(result)
+    }
+
+    /// An unused port without a cable, or an unplugged USB drive, needs no repair.
+    private static func isDefect(_ finding: Finding) -> Bool {
+        finding.severity > .advisory
+            || (finding.component.kind != .nic && !RuleFacts.missing.contains(finding.rule))
     }
 
     private func weigh(_ finding: inout Finding, by need: DeviceNeed.Need) {

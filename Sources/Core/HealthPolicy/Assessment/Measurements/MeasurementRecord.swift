@@ -21,6 +21,7 @@ struct MeasurementRecord: Sendable {
     private(set) var isShut = false
     /// "serial model" of a drive, by which two readers know that they speak of one and the same; nil if it gives none.
     private(set) var serial: String?
+    private(set) var identity: [String: String] = [:]
     /// From its newest answer, after overrides.
     private(set) var quantities: [Quantity] = []
     private(set) var states: [StateName] = []
@@ -49,7 +50,10 @@ struct MeasurementRecord: Sendable {
     ]
 
     /// - Returns: what the rows say.
-    mutating func received(_ measurement: Measurement, at instant: MonotonicInstant) -> MeasurementVerdict {
+    mutating func received(_ measurement: Measurement, accepted: [String: Double] = [:], at instant: MonotonicInstant)
+        -> MeasurementVerdict
+    {
+        if measurement.condition == .answered || identity.isEmpty { identity = measurement.identity }
         condition = measurement.condition
         seenAt = instant
         missed = 0
@@ -79,10 +83,25 @@ struct MeasurementRecord: Sendable {
             trends.read(measurement, at: instant)
         }
         let verdict = MeasurementVerdict(
-            MeasurementView(measurement: measurement, counters: counters, at: instant, isLive: true), rows: rows,
+            MeasurementView(
+                measurement: measurement, counters: counters, at: instant, isLive: true, accepted: accepted),
+            rows: rows,
             watching: tracks, of: repertoire)
         if !verdict.bad.isEmpty { repertoire.read(measurement) }
         return verdict
+    }
+
+    /// Growth is measured from the present counts, and the findings that rested on them end.
+    mutating func accept(_ values: [String: Double]) {
+        let present: Measurement = Measurement(
+            component: component, identity: identity, quantities: quantities.filter { $0.name != .errorsSinceAck },
+            states: states)
+        counters = CounterBook()
+        counters.read(present, watched: watched, at: readAt ?? seenAt)
+        let view: MeasurementView = MeasurementView(measurement: present, isLive: true, accepted: values)
+        let ended: [String] = rows.filter { !$0.condition.counted.isEmpty && view.truth(of: $0.condition) < .holding }
+            .map(\.rule.id)
+        tracks.remove { ended.contains($0.rule.id) }
     }
 
     /// A file system is no part that can go missing: Pacemaker unmounts those of the workload with every move, and what

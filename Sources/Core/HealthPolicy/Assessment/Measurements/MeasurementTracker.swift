@@ -7,16 +7,19 @@ struct MeasurementTracker: Sendable {
     private(set) var byProbe: [String: MeasuredSense] = [:]
     /// The drives from before the restart, until the first sweep.
     private var formerDrives: [KnownDrive]
+    private(set) var accepted: [AcceptedCounters]
 
     init(_ memory: AssessorMemory, book: MeasurementBook) {
         self.book = book
         formerDrives = memory.drives ?? []
+        accepted = memory.accepted ?? []
     }
 
     func save(to memory: inout AssessorMemory, paths: WorkloadPaths?, _ configuration: AssessorConfiguration) {
         let drives =
             formerDrives.isEmpty ? KnownDrive.all(in: self[KnownDrive.probe], paths, configuration) : formerDrives
         if !drives.isEmpty { memory.drives = drives }
+        if !accepted.isEmpty { memory.accepted = accepted }
     }
 
     // MARK: - Reports
@@ -29,9 +32,15 @@ struct MeasurementTracker: Sendable {
         var sense = byProbe.removeValue(forKey: pass.probe) ?? MeasuredSense()
         defer { byProbe[pass.probe] = sense }
         var coverage = ProbePass.Coverage()
-        for case (let slot, let measurement?) in assignSlots(pass, &sense, configuration.overrideSet).enumerated() {
+        for case (let slot, var measurement?) in assignSlots(pass, &sense, configuration.overrideSet).enumerated() {
+            var counts: [String: Double] = [:]
+            if let index: Int = accepted.firstIndex(where: { $0.covers(measurement.component) }) {
+                accepted[index].read(&measurement)
+                counts = accepted[index].values
+                if counts.isEmpty { accepted.remove(at: index) }
+            }
             sense.update(slot) { record in
-                Self.evaluate(measurement, &record, pass, configuration, latches: &latches)
+                Self.evaluate(measurement, accepted: counts, &record, pass, configuration, latches: &latches)
                 forecaster.received(measurement, &record, pass, configuration)
                 coverage.count(measurement, answeredBefore: record.readAt != nil)
             }
@@ -86,10 +95,10 @@ struct MeasurementTracker: Sendable {
     }
 
     private static func evaluate(
-        _ measurement: Measurement, _ record: inout MeasurementRecord, _ pass: ProbePass,
+        _ measurement: Measurement, accepted: [String: Double], _ record: inout MeasurementRecord, _ pass: ProbePass,
         _ configuration: AssessorConfiguration, latches: inout LatchStore
     ) {
-        let verdict = record.received(measurement, at: pass.instant)
+        let verdict = record.received(measurement, accepted: accepted, at: pass.instant)
         for (row, evidence) in verdict.bad {
             let track = record.tracks.wasBad(
                 row.rule.allowed(to: pass.probe), component: record.component, evidence: evidence, at: pass.instant,
@@ -152,6 +161,17 @@ struct MeasurementTracker: Sendable {
     }
 
     // MARK: - Operator commands and hypotheses
+
+    /// At the limit, the oldest acknowledgement ends.
+    mutating func accept(_ counts: AcceptedCounters) {
+        accepted =
+            accepted.filter { ($0.kind, $0.id) != (counts.kind, counts.id) }.suffix(AcceptedCounters.limit - 1) + [
+                counts
+            ]
+        for probe in byProbe.keys {
+            byProbe[probe]?.updateAll { if counts.covers($0.component) { $0.accept(counts.values) } }
+        }
+    }
 
     mutating func acceptRemovals(_ configuration: AssessorConfiguration) {
         for probe in byProbe.keys {

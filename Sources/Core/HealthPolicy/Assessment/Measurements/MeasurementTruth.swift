@@ -19,6 +19,8 @@ struct MeasurementView {
     var at = MonotonicInstant(nanoseconds: 0)
     /// The daemon reads it again and again; a file is read once.
     var isLive = false
+    /// `AcceptedCounters.values`.
+    var accepted: [String: Double] = [:]
 
     /// How much a counter grew within the last so long; nil if that is not known.
     func growth(_ name: QuantityName, _ duration: Duration) -> Double? {
@@ -45,6 +47,9 @@ struct MeasurementView {
         case .says(let state): return believed(measurement.says(state) ? .yes : .no)
         case .measured(let name): return believed(measurement.place(of: name) == nil ? .no : .yes)
         case .atLeast(let name, let limit):
+            if !accepted.isEmpty, let known: Double = accepted[name.rawValue], measurement[name] ?? .infinity <= known {
+                return believed(.no)
+            }
             return compare(name) { MeasurementView.outward($0.value - limit, limit: limit, $0) }
         case .below(let name, let limit):
             return compare(name) { quantity in

@@ -1,4 +1,4 @@
-internal import HealthModel
+package import HealthModel
 
 /// Applies the configured overrides. Ignoring and capping change only how findings count, never what is tracked or
 /// latched, so adding and removing them takes effect at once.
@@ -33,9 +33,11 @@ struct OverrideSet {
         return findings.compactMap { judged in
             let finding = judged.finding
             guard let cap = ceiling(finding.rule, finding.component) else { return nil }
-            guard finding.severity > cap || (cap < .failed && finding.consequence != .none) else { return judged }
+            guard finding.partSeverity ?? finding.severity > cap || (cap < .failed && finding.consequence != .none)
+            else { return judged }
             var capped = judged
             capped.finding.severity = min(finding.severity, cap)
+            capped.finding.partSeverity = finding.partSeverity.map { min($0, cap) }
             capped.finding.consequence = .none
             capped.finding.penalty = min(finding.penalty, ScoreTable.penalty(cap, finding.scope))
             let note = "an override limits it to \(cap.rawValue)"
@@ -64,10 +66,10 @@ struct OverrideSet {
 }
 
 extension HealthOverride {
-    var setsThresholds: Bool { if case .thresholds = effect { true } else { false } }
+    package var setsThresholds: Bool { if case .thresholds = effect { true } else { false } }
 
     /// Whether it ignores or caps such a finding.
-    func limits(_ rule: String, _ component: Component) -> Bool {
+    package func limits(_ rule: String, _ component: Component) -> Bool {
         !setsThresholds && selects(rule: rule) && selects(component) && !OverrideSet.isExempt(rule)
     }
 }

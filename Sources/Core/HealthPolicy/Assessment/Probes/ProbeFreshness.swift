@@ -61,6 +61,9 @@ struct ProbeFreshness {
         var statuses = probes.ledgers.values.map { ledger in
             var status = ledger.status(
                 at: now, fresh: isFresh(ledger.probe), timeToLive: configuration.readingTimeToLive)
+            if ledger.lacksDevice, configuration.optionalProbes.contains(ledger.probe) {
+                (status.freshness, status.message) = (.nothingToSay, "There is no such device, and none is required.")
+            }
             let isSilent = status.freshness == .never || status.freshness == .stale
             if isSilent, isMissed(ledger.probe), !configuration.requiredProbes.contains(ledger.probe) {
                 status.message?.append(" If it was removed on purpose, run forewarn clear on this node.")

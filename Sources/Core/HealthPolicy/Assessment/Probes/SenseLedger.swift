@@ -16,6 +16,8 @@ struct SenseLedger: Sendable {
     private(set) var readCount = 0
     private var newestStatus: ProbeOutcome.Status?
     private var newestMessage: String?
+    /// It has never found its device.
+    private(set) var lacksDevice: Bool = false
     private var newestTold = true
     /// Every device of the newest pass was there and offers nothing that could be read.
     private var newestIsMute = false
@@ -56,6 +58,7 @@ struct SenseLedger: Sendable {
         }
         newestStatus = report.outcome.status
         newestMessage = report.outcome.message
+        lacksDevice = lastGood == nil && report.outcome.code == "no-device"
         if report.outcome.status != .failed { readingCount = report.readings.count }
         // A pass in which nothing at all answered is no full pass, however complete it is.
         newestTold = read.read > 0 || read.of == 0

@@ -12,9 +12,13 @@ enum SensorFindings {
         var defects = sensors.malfunctions.map { $1.finding(of: $0) }
         for index in notable {
             let (key, record) = sensors.records[index]
+            let first: Int = all.count
             all += reporter.findings(of: record.tracks, limit: freshness.readingLimit(of: key.probe))
                 .map { SecondSource.weigh($0, of: record, sensors, measurements, freshness) }
             all += record.trends.findings(on: record.component, subject: record.subject, at: freshness.now)
+            if all.count > first, sensors.isNameShared(record.component) {
+                for place in first..<all.count { all[place].finding.entity = record.entity }
+            }
             defects += self.defects(of: record, confirmedAfter: configuration.confirmReadings)
         }
         if !notable.isEmpty {

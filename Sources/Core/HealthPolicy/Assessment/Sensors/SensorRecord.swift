@@ -38,7 +38,7 @@ struct SensorRecord: Sendable {
     var latest: [SensorReading] = []
     var trends = TrendSet()
     private var name: String?
-    private var entity: String?
+    private(set) var entity: String?
 
     struct Jump: Sendable {
         /// The value before it; nil for a discrete sensor.

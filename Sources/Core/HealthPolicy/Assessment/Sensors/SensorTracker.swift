@@ -107,6 +107,10 @@ struct SensorTracker: Sendable {
     func count(of probe: String) -> Int { records.keys.count { $0.probe == probe } }
     func hasFault(from probe: String) -> Bool { records.contains { $0.probe == probe && $1.tracks.hasFault } }
 
+    func isNameShared(_ component: Component) -> Bool {
+        records.indices.count { records.values[$0].component.name == component.name } > 1
+    }
+
     private func readCount(of probe: String) -> Int {
         records.indices.count { records.keys[$0].probe == probe && records.values[$0].readAt != nil }
     }
@@ -129,7 +133,7 @@ struct SensorTracker: Sendable {
         }
     }
 
-    private func isCurrent(_ record: SensorRecord, of probe: String, _ freshness: ProbeFreshness) -> Bool {
+    func isCurrent(_ record: SensorRecord, of probe: String, _ freshness: ProbeFreshness) -> Bool {
         freshness.isFresh(probe) && malfunctions[probe] == nil && record.readAt != nil && record.missed == 0
             && record.suspects == 0
     }

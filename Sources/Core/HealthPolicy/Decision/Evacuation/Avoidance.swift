@@ -26,7 +26,7 @@ struct Avoidance: Equatable, Sendable {
     func evaluate(_ rung: Rung, causes: [Finding], after earlier: Proposal, _ context: DecisionContext) -> Stage {
         let node = context.node
         let level: HealthLevel = rung == .avoid ? .avoid : .observe
-        let causeList = causes.nilIfEmpty?.map(\.id).commaList
+        let causeList = causes.nilIfEmpty?.map(\.label).commaList
         if context.local.transientHealth.level == level {
             let reason = causeList.map { "\(rung.rawValue) because of \($0)" } ?? "This node needs no action"
             return .published(rung, Proposal.wait(reason).then(earlier))

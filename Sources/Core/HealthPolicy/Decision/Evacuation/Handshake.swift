@@ -71,7 +71,7 @@ struct Handshake: Equatable, Sendable {
         if let own = announcement, own.intent.level == route.level {
             guard rivals.isEmpty else { return contend(own, with: rivals, context) }
             let verb = !isMove ? "Marked as evacuated" : route.usesStandby ? "Evacuating by standby" : "Evacuating"
-            let causes = choice.causes.isEmpty ? "an earlier fault" : choice.causes.map(\.id).commaList
+            let causes = choice.causes.isEmpty ? "an earlier fault" : choice.causes.map(\.label).commaList
             return context.act(order(own.intent.nonce), "\(verb) because of \(causes)", isMove: isMove)
         }
         if case .yielding(let until) = phase, context.now < until { return .wait("The peer goes first", until: until) }

@@ -15,7 +15,7 @@ struct DangerMark: Equatable, Sendable {
     func update(for dangerous: [Finding], _ context: DecisionContext) -> Proposal? {
         let level: HealthLevel = dangerous.isEmpty && !context.isMarked ? .unmarked : .marked
         guard context.local.permanentHealth.level != level else { return nil }
-        let reason = dangerous.first.map { "\($0.id) must survive a reboot" } ?? "no dangerous finding is latched"
+        let reason = dangerous.first.map { "\($0.label) must survive a reboot" } ?? "no dangerous finding is latched"
         return context.attempt(.record(level), because: reason)
     }
 

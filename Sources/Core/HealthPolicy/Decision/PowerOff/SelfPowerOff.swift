@@ -256,7 +256,9 @@ struct SelfPowerOff: Equatable, Sendable {
         }
     }
 
-    private static func obsolete(_ request: Request) -> String { "\(request.cause) no longer requires a power-off" }
+    private static func obsolete(_ request: Request) -> String {
+        "\(Finding.label(ofID: request.cause)) no longer requires a power-off"
+    }
 
     /// The alarm for a node that was started again with the fault for which it was powered off.
     static func restartedWithFault(_ choice: LadderChoice, _ context: DecisionContext) -> Proposal {
@@ -325,7 +327,7 @@ extension Proposal {
         _ cause: String, _ context: DecisionContext, as code: Alarm.Code = .powerOffBlocked, if condition: Bool = true,
         _ obstacle: String
     ) -> Proposal {
-        let label: String = context.assessment.findings.first { $0.id == cause }?.label ?? cause
+        let label: String = context.assessment.findings.first { $0.id == cause }?.label ?? Finding.label(ofID: cause)
         return raising(code, if: condition, "\(context.node) should be powered off (\(label)), \(obstacle)")
     }
 }

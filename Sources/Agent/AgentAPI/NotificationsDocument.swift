@@ -1,0 +1,52 @@
+/// Whether a warning from this node would reach anybody.
+package struct NotificationsDocument: Codable, Equatable, Sendable {
+    /// One element of `POST /v1/channels`, with which `forewarn-monitor` reports to the daemon.
+    package struct Channel: Codable, Equatable, Sendable {
+        package var name: String
+        /// Consecutive failed attempts.
+        package var failures: Int
+        package var queued: Int
+        /// Why it does not deliver, or not to every recipient; nil if it does.
+        package var error: String?
+
+        package init(name: String, failures: Int, queued: Int, error: String?) {
+            (self.name, self.failures, self.queued, self.error) = (name, failures, queued, error)
+        }
+    }
+
+    package struct Mute: Codable, Equatable, Sendable {
+        /// Seconds since 1970.
+        package var until: Int64
+        package var owner: String
+        package var reason: String
+
+        package init(until: Int64, owner: String, reason: String) {
+            (self.until, self.owner, self.reason) = (until, owner, reason)
+        }
+    }
+
+    package static let reportPath: String = "/v1/channels"
+    /// The monitor reports at least this often.
+    package static let reportInterval: Duration = .seconds(10)
+
+    /// nil while the daemon still waits for its first report.
+    package var monitorRunning: Bool?
+    package var channels: [Channel]
+    package var mute: Mute?
+
+    package init(monitorRunning: Bool?, channels: [Channel], mute: Mute?) {
+        (self.monitorRunning, self.channels, self.mute) = (monitorRunning, channels, mute)
+    }
+
+    /// Why configured channels do not deliver, one message each.
+    package var faults: [String] {
+        if monitorRunning == false, !channels.isEmpty {
+            return ["forewarn-monitor is not running, so nobody is notified. Run systemctl status forewarn-monitor."]
+        }
+        return channels.compactMap { channel in
+            channel.error.map {
+                "Notification channel \(channel.name) is failing (\(channel.queued) queued): \($0.asSentence) Run forewarn notify test."
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package import HealthModel
+
+/// Everything that is wrong with one component, from the first confirmed finding to a known outcome.
+package struct ProblemDocument: Codable, Equatable, Sendable {
+    package enum Outcome: String, Codable, Sendable {
+        /// Fresh readings show that the part is good.
+        case resolved
+        /// A part with another serial number is in its place.
+        case replaced
+        /// By `forewarn clear`.
+        case cleared
+        /// By `forewarn ack`.
+        case acknowledged
+        /// By an override.
+        case silenced
+        /// Nothing on this node reports it any more, and nothing showed a repair.
+        case unobserved
+
+        package var words: String { self == .unobserved ? "no longer visible" : rawValue }
+        package var isRepair: Bool { [.resolved, .replaced, .cleared].contains(self) }
+    }
+
+    /// "KIND/ID" of the component, after "advisory/" for its advisories.
+    package var id: String
+    package var component: String
+    /// The component's name, made unambiguous.
+    package var title: String
+    package var part: Part?
+    /// How much attention it needs, which depends on the workload.
+    package var severity: Finding.Severity
+    /// The state of the part itself.
+    package var partSeverity: Finding.Severity
+    /// Of its worst finding.
+    package var rule: String
+    package var findings: [String]
+    package var evidence: [String]
+    package var advice: String
+    /// How bad it is in each respect. A higher or a new level is a worsening.
+    package var levels: [String: Int]
+    /// Seconds since 1970; nil from an older agent.
+    package var startedAt: Int64?
+    package var ageMilliseconds: Int64
+    /// False while nothing reads the part, so that this is only its last known state.
+    package var observed: Bool = true
+    /// A single entry of the BMC's event log, which has no end. nil is no.
+    package var isEvent: Bool?
+    /// The part is no longer in the server, or no longer detected. nil is no.
+    package var isMissing: Bool?
+    package var endedAt: Int64?
+    package var outcome: Outcome?
+    /// Of the override that silenced it.
+    package var reason: String?
+
+    /// - Parameter others: further findings on the same component.
+    package init(_ worst: FindingDocument, others: [FindingDocument]) {
+        let all: [FindingDocument] = [worst] + others
+        (id, component, title) = (
+            Self.id(ofFinding: worst.id, worst.severity), worst.component, worst.title ?? worst.component
+        )
+        (severity, partSeverity, rule) = (worst.severity, worst.partSeverity ?? worst.severity, worst.rule)
+        findings = all.map(\.id)
+        var seen: Set<String> = []
+        // What was measured comes before what follows from it.
+        evidence = (all.compactMap(\.evidence.first) + all.flatMap(\.evidence)).filter { seen.insert($0).inserted }
+        advice = worst.advice + (worst.latched && !worst.advice.contains("clear") ? " Then run forewarn clear." : "")
+        levels = ["severity": severity.order, "part": partSeverity.order]
+        ageMilliseconds = worst.firstSeenMilliseconds
+    }
+
+    /// Without the rule: a reading that crosses the next threshold is still the same problem.
+    package static func id(ofFinding id: String, _ severity: Finding.Severity = .degraded) -> String {
+        (severity == .advisory ? "advisory/" : "") + id.drop { $0 != "/" }.dropFirst()
+    }
+
+    /// "sda (ST4000NM0035) is failing (drive.smart-failed)".
+    package var summary: String {
+        let state: String =
+            switch partSeverity {
+            case .advisory: isEvent == true ? "logged an event" : "needs attention"
+            case .degraded, .failing: "\(id.hasSuffix("/all") ? "are" : "is") \(partSeverity.rawValue)"
+            case .failed: "has failed"
+            }
+        return "\(title) \(isMissing == true ? "is missing" : state) (\(rule))"
+    }
+}
+
+extension StatusDocument {
+    /// Worst first. An older agent keeps no records, so its confirmed findings stand in.
+    package var openProblems: [ProblemDocument] {
+        if let problems { return problems.filter { $0.outcome == nil } }
+        let confirmed: [FindingDocument] = assessment.findings.filter { $0.confidence == .confirmed }
+        return Dictionary(grouping: confirmed) { ProblemDocument.id(ofFinding: $0.id, $0.severity) }.values
+            .map { ProblemDocument($0[0], others: Array($0.dropFirst())) }
+            .sorted { ($1.severity, $0.id) < ($0.severity, $1.id) }
+    }
+}

@@ -1,0 +1,29 @@
+package import AgentAPI
+package import HealthModel
+
+/// What the daemon knows of `forewarn-monitor` and its channels.
+package struct ChannelWatch: Sendable {
+    private static let patience: Duration = NotificationsDocument.reportInterval * 3
+
+    private var channels: [NotificationsDocument.Channel]
+    private var heardAt: MonotonicInstant
+    private var wasHeard: Bool = false
+
+    /// - Parameter names: the configured channels, until the monitor reports its own.
+    package init(names: [String], at now: MonotonicInstant) {
+        channels = names.map { NotificationsDocument.Channel(name: $0, failures: 0, queued: 0, error: nil) }
+        heardAt = now
+    }
+
+    package mutating func received(_ channels: [NotificationsDocument.Channel], at now: MonotonicInstant) {
+        (self.channels, heardAt, wasHeard) = (channels, now, true)
+    }
+
+    package func document(mute: NotificationsDocument.Mute?, at now: MonotonicInstant, wall: Int64)
+        -> NotificationsDocument
+    {
+        NotificationsDocument(
+            monitorRunning: heardAt.age(at: now) > Self.patience ? false : wasHeard ? true : nil, channels: channels,
+            mute: mute.flatMap { $0.until > wall ? $0 : nil })
+    }
+}

@@ -1,0 +1,52 @@
+internal import AgentAPI
+package import HealthModel
+internal import HealthPolicy
+
+/// An operator's command that has just ended findings.
+package enum Dismissal: Sendable {
+    case cleared
+    case acknowledged(Component)
+
+    func outcome(for component: Component) -> ProblemDocument.Outcome? {
+        guard case .acknowledged(let accepted) = self else { return .cleared }
+        return (accepted.kind, accepted.id) == (component.kind, component.id) ? .acknowledged : nil
+    }
+}
+
+/// What the assessor knows at one moment.
+struct HardwareLook {
+    let now: MonotonicInstant
+    /// Seconds since 1970.
+    let wall: Int64
+    /// By ID, without those that were only carried over a restart. A failed fencing test has its own alarm.
+    let findings: [String: Finding]
+    let isComplete: Bool
+    let evidence: FaultEvidence
+    let catalog: PartCatalog
+    let dismissal: Dismissal?
+    private let assessor: Assessor
+
+    init(
+        _ assessor: Assessor, _ catalog: PartCatalog, after dismissal: Dismissal?, at now: MonotonicInstant, wall: Int64
+    ) {
+        let assessment: Assessment = assessor.assess(at: now)
+        let own: [Finding] = assessment.findings.filter { $0.isCarried != true && $0.component.kind != .fencing }
+        findings = Dictionary(own.map { ($0.id, $0) }) { first, _ in first }
+        (isComplete, evidence) = (assessment.complete, assessor.evidence(at: now))
+        (self.assessor, self.catalog, self.dismissal, self.now, self.wall) = (assessor, catalog, dismissal, now, wall)
+    }
+
+    var overrides: [HealthOverride] { assessor.configuration.overrides ?? [] }
+
+    /// Of an array or a bond; nil for a single part.
+    func members(of finding: Finding) -> (working: Int, all: Int)? {
+        func count(_ name: QuantityName) -> Int? {
+            evidence.value(name, of: finding.component).flatMap { UInt16(exactly: $0) }.map(Int.init)
+        }
+        if let working: Int = count(.arrayMembersWorking), let all: Int = count(.arrayMembers) { return (working, all) }
+        guard [.array, .nic].contains(finding.component.kind), let reserve: Reserve = assessor.reserve(for: finding),
+            reserve.group == finding.component.name
+        else { return nil }
+        return (reserve.redundancy.working, reserve.redundancy.members)
+    }
+}

@@ -1,0 +1,78 @@
+package import AgentAPI
+package import HealthModel
+package import HealthPolicy
+
+/// What the daemon keeps for operators rather than for decisions: problems, parts, the event log and a mute. It does no I/O.
+/// Its JSON is `problems.json`, so new stored members must be optional.
+package struct NodeRecords: Codable, Sendable {
+    private enum CodingKeys: CodingKey {
+        case version, book, catalog, log, mute
+    }
+
+    /// Grows whenever the records have to be stored.
+    package private(set) var revision: Int = 0
+    package var mute: NotificationsDocument.Mute? {
+        didSet { revision += 1 }
+    }
+    private var version: Int = 1
+    private var book: ProblemBook = ProblemBook()
+    private var catalog: PartCatalog = PartCatalog()
+    private var log: EventLogCopy = EventLogCopy()
+
+    package init() {}
+
+    package var hasOpenProblems: Bool { !book.isEmpty }
+
+    /// Call once when the daemon starts.
+    /// - Returns: the value for `AssessorMemory.carried`.
+    package mutating func resume(at now: MonotonicInstant, wall: Int64) -> [CarriedFinding] {
+        if hasOpenProblems { revision += 1 }
+        catalog.forgetParts()
+        return book.resume(at: now, wall: wall)
+    }
+
+    package mutating func received(_ report: ProbeReport, overrides: [HealthOverride], wall: Int64) {
+        if catalog.received(report) { revision += 1 }
+        if log.received(report, overrides: overrides, wall: wall) { revision += 1 }
+    }
+
+    package mutating func update(
+        from assessor: Assessor, after dismissal: Dismissal? = nil, at now: MonotonicInstant, wall: Int64
+    ) {
+        if book.update(HardwareLook(assessor, catalog, after: dismissal, at: now, wall: wall)) { revision += 1 }
+    }
+
+    // MARK: - Documents
+
+    /// Adds problems and parts, and fits the advice to where the workload is.
+    package func complete(_ status: inout StatusDocument, wall: Int64) {
+        let problems: [ProblemDocument] = book.problems + log.advisories(at: wall)
+        (status.problems, status.server) = (problems, catalog.server)
+        if status.standalone == true { status.protection = Protection(status) }
+        let response: FaultResponse = FaultResponse(status)
+        for (index, problem) in problems.enumerated() {
+            status.problems?[index].advice = response.fitted(problem.advice)
+        }
+        for (index, finding) in status.assessment.findings.enumerated() {
+            status.assessment.findings[index].advice = response.fitted(finding.advice)
+            status.assessment.findings[index].part = problems.first { $0.findings.contains(finding.id) }?.part
+        }
+    }
+
+    package func part(of reading: ComponentReading) -> Part? {
+        catalog.part(of: reading.component, identity: reading.identity)
+    }
+
+    package func inventory(node: String, _ readings: [ComponentReading]) -> InventoryDocument {
+        catalog.inventory(node: node, readings)
+    }
+
+    package func events(node: String, _ readings: [ComponentReading]) -> EventsDocument {
+        let places: [Component: String?] = Dictionary(readings.map { ($0.component, part(of: $0)?.location) }) {
+            first, _ in first
+        }
+        return EventsDocument(
+            node: node, problems: book.past + book.problems,
+            sel: log.entries?.map { EventsDocument.LogEntry($0, entity: places[$0.component] ?? nil) })
+    }
+}

@@ -1,0 +1,25 @@
+internal import AgentAPI
+internal import ArgumentParser
+
+extension Forewarn {
+    struct Ack: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Accepts a component's error counts, and warns when they grow.",
+            discussion: """
+                A failing part cannot be acknowledged.
+
+                EXAMPLES:
+                  forewarn ack sda --reason "one read error in 2024"
+                """)
+
+        @OptionGroup var options: Options
+        @Argument(help: "A component's name, ID or serial number.") var component: String
+        @Option(help: "Recorded in the journal.") var reason: String?
+
+        func run() async throws {
+            var request: OperatorRequest = OperatorRequest(node: OperatorRequest.thisNode, reason: reason)
+            request.component = component
+            try await options.send(request) { try await $0.run("/v1/ack") }
+        }
+    }
+}
