@@ -92,18 +92,23 @@ test: test-packages ## everything that must hold: tests, lint, the short drills 
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --skip "$$skip"
 	@echo "== fencing, setup and doctor"
 	@if lab/possible "what starts a BMC"; then MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(BLOCKING)'; else [ $$? -eq 2 ]; fi
-	@echo "== the policy on simulated clusters, and the golden scenarios"
-	$(RUN_TESTS) --filter '^(Simulation|Scenario)Tests'
+	@echo "== the policy on simulated clusters and the golden scenarios, beside checks that mostly wait"
+	nice $(RUN_TESTS) --filter '^(Simulation|Scenario)Tests' & policy=$$!; \
+		$(MAKE) --no-print-directory program-checks || { wait; exit 1; }; wait $$policy
+	@echo "== drills and chaos"
+	@if lab/possible; then lab/side-by-side $(BUILD)/release; else [ $$? -eq 2 ]; fi
+
+.PHONY: program-checks
+program-checks:
 	@$(MAKE) --no-print-directory lint
 	lab/check_docs.py $(BUILD)/release
 	@echo "== fence agent under Pacemaker's own fencer"
 	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
 	@echo "== a simulated BMC starts again while its chassis is busy"
 	@if lab/possible "the restart check"; then lab/bmc-restart-check; else [ $$? -eq 2 ]; fi
-	@echo "== vendor BMC profiles through probe and daemon"
-	@if lab/possible "the profile check"; then lab/bmc/check_profiles.py $(BUILD)/release; else [ $$? -eq 2 ]; fi
-	@echo "== drills and chaos"
-	@if lab/possible; then lab/side-by-side $(BUILD)/release; else [ $$? -eq 2 ]; fi
+	@echo "== vendor BMC profiles through probe and daemon, and a repair on one of them"
+	@if lab/possible "the profile check"; then lab/bmc/repair_drill.py $(BUILD)/release & repair=$$!; \
+		lab/bmc/check_profiles.py $(BUILD)/release || { wait; exit 1; }; wait $$repair; else [ $$? -eq 2 ]; fi
 
 drill: test-packages build ## release build, each drill once, with the paired numbers
 	@if lab/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers drill; else [ $$? -eq 2 ]; fi

@@ -5,10 +5,11 @@ import struct
 import sys
 from pathlib import Path
 
-from profiles import BMC, PROFILES, THRESHOLD, Profile, Sensor
+from profiles import BMC, FRU, PROFILES, THRESHOLD, Profile, Sensor
 
 # In the order of the threshold masks (IPMI 2.0 table 43-1), with the event bit of each crossing (table 42-2).
 LIMITS: dict[str, int] = {"lnc": 0, "lc": 2, "lnr": 4, "unc": 7, "uc": 9, "unr": 11}
+FRU_BYTES: int = 256
 
 
 def value_file(directory: Path, sensor: Sensor) -> Path:
@@ -65,6 +66,31 @@ def commands(directory: Path, sensor: Sensor, value: float) -> list[str]:
     ]
 
 
+def fit(directory: Path, fru: FRU) -> Path:
+    """Writes the data that the simulator serves: a product area for the server, a board area for a part."""
+
+    def sealed(data: bytes) -> bytes:
+        return data + bytes([-sum(data) & 0xFF])
+
+    is_server = fru.device == 0
+    numbers = (fru.part_number, "", fru.serial, "") if is_server else (fru.serial, fru.part_number)
+    fields = b"".join(
+        bytes([0xC0 | len(text)]) + text.encode("latin-1") for text in (fru.vendor, fru.model, *numbers, "")
+    )
+    body = bytes(1 if is_server else 4) + fields + b"\xc1"
+    blocks = (len(body) + 10) // 8
+    area = sealed(bytes([1, blocks]) + body.ljust(blocks * 8 - 3, b"\0"))
+    path = directory / f"fru-{fru.device}"
+    path.write_bytes((sealed(bytes([1, 0, 0, not is_server, is_server, 0, 0])) + area).ljust(FRU_BYTES, b"\0"))
+    return path
+
+
+def locator(record_id: int, fru: FRU) -> bytes:
+    """IPMI 2.0 table 43-7."""
+    body = bytes([BMC, fru.device, 0x80, 0, 0, 0x10, 0, fru.entity, fru.instance, 0, 0xC3]) + b"FRU"
+    return struct.pack("<HBBB", record_id, 0x51, 0x11, len(body)) + body
+
+
 def apply(directory: Path, name: str, profile: Profile) -> None:
     owners = sorted({sensor.owner for sensor in profile.sensors} - set(profile.dead))
     lines = [f"mc_setbmc {BMC}"]
@@ -75,6 +101,9 @@ def apply(directory: Path, name: str, profile: Profile) -> None:
         if sensor.value is not None and sensor.owner in owners:
             set_value(directory, sensor, sensor.value)
             lines += commands(directory, sensor, sensor.value)
+    for record_id, fru in enumerate(profile.frus, len(profile.sensors) + 1):
+        lines.append(f"main_sdr_add {BMC} " + " ".join(map(str, locator(record_id, fru))))
+        lines.append(f'mc_add_fru_data {BMC} {fru.device} {FRU_BYTES} file 0 "{fit(directory, fru)}"')
     lines += [f"mc_enable {owner}" for owner in owners]
     (directory / "sim.emu").write_text("\n".join(lines) + "\n")
     (directory / "state" / "ipmi_sim" / name / "sdr.20.main").unlink(missing_ok=True)

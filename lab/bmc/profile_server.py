@@ -26,6 +26,7 @@ api_socket = "{directory}/api.sock"
 actuator_socket = "{directory}/no-actuator.sock"
 [access]
 bmc_user = "root"
+admin_group = "root"
 [bmc]
 driver = "lan"
 address = "{address}"
@@ -66,7 +67,7 @@ class Server:
         # Set once the first sweep has arrived.
         self.must_be_fresh: bool = False
 
-    def start(self, binaries: Path, profile: Profile) -> None:
+    def start(self, binaries: Path, profile: Profile, template: str = CONFIGURATION) -> None:
         generator = Path(__file__).with_name("generate.py")
         subprocess.check_call(
             [sys.executable, generator, self.directory, "bmc", self.bmc, str(IPMI_PORT), str(CONSOLE_PORT), "/bin/true"]
@@ -79,7 +80,7 @@ class Server:
         (self.directory / "password").write_text("monpass\n")
         configuration = self.directory / "forewarn.toml"
         address = self.relay if profile.answer_seconds else self.bmc
-        configuration.write_text(CONFIGURATION.format(directory=self.directory, address=address))
+        configuration.write_text(template.format(directory=self.directory, address=address))
         self.spawn(binaries / "forewarnd", "--config", configuration)
         if link:
             # The SDR is downloaded at full speed: that is rarely needed, and would double this check.
@@ -97,6 +98,12 @@ class Server:
         self.processes.append(process)
         self.cleanup.callback(process.wait)
         self.cleanup.callback(process.kill)
+
+    def kill(self, program: str) -> None:
+        for process in [process for process in self.processes if f"/{program}'" in str(process.args)]:
+            self.processes.remove(process)
+            process.kill()
+            process.wait()
 
     def log_memory_error(self, sensor: Sensor) -> None:
         """An uncorrectable error that only the SEL shows."""

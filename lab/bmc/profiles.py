@@ -35,6 +35,19 @@ class Sensor:
         return round((value / 10.0**self.exponent - self.offset) / self.factor)
 
 
+@dataclass(frozen=True)
+class FRU:
+    """Device 0 is the server."""
+
+    device: int
+    entity: int
+    instance: int
+    vendor: str
+    model: str
+    part_number: str
+    serial: str
+
+
 @dataclass
 class Profile:
     sensors: list[Sensor]
@@ -43,6 +56,7 @@ class Profile:
     answer_seconds: float = 0
     # Controllers that the SDR lists and that do not answer.
     dead: tuple[int, ...] = ()
+    frus: tuple[FRU, ...] = ()
 
     def __post_init__(self) -> None:
         """Numbers start at 1 for each owner and LUN, so they collide as on real servers."""
@@ -100,6 +114,10 @@ def dell() -> Profile:
         ],
         {"fan": ("Fan3", 0), "supply": ("Status", 0x03), "temperature": ("PCH Temp", 101)},
         dead=(0x26,),
+        frus=(
+            FRU(0, BOARD, 1, "DELL", "PowerEdge R740", "", "7XK4Q93"),
+            *(FRU(n, PSU, n, "DELL", "PWR SPLY,750W,RDNT", "05RHVVA02", f"CNLOD0092B000{n}") for n in (1, 2)),
+        ),
     )
 
 

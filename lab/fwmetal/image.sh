@@ -18,7 +18,7 @@ packages=$packages,rasdaemon,sdparm,libcurl4
 packages=$packages,pcs
 # What a person installs. These go into an archive on the server's disk, and only what they depend on stays installed:
 # unpacking that would take an emulated processor many minutes, and prove nothing of ours.
-later="corosync pacemaker pacemaker-cli-utils resource-agents ipmitool sbd"
+later="corosync pacemaker pacemaker-cli-utils resource-agents ipmitool sbd smartmontools"
 packages=$packages,${later// /,}
 # The archive that this machine uses; its apt knows the way there.
 sources=${SOURCES:-/etc/apt/sources.list.d/debian.sources}

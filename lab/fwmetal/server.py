@@ -84,6 +84,7 @@ class Server:
         argv += ["-m", MEMORY_MB, "-nodefaults", "-display", "none", "-device", "virtio-rng-pci"]
         # The BMC's GUID as SMBIOS prints it: enrolling compares the two.
         argv += ["-uuid", f"a1234567-89ab-cdef-a123-4567{623 + self.number:08x}"]
+        argv += ["-smbios", f"type=1,serial=TAG{self.number}", "-smbios", f"type=17,serial=RAM{self.number}"]
         argv += ["-kernel", image / "vmlinux", "-initrd", image / "initrd", "-append", append]
         argv += drive("root", "virtio-blk-pci", kind="qcow2")
         argv += drive("packages", "virtio-blk-pci", f"{packages},readonly=on")

@@ -30,6 +30,10 @@ def notify(drill: Drill) -> None:
             monitor.start(source, SETTINGS)
             arrives(drill, "firing", f"CRITICAL {source}: CPU Temp is failing", "93", "What to do")
             arrives(drill, "firing", f"{source}: evacuation is complete", "CPU Temp")
+            pages = len(receivers.mailed(f"CRITICAL {source}: "))
+            drill.check(pages == 1, f"one fault paged {pages} times")
+            for node in (source, target):
+                one_line(drill, node)
             bmc.nominal(source)
             arrives(drill, "resolved", f"RESOLVED {source}: CPU Temp")
             count = len(receivers.mailed(f"CRITICAL {source}: CPU Temp"))
@@ -37,6 +41,17 @@ def notify(drill: Drill) -> None:
             test_channels(drill, source, 0, "delivered")
             arrives(drill, "firing", "test notification")
             survivor_reports(drill, source, target)
+
+
+def one_line(drill: Drill, node: str) -> None:
+    """Both nodes state the fault once, and neither advises a move that has happened."""
+
+    def shown() -> str:
+        text: str = agent.command(node, "status").stdout
+        drill.check(text.count("CRITICAL") == 1 and "CPU Temp" in text and "Move the" not in text, text)
+        return text
+
+    say(drill.until(f"one critical line on {node}", shown, TIMEOUT, 1))
 
 
 def survivor_reports(drill: Drill, node: str, survivor: str) -> None:

@@ -2,7 +2,7 @@
 
 import enum
 
-from . import daemon, faults, install, notify, release, replica, rights, senses, upkeep
+from . import daemon, faults, install, notify, release, replica, rights, senses, standalone, upkeep
 
 
 class Stage(enum.Enum):
@@ -23,6 +23,7 @@ GROUPS = {
     "replica": (Stage.PAIR, replica.DRILLS),
     "upkeep": (Stage.PAIR, upkeep.DRILLS),
     "faults": (Stage.PAIR, [*faults.DRILLS, replica.fatal_check]),
+    "standalone": (Stage.SERVER, [install.package, standalone.single_server]),
     "release": (Stage.SERVER, [release.from_release]),
     "smoke": (
         Stage.SERVER,
@@ -30,4 +31,4 @@ GROUPS = {
     ),
 }
 # The last drill of `replica` leaves sbd on a node.
-EVERYTHING = ["senses", "install", "upkeep", "faults", "replica"]
+EVERYTHING = ["senses", "standalone", "install", "upkeep", "faults", "replica"]
