@@ -93,7 +93,7 @@ test: test-packages ## everything that must hold: tests, lint, the short drills 
 	@echo "== fencing, setup and doctor"
 	@if lab/possible "what starts a BMC"; then MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(BLOCKING)'; else [ $$? -eq 2 ]; fi
 	@echo "== the policy on simulated clusters and the golden scenarios, beside checks that mostly wait"
-	nice $(RUN_TESTS) --filter '^(Simulation|Scenario)Tests' & policy=$$!; \
+	nice $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '^(Simulation|Scenario)Tests' & policy=$$!; \
 		$(MAKE) --no-print-directory program-checks || { wait; exit 1; }; wait $$policy
 	@echo "== drills and chaos"
 	@if lab/possible; then lab/side-by-side $(BUILD)/release; else [ $$? -eq 2 ]; fi

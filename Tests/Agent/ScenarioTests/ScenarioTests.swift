@@ -6,8 +6,8 @@ import Testing
 ///
 /// `FOREWARN_REFRESH_SCENARIOS=1` writes the transcripts anew; what a timeline expects must hold even then.
 /// `FOREWARN_SCENARIO=a,b` runs the cases whose name contains one of them.
-/// One case after the other: all at once would keep the threads from tests that wait for something.
-@Suite(.serialized) struct ScenarioTests {
+/// The cases hold every thread, so the Makefile runs them apart from tests that wait for something.
+@Suite struct ScenarioTests {
     static let folder = String(#filePath.dropLast("ScenarioTests.swift".count)) + "Cases"
     static let refreshes = ProcessInfo.processInfo.environment["FOREWARN_REFRESH_SCENARIOS"] == "1"
 

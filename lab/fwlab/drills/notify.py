@@ -29,15 +29,14 @@ def notify(drill: Drill) -> None:
         with receivers.running():
             monitor.start(source, SETTINGS)
             arrives(drill, "firing", f"CRITICAL {source}: CPU Temp is failing", "93", "What to do")
-            arrives(drill, "firing", f"{source}: evacuation is complete", "CPU Temp")
-            pages = len(receivers.mailed(f"CRITICAL {source}: "))
-            drill.check(pages == 1, f"one fault paged {pages} times")
+            arrives(drill, "firing", f"UPDATE {source}: evacuation is complete", "CPU Temp")
             for node in (source, target):
                 one_line(drill, node)
             bmc.nominal(source)
             arrives(drill, "resolved", f"RESOLVED {source}: CPU Temp")
             count = len(receivers.mailed(f"CRITICAL {source}: CPU Temp"))
             drill.check(count == 1, f"the finding was mailed {count} times")
+            drill.check(not receivers.mailed("alarm node-unhealthy"), "the fault paged again as an alarm")
             test_channels(drill, source, 0, "delivered")
             arrives(drill, "firing", "test notification")
             survivor_reports(drill, source, target)
