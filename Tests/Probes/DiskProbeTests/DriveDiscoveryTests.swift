@@ -24,6 +24,17 @@ import Testing
         #expect(drive.paths.map(\.node) == ["/dev/sda"])
     }
 
+    @Test func aDriveIsLocatedByItsBayOrElseByItsPort() throws {
+        let fixture = try FixtureTree()
+        try fixture.scsiDisk("sda", host: 1, number: "8:0", wwid: "naa.5000c500a1b2c3d4", serial: "ZC1234AB")
+        let record = DeviceRecord(
+            subsystem: "block", type: "disk", name: "sda", path: "/devices/x/block/sda", node: "/dev/sda",
+            properties: ["ID_PATH": "pci-0000:00:17.0-ata-1"])
+        #expect(drives(fixture, [record]).first?.identity["slot"] == "pci-0000:00:17.0-ata-1")
+        try fixture.directory("/sys/block/sda/device/enclosure_device:3")
+        #expect(drives(fixture, [record]).first?.identity["slot"] == "bay 3")
+    }
+
     @Test func withoutAWorldWideNameTheSerialNumberIsTaken() throws {
         let fixture = try FixtureTree()
         try fixture.scsiDisk(
