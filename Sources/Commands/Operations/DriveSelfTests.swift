@@ -101,9 +101,8 @@ package struct DriveSelfTests {
                 decoding: await world.smartctl(["--test=\(kind.rawValue)"] + device), as: UTF8.self)
             // The exit code is 0 also where smartctl 7.3 ignores the request for an NVMe drive.
             guard answer.contains("has begun") else {
-                return fail(
-                    "not started (NVMe needs smartctl 7.4): \(answer.split(separator: "\n").last ?? "smartctl printed nothing")"
-                )
+                let hint: String = device.contains { $0.hasPrefix("/dev/nvme") } ? " (NVMe needs smartctl 7.4)" : ""
+                return fail("not started\(hint): \(answer.split(separator: "\n").last ?? "smartctl printed nothing")")
             }
             say("\(kind.rawValue) self-test started")
             for _ in 0..<kind.patience {

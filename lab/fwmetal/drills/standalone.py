@@ -35,8 +35,9 @@ def single_server(drill: Drill) -> None:
         # Only QEMU's SATA drive has self-tests, so the unit fails for the others.
         server.attempt(f"systemctl start {SELF_TEST}", 400)
         log = server.run(f"journalctl -o cat -u {SELF_TEST}")
-        drill.note(f"{listed}\n{log}")
-        drill.check("completed without error" in log and "NVMe needs smartctl 7.4" in log, log)
+        drill.check("completed without error" in log and "thread priority" not in log, log)
+        hinted = [line.split()[0] for line in log.splitlines() if "NVMe needs smartctl 7.4" in line]
+        drill.check(hinted == ["nvme0"], log)
     finally:
         server.attempt("systemctl disable --now forewarn-self-test-{short,long}.timer; systemctl reset-failed")
         server.attempt(f"mv {SAVED} {profile.FILE}; systemctl restart forewarnd forewarn-monitor", 300)
