@@ -17,7 +17,7 @@ def prepare(path: Path) -> None:
     guests = "".join(GUEST.format(n=n) for n in range(RESOURCES))
     document = cib.document("fence_ipmilan").replace("</resources>", guests + "</resources>")
     document = CIB.partition("<configuration>")[0] + document[document.index("<configuration>") :]
-    online = [f"--node-up={node}" for node in profile.NODES]
+    online = [f"--node-up={node}" for node in profile.PAIR]
     subprocess.run([SIMULATE, "-QSp", *online, "-O", path], input=document, text=True, check=True)
 
 
@@ -34,7 +34,7 @@ def main() -> None:
         report = json.loads(subprocess.run(doctor, stdout=subprocess.PIPE, check=False).stdout)
         if not report["ready"]:
             raise SystemExit(f"The benchmark's pair is not ready: {report}")
-        bare = [SIMULATE, "--simulate", "--output-as=xml", f"--node-fail={profile.NODES[0]}", "--xml-file", str(path)]
+        bare = [SIMULATE, "--simulate", "--output-as=xml", f"--node-fail={profile.PAIR[0]}", "--xml-file", str(path)]
         pairs = [(milliseconds(doctor), milliseconds(bare)) for _ in range(9)]
         timed = subprocess.run(["/usr/bin/time", "--format=%M", *doctor], capture_output=True, text=True, check=True)
     ours, theirs = (statistics.median(times) for times in zip(*pairs, strict=True))

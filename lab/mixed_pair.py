@@ -30,7 +30,7 @@ def main(old: pathlib.Path, new: pathlib.Path) -> int:
     lab.up(new)
     try:
         replace_programs("node-b", old)
-        for node in profile.NODES:
+        for node in profile.PAIR:
             say(f"{node} runs {nodes.enter(node, ['forewarn', '--version']).stdout.strip()}")
         refused = nodes.enter("node-a", ["forewarn", "setup", "--convert-placement", "--apply"], check=False)
         if refused.returncode != 1 or "node-b" not in refused.stderr:
@@ -38,11 +38,11 @@ def main(old: pathlib.Path, new: pathlib.Path) -> int:
             return 1
         for name in ("heat", "poison"):
             sources: set[str] = set()
-            for _ in profile.NODES:
+            for _ in profile.PAIR:
                 sources.add(cluster.active())
                 if runner.attempt(name, False)[0].failure:
                     return 1
-            if sources != set(profile.NODES):
+            if sources != set(profile.PAIR):
                 say(f"{name} ran only from {sources}")
                 return 1
     finally:

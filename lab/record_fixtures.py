@@ -15,7 +15,7 @@ import time
 
 sys.dont_write_bytecode = True
 
-from fwlab import agent, bmc, cluster, health, lab, monitor, product, profile  # noqa: E402
+from fwlab import agent, bmc, cluster, health, lab, monitor, product, profile, topology  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.drills import notify, setup  # noqa: E402
 from fwlab.shell import LabError, boottime, wait_for  # noqa: E402
@@ -50,7 +50,7 @@ privlvl = "operator"
 workaround_flags = "opensesspriv"
 """ + "".join(
     f'\n[nodes.{node}]\naddresses = ["10.61.0.{index}", "10.62.0.{index}"]\nbmc.ip = "{profile.BMCS[node]}"\n'
-    for node, index in profile.INDEX.items()
+    for node, index in topology.node_ids().items()
 )
 
 
@@ -89,7 +89,7 @@ def record_scan(node: str, out: pathlib.Path) -> None:
 
 
 def record_agents(out: pathlib.Path) -> None:
-    failing, peer = profile.NODES
+    failing, peer = profile.PAIR
     disk = nodes.directory(failing) / "disk"
     bmc.add_sel(failing, bmc.UNCORRECTABLE_MEMORY)
     wait_for("the power-off", lambda: agent.first(peer, "fence", 0), 90)
@@ -103,11 +103,11 @@ def record_agents(out: pathlib.Path) -> None:
     for name, words in ANSWERS.items():
         (out / f"{name}.json").write_text(agent.command(failing, *words, "-o", "json").stdout)
     (out / "statement.json").write_text(json.dumps(cluster.statement(failing)) + "\n")
-    for node in profile.NODES:
+    for node in profile.PAIR:
         nodes.enter(node, ["touch", "/run/lab/forewarnd.hold"])
         nodes.signal_process(node, "forewarnd", signal.SIGTERM)
-    wait_for("the daemons to stop", lambda: not any(nodes.processes(n, "forewarnd") for n in profile.NODES), 30)
-    for node in profile.NODES:
+    wait_for("the daemons to stop", lambda: not any(nodes.processes(n, "forewarnd") for n in profile.PAIR), 30)
+    for node in profile.PAIR:
         shutil.copytree(nodes.state_directory(node), out / node)
     shutil.copy(disk / "etc-forewarn/forewarn.toml", out)
     shutil.copy(nodes.directory(peer) / "disk/forewarn-actuator/power-offs.json", out)
@@ -122,7 +122,7 @@ def save_cib(path: pathlib.Path) -> None:
 def record_setup(out: pathlib.Path) -> None:
     (out / "setup").mkdir()
     (out / "setup/pair.toml").write_text(PAIR)
-    for node in profile.NODES:
+    for node in profile.PAIR:
         shutil.copy(out / "setup/pair.toml", nodes.directory(node) / "disk/etc-forewarn")
         product.write_secret(node, f"bmc-{profile.other(node)}.password", profile.FENCE_PASSWORD, 0)
     for name, devices, words in (
@@ -131,7 +131,7 @@ def record_setup(out: pathlib.Path) -> None:
     ):
         with setup.stock_cluster(devices):
             save_cib(out / f"setup/{name}-before.xml")
-            for node in profile.NODES:
+            for node in profile.PAIR:
                 done = setup.forewarn(node, "setup", *words, "--apply")
                 if done.returncode != 0:
                     raise LabError(f"forewarn setup failed on {node}: {done.stdout}{done.stderr}")

@@ -24,7 +24,7 @@ from fwlab.drill import Drill  # noqa: E402
 from fwlab.drills import partition, setup  # noqa: E402
 from fwlab.shell import LabError, say, wait_for  # noqa: E402
 
-ACTIVE, STANDBY = profile.NODES
+ACTIVE, STANDBY = profile.PAIR
 PHASES: tuple[str, ...] = ("detection", "scheduling", "delay", "power-off", "confirmation", "start", "total")
 # The longest time between the two nodes' fencing requests that the derivation allows for.
 SKEW_SECONDS: int = 3
@@ -71,7 +71,7 @@ def measure_power_off(node: str) -> None:
 
 def derive_delays() -> None:
     """As an operator does: measures both power-offs, then runs the commands that doctor prints."""
-    for node in profile.NODES:
+    for node in profile.PAIR:
         measure_power_off(node)
     serve_on(ACTIVE)
     set_delays(0, 0)
@@ -128,7 +128,7 @@ def set_up_delays() -> None:
     serve_on(ACTIVE)
     set_delays(0, 0)
     cluster.wait_settled()
-    for node in profile.NODES:
+    for node in profile.PAIR:
         done = setup.forewarn(node, "setup", "--apply")
         if done.returncode != 0:
             raise LabError(f"forewarn setup failed on {node}: {done.stdout}{done.stderr}")
@@ -149,7 +149,7 @@ def defaults(build: pathlib.Path, count: int) -> None:
         os.environ["FOREWARN_LAB_QUORUM"] = quorum
         with pair(build) as drill:
             set_up_delays()
-            for node in profile.NODES:
+            for node in profile.PAIR:
                 expected: str = estimate(node)
                 for _ in range(count):
                     values: list[float] = [*crash(drill, node).values(), os.getloadavg()[0]]
@@ -160,11 +160,11 @@ def defaults(build: pathlib.Path, count: int) -> None:
 
 def partitions(build: pathlib.Path, count: int, power_off_seconds: int) -> None:
     with pair(build) as drill:
-        for node in profile.NODES if power_off_seconds else ():
+        for node in profile.PAIR if power_off_seconds else ():
             (bmc.directory(node) / "power-off-seconds").write_text(f"{power_off_seconds}\n")
         derive_delays()
         for turn in range(count):
-            serve_on(profile.NODES[turn % 2])
+            serve_on(profile.PAIR[turn % 2])
             # The loser is off by then, so only a command that its peer's BMC has accepted can still take effect.
             partition.once(drill, power_off_seconds + 2)
     say(f"The node that ran the service survived {count} of {count} partitions.")

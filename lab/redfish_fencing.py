@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 
 sys.dont_write_bytecode = True
 
-from fwlab import bmc, cib, cluster, health, lab, profile, redfish  # noqa: E402
+from fwlab import bmc, cib, cluster, health, lab, profile, redfish, topology  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.drill import Drill  # noqa: E402
 from fwlab.drills import setup  # noqa: E402
@@ -43,7 +43,7 @@ class Case:
     def prepare(self) -> None:
         """The 503 comes at the end of the wait for a cached state, where it costs most, or right after the command."""
         busy_after = (CACHE_SECONDS if self.is_off else 0) if self.is_busy else None
-        for node in profile.NODES:
+        for node in profile.PAIR:
             redfish.misbehave(node, self.latency, busy_after)
 
 
@@ -58,7 +58,7 @@ def run_setup(drill: Drill) -> None:
     ):
         setup.replace(section, f"<{section}>{content}</{section}>")
     cluster.wait_settled()
-    for node in profile.NODES:
+    for node in profile.PAIR:
         peer = profile.other(node)
         words = ["--redfish", "--bmc-user", profile.FENCE_USER, "--bmc", f"{peer}={profile.BMCS[peer]}"]
         setup.succeed(drill, node, "setup", "--apply", *words, typed=f"{profile.FENCE_PASSWORD}\n")
@@ -99,8 +99,8 @@ def main(build: pathlib.Path, cases: list[Case]) -> None:
     outages: list[tuple[str, float]] = []
     lab.up(build)
     try:
-        if profile.TRANSPORT != "redfish":
-            for node in profile.NODES:
+        if topology.current().transport != "redfish":
+            for node in profile.PAIR:
                 redfish.start(node)
         drill.client.start()
         for case in cases:
@@ -110,7 +110,7 @@ def main(build: pathlib.Path, cases: list[Case]) -> None:
             if not outages:
                 run_setup(drill)
             # Not health.bring_about, which would clean up a failed start or monitor of a fence device.
-            for node in profile.NODES:
+            for node in profile.PAIR:
                 health.revive(node)
             cluster.wait_settled(120)
             outages.append((case.name, fence(drill, case)))

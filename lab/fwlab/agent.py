@@ -92,6 +92,12 @@ class Status:
         return peers[0] if peers else {}
 
     @property
+    def peer_healths(self) -> dict[str, str]:
+        """The health of each peer whose statement is fresh."""
+        peers = self.raw.get("peer") or []
+        return {peer["node"]: peer.get("health") for peer in peers if peer.get("freshness") == "fresh"}
+
+    @property
     def peer_freshness(self):
         return self.peer.get("freshness")
 

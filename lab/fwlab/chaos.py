@@ -1,4 +1,4 @@
-"""Random faults on the pair, one or two at a time. After each step: never two writers, and the service is back."""
+"""Random faults on the nodes, one or two at a time. After each step: never two writers, and the service is back."""
 
 import contextlib
 import dataclasses
@@ -8,7 +8,7 @@ import random
 import re
 import time
 
-from . import agent, applog, bmc, cluster, faults, health, lab, preflight, profile, runner
+from . import agent, applog, bmc, cluster, faults, health, lab, preflight, profile, runner, topology
 from . import node as nodes
 from .client import Client
 from .shell import LabError, boottime, say, wait_for
@@ -54,12 +54,12 @@ def plan(seed):
     dice = random.Random(seed)
     named = {fault.name: fault for fault in faults.FAULTS}
     for names, held in OPENING:
-        node = dice.choice(profile.NODES)
+        node = dice.choice(topology.nodes())
         yield [(named[name], node) for name in names], held
     while True:
         count = 1 if dice.random() < 0.7 else 2
         places = dice.choices(list(faults.PLACES), list(faults.PLACES.values()), k=count)
-        chosen = {dice.choice(place): dice.choice(profile.NODES) for place in places}
+        chosen = {dice.choice(place): dice.choice(topology.nodes()) for place in places}
         yield list(chosen.items()), round(dice.uniform(0.3, 9), 1)
 
 
@@ -118,7 +118,7 @@ def one(number, chosen, held, began, client):
             repair(dict(chosen)[faults.MEMORY], wall, client)
         check_writer(began)
         step.starts = len(applog.starts(since))
-        offs = [order for name in profile.NODES for order in bmc.power_orders(name, wall) if order[2] == "power 0"]
+        offs = [order for name in topology.nodes() for order in bmc.power_orders(name, wall) if order[2] == "power 0"]
         step.power_offs = len(offs)
         if offs and all(fault.mild for fault in struck):
             raise LabError("a node was switched off although nothing had happened that calls for it")
@@ -166,22 +166,32 @@ def check_writer(began):
 def power_on():
     """What the fencing switched off; a dead kernel behind a chassis that is on once its peer has fenced it."""
     deadline = time.monotonic() + BACK_SECONDS
-    forgotten = {name: 0 for name in profile.NODES}
-    while not all(nodes.running(name) for name in profile.NODES):
-        for name in profile.NODES:
+    forgotten = {name: 0 for name in topology.nodes()}
+    while not all(nodes.running(name) for name in topology.nodes()):
+        for name in topology.nodes():
             # A node that died before it was a member owes nothing, and Pacemaker does not fence it.
             forgotten[name] = forgotten[name] + 1 if owes_nothing(name) else 0
-            nobody_left = not any(nodes.running(found) for found in profile.NODES)
-            if not nodes.running(name) and (bmc.power(name) == "off" or forgotten[name] > 10 or nobody_left):
+            if not nodes.running(name) and (bmc.power(name) == "off" or forgotten[name] > 10 or not can_fence()):
                 press(name)
         if time.monotonic() > deadline:
             raise LabError("a dead node was not switched off by its peer, and so its workload cannot be started")
         time.sleep(0.2)
 
 
+def witness(name: str) -> str:
+    """A peer to ask about a node: one that runs, if there is any."""
+    return max(topology.peers(name), key=nodes.running)
+
+
+def can_fence() -> bool:
+    """Enough nodes run to have quorum."""
+    running, size = sum(map(nodes.running, topology.nodes())), topology.current().size
+    return running > (0 if size == 2 else size // 2)
+
+
 def owes_nothing(name):
     """It is dead, and its peer, at rest, knows it as cleanly offline: nothing of it can be anywhere."""
-    peer = profile.other(name)
+    peer = witness(name)
     if nodes.running(name) or not nodes.running(peer):
         return False
     try:
@@ -193,7 +203,7 @@ def owes_nothing(name):
 
 def was_fenced(name):
     """It is off, and its peer is done with that. One that was fenced as it joined again may stay "pending" there."""
-    peer = profile.other(name)
+    peer = witness(name)
     if nodes.running(name) or bmc.power(name) != "off":
         return False
     return not nodes.running(peer) or not cluster.fencing_pending(peer)
@@ -222,11 +232,11 @@ def press(name):
 
 
 def back(client):
-    """Milliseconds until the client is answered; the service runs in one place and both nodes are online."""
+    """Milliseconds until the client is answered; the service runs in one place and all nodes are online."""
     began = boottime()
     wait_for("the service to answer", lambda: client.answers(began), BACK_SECONDS, 0.05)
     answered = boottime()
-    wait_for("both nodes online, the cluster at rest, both agents answering", at_rest, SETTLE_SECONDS, 0.2)
+    wait_for("all nodes online, the cluster at rest, all agents answering", at_rest, SETTLE_SECONDS, 0.2)
     # What the fault sets off later may have stopped it again.
     rested = boottime()
     wait_for("the service to answer in the cluster at rest", lambda: client.answers(rested), BACK_SECONDS, 0.05)
@@ -235,7 +245,7 @@ def back(client):
 
 def at_rest():
     # What a fault makes Pacemaker fence a moment later, a killed executor for one, is switched on as well.
-    for name in profile.NODES:
+    for name in topology.nodes():
         if owes_nothing(name) or was_fenced(name):
             press(name)
         elif lacks_attrd(name):
@@ -244,11 +254,11 @@ def at_rest():
     return all(
         # A node that comes back while its fencing is delayed looks online and idle, and is switched off all the same.
         not cluster.fencing_pending(name)
-        and cluster.view(name).online == set(profile.NODES)
+        and cluster.view(name).online == set(topology.nodes())
         and cluster.idle(name)
         and agent.status(name).raw
-        for name in profile.NODES
-    ) and all(nodes.running(name) for name in profile.NODES)
+        for name in topology.nodes()
+    ) and all(nodes.running(name) for name in topology.nodes())
 
 
 def report(seed, steps):

@@ -1,6 +1,6 @@
-"""The first CIB: what the product would set up on this pair, and the lab's service."""
+"""The first CIB: what the product would set up on this cluster, and the lab's service."""
 
-from . import bmc, profile, quorum, redfish
+from . import bmc, profile, redfish, topology
 
 OPTIONS = {
     "stonith-enabled": "true",
@@ -35,9 +35,9 @@ def fence_device(node, agent, extra, delay=True, interval="10s"):
     }
     if agent == "fence_forewarn":
         values["bmc_identity"] = bmc.identity(node)
-        if profile.TRANSPORT == "redfish":
+        if topology.current().transport == "redfish":
             values.update(redfish.enrolment(node))
-    if delay and not quorum.has_device() and node == profile.NODES[0]:
+    if delay and topology.current().has_fence_race and node == profile.PAIR[0]:
         values["pcmk_delay_base"] = "3s"
     meta = {"allow-unhealthy-nodes": "true", "failure-timeout": "300s"}
     return f"""
@@ -63,18 +63,18 @@ def document(agent, fence_interval="10s"):
         f'<node id="{index}" uname="{node}"><instance_attributes id="nodes-{index}">'
         f'<nvpair id="nodes-{index}-.health-forewarn" name="#health-forewarn" value="-500"/>'
         f"</instance_attributes></node>"
-        if profile.NODE_HEALTH
+        if topology.node_health()
         else f'<node id="{index}" uname="{node}"/>'
-        for node, index in profile.INDEX.items()
+        for node, index in topology.node_ids().items()
     )
     parameters = fence_parameters(agent)
-    devices = "".join(fence_device(node, agent, parameters, interval=fence_interval) for node in profile.NODES)
+    devices = "".join(fence_device(node, agent, parameters, interval=fence_interval) for node in topology.nodes())
     bans = "".join(
         f'<rsc_location id="ban-fence-{node[-1]}" rsc="fence-{node[-1]}" node="{node}" score="-INFINITY"/>'
-        for node in profile.NODES
+        for node in topology.nodes()
     )
-    options = OPTIONS | {"priority-fencing-delay": "0s"} if quorum.has_device() else OPTIONS
-    if profile.NODE_HEALTH:
+    options = OPTIONS if topology.current().has_fence_race else OPTIONS | {"priority-fencing-delay": "0s"}
+    if topology.node_health():
         options = options | HEALTH_OPTIONS
     vip = {"ip": profile.VIP, "cidr_netmask": "24", "nic": "eth0"}
     return f"""<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">

@@ -7,7 +7,7 @@ import time
 import xml.etree.ElementTree as ElementTree
 
 from . import node as nodes
-from . import profile
+from . import profile, topology
 from .shell import LabError, wait_for, wall_to_boottime
 
 STATEMENT = "forewarn-agent"
@@ -26,11 +26,11 @@ class View:
 
 
 def living():
-    """A node to ask; LabError when both are off."""
-    for name in profile.NODES:
+    """A node to ask; LabError when all are off."""
+    for name in topology.nodes():
         if nodes.running(name):
             return name
-    raise LabError("both nodes are off")
+    raise LabError("all nodes are off")
 
 
 def view(ask=None):
@@ -76,12 +76,12 @@ def idle(ask=None):
 
 
 def settled():
-    """Both nodes online, everything started in one place, nothing failed, nothing going on."""
+    """All nodes online, everything started in one place, nothing failed, nothing going on."""
     now = view()
     group = {now.running.get("vip"), now.running.get("app")}
     return (
         now.quorate
-        and now.online == set(profile.NODES)
+        and now.online == set(topology.nodes())
         and not now.standby
         and not now.unclean
         and None not in group
@@ -93,7 +93,7 @@ def settled():
 
 
 def wait_settled(timeout=60):
-    wait_for("both nodes online, the service and the fence devices started, the cluster at rest", settled, timeout, 0.2)
+    wait_for("all nodes online, the service and the fence devices started, the cluster at rest", settled, timeout, 0.2)
 
 
 def active(ask=None):
@@ -198,4 +198,4 @@ def log_events(node, pattern, since):
 
 def transitions(since):
     """Transitions that the scheduler calculated after `since`, on any node."""
-    return [event for node in profile.NODES for event in log_events(node, r"Calculated transition", since)]
+    return [event for node in topology.nodes() for event in log_events(node, r"Calculated transition", since)]

@@ -71,7 +71,7 @@ def priority_delay(value):
 def swap_devices(which, delay=False):
     """Replaces both stonith devices by those of another agent. Both nodes must be there."""
     ask = cluster.living()
-    for name in profile.NODES:
+    for name in profile.PAIR:
         device = cib.fence_device(name, which, cib.fence_parameters(which), delay).strip()
         nodes.enter(ask, ["cibadmin", "--replace", "-o", "resources", "-X", device])
     time.sleep(0.5)

@@ -3,7 +3,7 @@
 import contextlib
 import time
 
-from . import agent, applog, bmc, cluster, profile
+from . import agent, applog, bmc, cluster, profile, topology
 from .client import Client
 from .shell import LabError, Violation, boottime, say, wait_for, wall_to_boottime
 
@@ -56,7 +56,7 @@ class Record:
 
 
 class Drill(Record):
-    """One run of one drill on the pair in namespaces."""
+    """One run of one drill on the cluster in namespaces."""
 
     def __init__(self, name, product, long=False):
         super().__init__(name)
@@ -93,7 +93,7 @@ class Drill(Record):
         if found is not None:
             raise Violation(f"the service was active twice: {found}")
 
-    # The pair
+    # The cluster
 
     def active(self):
         name = cluster.active()
@@ -148,11 +148,11 @@ class Drill(Record):
 
 def attribute_visible(node, since):
     """When the value of an evacuation, not that of a node to avoid, reached the CIB, by the log of pacemaker-based."""
-    name = profile.LEVEL.lstrip("#")
+    name = topology.level().lstrip("#")
     pattern = rf"node_state\[@id='{profile.INDEX[node]}'\].*{name}.*(@value=-|value=\"-)[67]0000\b"
     # Preferences come first, and start the move.
     pattern += rf"|\+ .*forewarn-move-{node}-.*100001"
-    found = [at for name in profile.NODES for at, _ in cluster.log_events(name, pattern, since)]
+    found = [at for name in topology.nodes() for at, _ in cluster.log_events(name, pattern, since)]
     return min(found, default=None)
 
 

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import time
 
-from . import lab, profile
+from . import lab, profile, topology
 from . import node as nodes
 from .shell import LabError, run, say
 
@@ -75,7 +75,7 @@ def measure(build, seconds=SECONDS):
 
 def must_act():
     """In mode shadow nothing is read back, and a part of the cost would not be measured."""
-    asked = nodes.enter("node-a", ["attrd_updater", "-Q", "-n", profile.LEVEL], check=False)
+    asked = nodes.enter("node-a", ["attrd_updater", "-Q", "-n", topology.level()], check=False)
     if 'value="0"' not in asked.stdout:
         raise LabError(f"node-a has not published its health, so it is not idle in mode act: {asked.stdout.strip()}")
 

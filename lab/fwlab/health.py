@@ -3,29 +3,29 @@
 import signal
 import time
 
-from . import agent, bmc, cluster, network, product, profile
+from . import agent, bmc, cluster, network, product, profile, topology
 from . import node as nodes
 from .shell import LabError, wait_for
 
-HEALTH, MARK = profile.LEVEL, "forewarn-standby"
+MARK = "forewarn-standby"
 STOPPABLE = ("forewarnd", "forewarn-actuator", "forewarn-probe", "pacemaker-attrd")
 
 
 def bring_about(with_product, timeout=50):
     """Undoes whatever a drill may have left, then waits until everything is verified healthy."""
     network.heal()
-    for name in profile.BMCS:
+    for name in topology.bmcs():
         bmc.nominal(name)
-    for name in profile.NODES:
+    for name in topology.nodes():
         if with_product:
             product.secret(name, profile.PROBE_PASSWORD)
             product.fence_secret(name, profile.FENCE_PASSWORD)
         revive(name)
-    wait_for("both nodes online", lambda: cluster.view().online == set(profile.NODES), timeout, 0.2)
+    wait_for("all nodes online", lambda: cluster.view().online == set(topology.nodes()), timeout, 0.2)
     if with_product:
-        wait_for("both agents to answer", lambda: all(agent.status(name).raw for name in profile.NODES), timeout, 0.2)
+        wait_for("all agents to answer", lambda: all(agent.status(name).raw for name in topology.nodes()), timeout, 0.2)
         clear_latched()
-    for name in profile.NODES:
+    for name in topology.nodes():
         lift_standby(name, with_product)
     if cluster.view().failures:
         cluster.cleanup()
@@ -50,8 +50,8 @@ def revive(name):
 
 
 def forget():
-    """Both nodes' agents begin anew, without state, journal and record of power-offs, with empty SELs."""
-    for name in profile.NODES:
+    """All nodes' agents begin anew, without state, journal and record of power-offs, with empty SELs."""
+    for name in topology.nodes():
         holds = " ".join(f"/run/lab/{service}.hold" for service in profile.SERVICES + profile.PROBES)
         nodes.enter(name, ["sh", "-c", f"touch {holds}"])
         for service in profile.SERVICES:
@@ -87,7 +87,7 @@ def clear_latched(timeout=30):
     pass first. Of two nodes with marks the first keeps its mark until the second is cleared: nothing is to move to it.
     """
     deadline = time.monotonic() + timeout
-    while marked := [name for name in profile.NODES if is_latched(name)]:
+    while marked := [name for name in topology.nodes() if is_latched(name)]:
         for name in marked:
             done = agent.command(name, "clear", name)
             if time.monotonic() > deadline:
@@ -99,7 +99,7 @@ def clear_latched(timeout=30):
 
 def is_latched(name):
     latched = any(finding.get("latched") for finding in told(name).findings)
-    return latched or cluster.permanent(name, profile.MARK) == "-60000"
+    return latched or cluster.permanent(name, topology.mark()) == "-60000"
 
 
 def told(name):
@@ -109,7 +109,7 @@ def told(name):
 
 def complaint():
     """Why the agents are not at rest and green; None when they are."""
-    for name in profile.NODES:
+    for name in topology.nodes():
         said = agent.status(name)
         if said.health != "green":
             return (
@@ -117,12 +117,12 @@ def complaint():
             )
         if said.rung not in (None, "observe"):
             return f"{name} is still on the rung {said.rung}"
-        if said.peer_health != "green":
-            return f"{name} calls its peer {said.peer_freshness} and {said.peer.get('health')}"
-        if cluster.attribute(name, HEALTH) != "0":
-            return f"{HEALTH} of {name} is {cluster.attribute(name, HEALTH)} in the status section, not 0"
-        if (mark := cluster.permanent(name, profile.MARK)) != profile.UNMARKED:
-            return f"{profile.MARK} of {name} is {mark} in the nodes section, not {profile.UNMARKED}"
+        if said.peer_healths != dict.fromkeys(topology.peers(name), "green"):
+            return f"{name} does not see every peer as green; its fresh peers are {said.peer_healths}"
+        if (level := cluster.attribute(name, topology.level())) != "0":
+            return f"{topology.level()} of {name} is {level} in the status section, not 0"
+        if (mark := cluster.permanent(name, topology.mark())) != topology.unmarked():
+            return f"{topology.mark()} of {name} is {mark} in the nodes section, not {topology.unmarked()}"
     if left := cluster.preferences():
         return f"the constraints {left} are left"
     return None
@@ -135,4 +135,4 @@ def wait_for_agents(timeout):
             raise LabError(found)
         return True
 
-    wait_for("both agents green and at rest", good, timeout, 0.2)
+    wait_for("all agents green and at rest", good, timeout, 0.2)

@@ -6,7 +6,7 @@ import shutil
 import signal
 import time
 
-from . import applog, bmc, cib, cluster, network, preflight, profile, quorum, redfish
+from . import applog, bmc, cib, cluster, network, preflight, profile, quorum, redfish, topology
 from . import node as nodes
 from .shell import LabError, run, say
 
@@ -32,16 +32,16 @@ def remembered():
         raise LabError("the lab is not up; run: lab/lab up") from None
 
 
-def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="lab", for_chaos=False):
-    """Brings up the BMCs, both nodes and the service.
+def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="lab", for_chaos=False, shape=None):
+    """Brings up the BMCs, the nodes and the service.
 
     `stock`: no agents, for work on the lab itself. `schedules`: "lab", or "shipped" for the defaults of the product.
     `for_chaos`: each node has a wall clock that can be set and a state disk that can be filled.
+    `shape`: a Topology; by default the one that the environment asks for.
     """
     if found := preflight.problem():
         raise LabError(found)
-    if profile.TRANSPORT not in ("ipmi", "redfish"):
-        raise LabError("FOREWARN_LAB_TRANSPORT must be ipmi or redfish")
+    shape = shape or topology.from_environment()
     if owner := foreign_owner():
         raise LabError(f"a lab of {owner} is up; end it there, or set FOREWARN_LAB_PREFIX for a second one")
     if STATE.exists() and not network.exists(profile.SWITCH):
@@ -54,21 +54,22 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
     began = time.monotonic()
     profile.RUN.mkdir(parents=True, exist_ok=True)
     OWNER.write_text(f"{profile.RUN}\n")
+    shape.save()
     STATE.write_text(json.dumps({"build": str(build), "fence": fence, "stock": stock}))
     tell = (lambda _text: None) if quiet else say
-    tell(f"lab: switch {profile.SWITCH} and three BMCs")
+    tell(f"lab: switch {profile.SWITCH} and {len(topology.bmcs())} BMCs")
     network.up()
     quorum.start()
     applog.PATH.touch()
-    for name in profile.BMCS:
+    for name in topology.bmcs():
         bmc.prepare(name)
         bmc.start(name)
-        if profile.TRANSPORT == "redfish" and name in profile.NODES:
+        if shape.transport == "redfish" and name in shape.nodes:
             redfish.start(name)
     compile_tools()
     # docs/guide/install.md has a minute.
     document = cib.document(fence, "60s" if schedules == "shipped" else "10s")
-    for name in profile.NODES:
+    for name in shape.nodes:
         if for_chaos:
             nodes.mount_state_disk(name)
         nodes.prepare(name, build, binaries, document, schedules)
@@ -76,8 +77,8 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
         if for_chaos:
             library = nodes.directory(name) / "layer/usr/sbin/wall-clock.so"
             run(["gcc", "-O2", "-Wall", "-shared", "-fPIC", "-o", library, profile.LAB / "node/wall-clock.c"])
-    tell("lab: power on node-a and node-b")
-    for name in profile.NODES:
+    tell(f"lab: power on {', '.join(shape.nodes)}")
+    for name in shape.nodes:
         bmc.set_power(name, "on")
     cluster.wait_settled(90)
     tell(f"lab: up in {time.monotonic() - began:.1f} s; the service runs on {cluster.active()}")
@@ -96,7 +97,7 @@ def down(keep_logs=True):
     """Removes everything of this lab, whatever state it is in. Only processes that it recorded itself are signalled."""
     for path in sorted(profile.RUN.glob("client/*.pid")):
         nodes.Recorded(path).end()
-    for name in profile.NODES:
+    for name in profile.INDEX:
         record = nodes.init(name)
         if record.pid is not None:
             try:
@@ -113,7 +114,7 @@ def down(keep_logs=True):
         OWNER.unlink(missing_ok=True)
     if keep_logs:
         save_logs()
-    for place in map(nodes.state_directory, profile.NODES):
+    for place in map(nodes.state_directory, profile.INDEX):
         if place.is_mount():
             run(["umount", "--lazy", place])
     for path in profile.RUN.glob("*"):
@@ -127,7 +128,7 @@ def save_logs():
         return
     last = profile.RUN / "last"
     shutil.rmtree(last, ignore_errors=True)
-    for name in profile.NODES:
+    for name in profile.INDEX:
         disk = nodes.directory(name) / "disk"
         for source in (disk / "log", disk / "forewarn"):
             if source.exists():

@@ -6,7 +6,7 @@ import pathlib
 import signal
 import subprocess
 
-from . import agent, bmc, client, cluster, lab, network, node, preflight, profile
+from . import agent, bmc, client, cluster, lab, network, node, preflight, profile, topology
 from .shell import LabError, say
 
 
@@ -20,7 +20,7 @@ def parser():
             sub.add_argument(*names, **options)
         return sub
 
-    node_argument = (["node"], {"help": "node-a or node-b"})
+    node_argument = (["node"], {"help": "node-a, node-b, ..."})
     build = (
         ["--build"],
         {
@@ -64,7 +64,11 @@ def parser():
         node_argument,
         (["order"], {"choices": ["on", "off", "status"]}),
     )
-    verb("partition", "cut both rings; the management network stays")
+    verb(
+        "partition",
+        "cut both rings of one node; the management network stays",
+        (["node"], {"nargs": "?", "help": "default: the last node"}),
+    )
     verb("heal", "join both rings again")
     verb("client", "who answers at the service's address")
     options = (
@@ -105,27 +109,27 @@ def parser():
 def status():
     state = lab.remembered()
     say(f"binaries: {state['build']}{', no agents' if state['stock'] else ''}; fence agent: {state['fence']}")
-    for name in profile.NODES:
+    for name in topology.nodes():
         kernel = "runs" if node.running(name) else "does not run"
         say(f"{name}: chassis {bmc.power(name) or 'does not answer'}, kernel {kernel}")
     say(f"service: {client.ask_once() or 'nobody answers'}")
     say(cluster.text())
     if not state["stock"]:
-        for name in profile.NODES:
+        for name in topology.nodes():
             if node.running(name):
                 say(agent.status_text(name))
 
 
 def enter(arguments):
     command = arguments.command or ["bash"]
-    return subprocess.call(node.enter_argv(profile.node_name(arguments.node)) + command)
+    return subprocess.call(node.enter_argv(topology.node_name(arguments.node)) + command)
 
 
 NEED_A_LAB = {"enter", "set-sensor", "sel", "nominal", "crash", "power", "partition", "heal", "client"}
 
 
 def dispatch(arguments):
-    name = profile.node_name(arguments.node) if "node" in arguments else None
+    name = topology.node_name(arguments.node) if getattr(arguments, "node", None) is not None else None
     if arguments.verb in NEED_A_LAB and not lab.STATE.exists():
         raise LabError("the lab is not up; run: lab/lab up")
     match arguments.verb:
@@ -157,7 +161,7 @@ def dispatch(arguments):
                 bmc.set_power(name, arguments.order)
             say(f"{name}: chassis {bmc.power(name) or 'does not answer'}")
         case "partition":
-            network.partition()
+            network.partition(name or topology.nodes()[-1])
         case "heal":
             network.heal()
         case "client":

@@ -6,7 +6,7 @@ to everybody else; so everything enters by `nsenter --net`.
 
 import os
 
-from . import profile
+from . import profile, topology
 from .shell import run
 
 BRIDGES = ("br0", "br1", "brm", "brg")
@@ -27,13 +27,13 @@ def up():
             f"link set {bridge} up",
             f"addr add 10.6{index}.0.254/24 dev {bridge}",
         ]
-    commands += [f"addr add {address}/24 dev brm" for address in profile.BMCS.values()]
+    commands += [f"addr add {profile.BMCS[name]}/24 dev brm" for name in topology.bmcs()]
     run(["ip", "-n", profile.SWITCH, "-batch", "-"], text_input="\n".join(commands) + "\n")
 
 
 def down():
     """Removes every namespace of this lab; the veths go with them."""
-    for name in (*map(profile.netns, profile.NODES), profile.SWITCH):
+    for name in (*map(profile.netns, profile.INDEX), profile.SWITCH):
         if exists(name):
             run(["ip", "netns", "del", name], check=False)
 
@@ -43,16 +43,16 @@ def in_switch(argv, **options):
     return run(["nsenter", f"--net=/run/netns/{profile.SWITCH}", *argv], **options)
 
 
-def partition(alone=profile.NODES[1]):
-    """Cuts both rings of one node; the client stays with the other, and management stays, so that each node can reach
-    the other's BMC."""
+def partition(alone):
+    """Cuts both rings of one node; the client stays with the rest, and management stays, so that each node can reach
+    every BMC."""
     for index in (0, 1):
         run(["ip", "-n", profile.SWITCH, "link", "set", f"v{alone[-1]}{index}", "nomaster"])
 
 
 def heal():
     """Joins both rings again. A node that was switched off meanwhile gets new links at power-on."""
-    for name in profile.NODES:
+    for name in topology.nodes():
         for index in (0, 1):
             link = f"v{name[-1]}{index}"
             run(["ip", "-n", profile.SWITCH, "link", "set", link, "master", f"br{index}"], check=False)

@@ -4,7 +4,7 @@ import os
 import pathlib
 import shutil
 
-from . import product, profile, quorum
+from . import product, profile, quorum, topology
 from .bmc import environment
 from .shell import LabError, Recorded, reap, run
 
@@ -146,7 +146,7 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         (layer / name).mkdir(parents=True, exist_ok=True)
     cluster_files(disk, cib)
     product.users(layer / "etc")
-    hosts = "".join(f"10.61.0.{index} {name}\n" for name, index in profile.INDEX.items())
+    hosts = "".join(f"10.61.0.{index} {name}\n" for name, index in topology.node_ids().items())
     (layer / "etc/hosts").write_text(f"127.0.0.1 localhost\n{hosts}")
     install(profile.LAB / "node/fence_rack", layer / "usr/sbin/fence_rack")
     postgresql_agents(layer / "usr/lib/ocf/resource.d")
@@ -175,9 +175,11 @@ def cluster_files(disk, cib):
     nodes = "".join(
         f"  node {{\n    name: {name}\n    nodeid: {index}\n    ring0_addr: 10.61.0.{index}\n"
         f"    ring1_addr: 10.62.0.{index}\n  }}\n"
-        for name, index in profile.INDEX.items()
+        for name, index in topology.node_ids().items()
     )
-    timeouts = "" if quorum.has_default_timeouts() else "  token: 1000\n  consensus: 1200\n"
+    # Corosync adds 650 ms to the token for each node after the second, and consensus must be 1.2 times the sum.
+    consensus = 1200 + 780 * (topology.current().size - 2)
+    timeouts = "" if quorum.has_default_timeouts() else f"  token: 1000\n  consensus: {consensus}\n"
     text = COROSYNC.format(timeouts=timeouts, nodes=nodes, quorum=quorum.section())
     (disk / "etc-corosync/corosync.conf").write_text(text)
     key = profile.RUN / "authkey"

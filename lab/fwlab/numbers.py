@@ -5,7 +5,7 @@ import random
 import signal
 import statistics
 
-from . import agent, bmc, cluster, crash_pairs, fencing, health, profile
+from . import agent, bmc, cluster, crash_pairs, fencing, health, profile, topology
 from . import node as nodes
 from .drill import Drill, attribute_visible
 from .drills.heat import CRITICAL
@@ -139,11 +139,11 @@ def memory(misses):
     for name in profile.SERVICES:
         sizes = [
             proportional_set(pid)
-            for node in profile.NODES
+            for node in topology.nodes()
             for pid in nodes.processes(node, name)
             if is_service(pid, name)
         ]
-        if len(sizes) < len(profile.NODES):
+        if len(sizes) < len(topology.nodes()):
             raise LabError(f"{name} does not run on both nodes")
         result[f"{name} PSS MB"] = round(max(sizes), 1)
         if name != "forewarnd" and max(sizes) > MEMORY_MB:

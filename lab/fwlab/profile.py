@@ -10,22 +10,15 @@ EXAMPLES = ROOT / "integrations/pacemaker"
 PREFIX = os.environ.get("FOREWARN_LAB_PREFIX", "fwlab")
 RUN = pathlib.Path(os.environ.get("FOREWARN_LAB_RUN", LAB / "run")).absolute()
 REPORT = pathlib.Path(os.environ.get("FOREWARN_LAB_REPORT", LAB / "report.json")).absolute()
-# How fence_forewarn reaches the BMCs: ipmi, or redfish for sushy-tools over TLS.
-TRANSPORT: str = os.environ.get("FOREWARN_LAB_TRANSPORT", "ipmi")
-# How the agents move workload: preferences, or node-health as releases 0.1.0 and 0.2.0 configured it.
-NODE_HEALTH: bool = os.environ.get("FOREWARN_LAB_PLACEMENT", "preferences") == "node-health"
-# The transient level, the permanent mark, and the mark's value on a healthy node.
-LEVEL: str = "#health-forewarn" if NODE_HEALTH else "forewarn-level"
-MARK: str = "#health-forewarn" if NODE_HEALTH else "forewarn-mark"
-UNMARKED: str | None = "-500" if NODE_HEALTH else None
 
 SWITCH = f"{PREFIX}-sw"
-NODES = ("node-a", "node-b")
-INDEX = {"node-a": 1, "node-b": 2}
+# Every node that a lab can have; topology.py says which of them exist.
+INDEX = {f"node-{letter}": index for index, letter in enumerate("abcdefghijklmnop", start=1)}
+PAIR = ("node-a", "node-b")
 VIP = "10.61.0.100"
 PORT = 8080
 # BMC addresses live on the management bridge, so that a BMC answers when its node is off. bmc-z has no node behind it.
-BMCS = {"node-a": "10.63.0.11", "node-b": "10.63.0.12", "bmc-z": "10.63.0.13"}
+BMCS = {name: f"10.63.0.{100 + index}" for name, index in INDEX.items()} | {"bmc-z": "10.63.0.126"}
 NOWHERE = "10.63.0.99"
 CONSOLE_PORT = 9624
 FENCE_USER, FENCE_PASSWORD = "fence", "fencepass"
@@ -66,8 +59,6 @@ LAB_PROFILE = {
     "policy.acknowledge": "no-budget",
     "cluster.heartbeat_interval": "2s",
     "cluster.peer_time_to_live": "6s",
-    "placement": "node-health" if NODE_HEALTH else "preferences",
-    "fence transport": TRANSPORT,
     "fence device monitor": "10s",
     "corosync token, consensus": "1s, 1.2s",
     "dc-deadtime": "2s",
@@ -81,17 +72,9 @@ RECOVERY_DWELL_SECONDS = 5.0
 
 def other(node):
     """The other node of the pair."""
-    return NODES[1] if node == NODES[0] else NODES[0]
+    return PAIR[1 - PAIR.index(node)]
 
 
 def netns(node):
     """The network namespace of a node: fwlab-a."""
     return f"{PREFIX}-{node[-1]}"
-
-
-def node_name(text):
-    """Accepts a, b, node-a, node-b."""
-    name = text if text.startswith("node-") else f"node-{text}"
-    if name not in NODES:
-        raise ValueError(f"there is no node {text!r}; the nodes are node-a and node-b")
-    return name

@@ -1,13 +1,15 @@
-"""A quorum device for the pair: corosync-qnetd on the management network. FOREWARN_LAB_QUORUM=device turns it on."""
+"""A quorum device: corosync-qnetd on the management network. FOREWARN_LAB_QUORUM=device turns it on."""
 
 import os
 import subprocess
 
-from . import profile
+from . import profile, topology
 from .shell import Recorded
 
 ADDRESS: str = "10.63.0.254"
-TWO_NODE: str = "  two_node: 1\n  wait_for_all: 1\n"
+# Without it, the first majority to start would fence the nodes that are still booting.
+WAIT_FOR_ALL: str = "  wait_for_all: 1\n"
+TWO_NODE: str = f"  two_node: 1\n{WAIT_FOR_ALL}"
 # A dead node keeps its vote for 1.2 times the timeout. The default of 10 s is shortened here, as the token is.
 SHORT_TIMEOUT: str = "    timeout: 2000\n"
 DEVICE: str = f"""  device {{
@@ -21,11 +23,11 @@ DEVICE: str = f"""  device {{
   }}
 """
 # ffsplit's default tie breaker is the lowest node ID.
-WINNER: str = profile.NODES[0]
+WINNER: str = profile.PAIR[0]
 
 
 def has_device() -> bool:
-    return os.environ.get("FOREWARN_LAB_QUORUM") == "device"
+    return topology.current().quorum == "device"
 
 
 def has_default_timeouts() -> bool:
@@ -36,7 +38,7 @@ def has_default_timeouts() -> bool:
 def section() -> str:
     """The body of `quorum` in corosync.conf."""
     if not has_device():
-        return TWO_NODE
+        return TWO_NODE if topology.current().size == 2 else WAIT_FOR_ALL
     return DEVICE.replace(SHORT_TIMEOUT, "") if has_default_timeouts() else DEVICE
 
 

@@ -3,13 +3,17 @@
 import json
 import textwrap
 
-from . import profile
+from . import profile, topology
 from .shell import say
 
 
 class Report:
-    def __init__(self, mode, settings=profile.LAB_PROFILE):
-        self.settings = settings
+    def __init__(self, mode, settings=None):
+        shape = topology.current()
+        self.settings = settings or profile.LAB_PROFILE | {
+            "placement": shape.placement,
+            "fence transport": shape.transport,
+        }
         self.mode, self.drills, self.fencing, self.numbers, self.problems = mode, [], {}, {}, []
         self.workloads, self.missed_targets = {}, []
         # From the first namespace to the last one gone.

@@ -6,7 +6,8 @@ import pathlib
 import time
 import traceback
 
-from . import agent, bmc, cluster, drills, fencing, health, lab, numbers, preflight, profile, report, workload_numbers
+from . import agent, bmc, cluster, drills, fencing, health, lab, numbers, preflight, profile, report
+from . import topology, workload_numbers
 from . import node as nodes
 from .drill import Drill
 from .shell import LabError, Violation, say
@@ -92,7 +93,7 @@ def dead_simulators(name):
     """
     if name == "wrong-password":
         return []
-    silent = [found for found in profile.BMCS if bmc.power(found) is None and not bmc.is_stopped(found)]
+    silent = [found for found in topology.bmcs() if bmc.power(found) is None and not bmc.is_stopped(found)]
     alive = [found for found in silent if bmc.answers_without_session(found)]
     for found in alive:
         say(f"  the BMC {found} opens no session, and its simulator lives: no excuse")
@@ -175,7 +176,7 @@ def evidence(product, since):
     """What a person needs to see when a drill does not hold."""
     say("  -- crm_mon")
     say(cluster.text())
-    for name in profile.NODES:
+    for name in topology.nodes():
         say(f"  -- {name}: chassis {bmc.power(name)}, kernel {'runs' if nodes.running(name) else 'does not run'}")
         if product:
             if nodes.running(name):

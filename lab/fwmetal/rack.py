@@ -4,7 +4,7 @@ import concurrent.futures
 import shutil
 import xml.etree.ElementTree
 
-from fwlab.profile import NODES
+from fwlab.profile import PAIR
 from fwlab.shell import LabError, run, wait_for
 
 from .server import CLUSTER, MANAGEMENT, NETWORKS, Server
@@ -28,7 +28,7 @@ class Rack:
 
     def __init__(self, place):
         self.place = place
-        self.servers = self.a, self.b = [Server(name, place / name) for name in NODES]
+        self.servers = self.a, self.b = [Server(name, place / name) for name in PAIR]
 
     def wire(self):
         orders = ["link set lo up"]
@@ -85,7 +85,7 @@ class Rack:
 
     def online(self):
         # One that has yet to join the controllers is called online too.
-        wait_for("both to be online", lambda: nodes(self.a, online="true", pending="false") >= set(NODES), PATIENCE, 3)
+        wait_for("both to be online", lambda: nodes(self.a, online="true", pending="false") >= set(PAIR), PATIENCE, 3)
 
     def offline(self, server):
         """Its peer has fenced it, so that no power-off is still to come."""
@@ -103,7 +103,7 @@ class Rack:
             peers = [peer["health"] for peer in status.get("peer", [])]
             proved = {path["target"] for path in status.get("fencing", []) if path["proved"]}
             state = (status.get("health"), peers, sorted(proved), status.get("alarms"))
-            if state != ("green", ["green"], sorted(NODES), []):
+            if state != ("green", ["green"], sorted(PAIR), []):
                 raise LabError(f"health, peer, proved fence paths and alarms of {server.name} are {state}")
             if mode not in (None, status["mode"]):
                 raise LabError(f"{server.name} is in mode {status['mode']}")

@@ -6,7 +6,7 @@ set -u
 node=$1 verb=$2
 run=$FOREWARN_LAB_RUN/$node prefix=$FOREWARN_LAB_PREFIX short=${1#node-}
 switch=$prefix-sw ns=$prefix-$short
-case $short in a) index=1 ;; b) index=2 ;; *) echo "power.sh: no node $node" >&2; exit 2 ;; esac
+case $short in [a-p]) index=$((36#$short - 9)) ;; *) echo "power.sh: no node $node" >&2; exit 2 ;; esac
 mkdir -p "$run"
 # ipmi_sim hands its sockets down to whatever it starts; a node that held them would keep the BMC's ports taken. 255 is
 # bash's own script, which it closes itself.

@@ -34,17 +34,17 @@ def both_sick(drill):
 
 def once(drill, source):
     """One round: (starts of the service, longest gap)."""
-    first = source.choice(profile.NODES)
+    first = source.choice(profile.PAIR)
     offset = source.choice((0, 0.05, 0.1, 0.25, 0.5, 0.75, 0.99)) + source.random() / 100
     drill.inject(f"CPU Temp of {first}: {CRITICAL}; {offset * 1000:.0f} ms later of {profile.other(first)} too")
     bmc.set_sensor(first, "CPU Temp", CRITICAL)
     time.sleep(offset)
     bmc.set_sensor(profile.other(first), "CPU Temp", CRITICAL)
-    for name in profile.NODES:
+    for name in profile.PAIR:
         drill.health(name, "red")
     drill.mark("both red")
     settled = boottime()
-    drill.stays("both nodes on", 8, lambda: all(bmc.power(name) == "on" for name in profile.NODES), 0.5)
+    drill.stays("both nodes on", 8, lambda: all(bmc.power(name) == "on" for name in profile.PAIR), 0.5)
     drill.until("the cluster at rest", cluster.idle, 20)
     starts = applog.starts(drill.t0)
     drill.check(
@@ -86,18 +86,18 @@ def both_ask(drill, source, empty):
         target_role("Stopped")
     try:
         offset = source.random() / 20
-        first = source.choice(profile.NODES)
+        first = source.choice(profile.PAIR)
         drill.inject(f"uncorrectable memory error in the SEL of {first}, {offset * 1000:.0f} ms later in the other's")
         bmc.add_sel(first, bmc.UNCORRECTABLE_MEMORY)
         time.sleep(offset)
         bmc.add_sel(profile.other(first), bmc.UNCORRECTABLE_MEMORY)
-        for name in profile.NODES:
+        for name in profile.PAIR:
             drill.health(name, "red")
         drill.until("an alarm that says what should be done", alarms_of_power, 20, 0.2)
         spread = drill.until("each agent to refuse the request of the other", ask_at_once, 120, 0)
         # Longer than pcmk_delay_base: an order that was given would not have reached its chassis before.
-        drill.stays("both nodes on", 8, lambda: all(bmc.power(name) == "on" for name in profile.NODES), 0.5)
-        for name in profile.NODES:
+        drill.stays("both nodes on", 8, lambda: all(bmc.power(name) == "on" for name in profile.PAIR), 0.5)
+        for name in profile.PAIR:
             drill.check(not bmc.power_orders(name, began), f"the chassis of {name} was given an order")
         if not empty:
             drill.check(len(applog.starts(drill.t0)) <= 1, "the service was moved more than once")
@@ -109,7 +109,7 @@ def both_ask(drill, source, empty):
 
 
 def alarms_of_power():
-    alarms = [text for name in profile.NODES for text in agent.status(name).raw.get("alarms") or []]
+    alarms = [text for name in profile.PAIR for text in agent.status(name).raw.get("alarms") or []]
     return [text for text in alarms if "powered off" in text]
 
 
@@ -123,13 +123,13 @@ def ask_at_once():
     since, spread = boottime(), None
     request = {"nonce": f"lab-{since}", "reason": f"drill {since}"}
     while boottime() < since + 10e9:
-        words = {name: cluster.statement(name) | {"powerOff": request} for name in profile.NODES}
+        words = {name: cluster.statement(name) | {"powerOff": request} for name in profile.PAIR}
         with concurrent.futures.ThreadPoolExecutor() as pool:
             first, second = pool.map(write_statement, words, words.values())
         spread = spread or abs(first - second) / 1e6
         if spread > 50:
             return None
-        if all(has_refused(name, request, since) for name in profile.NODES):
+        if all(has_refused(name, request, since) for name in profile.PAIR):
             return spread
         time.sleep(0.2)
     put_out_of_step()
@@ -142,11 +142,11 @@ def put_out_of_step():
     One of them sleeps through a beat, and keeps another phase from then on.
     """
     say("  a request was not heard: the agents are put out of step")
-    nodes.signal_process(profile.NODES[0], "forewarnd", signal.SIGSTOP)
+    nodes.signal_process(profile.PAIR[0], "forewarnd", signal.SIGSTOP)
     try:
         time.sleep(profile.HEARTBEAT_SECONDS * (1 + random.random() / 2))
     finally:
-        nodes.signal_process(profile.NODES[0], "forewarnd", signal.SIGCONT)
+        nodes.signal_process(profile.PAIR[0], "forewarnd", signal.SIGCONT)
 
 
 def write_statement(node, word):

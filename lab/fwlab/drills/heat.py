@@ -1,6 +1,6 @@
 """A CPU gets hot, and cools down again."""
 
-from .. import agent, bmc, cluster, placement, profile
+from .. import agent, bmc, cluster, placement, profile, topology
 from ..shell import boottime
 
 NON_CRITICAL, CRITICAL = 83, 93
@@ -16,12 +16,12 @@ def heat(drill):
     bmc.set_sensor(source, "CPU Temp", NON_CRITICAL)
     drill.health(source, "yellow")
     drill.mark("non-critical: yellow")
-    drill.until(f"{source} to be avoided", lambda: cluster.attribute(source, profile.LEVEL) == "-500", 10)
+    drill.until(f"{source} to be avoided", lambda: cluster.attribute(source, topology.level()) == "-500", 10)
     drill.mark("non-critical: avoided")
     drill.holds_still(3)
     with placement.newcomer(prefers=source) as node:
         # Only under node health does yellow influence Pacemaker.
-        drill.check(node == (target if profile.NODE_HEALTH else source), f"a new resource was placed on {node}")
+        drill.check(node == (target if topology.node_health() else source), f"a new resource was placed on {node}")
         drill.note(f"new resource on {node}")
     drill.no_move()
     yellow = dict(drill.times)
@@ -40,8 +40,9 @@ def heat(drill):
     drill.holds_still_after(answered, 2)
 
 
-def evacuate_by_heat(drill, attribute=profile.LEVEL):
+def evacuate_by_heat(drill, attribute=None):
     """Makes the active node hot and waits until the other one serves; (source, target)."""
+    attribute = attribute or topology.level()
     source = drill.active()
     target = profile.other(source)
     drill.inject(f"CPU Temp of {source}: {CRITICAL} celsius")
@@ -62,13 +63,13 @@ def recovery(drill):
     drill.stays(
         f"{source} is no target within the dwell",
         dwell - 2,
-        lambda: cluster.attribute(source, profile.LEVEL) not in (None, "0"),
+        lambda: cluster.attribute(source, topology.level()) not in (None, "0"),
         0.4,
     )
     refused = agent.command(target, "drain", target, "--dry-run")
     drill.refuses(refused, "itself evacuated")
     drill.until(
-        f"{source} to be a target again", lambda: cluster.attribute(source, profile.LEVEL) == "0", dwell + 10, 0.1
+        f"{source} to be a target again", lambda: cluster.attribute(source, topology.level()) == "0", dwell + 10, 0.1
     )
     drill.mark("a target again")
     well = agent.first(source, "health", drill.t0, **{"from": "red"})

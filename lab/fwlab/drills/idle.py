@@ -18,7 +18,7 @@ def idle(drill):
     )
     drill.check(after == before, f"the CIB went from {before} to {after} in {seconds} s of rest")
     # Quiet for the right reason: a sense without a device here would not be missed by anything else.
-    for node in profile.NODES:
+    for node in profile.PAIR:
         senses = {sense["probe"]: sense for sense in agent.status(node).raw["assessment"]["senses"]}
         for name in ("bmc", "disk", "memory", "nic", "sensors", "system"):
             reports = name in senses and senses[name]["freshness"] not in ("never", "failed")

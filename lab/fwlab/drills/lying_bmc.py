@@ -2,7 +2,7 @@
 
 import time
 
-from .. import agent, bmc, cluster, profile
+from .. import agent, bmc, cluster, profile, topology
 
 
 def lying_bmc(drill):
@@ -65,7 +65,7 @@ def lie(drill, source, raw):
 
 def unmoved(drill, source):
     drill.no_move()
-    value = cluster.attribute(source, profile.LEVEL)
+    value = cluster.attribute(source, topology.level())
     drill.check(
-        value in ("0", "-500"), f"{profile.LEVEL} of {source} became {value} although its BMC told nothing true"
+        value in ("0", "-500"), f"{topology.level()} of {source} became {value} although its BMC told nothing true"
     )

@@ -19,7 +19,7 @@ def partition(drill):
     for turn in range(rounds):
         if turn:
             health.bring_about(drill.product)
-        bring_service_to(profile.NODES[1 - turn % 2])
+        bring_service_to(profile.PAIR[1 - turn % 2])
         once(drill)
     drill.note(f"{rounds} partition{'s' if rounds > 1 else ''}, and each time the expected node survived")
 
@@ -54,8 +54,8 @@ def once(drill, delay=9.5):
     drill.inject(f"both rings are cut; the service runs on {source}")
     winner = quorum.WINNER if quorum.has_device() else source
     network.partition(profile.other(winner))
-    drill.until("one of the two nodes to be off", lambda: any(bmc.power(name) == "off" for name in profile.NODES), 40)
-    survivors = [name for name in profile.NODES if bmc.power(name) == "on"]
+    drill.until("one of the two nodes to be off", lambda: any(bmc.power(name) == "off" for name in profile.PAIR), 40)
+    survivors = [name for name in profile.PAIR if bmc.power(name) == "on"]
     if len(survivors) != 1:
         raise Violation("both nodes were switched off")
     (survivor,) = survivors

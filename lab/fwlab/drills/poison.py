@@ -2,7 +2,7 @@
 
 import signal
 
-from .. import agent, applog, bmc, cluster, health, profile
+from .. import agent, applog, bmc, cluster, health, profile, topology
 from .. import node as nodes
 from ..shell import boottime, say
 
@@ -45,8 +45,8 @@ def poison(drill):
     drill.check(
         bool(stopped) and stopped[0] < ends[0], f"{source} was switched off before the service had stopped there"
     )
-    permanent = cluster.permanent(source, profile.MARK, target)
-    drill.check(permanent == "-60000", f"the permanent {profile.MARK} of {source} is {permanent}, not -60000")
+    permanent = cluster.permanent(source, topology.mark(), target)
+    drill.check(permanent == "-60000", f"the permanent {topology.mark()} of {source} is {permanent}, not -60000")
     standby_lifted(drill, source, target)
     drill.stays(f"{source} stays off", 4, lambda: bmc.power(source) == "off")
     drill.check(not agent.journal(source, ends[0] + 2_000_000_000), f"{source} wrote into its journal after it was off")
@@ -157,7 +157,7 @@ def come_back(drill):
     drill.holds_still(6)
     told = agent.status(source)
     drill.check(told.health != "green", f"{source} calls itself green with a latched finding")
-    drill.check(cluster.permanent(source, profile.MARK, target) == "-60000", f"{source} lost its permanent mark")
+    drill.check(cluster.permanent(source, topology.mark(), target) == "-60000", f"{source} lost its permanent mark")
     refused = agent.command(target, "drain", target, "--dry-run")
     drill.refuses(refused, "itself evacuated", "is red")
     drill.note("nothing moved to it")

@@ -2,7 +2,7 @@
 
 import signal
 
-from .. import agent, bmc, cib, cluster, health, profile
+from .. import agent, bmc, cib, cluster, health, profile, topology
 from .. import node as nodes
 from ..drill import Drill
 from ..workloads import resources
@@ -50,9 +50,9 @@ def conversion(drill: Drill) -> None:
     original = configuration()
     for name, value in reversed(cib.HEALTH_OPTIONS.items()):
         resources.command("crm_attribute", "--name", name, f"--update={value}")
-    for node in profile.NODES:
+    for node in profile.PAIR:
         wait_level(drill, node, "#health-forewarn")
-        nodes.enter(node, ["attrd_updater", "--name", profile.LEVEL, "--delete"])
+        nodes.enter(node, ["attrd_updater", "--name", topology.level(), "--delete"])
     source, target = evacuate_by_heat(drill, "#health-forewarn")
     drill.check(not cluster.preferences(), "preferences were written under node health")
     drill.refuses(forewarn(target, *words), f"{source} is evacuated")

@@ -30,12 +30,12 @@ def secrets(drill):
     bmc.hang(other)
     try:
         drill.until("the fence agent to wait", lambda: nodes.processes(source, "fence_forewarn"), 25, 0.02)
-        processes = sum(look_at_processes(drill, name) for name in profile.NODES)
+        processes = sum(look_at_processes(drill, name) for name in profile.PAIR)
         drill.check(nodes.processes(source, "fence_forewarn"), "the fence agent ended before it was looked at")
     finally:
         bmc.resume(other)
     drill.note(f"{processes} processes have no password in arguments and environment, the fence agent among them")
-    for name in profile.NODES:
+    for name in profile.PAIR:
         for words in (("status",), ("explain",)):
             told = agent.command(name, *words, "-o", "json").stdout
             drill.check(told.startswith("{"), f"forewarn {words[0]} on {name} answers no JSON: {told[:80]}")

@@ -13,8 +13,8 @@ from .. import node as nodes
 from ..drill import Drill
 from .enrol import WITH_UUID
 
-A: str = profile.NODES[0]
-B: str = profile.NODES[1]
+A: str = profile.PAIR[0]
+B: str = profile.PAIR[1]
 # The health options go first and return last, so that the service never lacks its stickiness while they apply.
 SECTIONS: tuple[str, ...] = ("crm_config", "constraints", "resources", "rsc_defaults")
 
@@ -89,7 +89,7 @@ def verify_and_undo(drill: Drill, stock: dict[str, str], words: list[str]) -> No
     configured = configuration()
     drill.check("node-health" not in configured["crm_config"], "setup set a node health option")
     drill.check('value="1000"' not in configured["rsc_defaults"], "setup raised the stickiness")
-    for node in profile.NODES:
+    for node in profile.PAIR:
         drill.check(bmc.identity(node) in configured["resources"], f"the BMC of {node} is not enrolled")
         drill.check("Nothing to change" in succeed(drill, node, *words), f"a second run on {node} has a plan")
     drill.check(configuration() == configured, "a second run changed the configuration")
@@ -97,7 +97,7 @@ def verify_and_undo(drill: Drill, stock: dict[str, str], words: list[str]) -> No
     # On a busy machine a heartbeat can miss the lab's 6 s, and doctor rightly reports that.
     results = json.loads(drill.until("doctor", lambda: succeed(drill, A, "doctor", "-o", "json"), 60, 1))["results"]
     passed = {(result["check"], result["subject"]) for result in results if result["status"] == "ok"}
-    wanted = {(check, node) for check in ("crash", "evacuation", "fencing") for node in profile.NODES}
+    wanted = {(check, node) for check in ("crash", "evacuation", "fencing") for node in profile.PAIR}
     drill.check(passed >= wanted | {("fencing-delays", "")}, f"doctor reports {results}")
     succeed(drill, A, "setup", "--undo", "--apply")
     drill.check(configuration() == stock, f"undo left {configuration()} instead of {stock}")
@@ -115,7 +115,7 @@ def convert(drill: Drill) -> None:
         succeed(drill, A, "setup", "--convert")
         drill.check(configuration() == stock, "a plan changed the configuration without --apply")
         words = ["setup", "--convert", "--apply"]
-        for node in profile.NODES:
+        for node in profile.PAIR:
             succeed(drill, node, *words)
         drill.mark("configured")
         drill.check("fence_ipmilan" not in configuration()["resources"], "a device was not converted")
@@ -129,7 +129,7 @@ def bad_input(drill: Drill) -> None:
         return ["setup", "--apply", "--bmc-user", profile.FENCE_USER, "--bmc", f"{B}={address}"]
 
     password = f"{profile.FENCE_PASSWORD}\n"
-    for node in profile.NODES:
+    for node in profile.PAIR:
         nodes.enter(node, ["rm", "-f", f"/etc/forewarn/bmc-{profile.other(node)}.password"])
     bmc.set_power("bmc-z", "on")
     with stock_cluster("") as stock:

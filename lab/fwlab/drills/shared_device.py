@@ -25,9 +25,9 @@ def shared_device(drill: Drill) -> None:
     active: str = drill.active()
     with only_shared_device(active):
         drill.inject(f"{DEVICE} is the only fence device")
-        for node in profile.NODES:
+        for node in profile.PAIR:
             is_protected(drill, node)
-        hosted: list[bool] = [evacuate(drill) for _ in profile.NODES]
+        hosted: list[bool] = [evacuate(drill) for _ in profile.PAIR]
         drill.check(any(hosted), f"{DEVICE} ran on neither node when that node was evacuated")
         # Fencing the idle node waits for no delay.
         idle: str = profile.other(active)

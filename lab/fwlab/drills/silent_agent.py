@@ -4,7 +4,7 @@ import os
 import signal
 import time
 
-from .. import agent, applog, bmc, cluster, profile
+from .. import agent, applog, bmc, cluster, profile, topology
 from .. import node as nodes
 from ..shell import boottime, say
 from . import stuck_device
@@ -14,7 +14,7 @@ from .heat import CRITICAL
 
 def silent_agent(drill):
     """No change in the cluster; the peer calls it unknown and does not move towards it; attributes come back."""
-    for name in profile.NODES:
+    for name in profile.PAIR:
         for process in ("forewarnd", "forewarn-actuator"):
             for number in (signal.SIGKILL, signal.SIGSTOP):
                 silence(drill, name, process, number)
@@ -56,8 +56,8 @@ def unchanged(drill, name, before, when):
     drill.stays("no change in the cluster", 2, lambda: not applog.starts(drill.t0))
     drill.check(cluster.counters()[:2] == before[:2], f"the configuration changed {when}")
     drill.check(not cluster.transitions(drill.t0), f"a transition ran {when}")
-    value = cluster.attribute(name, profile.LEVEL)
-    drill.check(value == "0", f"{profile.LEVEL} of {name} became {value} {when}")
+    value = cluster.attribute(name, topology.level())
+    drill.check(value == "0", f"{topology.level()} of {name} became {value} {when}")
     drill.no_move()
 
 
@@ -91,9 +91,9 @@ def lose_attrd(drill, name):
     )
     back = boottime()
     # The CIB holds the old value until the new attrd removes it; the new attrd's log tells when ours was written again.
-    pattern = rf"Setting {profile.LEVEL}\[{name}\]( in \S+)?: \(unset\) -> 0"
+    pattern = rf"Setting {topology.level()}\[{name}\]( in \S+)?: \(unset\) -> 0"
     found = drill.until(
-        f"{profile.LEVEL} of {name} to be written again",
+        f"{topology.level()} of {name} to be written again",
         lambda: cluster.log_events(name, pattern, drill.t0),
         3 * profile.HEARTBEAT_SECONDS,
     )
@@ -108,7 +108,7 @@ def lose_attrd(drill, name):
     )
     drill.times[f"{name} attrd: heartbeat back"] = round((beats[0][0] - drill.t0) / 1e6)
     time.sleep(1)
-    drill.check(cluster.attribute(name, profile.LEVEL) == "0", f"{profile.LEVEL} of {name} did not stay")
+    drill.check(cluster.attribute(name, topology.level()) == "0", f"{topology.level()} of {name} did not stay")
     drill.until(
         f"{profile.other(name)} to hear {name} again",
         lambda: agent.status(profile.other(name)).peer_health == "green",
@@ -123,9 +123,9 @@ def lose_status(drill, name):
     drill.inject(f"the transient attributes of {name} deleted from the CIB")
     xpath = f"//node_state[@uname='{name}']/transient_attributes"
     nodes.enter(name, ["cibadmin", "--delete", "--force", "--xpath", xpath])
-    query = ["cibadmin", "--query", "--xpath", f"{xpath}//nvpair[@name='{profile.LEVEL}'][@value='0']"]
+    query = ["cibadmin", "--query", "--xpath", f"{xpath}//nvpair[@name='{topology.level()}'][@value='0']"]
     drill.until(
-        f"{profile.LEVEL} of {name} to be in the CIB again",
+        f"{topology.level()} of {name} to be in the CIB again",
         lambda: nodes.enter(name, query, check=False).returncode == 0,
         3 * profile.HEARTBEAT_SECONDS + 5,
     )
@@ -181,5 +181,5 @@ def stays_away(drill, source, when, seconds):
     drill.no_move()
     believed = agent.status(source).peer_health
     drill.check(believed == "unknown", f"{source} calls its peer {believed} {when}")
-    value = cluster.attribute(source, profile.LEVEL)
+    value = cluster.attribute(source, topology.level())
     drill.check(value in ("0", "-500"), f"{source} published {value} towards an unknown node {when}")

@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import urllib.parse
 
-from .. import agent, bmc, cluster, monitor, profile, tunnel
+from .. import agent, bmc, cluster, monitor, profile, topology, tunnel
 from .. import node as nodes
 from ..shell import LabError, Recorded, run
 from .heat import CRITICAL
@@ -70,7 +70,7 @@ class Page:
 @contextlib.contextmanager
 def prometheus(node):
     """Runs in the node's network, and scrapes both nodes over the service network."""
-    targets = [f"10.61.0.{index}:{tunnel.PAGE_PORT}" for index in profile.INDEX.values()]
+    targets = [f"10.61.0.{index}:{tunnel.PAGE_PORT}" for index in topology.node_ids().values()]
     configuration = {
         "global": {"scrape_interval": "2s", "evaluation_interval": "1s"},
         "rule_files": [str(INTEGRATIONS / "prometheus/alerts.yml")],
@@ -135,7 +135,7 @@ def metrics(drill, node):
     returns_data(drill, node, f'ALERTS{{node="{node}", alertname="ForewarnNodeUnhealthy", alertstate="firing"}}')
     for panel in json.loads((INTEGRATIONS / "grafana/forewarn.json").read_text())["panels"]:
         for target in panel["targets"]:
-            returns_data(drill, node, target["expr"].replace("$node", "|".join(profile.NODES)))
+            returns_data(drill, node, target["expr"].replace("$node", "|".join(profile.PAIR)))
     drill.mark("every dashboard query returns data")
 
 
@@ -167,7 +167,7 @@ def status_page(drill):
     node = drill.active()
     peer = profile.other(node)
     with contextlib.ExitStack() as stack:
-        for name in profile.NODES:
+        for name in profile.PAIR:
             stack.enter_context(monitor.running(name, f'[monitor]\nlisten = "0.0.0.0:{tunnel.PAGE_PORT}"\n'))
         stack.enter_context(prometheus(node))
         drill.until("the status page", lambda: tunnel.get(node, "/v1/overview"), TIMEOUT)

@@ -114,7 +114,7 @@ def partial(drill: Drill) -> None:
     second = resources.example("virtual-machine.xml", vm.LAB_SETTINGS | {"vm1": "vm2", "<constraints/>": first})
     add_bridge = ["ip", "link", "add", "dmz", "up", "type", "bridge"]
     with vm.running(source) as machine:
-        for node in profile.NODES:
+        for node in profile.PAIR:
             (nodes.directory(node) / "disk/etc-libvirt/vm2.xml").write_text(SECOND_DOMAIN)
             nodes.enter(node, ["ip", "link", "delete", "dmz"], check=False)
         nodes.enter(source, add_bridge)

@@ -138,7 +138,7 @@ def failed(drill, label, done, code, causes):
 def fence_device(drill, source):
     """The password of the cluster's own devices becomes wrong: their monitor fails, and nothing moves."""
     device = f"fence-{source[-1]}"
-    for name in profile.NODES:
+    for name in profile.PAIR:
         product.fence_secret(name, WRONG)
     # Stopped, and not only failed: a monitor may have failed a moment ago because all sessions were taken. Pacemaker
     # starts the device anew, and with the wrong password that fails.
@@ -154,7 +154,7 @@ def fence_device(drill, source):
     drill.check("fence-path-proved" in closed, f"the fence path is no reason of the refusal: {refused.words()}")
     if drill.long:
         readiness(drill, source, works=False)
-    for name in profile.NODES:
+    for name in profile.PAIR:
         product.fence_secret(name, profile.FENCE_PASSWORD)
     cluster.cleanup()
     drill.until("the cluster settled", cluster.settled, 40)
@@ -166,7 +166,7 @@ def fence_device(drill, source):
 
 def readiness(drill, target, works):
     """The peer's daemon finds it out by its own tests, at the shipped pace: finding, line of the status, alarm."""
-    peer = next(name for name in profile.NODES if name != target)
+    peer = next(name for name in profile.PAIR if name != target)
 
     def is_lost():
         found = [finding for finding in agent.status(peer).findings if finding["confidence"] == "confirmed"]

@@ -66,21 +66,21 @@ def running(domain: str) -> Iterator[None]:
     guest = profile.RUN / "guest"
     if not (guest / "initrd").exists():
         run([profile.LAB / "guest/build.sh", guest], timeout=900)
-    earlier = {node: set_tcp(node, TCP_TIMEOUTS) for node in profile.NODES}
+    earlier = {node: set_tcp(node, TCP_TIMEOUTS) for node in profile.PAIR}
     try:
-        for node in profile.NODES:
+        for node in profile.PAIR:
             shutil.copytree(guest, images(node), dirs_exist_ok=True)
             (nodes.directory(node) / "disk/etc-libvirt/vm1.xml").write_text(domain)
             plug_in(node)
             start(node, "libvirtd")
             start(node, "replica")
-        for node in profile.NODES:
+        for node in profile.PAIR:
             start(node, "mirror")
             # The first answer waits until libvirt has probed QEMU.
             virsh(node, "capabilities")
         yield
     finally:
-        for node in profile.NODES:
+        for node in profile.PAIR:
             for process in ("libvirtd", "qemu-system-x86_64", "qemu-nbd"):
                 kill(node, process)
             if nodes.running(node):

@@ -105,7 +105,7 @@ def rejoin(node: str) -> None:
 def create(primary: str) -> None:
     """A new database cluster on one node, and a cold copy of it on the other."""
     places = ("disk/postgresql", "disk/etc-postgresql")
-    for node in profile.NODES:
+    for node in profile.PAIR:
         for place in places:
             run(["find", nodes.directory(node) / place, "-mindepth", "1", "-delete"])
             shutil.chown(nodes.directory(node) / place, "postgres", "postgres")
@@ -115,7 +115,7 @@ def create(primary: str) -> None:
     allow_replication(primary, True)
     for place in places:
         run(["cp", "-aT", nodes.directory(primary) / place, nodes.directory(profile.other(primary)) / place])
-    for node in profile.NODES:
+    for node in profile.PAIR:
         as_postgres(node, "pg_conftool", version(), "main", "set", "cluster_name", node)
         status = "LATEST" if node == primary else "DISCONNECT"
         resources.command("crm_attribute", "--node", node, "--name", f"{NAME}-data-status", "--update", status)

@@ -7,7 +7,7 @@ import socket
 import threading
 from collections.abc import Callable, Iterator
 
-from .. import profile
+from .. import profile, topology
 from ..shell import Violation, boottime, wait_for
 from . import hypervisor, resources
 from .resources import PATIENCE
@@ -52,7 +52,7 @@ class Machine:
 
     def watch(self, done: threading.Event) -> None:
         """QEMU sends the guest's serial pulse from the address of the node that it runs on."""
-        senders = {f"10.63.0.{index}": node for node, index in profile.INDEX.items()}
+        senders = {f"10.63.0.{index}": node for node, index in topology.node_ids().items()}
         with socket.socket(type=socket.SOCK_DGRAM) as pulses:
             pulses.bind(PULSES)
             while not done.is_set():
@@ -106,7 +106,7 @@ class Machine:
         for counter, entry in enumerate(list(self.client.acknowledged), start=int(first)):
             if entry.answer != f"{counter} {boot}":
                 raise Violation(f"the guest answered '{entry.answer}' instead of '{counter} {boot}'")
-        for node in profile.NODES:
+        for node in profile.PAIR:
             self.check_replica(node)
 
 
