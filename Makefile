@@ -31,6 +31,8 @@ RUN_CHECKS := FOREWARN_TARGETS='$(TARGETS)' lab/swift-test 1200 --skip-build $(C
 # Labelled files and time series of real machines, for judge and backtest.
 DATA ?= ../shared/data
 MEASURE := .build/release/forewarn-measure
+# How many labs share the drills of `make test`.
+LABS ?= 3
 # Of `make simulate`.
 SEEDS ?= 1000
 # The lab is torn down whatever happens, also when make is interrupted; one that is up already is somebody else's.
@@ -96,7 +98,7 @@ test: test-packages ## everything that must hold: tests, lint, the short drills 
 	nice $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '^(Simulation|Scenario)Tests' & policy=$$!; \
 		$(MAKE) --no-print-directory program-checks || { wait; exit 1; }; wait $$policy
 	@echo "== drills and chaos"
-	@if lab/possible; then lab/side-by-side $(BUILD)/release; else [ $$? -eq 2 ]; fi
+	@if lab/possible; then lab/lab all --short --labs $(LABS) --build $(BUILD)/release; else [ $$? -eq 2 ]; fi
 
 .PHONY: program-checks
 program-checks:
@@ -209,4 +211,4 @@ format: ## format the Swift sources
 
 clean: ## remove the lab and everything that was built
 	lab/lab down
-	rm -rf .build .build-check .build-deb .build-fuzz lab/run lab/run-* lab/report.json
+	rm -rf .build .build-check .build-deb .build-fuzz lab/run lab/run-* lab/report.json lab/report.xml

@@ -5,13 +5,14 @@ and each node powers off the other on request."""
 import os
 import pathlib
 import shutil
+import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 # Earlier releases know only node health.
 os.environ["FOREWARN_LAB_PLACEMENT"] = "node-health"
 
-from fwlab import bmc, cluster, health, lab, profile, runner  # noqa: E402
+from fwlab import bmc, cluster, health, lab, profile  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.shell import say, wait_for  # noqa: E402
 
@@ -40,7 +41,7 @@ def main(old: pathlib.Path, new: pathlib.Path) -> int:
             sources: set[str] = set()
             for _ in profile.PAIR:
                 sources.add(cluster.active())
-                if runner.attempt(name, False)[0].failure:
+                if subprocess.call([profile.LAB / "lab", "drill", name]):
                     return 1
             if sources != set(profile.PAIR):
                 say(f"{name} ran only from {sources}")

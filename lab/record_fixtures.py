@@ -17,8 +17,8 @@ sys.dont_write_bytecode = True
 
 from fwlab import agent, bmc, cluster, health, lab, monitor, product, profile, topology  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
-from fwlab.drills import notify, setup  # noqa: E402
 from fwlab.shell import LabError, boottime, wait_for  # noqa: E402
+from tests.cluster import stock, test_notify  # noqa: E402
 
 DRIVE: dict[str, object] = {
     "component": {"kind": "drive", "id": "lab-drive", "name": "lab drive"},
@@ -73,7 +73,7 @@ def report_drive(node: str) -> None:
 def record_monitor(node: str, out: pathlib.Path) -> None:
     """No receiver runs, so the notifications stay in the queue."""
     state: pathlib.Path = monitor.state_directory(node)
-    with monitor.running(node, notify.SETTINGS):
+    with monitor.running(node, test_notify.SETTINGS):
         wait_for("the sensor history", (state / "history.sqlite").exists, 90)
         wait_for("a failed delivery", lambda: '"lastError"' in (state / "notifications.json").read_text(), 90)
     (out / "monitor").mkdir()
@@ -115,7 +115,7 @@ def record_agents(out: pathlib.Path) -> None:
 
 def save_cib(path: pathlib.Path) -> None:
     """Without the status section, which setup does not change."""
-    text: str = nodes.enter(setup.A, ["cibadmin", "--query"]).stdout
+    text: str = nodes.enter(stock.A, ["cibadmin", "--query"]).stdout
     path.write_text(re.sub(r"<status>.*</status>", "<status/>", text, flags=re.DOTALL))
 
 
@@ -126,13 +126,13 @@ def record_setup(out: pathlib.Path) -> None:
         shutil.copy(out / "setup/pair.toml", nodes.directory(node) / "disk/etc-forewarn")
         product.write_secret(node, f"bmc-{profile.other(node)}.password", profile.FENCE_PASSWORD, 0)
     for name, devices, words in (
-        ("converted", setup.ipmilan(setup.A) + setup.ipmilan(setup.B), ["--convert"]),
+        ("converted", stock.ipmilan(stock.A) + stock.ipmilan(stock.B), ["--convert"]),
         ("created", "", ["--from", "/etc/forewarn/pair.toml"]),
     ):
-        with setup.stock_cluster(devices):
+        with stock.stock_cluster(devices):
             save_cib(out / f"setup/{name}-before.xml")
             for node in profile.PAIR:
-                done = setup.forewarn(node, "setup", *words, "--apply")
+                done = stock.forewarn(node, "setup", *words, "--apply")
                 if done.returncode != 0:
                     raise LabError(f"forewarn setup failed on {node}: {done.stdout}{done.stderr}")
             save_cib(out / f"setup/{name}-after.xml")

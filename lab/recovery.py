@@ -21,8 +21,8 @@ sys.dont_write_bytecode = True
 from fwlab import agent, bmc, cluster, crash_pairs, health, lab, profile  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.drill import Drill  # noqa: E402
-from fwlab.drills import partition, setup  # noqa: E402
 from fwlab.shell import LabError, say, wait_for  # noqa: E402
+from tests.cluster import stock, test_partition  # noqa: E402
 
 ACTIVE, STANDBY = profile.PAIR
 PHASES: tuple[str, ...] = ("detection", "scheduling", "delay", "power-off", "confirmation", "start", "total")
@@ -45,7 +45,7 @@ def pair(build: pathlib.Path) -> Iterator[Drill]:
 
 def serve_on(node: str) -> None:
     health.bring_about(True, 120)
-    partition.bring_service_to(node)
+    test_partition.bring_service_to(node)
 
 
 def set_delays(base: int, priority: int) -> None:
@@ -129,7 +129,7 @@ def set_up_delays() -> None:
     set_delays(0, 0)
     cluster.wait_settled()
     for node in profile.PAIR:
-        done = setup.forewarn(node, "setup", "--apply")
+        done = stock.forewarn(node, "setup", "--apply")
         if done.returncode != 0:
             raise LabError(f"forewarn setup failed on {node}: {done.stdout}{done.stderr}")
 
@@ -166,7 +166,7 @@ def partitions(build: pathlib.Path, count: int, power_off_seconds: int) -> None:
         for turn in range(count):
             serve_on(profile.PAIR[turn % 2])
             # The loser is off by then, so only a command that its peer's BMC has accepted can still take effect.
-            partition.once(drill, power_off_seconds + 2)
+            test_partition.once(drill, power_off_seconds + 2)
     say(f"The node that ran the service survived {count} of {count} partitions.")
 
 

@@ -17,8 +17,8 @@ sys.dont_write_bytecode = True
 from fwlab import bmc, cib, cluster, health, lab, profile, redfish, topology  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.drill import Drill  # noqa: E402
-from fwlab.drills import setup  # noqa: E402
 from fwlab.shell import LabError, say  # noqa: E402
+from tests.cluster import stock  # noqa: E402
 
 CASES: str = "0.3-running 0.3-off 1.5-running 1.5-off 4-running 4-off 4-running-503 4-off-503"
 # The chassis stays on for so long after an accepted command, so that a premature "off" shows.
@@ -49,20 +49,20 @@ class Case:
 
 def run_setup(drill: Drill) -> None:
     """Replaces the lab's fence devices and cluster options by those of `forewarn setup`."""
-    service = ElementTree.fromstring(setup.configuration()["resources"]).findall("group")[0]
+    service = ElementTree.fromstring(stock.configuration()["resources"]).findall("group")[0]
     options = cib.pairs("option", {"dc-deadtime": "2s", "stonith-enabled": "false"})
     for section, content in (
         ("crm_config", f'<cluster_property_set id="cib-bootstrap-options">{options}</cluster_property_set>'),
         ("constraints", ""),
         ("resources", ElementTree.tostring(service, "unicode")),
     ):
-        setup.replace(section, f"<{section}>{content}</{section}>")
+        stock.replace(section, f"<{section}>{content}</{section}>")
     cluster.wait_settled()
     for node in profile.PAIR:
         peer = profile.other(node)
         words = ["--redfish", "--bmc-user", profile.FENCE_USER, "--bmc", f"{peer}={profile.BMCS[peer]}"]
-        setup.succeed(drill, node, "setup", "--apply", *words, typed=f"{profile.FENCE_PASSWORD}\n")
-    written = ElementTree.fromstring(nodes.enter(setup.A, ["cibadmin", "--query", "--scope", "configuration"]).stdout)
+        stock.succeed(drill, node, "setup", "--apply", *words, typed=f"{profile.FENCE_PASSWORD}\n")
+    written = ElementTree.fromstring(nodes.enter(stock.A, ["cibadmin", "--query", "--scope", "configuration"]).stdout)
     for pair in written.iter("nvpair"):
         if re.search("timeout|delay|stonith", pair.get("name", "")):
             say(f"  {pair.get('id')}: {pair.get('name')}={pair.get('value')}")

@@ -8,7 +8,7 @@ import random
 import re
 import time
 
-from . import agent, applog, bmc, cluster, faults, health, lab, preflight, profile, runner, topology
+from . import agent, applog, bmc, cluster, evidence, faults, health, lab, preflight, profile, topology
 from . import node as nodes
 from .client import Client
 from .shell import LabError, boottime, say, wait_for
@@ -73,6 +73,9 @@ def command(arguments):
     try:
         lab.up(build, for_chaos=True)
         steps = go(seed, arguments.minutes * 60, arguments.steps)
+        if any(step.failure for step in steps):
+            with contextlib.suppress(OSError):
+                lab.save_logs("failed/chaos")
     finally:
         with contextlib.suppress(LabError):
             lab.down()
@@ -93,14 +96,14 @@ def go(seed, seconds, limit):
             steps.append(one(len(steps) + 1, chosen, held, began, client))
             if steps[-1].failure:
                 say(f"  DOES NOT HOLD: {steps[-1].failure}")
-                runner.evidence(True, began)
+                evidence.show(True, began)
                 break
             if len(steps) % REST_EVERY == 0:
                 health.bring_about(True, REST_SECONDS)
     except LabError as error:
         steps.append(Step(len(steps) + 1, ["coming to rest"], 0, failure=str(error)))
         say(f"  DOES NOT HOLD: {error}")
-        runner.evidence(True, began)
+        evidence.show(True, began)
     finally:
         client.stop()
     return steps

@@ -17,6 +17,7 @@ class Record:
         self.name = name
         self.began = self.t0 = boottime()
         self.times, self.notes, self.gap_ms, self.failure = {}, [], None, None
+        self.violated = False
 
     # Time
 
@@ -61,7 +62,6 @@ class Drill(Record):
     def __init__(self, name, product, long=False):
         super().__init__(name)
         self.product, self.long = product, long
-        self.violated = False
         self.client = Client(name)
 
     def no_move(self, since=None):

@@ -118,15 +118,15 @@ def down(keep_logs=True):
         if place.is_mount():
             run(["umount", "--lazy", place])
     for path in profile.RUN.glob("*"):
-        if path.name != "last":
+        if path.name not in ("last", "failed"):
             shutil.rmtree(path) if path.is_dir() and not path.is_symlink() else path.unlink()
 
 
-def save_logs():
-    """Logs and journals of the lab that ends, for the reader of a failed drill: run/last."""
+def save_logs(folder="last"):
+    """Logs and journals for the reader of a failed drill, into a folder of the run directory."""
     if not STATE.exists():
         return
-    last = profile.RUN / "last"
+    last = profile.RUN / folder
     shutil.rmtree(last, ignore_errors=True)
     for name in profile.INDEX:
         disk = nodes.directory(name) / "disk"

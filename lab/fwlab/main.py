@@ -82,6 +82,9 @@ def parser():
         ),
         (["--long"], {"action": "store_true", "help": "the drills with their repetitions, also without numbers"}),
         (["--keep"], {"action": "store_true", "help": "leave the lab up at the end"}),
+        (["--shuffle"], {"type": int, "metavar": "SEED", "help": "run the drills in a random order"}),
+        (["--labs"], {"type": int, "help": "share the drills among this many labs, which run side by side"}),
+        (["--list"], {"action": "store_true", "help": "print the names of the drills without running them"}),
         build,
     )
     verb("drill", "run drills by name on the lab that is up, or on a fresh one", (["names"], {"nargs": "+"}), *options)
@@ -100,9 +103,8 @@ def parser():
         (["--seed"], {"type": int, "help": "the same seed gives the same faults; by default one is drawn and printed"}),
         (["--steps"], {"type": int, "default": 0, "help": "stop after so many steps"}),
     )
-    half = (["--half"], {"type": int, "choices": [1, 2], "help": "only every other drill, for two labs side by side"})
-    short = (["--short"], {"action": "store_true", "help": "only one VM drill and one PostgreSQL drill"})
-    verb("all", "bring up a fresh lab, run every drill, report, tear down", half, short, *options)
+    short = (["--short"], {"action": "store_true", "help": "the selection of make test"})
+    verb("all", "bring up a fresh lab, run every drill, report, tear down", short, *options)
     return top
 
 
@@ -179,9 +181,9 @@ def dispatch(arguments):
 
             return latency.command(arguments)
         case "drill" | "all":
-            from . import runner
+            from fwtest import launch
 
-            return runner.run(arguments)
+            return launch.cluster(arguments)
     return 0
 
 

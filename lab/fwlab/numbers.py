@@ -8,7 +8,7 @@ import statistics
 from . import agent, bmc, cluster, crash_pairs, fencing, health, profile, topology
 from . import node as nodes
 from .drill import Drill, attribute_visible
-from .drills.heat import CRITICAL
+from .profile import CRITICAL
 from .shell import LabError, boottime, say, wait_for
 
 # Pairs of moves, judged once, all together: to look earlier, and to stop at a look that is good, would be to choose the

@@ -63,6 +63,8 @@ LAB_PROFILE = {
     "corosync token, consensus": "1s, 1.2s",
     "dc-deadtime": "2s",
 }
+# Values of the sensor CPU Temp that make a node yellow and red.
+NON_CRITICAL, CRITICAL = 83, 93
 POLL_SECONDS = 1.0
 HEARTBEAT_SECONDS = 2.0
 PEER_TIME_TO_LIVE_SECONDS = 6.0

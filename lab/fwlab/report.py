@@ -58,8 +58,8 @@ class Report:
             "\nProfile of the lab (not the shipped defaults): "
             + ", ".join(f"{key} {value}" for key, value in self.settings.items())
         )
-        say(f"\n{'drill':<15}| {'what happened, ms since the injected fault':<78}| {'gap ms':>6} | verdict")
-        say("-" * 15 + "+" + "-" * 79 + "+" + "-" * 8 + "+--------")
+        say(f"\n{'drill':<24}| {'what happened, ms since the injected fault':<78}| {'gap ms':>6} | verdict")
+        say("-" * 24 + "+" + "-" * 79 + "+" + "-" * 8 + "+--------")
         for drill in self.drills:
             parts = [f"{label} {value}" for label, value in drill.times.items()]
             words = "; ".join(
@@ -67,9 +67,9 @@ class Report:
             )
             lines = textwrap.wrap(words, 77) or [""]
             gap = "" if drill.gap_ms is None else str(drill.gap_ms)
-            say(f"{drill.name:<15}| {lines[0]:<78}| {gap:>6} | {'fail' if drill.failure else 'pass'}")
+            say(f"{drill.name:<24}| {lines[0]:<78}| {gap:>6} | {'fail' if drill.failure else 'pass'}")
             for line in lines[1:]:
-                say(f"{'':<15}| {line:<78}| {'':>6} |")
+                say(f"{'':<24}| {line:<78}| {'':>6} |")
         if self.fencing:
             say("\nFencing, side by side, ms (median, p95):")
             for label, row in self.fencing.items():

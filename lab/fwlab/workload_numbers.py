@@ -3,7 +3,7 @@
 import statistics
 
 from . import bmc, cluster, health, profile
-from .drills.heat import CRITICAL
+from .profile import CRITICAL
 from .shell import boottime, say
 from .workloads import hypervisor, resources, vm
 from .workloads.resources import PATIENCE

@@ -1,0 +1,3 @@
+"""Loads the lab's pytest plugins."""
+
+pytest_plugins: list[str] = ["fwtest.options", "fwtest.selection", "fwtest.results", "fwtest.retry", "fwtest.workers"]

@@ -1,0 +1,1 @@
+"""Drills on cluster nodes in namespaces."""

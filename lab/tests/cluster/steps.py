@@ -1,0 +1,107 @@
+"""Steps that several drills share."""
+
+from fwlab import agent, bmc, cluster, health, profile, topology
+from fwlab import node as nodes
+from fwlab.drill import Drill
+from fwlab.profile import CRITICAL
+from fwlab.shell import LabError, say
+from fwlab.workloads.resources import PATIENCE
+
+
+def overheat(drill: Drill, node: str) -> None:
+    drill.inject(f"CPU Temp of {node}: {CRITICAL} celsius")
+    bmc.set_sensor(node, "CPU Temp", CRITICAL)
+
+
+def crash_and_fence(drill: Drill, node: str, survivor: str) -> int:
+    """Kills a node and waits until it is fenced. Returns when its power went off."""
+    before = cluster.fenced(node, survivor)
+    drill.inject(f"{node} crashes; its BMC still says on")
+    nodes.power(node, "crash")
+    drill.until(f"{node} to be fenced", lambda: cluster.fenced(node, survivor) > before, PATIENCE, 0.5)
+    off: int = drill.power_confirmed(node)[0]
+    fenced_by(drill, node, survivor)
+    return off
+
+
+def alarms(node: str, *words: str) -> list[str]:
+    """The node's current alarms that contain all the words."""
+    return [alarm for alarm in agent.status(node).raw["alarms"] if all(word in alarm for word in words)]
+
+
+def wait_alarm(drill: Drill, node: str, *words: str) -> str:
+    try:
+        alarm: str = drill.until(f"an alarm on {node} with {words}", lambda: alarms(node, *words), PATIENCE, 0.5)[0]
+    except LabError:
+        say(agent.status_text(node))
+        raise
+    say(f"  ALARM  {alarm}")
+    return alarm
+
+
+def wait_plan(drill: Drill, node: str, code: int, *words: str, options: tuple[str, ...] = ()) -> None:
+    """Waits until a dry run of a drain ends with this exit code and prints a line that contains all the words."""
+
+    def plan() -> str:
+        done = agent.command(node, "drain", node, "--dry-run", *options)
+        text: str = done.stdout + done.stderr
+        if done.returncode != code or not any(all(word in line for word in words) for line in text.splitlines()):
+            raise LabError(f"it ended with {done.returncode}: {text}")
+        return text
+
+    text = drill.until(f"a drain plan with exit code {code} and {words}", plan, PATIENCE, 0.5)
+    for line in text.splitlines():
+        say(f"    {line}")
+
+
+def drain(drill: Drill, node: str, *options: str) -> None:
+    drill.inject(" ".join(["forewarn drain", node, *options]))
+    done = agent.command(node, "drain", node, "--reason", "drill", *options, timeout=2 * PATIENCE)
+    for line in done.stdout.splitlines():
+        say(f"    {line}")
+    drill.check(done.returncode == 0, f"the drain ended with {done.returncode}: {done.stderr}")
+    drill.mark("drained")
+
+
+def evacuate_by_heat(drill, attribute=None):
+    """Makes the active node hot and waits until the other one serves; (source, target)."""
+    attribute = attribute or topology.level()
+    source = drill.active()
+    target = profile.other(source)
+    drill.inject(f"CPU Temp of {source}: {CRITICAL} celsius")
+    bmc.set_sensor(source, "CPU Temp", CRITICAL)
+    drill.served_by(target)
+    drill.until(f"the level of {source}", lambda: cluster.attribute(source, attribute) == "-60000", 20)
+    drill.until("the cluster at rest", cluster.idle, 20)
+    return source, target
+
+
+def fenced_by(drill, source, target):
+    """Pacemaker's own history says that the fence device of the node did it, with success."""
+    found = cluster.log_events(
+        target, rf"Operation 'off' .*targeting {source} .*: OK|Operation 'off'.* {source} .*OK", drill.t0
+    )
+    drill.check(bool(found), f"the fencer on {target} tells of no successful power-off of {source}")
+    drill.check(bmc.power(source) == "off", f"the chassis of {source} does not read off")
+
+
+def unfenced(drill, target):
+    """A peer that has fenced within the hour would not again: the agents begin anew then."""
+    if any(entry.get("kind") == "fence" for entry in agent.journal(target)):
+        say(f"  {target} has fenced within the hour: the agents begin anew")
+        health.forget()
+        health.bring_about(drill.product)
+
+
+def standby_lifted(drill, source, target):
+    """The peer takes the standby away while the node is off, so that it can serve after its return."""
+    drill.until(
+        f"the standby of {source} to be lifted while it is off",
+        lambda: cluster.permanent(source, "standby", target) in (None, "off"),
+        20,
+    )
+
+
+def heartbeats(node, since):
+    """The statements of a node that its peer's attrd has taken in."""
+    return cluster.log_events(profile.other(node), rf"Setting forewarn-agent\[{node}\]", since)

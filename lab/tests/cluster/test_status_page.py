@@ -1,0 +1,190 @@
+"""Chromium watches the status page and Prometheus scrapes the pair, through a drain, overheating and a crash."""
+
+import contextlib
+import csv
+import json
+import subprocess
+import tempfile
+import urllib.parse
+
+import pytest
+from fwlab import agent, bmc, cluster, monitor, profile, topology, tunnel
+from fwlab import node as nodes
+from fwlab.profile import CRITICAL
+from fwlab.shell import LabError, Recorded, run
+
+from .steps import crash_and_fence, overheat
+
+TIMEOUT = 60
+REASON = "<img src=x> & <b>fan</b>"
+INTEGRATIONS = profile.ROOT / "integrations"
+SCREENSHOTS = profile.ROOT / ".build-screenshots"
+
+
+class Page:
+    """One tab that is never reloaded, so every check also tests the live update."""
+
+    def __init__(self, drill, url):
+        # Imported here, so that the other drills and the demo need no browser.
+        from selenium import webdriver
+        from selenium.webdriver.chrome.service import Service
+
+        options = webdriver.ChromeOptions()
+        options.ignore_local_proxy_environment_variables()
+        # Chromium's sandbox does not support root, which the lab needs.
+        for flag in ("headless", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "hide-scrollbars"):
+            options.add_argument(f"--{flag}")
+        options.add_argument("--no-proxy-server")
+        options.add_argument("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
+        self.drill = drill
+        self.browser = webdriver.Chrome(service=Service("/usr/bin/chromedriver"), options=options)
+        self.browser.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "UTC"})
+        self.browser.get(url)
+
+    def close(self):
+        self.browser.quit()
+
+    def texts(self, selector):
+        script = "return [...document.querySelectorAll(arguments[0])].map(e => e.textContent)"
+        return self.browser.execute_script(script, selector)
+
+    def shows(self, selector, *words):
+        def found():
+            texts = self.texts(selector)
+            if not any(all(word in text for word in words) for text in texts):
+                raise LabError(f"it shows {texts} under {self.texts('#verdict')}")
+            return True
+
+        self.drill.until(f"{selector} to show {words}", found, TIMEOUT, 0.5)
+
+    def capture(self, name, width=1200, height=1500, scheme="light"):
+        command = self.browser.execute_cdp_cmd
+        screen = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600}
+        command("Emulation.setDeviceMetricsOverride", screen)
+        command("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
+        SCREENSHOTS.mkdir(exist_ok=True)
+        self.browser.save_screenshot(str(SCREENSHOTS / f"{name}.png"))
+        needed = self.browser.execute_script("return document.documentElement.scrollWidth")
+        self.drill.check(needed <= width, f"the page needs {needed} pixels on a screen of {width}")
+        self.drill.mark(f"page: {name}")
+
+
+@contextlib.contextmanager
+def prometheus(node):
+    """Runs in the node's network, and scrapes both nodes over the service network."""
+    targets = [f"10.61.0.{index}:{tunnel.PAGE_PORT}" for index in topology.node_ids().values()]
+    configuration = {
+        "global": {"scrape_interval": "2s", "evaluation_interval": "1s"},
+        "rule_files": [str(INTEGRATIONS / "prometheus/alerts.yml")],
+        "scrape_configs": [{"job_name": "forewarn", "static_configs": [{"targets": targets}]}],
+    }
+    path = profile.RUN / "prometheus.yml"
+    path.write_text(json.dumps(configuration))
+    process = Recorded(profile.RUN / "client/prometheus.pid")
+    with tempfile.TemporaryDirectory() as data:
+        argv = ["nsenter", f"--net=/run/netns/{profile.netns(node)}", "prometheus", f"--config.file={path}"]
+        argv += [f"--storage.tsdb.path={data}", "--web.listen-address=127.0.0.1:9090", "--log.level=error"]
+        process.save(subprocess.Popen(argv).pid)
+        try:
+            yield
+        finally:
+            process.end()
+
+
+def returns_data(drill, node, query):
+    path = "/api/v1/query?query=" + urllib.parse.quote(query)
+    drill.until(f"data for {query}", lambda: json.loads(tunnel.get(node, path, 9090))["data"]["result"], TIMEOUT, 0.5)
+
+
+def healthy(page, node, peer):
+    page.shows("#verdict", "Protected")
+    page.shows(".node", node, "Healthy", "app", "vip")
+    page.shows(".node", peer, "Healthy", "Nothing")
+    page.shows("figure", "CPU Temp", "warning 80", "critical 90")
+    page.capture("healthy")
+
+
+def drained(drill, page, node, peer):
+    agent.command(node, "drain", peer, "--reason", "firmware", check=True)
+    page.shows("#verdict", "Not protected", f"{peer} is drained", "firmware")
+    page.shows(".node", peer, "drained by root", "firmware")
+    page.capture("drained")
+    agent.command(node, "hold", "--reason", REASON, check=True)
+    try:
+        page.shows("#verdict", "on hold", REASON)
+        drill.check(len(page.texts("img")) == 1, "the reason for a hold was parsed as HTML")
+    finally:
+        agent.command(node, "unhold", check=True)
+    agent.command(node, "undrain", peer, check=True)
+    page.shows("#verdict", "Protected")
+
+
+def red(drill, page, node, peer):
+    overheat(drill, node)
+    page.shows("#verdict", "Not protected", f"{node} is unhealthy")
+    page.shows(".node", peer, "Healthy", "app")
+    page.shows("#findings", "CPU Temp", str(CRITICAL), "What to do")
+    page.shows("figure:first-child", "CPU Temp", "failing", str(CRITICAL))
+    page.shows("#decisions details", "peer-better: yes")
+    page.capture("red")
+    page.capture("red-phone", 360, 1500, "dark")
+
+
+def metrics(drill, node):
+    run(["promtool", "check", "metrics"], text_input=tunnel.get(node, "/metrics"))
+    returns_data(drill, node, "sum(up) == 2")
+    returns_data(drill, node, f'forewarn_reading_celsius{{node="{node}", component="CPU Temp"}} == {CRITICAL}')
+    returns_data(drill, node, f'ALERTS{{node="{node}", alertname="ForewarnNodeUnhealthy", alertstate="firing"}}')
+    for panel in json.loads((INTEGRATIONS / "grafana/forewarn.json").read_text())["panels"]:
+        for target in panel["targets"]:
+            returns_data(drill, node, target["expr"].replace("$node", "|".join(profile.PAIR)))
+    drill.mark("every dashboard query returns data")
+
+
+def history(drill, page, node):
+    def has_peak():
+        lines = nodes.enter(node, ["forewarn", "history", "CPU Temp", "--since", "30d", "-o", "csv"]).stdout
+        return any(float(row["max"]) == CRITICAL for row in csv.DictReader(lines.splitlines()))
+
+    drill.until("the peak in forewarn history", has_peak, TIMEOUT, 1)
+    page.browser.find_element("id", "filter").send_keys("cpu temp")
+    page.browser.find_element("css selector", "option[value='1y']").click()
+    drill.check(len(page.texts("figure")) == 1, "the search does not narrow the plots")
+    # A year has steps of 12 hours, so its first point is at noon or midnight.
+    page.shows(".plot rect:first-of-type title", ":00:00")
+
+
+def peer_lost(drill, page, node, peer):
+    bmc.nominal(node)
+    page.shows("#verdict", "Protected")
+    drill.until("the cluster at rest", cluster.idle, TIMEOUT)
+    crash_and_fence(drill, peer, node)
+    page.shows("#verdict", "Not protected", f"{peer} is offline")
+    page.shows(".node", peer, "Unknown", "Offline")
+    page.shows(".node", node, "Healthy", "app")
+    page.capture("peer-lost")
+
+
+@pytest.mark.seconds(60)
+@pytest.mark.xdist_group("heavy")
+def test_status_page(drill):
+    node = drill.active()
+    peer = profile.other(node)
+    with contextlib.ExitStack() as stack:
+        for name in profile.PAIR:
+            stack.enter_context(monitor.running(name, f'[monitor]\nlisten = "0.0.0.0:{tunnel.PAGE_PORT}"\n'))
+        stack.enter_context(prometheus(node))
+        drill.until("the status page", lambda: tunnel.get(node, "/v1/overview"), TIMEOUT)
+        page = stack.enter_context(contextlib.closing(Page(drill, stack.enter_context(tunnel.page(node)))))
+        healthy(page, node, peer)
+        drained(drill, page, node, peer)
+        red(drill, page, node, peer)
+        metrics(drill, node)
+        history(drill, page, node)
+        peer_lost(drill, page, node, peer)
+        monitor.stop(node)
+        page.shows(".stale #verdict", "Status unknown", "stale")
+        page.capture("stale")
+        # An external resource would show up here, as a violation of the page's content security policy.
+        errors = [entry for entry in page.browser.get_log("browser") if entry["source"] != "network"]
+        drill.check(not errors, f"the browser logged {errors}")

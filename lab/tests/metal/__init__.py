@@ -1,0 +1,1 @@
+"""Drills on emulated servers."""

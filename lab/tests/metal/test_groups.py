@@ -1,0 +1,116 @@
+"""The groups of drills on emulated servers.
+
+A group is a sequence: for example, `boot` checks that the findings latched by earlier drills survive a reboot.
+"""
+
+from collections.abc import Callable
+
+import pytest
+from fwmetal.drill import Drill
+from fwmetal.stages import Stage
+
+from . import daemon, faults, install, notify, release, replica, rights, senses, standalone, upkeep
+
+Work = Callable[[Drill], None]
+Perform = Callable[[Work], None]
+
+
+def drills(*bodies: object) -> pytest.MarkDecorator:
+    return pytest.mark.parametrize("work", bodies)
+
+
+def spoiling(work: Work) -> object:
+    return pytest.param(work, marks=pytest.mark.spoils_lab)
+
+
+@pytest.mark.stage(Stage.SERVER)
+@drills(
+    install.package,
+    install.missing,
+    install.never_started,
+    install.newer_file,
+    senses.temperature,
+    senses.fan,
+    senses.power_supply,
+    senses.drive_slot,
+    senses.hwmon,
+    senses.link,
+    senses.machine_check,
+    senses.pcie,
+    senses.sas,
+    senses.mirror,
+    senses.nvme,
+    senses.event_log,
+    install.boot,
+    install.half_an_upgrade,
+    spoiling(install.purge),
+    spoiling(install.masked),
+)
+def test_senses(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.SERVER)
+@drills(install.package, standalone.single_server)
+def test_standalone(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.PAIR)
+@drills(
+    install.by_the_guide,
+    rights.privileges,
+    rights.passwords,
+    daemon.reload,
+    daemon.damaged_state,
+    daemon.daemon_hangs,
+    daemon.daemon_dies,
+)
+def test_install(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.PAIR)
+@drills(upkeep.maintenance, upkeep.reboots, upkeep.upgrade)
+def test_upkeep(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.PAIR)
+@drills(
+    faults.disk_full,
+    faults.memory_pressure,
+    faults.blocked_disk,
+    faults.bmc_hang,
+    faults.clock_step,
+    replica.fatal_check,
+)
+def test_faults(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.PAIR)
+@drills(replica.gate, replica.freeze, spoiling(replica.sbd))
+def test_replica(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.on_request
+@pytest.mark.stage(Stage.SERVER)
+@drills(spoiling(release.from_release))
+def test_release(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.on_request
+@pytest.mark.stage(Stage.SERVER)
+@drills(
+    install.package,
+    rights.privileges,
+    senses.temperature,
+    notify.notification,
+    install.boot,
+    spoiling(install.purge),
+)
+def test_smoke(perform: Perform, work: Work) -> None:
+    perform(work)
