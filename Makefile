@@ -25,9 +25,9 @@ COMPUTING := ^(AgentConfiguration|Architecture|Assessing|DriveData|HealthModel|H
 # These block their threads on BMCs and child processes, with the same effect.
 BLOCKING := ^(Operations|PowerControl|RedfishServer)Tests
 # Each run takes a few minutes; one that hangs is ended, and says where.
-RUN_TESTS := lab/swift-test 1200 --skip-build $(BUILD_FLAGS)
+RUN_TESTS := lab/tools/swift-test 1200 --skip-build $(BUILD_FLAGS)
 CHECK_FLAGS := -debug-info-format none --scratch-path .build-check
-RUN_CHECKS := FOREWARN_TARGETS='$(TARGETS)' lab/swift-test 1200 --skip-build $(CHECK_FLAGS) $(FEW_AT_A_TIME)
+RUN_CHECKS := FOREWARN_TARGETS='$(TARGETS)' lab/tools/swift-test 1200 --skip-build $(CHECK_FLAGS) $(FEW_AT_A_TIME)
 # Labelled files and time series of real machines, for judge and backtest.
 DATA ?= ../shared/data
 MEASURE := .build/release/forewarn-measure
@@ -43,10 +43,10 @@ help: ## this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
 
 packages: ## install the Debian packages that are missing (as root)
-	@lab/install-packages
+	@lab/tools/install-packages
 
 test-packages:
-	@lab/install-packages tests
+	@lab/tools/install-packages tests
 
 demo: build ## a pair in the lab with its status page: an evacuation, a notification, a fencing; KEEP=1 leaves it running
 	lab/demo $(if $(KEEP),--keep)
@@ -58,7 +58,7 @@ programs:
 	$(SWIFT_BUILD) $(BUILD_FLAGS) $(if $(REPRODUCIBLE),-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn -Xcc -ffile-prefix-map=$(CURDIR)=/forewarn)
 
 deb: ## Debian packages into deb/ (as root: installs what that needs)
-	@lab/install-packages packaging
+	@lab/tools/install-packages packaging
 	@mkdir -p deb && rm -f deb/*.deb
 	@echo "== packages"
 	DEB_OUT=$(CURDIR)/deb dpkg-buildpackage --build=binary --no-sign --no-check-builddeps \
@@ -89,77 +89,77 @@ test: test-packages ## everything that must hold: tests, lint, the short drills 
 	@echo "== unit tests"
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(COMPUTING)'
 	@echo "== unit tests with processes, sockets and BMCs"
-	@skip='$(COMPUTING)|$(BLOCKING)|^(Simulation|Scenario)Tests'; if lab/possible "what starts a BMC"; then :; \
+	@skip='$(COMPUTING)|$(BLOCKING)|^(Simulation|Scenario)Tests'; if lab/tools/possible "what starts a BMC"; then :; \
 		elif [ $$? -eq 2 ]; then skip="$$skip|^BMCProbeTests"; else exit 1; fi; \
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --skip "$$skip"
 	@echo "== fencing, setup and doctor"
-	@if lab/possible "what starts a BMC"; then MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(BLOCKING)'; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible "what starts a BMC"; then MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(BLOCKING)'; else [ $$? -eq 2 ]; fi
 	@echo "== the policy on simulated clusters and the golden scenarios, beside checks that mostly wait"
 	nice $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '^(Simulation|Scenario)Tests' & policy=$$!; \
 		$(MAKE) --no-print-directory program-checks || { wait; exit 1; }; wait $$policy
 	@echo "== drills and chaos"
-	@if lab/possible; then lab/lab all --short --labs $(LABS) --build $(BUILD)/release; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible; then lab/lab all --short --labs $(LABS) --build $(BUILD)/release; else [ $$? -eq 2 ]; fi
 
 .PHONY: program-checks
 program-checks:
 	@$(MAKE) --no-print-directory lint
-	lab/check_docs.py $(BUILD)/release
+	lab/tools/check_docs.py $(BUILD)/release
 	@echo "== fence agent under Pacemaker's own fencer"
-	@if lab/possible "the fencer check"; then lab/fencer-check.sh $(BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible "the fencer check"; then lab/checks/fencer-check.sh $(BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
 	@echo "== a simulated BMC starts again while its chassis is busy"
-	@if lab/possible "the restart check"; then lab/bmc-restart-check; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible "the restart check"; then lab/checks/bmc-restart-check; else [ $$? -eq 2 ]; fi
 	@echo "== vendor BMC profiles through probe and daemon, and a repair on one of them"
-	@if lab/possible "the profile check"; then lab/bmc/repair_drill.py $(BUILD)/release & repair=$$!; \
+	@if lab/tools/possible "the profile check"; then lab/bmc/repair_drill.py $(BUILD)/release & repair=$$!; \
 		lab/bmc/check_profiles.py $(BUILD)/release || { wait; exit 1; }; wait $$repair; else [ $$? -eq 2 ]; fi
 
 drill: test-packages build ## release build, each drill once, with the paired numbers
-	@if lab/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers drill; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers drill; else [ $$? -eq 2 ]; fi
 
 drill-long: test-packages build ## as drill, with the repetitions: both-sick 20 times, idle 10 minutes, crash pairs, BMC in band, units, soaks, endurance
-	@if lab/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers long; else [ $$? -eq 2 ]; fi
-	@if lab/possible "the rest of the repetitions"; then $(MAKE) --no-print-directory repetitions; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers long; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible "the rest of the repetitions"; then $(MAKE) --no-print-directory repetitions; else [ $$? -eq 2 ]; fi
 
 .PHONY: repetitions
 repetitions:
-	lab/kcs-check.sh .build/release/forewarn-probe
-	lab/units-check.sh .build/release
+	lab/checks/kcs-check.sh .build/release/forewarn-probe
+	lab/checks/units-check.sh .build/release
 	@$(MAKE) --no-print-directory soak endurance
 
 recovery: test-packages build ## the outage after a crash by phase, 25 partitions with the derived fencing delays, and slow Redfish BMCs
-	lab/recovery.py .build/release defaults
-	lab/recovery.py .build/release crash
-	lab/recovery.py .build/release partitions
-	lab/recovery.py .build/release slow-bmc
-	lab/redfish_fencing.py .build/release
+	lab/bench/recovery.py .build/release defaults
+	lab/bench/recovery.py .build/release crash
+	lab/bench/recovery.py .build/release partitions
+	lab/bench/recovery.py .build/release slow-bmc
+	lab/checks/redfish_fencing.py .build/release
 
 soak: build ## 10,000 polls of a BMC with random errors, and 1,000,000 readings for the daemon: all stays flat
-	lab/soak-bmc.sh
-	lab/soak-daemon.sh
+	lab/checks/soak-bmc.sh
+	lab/checks/soak-daemon.sh
 
 endurance: build ## 1,000 times off and on, then 1,000 times at a BMC that loses a fifth of all packets: no wrong answer
-	lab/fence-endurance --cycles 1000
-	lab/fence-endurance --cycles 1000 --loss 20 --lanes 24
+	lab/checks/fence-endurance --cycles 1000
+	lab/checks/fence-endurance --cycles 1000 --loss 20 --lanes 24
 
 test-deb: release ## autopkgtest in an empty Debian, and a second build that has to give the same bytes
-	lab/deb-check deb
+	lab/tools/deb-check deb
 
 test-metal: deb ## the packages on an emulated server: Debian's kernel, systemd as process 1, a BMC on KCS
 	lab/metal deb smoke
 
 test-debian13: deb ## the packages in a Debian 13 root: the core drills on Pacemaker 3
-	lab/debian13 deb
+	lab/tools/debian13 deb
 
 test-upgrade: deb ## against release 0.1.0: a mixed pair in the lab, and the upgrade of the packages on an emulated server
-	@lab/install-packages
-	lab/released-packages deb/released
-	lab/mixed_pair.py deb/released/bin $(BUILD)/release
+	@lab/tools/install-packages
+	lab/tools/released-packages deb/released
+	lab/checks/mixed_pair.py deb/released/bin $(BUILD)/release
 	lab/metal deb release
 
 metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults on them (all by default)
 	lab/metal deb $(DRILLS)
 
 chaos: build ## MINUTES=30 of random faults on the pair by SEED=n: one writer, and back after each
-	@if lab/possible chaos; then $(WITH_LAB) lab/lab chaos --build .build/release --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)); else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible chaos; then $(WITH_LAB) lab/lab chaos --build .build/release --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)); else [ $$? -eq 2 ]; fi
 
 judge: build ## the rules against the labelled files of DATA=DIR: confusion matrix and every disagreement
 	$(MEASURE) judge --data "$(DATA)"
@@ -168,14 +168,14 @@ backtest: build ## the disk predictor against the time series of DATA=DIR, besid
 	$(MEASURE) backtest --data "$(DATA)"
 
 bench: build ## the benchmarks of docs/development/benchmarks.md that have no target of their own
-	@lab/install-packages bench
-	lab/bench_monitoring.py .build/release
-	lab/bench_defaults.py .build/release
-	lab/bench_status.py .build/release
-	lab/bench_doctor.py .build/release
-	lab/bench_fence.py .build/release
-	lab/bench_planning.py .build/release
-	lab/bench-assess.sh .build/release/forewarn
+	@lab/tools/install-packages bench
+	lab/bench/bench_monitoring.py .build/release
+	lab/bench/bench_defaults.py .build/release
+	lab/bench/bench_status.py .build/release
+	lab/bench/bench_doctor.py .build/release
+	lab/bench/bench_fence.py .build/release
+	lab/bench/bench_planning.py .build/release
+	lab/bench/bench-assess.sh .build/release/forewarn
 	lab/bmc/check_profiles.py .build/release
 
 throughput: build ## readings assessed in a second
@@ -185,10 +185,10 @@ simulate: build ## the policy on a simulated cluster with faults, SEEDS=1000: co
 	$(MEASURE) simulate --seeds $(SEEDS) --threads $$(nproc)
 
 latency: build ## from a lost carrier, and from a removed disk, to the finding in the daemon
-	@if lab/possible "the latency measurement"; then $(WITH_LAB) lab/lab latency --build .build/release; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible "the latency measurement"; then $(WITH_LAB) lab/lab latency --build .build/release; else [ $$? -eq 2 ]; fi
 
 footprint: build ## CPU and memory of an idle node at the shipped schedules, beside other people's daemons
-	@if lab/possible "the footprint measurement"; then $(WITH_LAB) lab/lab footprint --build .build/release; else [ $$? -eq 2 ]; fi
+	@if lab/tools/possible "the footprint measurement"; then $(WITH_LAB) lab/lab footprint --build .build/release; else [ $$? -eq 2 ]; fi
 
 fuzz: packages ## fuzz every decoder, each for SECONDS=60 (the findings: .build-fuzz/artifacts)
 	lab/fuzz $(SECONDS)
@@ -202,9 +202,9 @@ oracle: packages ## the placement matrix asked of crm_simulate anew, written to 
 lint: packages ## formatting and style, without changing anything
 	@echo "== lint"
 	swift format lint --strict --recursive Package.swift Sources Tests
-	lab/lint
-	lab/lint-scripts
-	lab/unit-scores
+	lab/tools/lint
+	lab/tools/lint-scripts
+	lab/tools/unit-scores
 
 format: ## format the Swift sources
 	swift format --in-place --recursive Package.swift Sources Tests

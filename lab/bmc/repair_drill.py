@@ -86,7 +86,7 @@ class Site:
         self.drives = [Drive("sda", "ZC1A0001"), Drive("sdb", "ZC1A0002")]
         self.mails_read = 0
         self.server = Server(directory, f"127.239.{os.getpid() % 256}", cleanup)
-        self.server.spawn("/usr/bin/python3", LAB / "receiver.py", directory)
+        self.server.spawn("/usr/bin/python3", LAB / "app/receiver.py", directory)
         ports = json.loads(self.until("the mail server", (directory / "ports").read_text))
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.port: int = free.getsockname()[1]

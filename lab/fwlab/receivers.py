@@ -38,13 +38,13 @@ def server(name: str, *argv: str) -> Iterator[None]:
 @contextlib.contextmanager
 def running() -> Iterator[None]:
     if not shutil.which("prometheus-alertmanager"):
-        raise LabError("prometheus-alertmanager is not installed; run lab/install-packages")
+        raise LabError("prometheus-alertmanager is not installed; run lab/tools/install-packages")
     shutil.rmtree(DIRECTORY, ignore_errors=True)
     DIRECTORY.mkdir()
     ports, configuration = DIRECTORY / "ports", DIRECTORY / "alertmanager.json"
     ports.touch()
     (DIRECTORY / "received").touch()
-    script = str(profile.LAB / "receiver.py")
+    script = str(profile.LAB / "app/receiver.py")
     with server("smtp", "/usr/bin/python3", script, str(DIRECTORY), f"--address={ADDRESS}", "--smtp-port=2525"):
         port = json.loads(wait_for("the SMTP server (python3-aiosmtpd)", ports.read_text, 30))["http"]
         route = {"receiver": "lab", "group_by": ["..."], "group_wait": "0s", "group_interval": "1s"}

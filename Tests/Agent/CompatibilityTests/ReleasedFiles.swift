@@ -2,7 +2,7 @@ import FoundationEssentials
 import HealthModel
 import Testing
 
-/// What the programs of a release stored and answered. `lab/record_fixtures.py` recorded the files, and they are never edited.
+/// What the programs of a release stored and answered. `lab/tools/record_fixtures.py` recorded the files, and they are never edited.
 final class ReleasedFiles {
     /// 0.1.0 is commit 8bbcd48, and 0.2.0 is afe5072.
     static let releases: [String] = ["0.1.0", "0.2.0"]

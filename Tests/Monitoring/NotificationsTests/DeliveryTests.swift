@@ -8,7 +8,7 @@ import Testing
 
 @testable import Notifications
 
-/// lab/receiver.py on loopback: real SMTP and HTTP servers, with and without TLS.
+/// lab/app/receiver.py on loopback: real SMTP and HTTP servers, with and without TLS.
 private struct Receiver {
     let directory = "/tmp/forewarn-notify-\(UUID().uuidString)"
     var ports: [String: Int] = [:]
@@ -18,13 +18,13 @@ private struct Receiver {
         let directory = receiver.directory
         try PrivateFile.makeDirectory(directory)
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        let script = "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/") + "/lab/receiver.py"
+        let script = "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/") + "/lab/app/receiver.py"
         async let _ = ChildProcess.serve("/usr/bin/python3", [script, directory])
         for _ in 0..<1200 where receiver.ports.isEmpty {
             try await Task.sleep(for: .milliseconds(50))
             receiver.ports = (try? APIClient.decode([String: Int].self, TextFile.read("\(directory)/ports"))) ?? [:]
         }
-        try #require(!receiver.ports.isEmpty, "lab/receiver.py did not start: install python3-aiosmtpd and openssl")
+        try #require(!receiver.ports.isEmpty, "lab/app/receiver.py did not start: install python3-aiosmtpd and openssl")
         try await body(receiver)
     }
 

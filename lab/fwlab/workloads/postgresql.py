@@ -26,7 +26,7 @@ def version() -> str:
     """The newest major version that is installed."""
     found = [server.parts[-3] for server in pathlib.Path("/usr/lib/postgresql").glob("*/bin/postgres")]
     if not found:
-        raise LabError("PostgreSQL is not installed; run: lab/install-packages")
+        raise LabError("PostgreSQL is not installed; run: lab/tools/install-packages")
     return max(found, key=float)
 
 

@@ -13,6 +13,7 @@ import sys
 from xml.etree import ElementTree
 
 sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from fwlab import bmc, cib, cluster, health, lab, profile, redfish, topology  # noqa: E402
 from fwlab import node as nodes  # noqa: E402

@@ -6,11 +6,11 @@
 # There is no cluster and no BMC, and
 # nothing of this machine is touched. Needs root, and systemd as a program, not as process 1.
 set -euo pipefail
-here=$(cd "$(dirname "$0")" && pwd)
+lab=$(cd "$(dirname "$0")/.." && pwd)
 services=(forewarnd forewarn-actuator forewarn-probe@{bmc,disk,host,extensions})
 
 if [ -z "${UNITS_CHECK_WORK:-}" ]; then
-    build=$(realpath "${1:-$here/../.build/release}")
+    build=$(realpath "${1:-$lab/../.build/release}")
     fail() {
         echo "units-check: $2" >&2
         exit "$1"
@@ -87,7 +87,7 @@ cp "$UNITS_CHECK_BUILD"/{forewarnd,forewarn,forewarn-actuator,forewarn-probe} /u
 
 units=$work/layer/units
 mkdir "$units"
-cp -r "$here"/../systemd/* "$units/"
+cp -r "$lab"/../systemd/* "$units/"
 for target in basic sysinit multi-user shutdown network check; do
     printf '[Unit]\nDefaultDependencies=no\n' >"$units/$target.target"
 done

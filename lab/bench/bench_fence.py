@@ -9,6 +9,8 @@ import pathlib
 import statistics
 import sys
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
 from fwlab import bmc, fencing, lab, network, profile, redfish
 
 # A command and its standard input.

@@ -9,6 +9,7 @@ import subprocess
 import sys
 
 sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 # Earlier releases know only node health.
 os.environ["FOREWARN_LAB_PLACEMENT"] = "node-health"
 

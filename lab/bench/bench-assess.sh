@@ -1,6 +1,6 @@
 #!/bin/bash
 # CPU time and peak memory of `forewarn assess` on kernel logs full of errors. Use release builds.
-# Usage: lab/bench-assess.sh FOREWARN [OTHER_FOREWARN...]
+# Usage: lab/bench/bench-assess.sh FOREWARN [OTHER_FOREWARN...]
 # Equal seconds per 10 MB at every size mean linear time; a second program gives the ratio between versions.
 set -euo pipefail
 [ $# -gt 0 ] || { echo "usage: $0 FOREWARN [OTHER_FOREWARN...]" >&2; exit 64; }

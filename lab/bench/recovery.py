@@ -17,6 +17,7 @@ import sys
 from collections.abc import Iterator
 
 sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from fwlab import agent, bmc, cluster, crash_pairs, health, lab, profile  # noqa: E402
 from fwlab import node as nodes  # noqa: E402

@@ -1,13 +1,13 @@
 #!/bin/bash
 # Gives forewarnd a million readings without a cluster, and fails unless its memory stays below 40 MB PSS and flat.
 #
-#   lab/soak-daemon.sh [READINGS] [FOREWARND]     default: 1000000 readings to .build/release/forewarnd (or debug)
+#   lab/checks/soak-daemon.sh [READINGS] [FOREWARND]  default: 1000000 readings to .build/release/forewarnd (or debug)
 #
 # Reports of 250 sensors each, with values that wander, a sensor that goes bad and well again, and entries of the System
 # Event Log, as fast as the daemon takes them. PSS is read from smaps_rollup at every tenth part.
 set -eu
-here=$(cd "$(dirname "$0")" && pwd)
-root=$(dirname "$here")
+lab=$(cd "$(dirname "$0")/.." && pwd)
+root=$(dirname "$lab")
 readings=${1:-1000000}
 daemon=${2:-$root/.build/release/forewarnd}
 [ -x "$daemon" ] || daemon=$root/.build/debug/forewarnd

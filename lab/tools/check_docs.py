@@ -13,7 +13,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 
-ROOT: pathlib.Path = pathlib.Path(__file__).resolve().parent.parent
+ROOT: pathlib.Path = pathlib.Path(__file__).resolve().parents[2]
 FENCED: re.Pattern[str] = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.M | re.S)
 INLINE: re.Pattern[str] = re.compile(r"`([^`]+)`")
 # Where a program's name can stand: at the start, after a prompt or an operator, or behind a wrapper.

@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable
 
 sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from fwlab import bmc, health, lab, profile  # noqa: E402
 from fwlab.drill import Drill  # noqa: E402

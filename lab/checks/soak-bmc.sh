@@ -1,7 +1,7 @@
 #!/bin/bash
 # Polls a simulated BMC many times while it misbehaves at random, and fails unless the probe stays flat.
 #
-#   lab/soak-bmc.sh [PASSES] [PROBE]     default: 10000 passes of .build/release/forewarn-probe (or debug)
+#   lab/checks/soak-bmc.sh [PASSES] [PROBE]     default: 10000 passes of .build/release/forewarn-probe (or debug)
 #
 # Every 0.2 s one of: nothing, the BMC hangs for 0.3 s, a SEL entry, the SEL is cleared, the BMC restarts. Checked are
 # the probe's descriptors, threads and resident memory.
@@ -11,8 +11,8 @@
 # whomever: so then a few seconds with changes of the SEL only, and passes that fail while the BMC listens, because it
 # is not the one that was expected. Right afterwards all sessions must be free.
 set -eu
-here=$(cd "$(dirname "$0")" && pwd)
-root=$(dirname "$here")
+lab=$(cd "$(dirname "$0")/.." && pwd)
+root=$(dirname "$lab")
 passes=${1:-10000}
 probe=${2:-$root/.build/release/forewarn-probe}
 [ -x "$probe" ] || probe=$root/.build/debug/forewarn-probe
@@ -53,11 +53,11 @@ start_bmc() {
 }
 admin() { timeout 5 ipmitool -I lanplus -C 3 -H "$address" -U admin -P labpass "$@" >/dev/null 2>&1 || true; }
 
-cp "$here/bmc/test-chassis.sh" "$work/chassis.sh"
+cp "$lab/bmc/test-chassis.sh" "$work/chassis.sh"
 chmod 700 "$work/chassis.sh"
 echo 1 >"$work/power.state"
 echo "obedient 0" >"$work/chassis.mode"
-(cd "$work" && python3 "$here/bmc/generate.py" "$work" bmc-soak "$address" 623 9001)
+(cd "$work" && python3 "$lab/bmc/generate.py" "$work" bmc-soak "$address" 623 9001)
 umask 077
 echo monpass >"$work/password"
 cat >"$work/forewarn.toml" <<EOF

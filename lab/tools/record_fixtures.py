@@ -14,6 +14,7 @@ import sys
 import time
 
 sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from fwlab import agent, bmc, cluster, health, lab, monitor, product, profile, topology  # noqa: E402
 from fwlab import node as nodes  # noqa: E402

@@ -7,8 +7,8 @@
 # its own (network, mounts, processes), so it does not touch a cluster of this machine and leaves nothing behind. Needs
 # root and the packages pacemaker, pacemaker-cli-utils, corosync, openipmi, libxml2-utils.
 set -u -o pipefail
-here=$(cd "$(dirname "$0")" && pwd)
-agent=${1:-$here/../.build/debug/fence_forewarn}
+lab=$(cd "$(dirname "$0")/.." && pwd)
+agent=${1:-$lab/../.build/debug/fence_forewarn}
 
 say() { printf '%s\n' "$*"; }
 fail() {
@@ -65,8 +65,8 @@ END
 chmod +x $work/sbin/fence_strip
 mount --bind $work/sbin /usr/sbin
 
-python3 "$here/bmc/generate.py" $work/bmc bmc-check 127.0.0.2 623 9001
-cp "$here/bmc/test-chassis.sh" $work/bmc/chassis.sh
+python3 "$lab/bmc/generate.py" $work/bmc bmc-check 127.0.0.2 623 9001
+cp "$lab/bmc/test-chassis.sh" $work/bmc/chassis.sh
 chmod +x $work/bmc/chassis.sh
 echo 1 >$work/bmc/power.state
 echo obedient 0 >$work/bmc/chassis.mode

@@ -13,6 +13,8 @@ import threading
 import time
 from collections.abc import Iterator
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
 from fwlab import agent, bmc, health, lab, monitor, numbers, profile, tunnel
 from fwlab import node as nodes
 from fwlab.shell import LabError, Recorded, boottime, run, say, wait_for

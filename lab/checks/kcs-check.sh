@@ -1,14 +1,14 @@
 #!/bin/bash
 # Reads a BMC in band: Debian's kernel in QEMU, its ipmi_si driver on a KCS interface, ipmi_sim behind it.
 #
-#   lab/kcs-check.sh [PROBE]     default: .build/release/forewarn-probe
+#   lab/checks/kcs-check.sh [PROBE]     default: .build/release/forewarn-probe
 #
 # Asserted: as a user of the device's group the probe reads thirteen sensors and the SEL; a temperature that climbs and
 # a new SEL entry are seen in the next report; a user without the group gets the documented exit code 77, a machine
 # without the driver 69. No KVM is needed: the guest is emulated and boots in some ten seconds.
 set -euo pipefail
-here=$(cd "$(dirname "$0")" && pwd)
-probe=${1:-$(dirname "$here")/.build/release/forewarn-probe}
+lab=$(cd "$(dirname "$0")/.." && pwd)
+probe=${1:-$(dirname "$lab")/.build/release/forewarn-probe}
 [ -x "$probe" ] || { echo "kcs-check: build forewarn-probe first (make build)" >&2; exit 69; }
 [ "$(id -u)" = 0 ] || { echo "kcs-check: run as root, because the guest's files belong to several users" >&2; exit 77; }
 
@@ -108,11 +108,11 @@ chmod 755 "$root/init"
 
 echo "== BMC"
 address=127.9.$((RANDOM % 250 + 1)).$((RANDOM % 250 + 1))
-cp "$here/bmc/test-chassis.sh" "$work/chassis.sh"
+cp "$lab/bmc/test-chassis.sh" "$work/chassis.sh"
 chmod 700 "$work/chassis.sh"
 echo 1 >"$work/power.state"
 echo "obedient 0" >"$work/chassis.mode"
-(cd "$work" && python3 "$here/bmc/generate.py" "$work" bmc-kcs "$address" 623 9001)
+(cd "$work" && python3 "$lab/bmc/generate.py" "$work" bmc-kcs "$address" 623 9001)
 # The side that QEMU's external BMC connects to (ipmi_lan(5), serial ... codec VM).
 sed -i "s|^  chassis_control|  serial kcs $address 9002 codec VM\n&|" "$work/lan.conf"
 (

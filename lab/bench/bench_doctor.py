@@ -5,8 +5,11 @@ import argparse
 import json
 import statistics
 import subprocess
+import sys
 import tempfile
 from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from bench_planning import CIB, GUEST, RESOURCES, SIMULATE, milliseconds
 from fwlab import cib, profile
