@@ -3,6 +3,7 @@
 import dataclasses
 import json
 import re
+import signal
 import time
 import xml.etree.ElementTree as ElementTree
 
@@ -99,6 +100,20 @@ def wait_settled(timeout=60):
 def active(ask=None):
     """Where the service runs; None when it does not."""
     return view(ask).running.get("app")
+
+
+def shut_down(node: str) -> None:
+    """Stops Pacemaker, then Corosync, then the node, so that the others have no reason to fence it."""
+    for daemon in ("pacemakerd", "corosync"):
+        nodes.signal_process(node, daemon, signal.SIGTERM)
+        wait_for(f"{daemon} on {node} to end", lambda: not nodes.processes(node, daemon), 60, 0.2)
+    nodes.power(node, "off")
+
+    def is_offline() -> bool:
+        now = view()
+        return node not in now.online | now.unclean and idle()
+
+    wait_for(f"{node} to be cleanly offline", is_offline, 60, 0.2)
 
 
 def move_by_hand(source: str) -> None:

@@ -106,6 +106,14 @@ class Drill(Record):
             f"the service answering from {node}", lambda: self.client.first_from(node, self.t0), timeout, 0.05
         )
 
+    def served_elsewhere(self, source: str, timeout: float = 2 * MOVE_PATIENCE) -> tuple[int, str]:
+        """Waits until any other node answers the client. Returns the time of its first answer, and the node."""
+
+        def first() -> tuple[int, str] | None:
+            return next((answer for answer in self.client.answers(self.t0) if answer[1] != source), None)
+
+        return self.until(f"the service to leave {source}", first, timeout, 0.05)
+
     def health(self, node, wanted, timeout=15):
         """Waits until the node's own agent says this health."""
         return self.until(f"{node} to call itself {wanted}", lambda: agent.status(node).health == wanted, timeout, 0.1)

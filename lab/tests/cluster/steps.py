@@ -1,10 +1,10 @@
 """Steps that several drills share."""
 
-from fwlab import agent, bmc, cluster, health, profile, topology
+from fwlab import agent, applog, bmc, cluster, health, profile, topology
 from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.profile import CRITICAL
-from fwlab.shell import LabError, say
+from fwlab.shell import LabError, Violation, say
 from fwlab.workloads.resources import PATIENCE
 
 
@@ -105,3 +105,21 @@ def standby_lifted(drill, source, target):
 def heartbeats(node, since):
     """The statements of a node that its peer's attrd has taken in."""
     return cluster.log_events(profile.other(node), rf"Setting forewarn-agent\[{node}\]", since)
+
+
+def evacuate(drill: Drill, source: str, targets: list[str]) -> str:
+    """Overheats the active node of a cluster of any size. Returns which of the allowed targets took the service."""
+    overheat(drill, source)
+    answered, target = drill.served_elsewhere(source)
+    drill.move_times(source, target, answered)
+    drill.until("the cluster at rest", cluster.idle, 20)
+    drill.holds_still_after(answered, 3)
+    moved_once(drill, source, targets)
+    drill.close_gap()
+    return target
+
+
+def moved_once(drill: Drill, source: str, targets: list[str]) -> None:
+    stops, starts = ([line.node for line in read(drill.t0)] for read in (applog.stops, applog.starts))
+    if stops != [source] or len(starts) != 1 or starts[0] not in targets:
+        raise Violation(f"expected one move from {source} to one of {targets}; stops: {stops}, starts: {starts}")
