@@ -52,7 +52,7 @@ package struct BMCOperations {
         }
         try await enrolment.record()
         tell(
-            "Enrolled in the fence device \(enrolment.device); on the other node run: forewarn test-fence \(choice.node)"
+            "Enrolled in the fence device \(enrolment.device); on \(otherNode) run: forewarn test-fence \(choice.node)"
         )
     }
 
@@ -164,7 +164,7 @@ package struct BMCOperations {
         }
         guard powerOff == nil || !machine.names(choice.node) else {
             throw OperationsError(
-                "This is \(choice.node) itself; nothing was done. Run it on the other node, which would switch it off.")
+                "This is \(choice.node) itself; nothing was done. Run it on \(otherNode), which would switch it off.")
         }
         let (found, identity, power, _) = try look(choice)
         tell(row("login", login(found.device.target)))
@@ -202,7 +202,7 @@ package struct BMCOperations {
         guard choice.configuration == nil else { return tell("To record this time, run: \(time.attribute.command)") }
         do {
             tell("The longest measured power-off is \(try await time.record()) ms.")
-            tell("Run forewarn setup to derive the fencing delays from it.")
+            if LocalNode().corosyncNames.count <= 2 { tell("Run forewarn setup to derive the fencing delays from it.") }
         } catch {
             tell("\(error)")
         }
@@ -322,6 +322,8 @@ extension BMCOperations {
         }
         return "another UUID, \(uuid), taken as unproven"
     }
+
+    private var otherNode: String { LocalNode().corosyncNames.count > 2 ? "another node" : "the other node" }
 
     private func standing(_ pin: BMCPin?, _ node: String) -> String {
         pin == nil ? " (not enrolled; run `forewarn bmc enrol \(node)`)" : ""

@@ -13,6 +13,8 @@ struct LocalNode {
         (try? TextFile.read(CorosyncSection.standardPath)).map { CorosyncSection(String(decoding: $0, as: UTF8.self)) }
     }
 
+    var corosyncNames: [String] { corosync?.sections("nodelist", "node").compactMap { $0["name"] } ?? [] }
+
     /// Debian's default corosync.conf lists one node.
     var hasPeers: Bool { corosync?.sections("nodelist", "node").count ?? 0 > 1 }
 

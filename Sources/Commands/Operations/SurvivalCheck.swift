@@ -2,7 +2,7 @@ internal import Cluster
 internal import HealthModel
 internal import LinuxAccess
 
-/// Whether a pair survives what no BMC helps with: the two nodes no longer hear each other, or a BMC dies with its server.
+/// Whether a cluster survives what no BMC helps with: its nodes no longer hear each other, or a BMC dies with its server.
 /// Each row is one sentence, and what to run if it is not as it should be.
 struct SurvivalCheck {
     let cib: CIBReading
@@ -35,7 +35,17 @@ struct SurvivalCheck {
         watchdogs = SBDSettings.watchdogs()
     }
 
-    func rows(for node: String) -> [Diagnosis] {
+    var allRows: [Diagnosis] { rows(for: fencing.nodes) }
+
+    func rows(for node: String) -> [Diagnosis] { rows(for: [node]) }
+
+    private func rows(for nodes: [String]) -> [Diagnosis] {
+        let (unfenceable, timeouts): ([String], [Diagnosis]) = (unfenceable, TimeoutCheck(fencing: fencing).diagnoses())
+        let missing: [Diagnosis] = unfenceable.map(missingDevice)
+        return nodes.flatMap { rows(for: $0, missing: missing, timeouts: timeouts) }.removingDuplicates
+    }
+
+    private func rows(for node: String, missing: [Diagnosis], timeouts: [Diagnosis]) -> [Diagnosis] {
         var rows: [Diagnosis] = []
         if !fencing.isEnabled {
             let enabled: String = FencingOption.enabled.name(in: cib.options)
@@ -51,19 +61,19 @@ struct SurvivalCheck {
                 "The periodic test of \($0.id) can miss a failure: pcmk_list_action is not monitor.",
                 set: $0.testSettings)
         }
-        rows += unfenceable.map(missingDevice) + pitfalls(for: node, among: own)
+        rows += missing + pitfalls(for: node, among: own)
         if let race = SplitRace(fencing) {
             let hasVote: Bool? = usesQuorumDevice ?? (totem.hasQuorumDevice ? nil : false)
             rows += SplitCheck(fencing: fencing, race: race, hasQuorumDevice: hasVote, busiest: busiest).diagnoses()
                 .map(withTimeouts)
         }
-        rows += TimeoutCheck(fencing: fencing).diagnoses()
-        if !unfenceable.contains(node) { rows.append(secondWay(to: node)) }
+        rows += timeouts
+        if !missing.contains(where: { $0.subject == node }) { rows.append(secondWay(to: node)) }
         rows += own.filter { $0.type == "fence_forewarn" && $0.pin == nil }.map {
             Diagnosis(
                 .warn, "enrolment", $0.id,
                 "\($0.id) accepts any BMC at its address, so it could power off another server instead of \(node).",
-                run: ["forewarn setup   # on both nodes"])
+                run: ["forewarn setup   # on \(cib.everyNode)"])
         }
         if let sbd, fencing.runsSBD || !sbd.devices.isEmpty {
             rows += SBDCheck(fencing: fencing, sbd: sbd, totem: totem, disks: disks, watchdogs: watchdogs).diagnoses()
@@ -121,7 +131,8 @@ struct SurvivalCheck {
                 + (strangers.isEmpty
                     ? "" : " The devices name \(strangers.listed), which the cluster does not know; correct that."),
             run: refused.isEmpty && strangers.isEmpty
-                ? ["forewarn setup"] : refused.flatMap { $0.device?.listRepair ?? [] })
+                ? [cib.isLarge ? "forewarn setup   # on every node" : "forewarn setup"]
+                : refused.flatMap { $0.device?.listRepair ?? [] })
     }
 
     /// Arrangements that report success too easily, or leave a node locked out.

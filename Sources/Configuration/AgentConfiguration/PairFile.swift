@@ -1,6 +1,6 @@
 import LinuxAccess
 
-/// The description of a pair for `forewarn setup`: the content of pair.toml, or the same from flags.
+/// The description of a cluster for `forewarn setup`: the content of pair.toml, or the same from flags.
 package struct PairFile: Equatable, Sendable {
     package struct Node: Equatable, Sendable {
         /// One for each Corosync ring.
@@ -17,7 +17,7 @@ package struct PairFile: Equatable, Sendable {
 
     package var clusterName: String?
     package var nodes: [String: Node] = [:]
-    /// Options of fence_forewarn for both BMCs.
+    /// Options of fence_forewarn for all BMCs.
     package var bmc: [String: String] = [:]
 
     package init() {}

@@ -4,9 +4,10 @@ internal import Operations
 extension Forewarn {
     struct Setup: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Configures a pair for failover and fencing, or creates its cluster.",
+            abstract: "Configures or creates a cluster of 2 to 16 nodes.",
             discussion: """
-                Run it as root on one node, then on the other. It shows a plan, and changes nothing until you confirm or \
+                Run it as root on each node in turn, and again after adding or removing a node. \
+                It shows a plan, and changes nothing until you confirm or \
                 add --apply. In a terminal it asks for what is missing.
 
                 EXAMPLES:
@@ -25,17 +26,18 @@ extension Forewarn {
         @Flag(help: "Configure a single server without a cluster.") var standalone: Bool = false
         @Option(help: "With --standalone: the agent's configuration.", completion: .file())
         var config: String = "/etc/forewarn/forewarn.toml"
-        @Option(help: .init("Read the pair's description from this file.", valueName: "file"), completion: .file())
+        @Option(help: .init("Read the cluster's description from this file.", valueName: "file"), completion: .file())
         var from: String?
         @Option(help: .init("A node's BMC; once for each node.", valueName: "node=address")) var bmc: [String] = []
         @Option(help: .init("The BMC user for fencing.", valueName: "name")) var bmcUser: String?
         @Flag(help: "Use Redfish instead of IPMI.") var redfish: Bool = false
-        @Option(help: .init("An option of fence_forewarn for both BMCs.", valueName: "name=value"))
+        @Option(help: .init("An option of fence_forewarn for all BMCs.", valueName: "name=value"))
         var set: [String] = []
         @Flag(help: "Enrol a BMC that does not report its server's UUID.") var unproven: Bool = false
         @Option(help: .init("New cluster: a node and its address on each ring.", valueName: "node=address,..."))
         var node: [String] = []
-        @Option(help: .init("New cluster: its name (default: pair).", valueName: "name")) var clusterName: String?
+        @Option(help: .init("New cluster: its name (default: pair, or cluster beyond two nodes).", valueName: "name"))
+        var clusterName: String?
         @Option(help: "New cluster: the tool that creates it (default: pcs if installed).") var tool: SetupRequest.Tool?
         @Option(help: .init("New cluster: Corosync's token timeout.", valueName: "ms")) var token: UInt32?
 

@@ -57,8 +57,8 @@ struct RecordedPlacementTests {
     func setupAndUndoChangeNoPlacement(path: String) async throws {
         let pair = try await cluster(path)
         let (original, (node, view)) = (try pair.read(), try await busiest(pair))
-        let peer = try #require(view.nodes.first { $0.name != node }).name
-        let facts = SetupPlan.Facts(local: node, peer: peer, report: NodeReport(uuid: nil, peerDevice: nil))
+        let peers = view.nodes.map(\.name).filter { $0 != node }
+        let facts = SetupPlan.Facts(local: node, peers: peers, report: NodeReport(uuid: nil, peerDevice: nil))
         var installed = try SetupPlan(original, view: view, facts: facts).draft.reading()
         for other in view.serving.map(\.name) {
             installed = try CIBReading(

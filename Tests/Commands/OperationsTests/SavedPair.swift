@@ -110,7 +110,7 @@ final class SavedPair: CommandRunner {
             device = NodeReport.Device(basis: task.basis, settings: settings)
         }
         let facts = SetupPlan.Facts(
-            local: "node-\(letter)", peer: "node-\(other)",
+            local: "node-\(letter)", peers: ["node-\(other)"],
             report: NodeReport(uuid: "a1234567-89ab-cdef-a123-45677f00000\(letter)", peerDevice: device),
             converts: converts, isUnproven: unproven)
         let plan = try await PairSetup.provenPlan(for: cib, facts: facts, runner: self)

@@ -8,6 +8,8 @@ import Testing
 
 /// Plans, proofs and patches against Pacemaker's own tools. The lab's setup drills add BMCs and prompts.
 @Suite struct SetupTests {
+    static let seventeenNodes: String = (1...17).map { "[nodes.n\($0)]\n" }.joined()
+
     private func stock(_ type: String = "fence_ipmilan") -> String {
         SavedPair.service
             + ["a", "b"].map {
@@ -208,7 +210,7 @@ import Testing
     @Test(arguments: [
         ("", "No node"), ("[nodes.a]\nadresses = []", "Did you mean addresses"), ("[nodes.a", "not valid TOML"),
         ("[nodes.a]\nbmc.passwd = 'x'", "Use password_file"), ("[nodes.a]\nbmc.ipp = 'x'", "no option ipp"),
-        ("[nodes.a]\nbmc = 'x'", "as a table"), ("[nodes.a]\n[nodes.b]\n[nodes.c]", "two nodes"),
+        ("[nodes.a]\nbmc = 'x'", "as a table"), (seventeenNodes, "at most 16"),
         ("[nodes.a]\nbmc.password_file = 'x'", "absolute"), ("[nodes.a]\nbmc.ip = \"x\\naction=off\"", "line break"),
     ])
     func aBadFileIsExplained(text: String, words: String) async {

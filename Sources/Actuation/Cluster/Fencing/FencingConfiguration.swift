@@ -88,6 +88,9 @@ package struct FencingConfiguration: Sendable {
         ways(to: node).fencingLevels { $0.level }.filter { level in level.allSatisfy { $0.refusal == nil } }
     }
 
+    /// Whether the location constraints let the fencer of `host` use the device.
+    package func permits(_ device: String, on host: String) -> Bool { placement.allows(device, on: host) }
+
     /// Whether its monitor counts on any node. A device for several nodes always runs on one of its targets, and one that
     /// unfences works on storage that all nodes reach.
     func mayRunOnTarget(_ device: ConfiguredDevice) -> Bool {

@@ -11,11 +11,12 @@ struct ClusterExamination {
     let isLive: Bool
     /// Tests that this node's fencer has just made.
     var tests: [FencingTest] = []
+    /// In a larger cluster, the members that run no agent. A saved CIB does not show them.
+    var agentless: Set<String> = []
 
     private var cib: CIBReading { survival.cib }
 
     func diagnoses() async throws -> [Diagnosis] {
-        var found: [Diagnosis] = ConfigurationCheck(cib: cib).diagnoses() + PreferenceCheck(cib: cib).diagnoses()
         let rest: Rehearsal
         var view: ClusterView
         do {
@@ -26,11 +27,27 @@ struct ClusterExamination {
             return [schedulerFailure(error)]
         }
         view.transition = .idle
+        if cib.isLarge, survival.usesQuorumDevice == true { view.quorumDeviceVotes = true }
+        var found: [Diagnosis] = try await diagnoses(of: view, rest: rest)
+        guard cib.isLarge else { return found }
+        // crm_simulate assumes that quorum survives a crash. The row of the absent node says that it would not.
+        if cib.respectsQuorum, view.nodes.contains(where: { !$0.online }) {
+            found.removeAll {
+                $0.isGood && ["crash", "outage"].contains($0.check) && view.quorumRisk(without: $0.subject) != nil
+            }
+        }
+        return Condensation.joiningNodes(found)
+    }
+
+    private func diagnoses(of view: ClusterView, rest: Rehearsal) async throws -> [Diagnosis] {
+        var found: [Diagnosis] = ConfigurationCheck(cib: cib).diagnoses() + PreferenceCheck(cib: cib).diagnoses()
+        found +=
+            try QuorumCheck.policy(in: cib) + MembershipCheck(cib: cib, view: view, agentless: agentless).diagnoses()
         var survival: SurvivalCheck = survival
         survival.busiest = view.busiestNode
         found += SettingsCheck.alarms(view).map { survival.diagnosis(of: $0) }
         // The daemon's alarm above covers disabled fencing.
-        let rows: [Diagnosis] = survival.fencing.nodes.flatMap(survival.rows).filter { $0.check != "fencing-disabled" }
+        let rows: [Diagnosis] = survival.allRows.filter { $0.check != "fencing-disabled" }
         let cluster: ClusterReadiness = ClusterReadiness(ClusterDocument(view, unchangedAt: nil, at: view.observedAt))
         // The rows have these faults too, with their remedies.
         found +=
@@ -44,10 +61,13 @@ struct ClusterExamination {
         }
         let loss: ServiceLoss = ServiceLoss(cib: cib, view: view, rest: rest.after)
         found += (cluster.quorum + cluster.nodes.compactMap(cluster.membership)).map(Diagnosis.init)
-        if view.stonithEnabled { found += fencing(cluster, view).filter { !survival.unfenceable.contains($0.subject) } }
+        let unfenceable: [String] = survival.unfenceable
+        if view.stonithEnabled { found += fencing(cluster, view).filter { !unfenceable.contains($0.subject) } }
         if !view.maintenanceMode { found += services(cluster, loss, rest: rest.after) }
         return await found + ReplicationCheck(view: view).diagnoses()
-            + FailoverCheck(cib: cib, view: view, loss: loss, runner: runner, onError: schedulerFailure).diagnoses()
+            + FailoverCheck(
+                cib: cib, view: view, loss: loss, runner: runner, onError: schedulerFailure, agentless: agentless
+            ).diagnoses()
             + NodeHealthCheck(cib: cib, view: view, runner: runner).diagnoses()
             + ConnectivityCheck(cib: cib, view: view, runner: runner).diagnoses()
     }

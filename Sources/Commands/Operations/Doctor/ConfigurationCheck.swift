@@ -14,7 +14,7 @@ struct ConfigurationCheck {
         return [
             Diagnosis(
                 .warn, "requires", "",
-                "startup-fencing is false, so a node that starts alone may run the services while its peer still does.",
+                "startup-fencing is false, so a node that starts alone may run the services while \(cib.isLarge ? "another" : "its peer") still does.",
                 affects: .crashRecovery, set: [ClusterSetting(.option, "startup-fencing", "true")])
         ]
     }

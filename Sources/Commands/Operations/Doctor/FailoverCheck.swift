@@ -10,38 +10,53 @@ struct FailoverCheck: Sendable {
     let runner: any CommandRunner
     /// Reports a scheduler that fails.
     let onError: @Sendable (ClusterError) -> Diagnosis
+    /// Nothing evacuates these nodes.
+    var agentless: Set<String> = []
+
+    private var capacity: CapacityCheck { CapacityCheck(cib: cib, loss: loss, runner: runner) }
 
     func diagnoses() async -> [Diagnosis] {
         var found: [Diagnosis] = []
         for node in view.nodes where node.online {
             async let crash = attempt(node.name, self.crash)
-            async let evacuation = attempt(node.name, self.evacuation)
-            found += await [crash, evacuation]
+            async let evacuation = attempt(node.name) { name throws(ClusterError) in [try await self.evacuation(name)] }
+            let rows: [Diagnosis] = await crash
+            // A lack of room also stops the evacuation, and is reported once.
+            let isShort: Bool = rows.contains { $0.check == "capacity" }
+            found += await rows + evacuation.filter { $0.isGood || !isShort }
         }
-        return found
+        return found + capacity.summary(after: found)
     }
 
-    private func attempt(_ node: String, _ body: @Sendable (String) async throws(ClusterError) -> Diagnosis) async
-        -> Diagnosis
+    private func attempt(_ node: String, _ body: @Sendable (String) async throws(ClusterError) -> [Diagnosis]) async
+        -> [Diagnosis]
     {
         do {
             return try await body(node)
         } catch {
-            return onError(error)
+            return [onError(error)]
         }
     }
 
-    private func crash(_ node: String) async throws(ClusterError) -> Diagnosis {
+    private func crash(_ node: String) async throws(ClusterError) -> [Diagnosis] {
         let result = try await Rehearsal(.crash(node: node), on: cib, runner: runner)
         // What cannot be stopped, because it is unmanaged or its node is not fenced, still shows on the dead node.
         let lost: [String] = loss.lost(after: result.after.filter { $0.node != node })
-        guard lost.isEmpty else {
-            return loss.diagnosis(
-                "crash", node: node, lost: lost, after: result.after,
-                text: "If \(node) crashes, \(lost.listed) would run nowhere")
+        guard !lost.isEmpty else {
+            return [
+                Diagnosis(
+                    .ok, "crash", node, "If \(node) crashes, \(outcome("fail over", node)).", affects: .crashRecovery)
+            ]
         }
-        return Diagnosis(
-            .ok, "crash", node, "If \(node) crashes, \(outcome("fail over", node)).", affects: .crashRecovery)
+        let misfits: [String] = try await capacity.misfits(among: lost, without: node)
+        let rows: [Diagnosis] = misfits.isEmpty ? [] : [capacity.shortage(of: misfits, without: node)]
+        let blocked: [String] = lost.filter { !misfits.contains($0) }
+        guard !blocked.isEmpty else { return rows }
+        return rows + [
+            loss.diagnosis(
+                "crash", node: node, lost: blocked, after: result.after,
+                text: "If \(node) crashes, \(blocked.listed) would run nowhere")
+        ]
     }
 
     /// By the planner and the gate that the agent uses.
@@ -49,6 +64,11 @@ struct FailoverCheck: Sendable {
         let event: String = "If \(node) becomes unhealthy"
         func ok(_ text: String) -> Diagnosis {
             Diagnosis(.ok, "evacuation", node, "\(event), \(text).", affects: .evacuation)
+        }
+        guard !agentless.contains(node) else {
+            return Diagnosis(
+                view.workloadNames(on: node).isEmpty ? .skip : .warn, "evacuation", node,
+                "Forewarn does not run on \(node), so nothing is evacuated from it or to it.", affects: .evacuation)
         }
         if view.usesPreferences, view.workloadNames(on: node).isEmpty { return ok(outcome("move", node)) }
         let simulator: PlacementSimulator = PlacementSimulator(runner: runner) { view.observedAt }

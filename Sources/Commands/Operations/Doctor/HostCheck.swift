@@ -11,7 +11,8 @@ enum HostCheck {
 
     static func corosync(_ file: CorosyncSection) -> [Diagnosis] {
         let nodes = file.sections("nodelist", "node")
-        let edit = "editor \(CorosyncSection.standardPath)   # on both nodes, then: corosync-cfgtool -R"
+        let edit =
+            "editor \(CorosyncSection.standardPath)   # on \(nodes.count > 2 ? "every node" : "both nodes"), then: corosync-cfgtool -R"
         var found: [Diagnosis] = []
         if nodes.contains(where: { $0.ringAddresses.count < 2 }) {
             found.append(
@@ -28,7 +29,7 @@ enum HostCheck {
                     .fail, "quorum", "",
                     "The survivor of a crash would lose quorum. Set two_node: 1 in the quorum section.", run: [edit]))
         }
-        return found
+        return found + QuorumCheck.votes(in: file, edit: edit)
     }
 
     static func notification(_ configuration: Configuration, path: String, missing: Diagnosis.Status = .warn)

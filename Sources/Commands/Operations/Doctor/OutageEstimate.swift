@@ -49,7 +49,12 @@ struct OutageEstimate {
         ].filter { $0.most > .zero }
         let total: Phase = Phase("", phases.map(\.least).reduce(.zero, +), to: phases.map(\.most).reduce(.zero, +))
         var advice: [String] = []
-        if fixed > .zero, devices.contains(where: { $0.type == "fence_forewarn" && $0.powerOffTime == nil }) {
+        if fixed + random > .zero, fencing.cib.isLarge, fencing.cib.respectsQuorum {
+            advice.append("remove the fencing delays, since quorum decides a split")
+        }
+        if fixed > .zero, !fencing.cib.isLarge,
+            devices.contains(where: { $0.type == "fence_forewarn" && $0.powerOffTime == nil })
+        {
             advice.append("measure both nodes with forewarn test-fence --power-off and rerun setup")
         }
         if fixed + random > .zero, fencing.nodes.count == 2 {
@@ -61,7 +66,7 @@ struct OutageEstimate {
         if noticed > .seconds(3) { advice.append("lower Corosync's token, if the network never pauses that long") }
         return Diagnosis(
             .ok, "outage", node,
-            "If \(node) crashes while it runs the services, they start elsewhere after \(total.time) ("
+            "If \(node) crashes while it runs \(fencing.cib.isLarge ? "" : "the ")services, they start elsewhere after \(total.time) ("
                 + phases.map { "\($0.name) \($0.time)" }.joined(separator: ", ") + ")."
                 + (advice.isEmpty ? "" : " To shorten that: \(advice.joined(separator: "; "))."))
     }

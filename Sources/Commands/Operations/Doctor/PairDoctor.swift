@@ -78,19 +78,35 @@ package struct PairDoctor {
         survival.readHost()
         survival.usesQuorumDevice = await node.usesQuorumDevice()
         let local = try await node.cluster.localName()
-        var tests: [FencingTest] = []
-        for peer in survival.fencing.nodes where peer != local {
-            tests.append(try await node.cluster.testFencing(of: peer))
-        }
-        let found: [Diagnosis] = try await ClusterExamination(
-            survival: survival, runner: node.runner, isLive: true, tests: tests
+        let statements: [String: PeerStatement] = try await node.cluster.statements()
+        var found: [Diagnosis] = try await ClusterExamination(
+            survival: survival, runner: node.runner, isLive: true, tests: testFencing(survival.fencing, from: local),
+            agentless: cib.isLarge ? FenceAccess.agentless(in: cib, statements: statements).subtracting([local]) : []
         ).diagnoses()
-        // The daemon raises the alarms about cluster options too.
+        // The daemon raises the alarms about cluster options too, and misses the agent of an absent node.
         let reported: [Diagnosis] = await agent().filter { row in
-            !found.contains { !$0.isGood && $0.check == row.check && $0.subject == row.subject }
+            !found.contains {
+                !$0.isGood && ($0.check == row.check || cib.isLarge && $0.check == "node") && $0.subject == row.subject
+            }
         }
-        return try await found + (node.corosync.map(HostCheck.corosync) ?? []) + reported
-            + HostCheck.agreement(node.cluster.statements(), path: configurationPath)
+        if let file = node.corosync { found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file) }
+        return found + reported + HostCheck.agreement(statements, path: configurationPath)
+    }
+
+    /// All peers at once, since each silent BMC takes a timeout. In a larger cluster this node need not be one that fences.
+    private func testFencing(_ fencing: FencingConfiguration, from local: String) async throws -> [FencingTest] {
+        let cluster: ClusterAccess = node.cluster
+        return try await withThrowingTaskGroup(of: FencingTest.self) { group in
+            for peer in fencing.nodes where peer != local {
+                let isHost: Bool = fencing.usableLevels(for: peer).contains { level in
+                    level.allSatisfy { $0.isWatchdog || fencing.permits($0.id, on: local) }
+                }
+                if isHost || !fencing.cib.isLarge { group.addTask { try await cluster.testFencing(of: peer) } }
+            }
+            var tests: [FencingTest] = []
+            for try await test in group { tests.append(test) }
+            return tests
+        }
     }
 
     func agent() async -> [Diagnosis] {

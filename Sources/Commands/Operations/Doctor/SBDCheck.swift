@@ -39,7 +39,7 @@ struct SBDCheck {
             }
             if totem.hasQuorumDevice, sbd.watchdogTimeout <= totem.quorumDeviceSync {
                 bad(
-                    "sbd resets a node while corosync still waits for the quorum device: on both nodes set "
+                    "sbd resets a node while corosync still waits for the quorum device: on \(fencing.cib.everyNode) set "
                         + "SBD_WATCHDOG_TIMEOUT=\(totem.quorumDeviceSync.wholeMilliseconds / 1000 + 5) in "
                         + "\(sbd.path), and restart the cluster.")
             }

@@ -99,8 +99,8 @@ struct ServiceLoss {
         if view.replicated.contains(where: { lost.contains($0.primitive ?? "") }) {
             return "Check the replica and its promotion score."
         }
-        guard cib.options["placement-strategy"] ?? "default" != "default" else {
-            return "Check the other node and the constraints."
+        guard cib.options["placement-strategy"] ?? "default" != "default", !cib.isLarge else {
+            return "Check the other node\(cib.isLarge ? "s" : "") and the constraints."
         }
         return "Check that the remaining nodes have the capacity (utilization) for everything."
     }

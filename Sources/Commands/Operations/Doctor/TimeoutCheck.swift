@@ -13,17 +13,21 @@ struct TimeoutCheck {
     private var tooShort: [FencingTimeLimit] { limits.filter { !$0.allows(Self.longestRun($0)) } }
 
     /// Timeouts that cover every device.
-    var settings: [ClusterSetting] { tooShort.flatMap(settings).removingDuplicates }
+    var settings: [ClusterSetting] {
+        let tooShort: [FencingTimeLimit] = tooShort
+        return tooShort.flatMap { settings(for: $0, among: tooShort) }.removingDuplicates
+    }
 
     func diagnoses() -> [Diagnosis] {
-        tooShort.map { limit in
+        let tooShort: [FencingTimeLimit] = tooShort
+        return tooShort.map { limit in
             let (id, node): (String, String) = (limit.device.id, limit.node)
             let isCertain: Bool = !limit.allows(limit.shortestRun)
             let text: String =
                 isCertain
                 ? "Fencing of \(node) by \(id) would time out: it needs at least \(limit.describe(limit.shortestRun))."
                 : "Fencing of \(node) by \(id) can time out: a slow device needs up to \(limit.describe(Self.longestRun(limit)))."
-            let remedy: [ClusterSetting] = settings(for: limit)
+            let remedy: [ClusterSetting] = settings(for: limit, among: tooShort)
             let restarts: Bool = limit.device.needsUnfencing && remedy.contains { $0.place != .option }
             return Diagnosis(
                 isCertain && FencingTimeLimit.expired(for: node, in: fencing) != nil ? .fail : .warn, "fence-timeout",
@@ -63,7 +67,7 @@ struct TimeoutCheck {
     }
 
     /// Devices and nodes that share an option get the same value, so that the commands can run in any order.
-    private func settings(for limit: FencingTimeLimit) -> [ClusterSetting] {
+    private func settings(for limit: FencingTimeLimit, among tooShort: [FencingTimeLimit]) -> [ClusterSetting] {
         let isOwn: Bool = limit.option.hasPrefix("pcmk_")
         let sharing: [FencingTimeLimit] = tooShort.filter {
             $0.option == limit.option && (!isOwn || $0.device.id == limit.device.id)

@@ -3,7 +3,7 @@ internal import Cluster
 /// A CIB that is being edited in memory, with a description and an undo record of each change.
 ///
 /// The records are stored in the CIB by the same patch as the changes. So an interruption cannot separate the two, and
-/// either node can undo.
+/// any node can undo.
 struct CIBDraft {
     private typealias Path = WritableKeyPath<XMLTree, XMLTree>
 
@@ -94,6 +94,21 @@ struct CIBDraft {
     func hasSet(option name: String) -> Bool { records.contains { $0.id.hasPrefix("cib-bootstrap-options-\(name)") } }
 
     func isRecorded(_ id: String) -> Bool { records.contains { $0.id == id } }
+
+    func hasAdded(_ id: String) -> Bool { records.contains { $0.id == id && $0.old == nil } }
+
+    /// Whether an nvpair still has the value that setup gave it.
+    func hasWritten(_ pair: XMLTree) -> Bool { records.contains { $0.id == pair["id"] && $0.new == pair.setting } }
+
+    /// Removes an element for good, with the records of everything in it.
+    mutating func discard(_ id: String, step: String? = nil) {
+        guard let path = find(id) else { return }
+        let ids: Set<String> = Set(tree[keyPath: path].ids)
+        remove(id)
+        records.removeAll { ids.contains($0.id) }
+        note(Self.undoNote, records.isEmpty ? nil : records.map(\.text).joined(separator: " "))
+        if let step { steps.append(step) }
+    }
 
     /// Restores the value that an element had before setup, or removes it, and drops its record.
     mutating func withdraw(_ id: String, label: String) {

@@ -4,7 +4,7 @@ internal import LinuxAccess
 
 /// Creates a cluster with pcs or crmsh. It never forces them, so an existing cluster is never overwritten.
 struct ClusterCreation {
-    let peer: String
+    let peers: [String]
     private(set) var commands: [[String]] = []
     private let node: LocalNode = LocalNode()
     private let tool: SetupRequest.Tool
@@ -15,25 +15,28 @@ struct ClusterCreation {
         guard LocalNode.path(of: tool == .pcs ? "pcs" : "crm") != nil else {
             throw OperationsError(
                 "This node has no cluster, and creating one needs \(request.tool?.rawValue ?? "pcs or crmsh"). Install it "
-                    + "on both nodes.")
+                    + "on all nodes.")
         }
         addresses = request.pair.nodes.mapValues(\.addresses)
-        let names = (addresses.count == 2 ? Array(addresses.keys) : console.ask("Host names of both nodes")).sorted()
-        guard names.count == 2, let local = names.first(where: HostName().names),
+        let names = Set(addresses.count >= 2 ? Array(addresses.keys) : console.ask("Host names of all nodes")).sorted()
+        try ClusterSize.requireSupported(names.count)
+        guard let local = names.first(where: HostName().names),
             let peer = names.first(where: { $0 != local })
         else {
             throw OperationsError(
                 "This node has no cluster. To create one, give --node NAME=ADDRESS for this node (as uname -n prints it) "
-                    + "and for its peer, or use --from pair.toml.")
+                    + "and for each other one, or use --from pair.toml.")
         }
-        self.peer = peer
+        peers = names.filter { $0 != local }
         for name in names where addresses[name, default: []].isEmpty {
             addresses[name] = console.ask("Cluster addresses of \(name), one for each ring")
         }
-        guard let own = addresses[local], !own.isEmpty, own.count == addresses[peer]?.count else {
-            throw OperationsError("Both nodes need one address for each ring. Add --node NAME=ADDRESS[,ADDRESS].")
+        guard let own = addresses[local], !own.isEmpty,
+            Set(addresses.filter { names.contains($0.key) }.values.map(\.count)).count == 1
+        else {
+            throw OperationsError("All nodes need one address for each ring. Add --node NAME=ADDRESS[,ADDRESS].")
         }
-        let clusterName = request.pair.clusterName ?? "pair"
+        let clusterName = request.pair.clusterName ?? (names.count == 2 ? "pair" : "cluster")
         for word in names + [clusterName] + addresses.values.joined() where !Self.isName(word) {
             throw OperationsError("'\(word)' is not a valid name or address. Use letters, digits, dots and hyphens.")
         }
@@ -48,6 +51,11 @@ struct ClusterCreation {
                 ["pcs", "cluster", "start", "--all", "--request-timeout=300"],
             ]
         case .crmsh:
+            guard names.count == 2 else {
+                throw OperationsError(
+                    "With crmsh, setup creates only pairs. Use pcs, or create the cluster with crm cluster init and join first."
+                )
+            }
             guard request.tokenMilliseconds == nil else {
                 throw OperationsError("--token needs pcs. For crmsh, set the token in /etc/crm/profiles.yml.")
             }
@@ -72,7 +80,7 @@ struct ClusterCreation {
                 : "systemctl stop pacemaker corosync && rm \(CorosyncSection.standardPath) /var/lib/pacemaker/cib/*"
             return OperationsError(
                 "This node has the one-node example cluster of Debian's corosync package. If you do not use it, remove it "
-                    + "on both nodes and run setup again: \(removal)")
+                    + "on all nodes and run setup again: \(removal)")
         }
         let members = nodes.compactMap { $0["name"] }
         if members.count > 1, let stranger = wanted.first(where: { !members.contains($0) }) {
@@ -83,7 +91,7 @@ struct ClusterCreation {
         guard !isRunning else { return nil }
         return OperationsError(
             "The cluster \(name) is configured, but Pacemaker is not running on this node. Run "
-                + "`systemctl start pacemaker` on both nodes, then run setup again.")
+                + "`systemctl start pacemaker` on all nodes, then run setup again.")
     }
 
     /// - Returns: the CIB, once the nodes that were started have joined.
@@ -114,8 +122,8 @@ struct ClusterCreation {
             ["pcs", "host", "auth"] + names.flatMap { [$0, "addr=\(addresses[$0]?.first ?? $0)"] } + [
                 "-u", "hacluster",
             ]
-        guard let password = console.askPassword("Password of the user hacluster on both nodes") else {
-            throw OperationsError("pcs is not logged in to both nodes. Run: \(command.joined(separator: " "))")
+        guard let password = console.askPassword("Password of the user hacluster on all nodes") else {
+            throw OperationsError("pcs is not logged in to all nodes. Run: \(command.joined(separator: " "))")
         }
         try await succeed(command, input: password.withUnsafeBytes { Array($0) } + [UInt8(ascii: "\n")])
     }
@@ -130,8 +138,8 @@ struct ClusterCreation {
         let cause = (errors.isEmpty ? lines.suffix(2) : errors.prefix(3)).joined(separator: "; ")
         let needs =
             tool == .pcs
-            ? "Both nodes need pcsd running and the same password for hacluster, and neither may be in another cluster."
-            : "On Debian 12 use pcs. crmsh needs csync2 and SSH keys for root, and setup must run on \(addresses.keys.min() ?? peer) first."
+            ? "All nodes need pcsd running and the same password for hacluster, and none may be in another cluster."
+            : "On Debian 12 use pcs. crmsh needs csync2 and SSH keys for root, and setup must run on \(addresses.keys.min() ?? "") first."
         throw OperationsError(
             "\(command.prefix(3).joined(separator: " ")) failed (\(cause.isEmpty ? "no answer" : cause)). \(needs) "
                 + "Correct this and run setup again.")

@@ -48,6 +48,22 @@ enum FenceTask {
 
     var isConversion: Bool { if case .convert = self { true } else { false } }
 
+    func summary(for node: String) -> String {
+        switch self {
+        case .create: "create the fence device of \(node)"
+        case .enrol(let device): "enrol the BMC of \(device.id)"
+        case .convert(let device): "convert \(device.id) to fence_forewarn"
+        }
+    }
+
+    static func keptNote(for node: String) -> String {
+        "\(node) keeps its fence device: setup converts only plain devices for one BMC."
+    }
+
+    static func unconvertedNote(for device: ConfiguredDevice) -> String {
+        "\(device.id) keeps using \(device.type). Add --convert to change it to fence_forewarn."
+    }
+
     /// Differs once the operator has pointed the device elsewhere, which makes an earlier check void.
     var basis: String {
         guard let device else { return "" }

@@ -2,6 +2,7 @@ internal import AgentAPI
 internal import AgentConfiguration
 internal import Cluster
 internal import HealthModel
+internal import LinuxAccess
 internal import PowerControl
 internal import TerminalText
 
@@ -21,7 +22,8 @@ package struct PairSetup {
         do {
             try LocalNode.requireRoot(for: "setup")
             let cib = try await node.readCIB()
-            let wanted = request.pair.nodes.keys.sorted()
+            let departed: [String] = cib.flatMap(departedNodes)?.names ?? []
+            let wanted = request.pair.nodes.keys.filter { !departed.contains($0) }.sorted()
             if let file = node.corosync,
                 let obstacle = ClusterCreation.obstacle(in: file, wanted: wanted, isRunning: cib != nil)
             {
@@ -32,7 +34,7 @@ package struct PairSetup {
             case (let cib?, false) where request.convertsPlacement: try await convertPlacement(cib)
             case (nil, false) where request.convertsPlacement:
                 console.say("Nothing to convert: this node has no cluster.")
-            case (let cib?, false): try await configure(cib, checked: nil)
+            case (let cib?, false): try await configure(cib, checked: PeerChecks(request, console: console))
             case (nil, true): console.say("Nothing to undo: this node has no cluster.")
             case (nil, false): try await create()
             }
@@ -45,72 +47,121 @@ package struct PairSetup {
 
     private func create() async throws {
         let creation = try await ClusterCreation(request, console: console)
-        var check = try PeerBMCCheck(
-            .create, peer: creation.peer, given: request.bmcOptions(of: creation.peer), console: console)
-        console.list("Plan to create the cluster:", check.steps + creation.commands.map { $0.joined(separator: " ") })
+        var checks: PeerChecks = PeerChecks(request, console: console)
+        for peer in creation.peers { try checks.check(.create, of: peer) }
+        console.list("Plan to create the cluster:", checks.steps + creation.commands.map { $0.joined(separator: " ") })
         guard isConfirmed() else { return }
-        try check.storePassword()
-        try await configure(creation.run(console: console), checked: check, joining: creation.peer)
+        try checks.storePasswords()
+        try await configure(creation.run(console: console), checked: checks, joining: creation.peers)
     }
 
-    private func configure(_ first: CIBReading, checked: PeerBMCCheck?, joining: String? = nil) async throws {
-        let local = try await node.cluster.localName()
-        let others = Set(first.memberNames + request.pair.nodes.keys + [joining ?? local]).subtracting([local])
-        guard others.count == 1, let peer = others.first else {
+    private func departedNodes(_ cib: CIBReading) -> DepartedNodes? {
+        HostRule.areUsed(in: cib) ? DepartedNodes(cib, joining: node.corosyncNames) : nil
+    }
+
+    /// Everything but the results of the BMC checks.
+    private func survey(_ cib: CIBReading, joining: [String]) async throws -> SetupPlan.Facts {
+        let local: String = try await node.cluster.localName()
+        let departed: [String] = departedNodes(cib)?.names ?? []
+        for name in departed where request.pair.nodes[name] != nil {
+            console.say("\(name) has left the cluster. Delete it from your pair.toml or command line.", label: "Note: ")
+        }
+        var names: Set<String> = Set(cib.memberNames + request.pair.nodes.keys + joining).subtracting(departed)
+        if HostRule.areUsed(in: cib) { names.formUnion(node.corosyncNames) }
+        let peers: [String] = names.subtracting([local]).sorted()
+        try ClusterSize.requireSupported(peers.count + 1)
+        guard !peers.isEmpty else {
             throw OperationsError(
-                "Setup needs exactly two nodes, but found \(([local] + others.sorted()).listed). Check the names with "
-                    + "crm_node --list; for other clusters see docs/reference/manual-setup.md.")
+                "Setup needs at least two nodes, but found only \(local). Add one, or run forewarn setup --standalone.")
         }
-        let task = FenceTask(for: peer, in: first)
-        let converts = request.converts || acceptsConversion(task)
-        var check = checked
-        if let task, check == nil, converts || !task.isConversion {
-            check = try PeerBMCCheck(task, peer: peer, given: request.bmcOptions(of: peer), console: console)
-        }
-        if task == nil, let address = request.bmcOptions(of: peer)["ip"],
-            let device = FenceTask.bmcDevices(of: peer, in: first).first, device.text("ip") != address
+        if peers.count > 1, let stranger = peers.first(where: { !(cib.memberNames + node.corosyncNames).contains($0) })
         {
-            throw OperationsError(
-                "\(device.id) is already enrolled with another address than \(address). If the BMC has moved, run: "
-                    + ClusterSetting(.parameter(of: device.id), "ip", address).command)
+            throw OperationsError("The cluster has no node \(stranger). Check the names with crm_node --list.")
         }
-        let facts = SetupPlan.Facts(
-            local: local, peer: peer,
-            report: NodeReport(uuid: SystemUUID.read()?.description, peerDevice: check?.device), converts: converts,
-            isUnproven: request.isUnproven, usesQuorumDevice: await node.usesQuorumDevice())
+        if let ghost = node.corosync.flatMap({ QuorumCheck.ghosts(in: cib, corosync: $0).first }) {
+            throw OperationsError("\(ghost.text) Run: \(ghost.commands.listed)")
+        }
+        var facts: SetupPlan.Facts = SetupPlan.Facts(
+            local: local, peers: peers, report: NodeReport(uuid: SystemUUID.read()?.description, peerDevice: nil),
+            converts: request.converts || acceptsConversion(peers.compactMap { FenceTask(for: $0, in: cib) }),
+            isUnproven: request.isUnproven, usesQuorumDevice: await node.usesQuorumDevice(),
+            hasTwoNodeQuorum: node.corosync?.sections("quorum").last?["two_node"] == "1")
+        if peers.count > 1 {
+            facts.agentless = try await FenceAccess.agentless(in: cib, statements: node.cluster.statements())
+                .subtracting(joining + [local])
+        }
+        return facts
+    }
+
+    private func configure(_ first: CIBReading, checked: PeerChecks, joining: [String] = []) async throws {
+        var facts: SetupPlan.Facts = try await survey(first, joining: joining)
+        var checks: PeerChecks = checked
+        try checks.checkAll(in: first, facts: facts)
+        facts.verified = checks.verified
+        if facts.isPair(first) {
+            facts.report.peerDevice = checks.devices.values.first
+        } else {
+            facts.report.devices = checks.devices
+        }
         // The prompts may have taken minutes.
         let cib = try await node.cluster.read()
         let plan = try await Self.provenPlan(for: cib, facts: facts, runner: node.runner)
-        let steps = (check?.steps ?? []) + plan.draft.steps
+        let staleFiles: [String] = departedNodes(cib)?.passwordFiles.filter(FileName.exists) ?? []
+        let steps: [String] = checks.steps + plan.draft.steps + staleFiles.map { "\($0): delete" }
         console.list("Plan:", steps)
-        console.list("Later, when setup runs on \(peer):", plan.deferred)
+        console.list("Later, when setup runs on \(plan.awaited.listed):", plan.deferred)
         for note in plan.notes { console.say(note, label: "Note: ") }
         if steps.isEmpty {
             console.say("Nothing to change.")
         } else {
             console.say("Simulated: no workload moves, stops or restarts, and failover still schedules.")
             guard isConfirmed() else { return }
-            try check?.storePassword()
+            try checks.storePasswords()
             try await commit {
                 if !plan.draft.steps.isEmpty { try await node.cluster.change(from: cib, to: plan.draft.tree) }
             }
+            for path in staleFiles { try FileName.remove(path) }
+            try await clearFailedStarts(in: cib, facts: facts)
         }
         try await offerPlacement()
         console.say(
-            plan.deferred.isEmpty
+            plan.awaited.isEmpty
                 ? "Next: forewarn doctor. The agents can take a minute to notice changes."
-                : "Next: run forewarn setup\(converts ? " --convert" : "") on \(peer).")
+                : "Next: run forewarn setup\(facts.converts ? " --convert" : "") on \(plan.awaited.listed).")
+    }
+
+    /// Pacemaker may have tried a device on a new node before that had the password.
+    private func clearFailedStarts(in cib: CIBReading, facts: SetupPlan.Facts) async throws {
+        for (peer, device) in try FenceAccess(cib).devices
+        where facts.verified.contains(peer)
+            && cib.transientAttributes(of: facts.local)["fail-count-\(device.id)#start_0"] != nil
+        {
+            _ = await node.run(["crm_resource", "--cleanup", "--resource", device.id, "--node", facts.local])
+        }
     }
 
     static func provenPlan(
         for cib: CIBReading, facts: SetupPlan.Facts, runner: any CommandRunner
     ) async throws -> SetupPlan {
         let view = try await Rehearsal(.nothing, on: cib, runner: runner).view(from: facts.local)
-        if let absent = view.nodes.first(where: { !$0.online || $0.unclean || $0.pending }) {
+        let needsAll: Bool = facts.peers.count == 1 || !view.quorate
+        if let absent = view.nodes.first(where: { !$0.online && needsAll || $0.unclean || $0.pending }) {
             throw OperationsError(
                 "\(absent.name) is not online, so failover cannot be simulated. Start Pacemaker there or restore the "
                     + "connection, then run setup again.")
         }
+        do {
+            return try await provenPlan(for: cib, view: view, facts: facts, runner: runner)
+        } catch  where !DepartedNodes(cib).preferences.isEmpty {
+            var cautious: SetupPlan.Facts = facts
+            cautious.keepsPreferences = true
+            return try await provenPlan(for: cib, view: view, facts: cautious, runner: runner)
+        }
+    }
+
+    private static func provenPlan(
+        for cib: CIBReading, view: ClusterView, facts: SetupPlan.Facts, runner: any CommandRunner
+    ) async throws -> SetupPlan {
         let plan = try SetupPlan(cib, view: view, facts: facts)
         guard !plan.draft.steps.isEmpty else { return plan }
         let result = try plan.draft.reading()
@@ -121,7 +172,7 @@ package struct PairSetup {
                 "Shared attribute sets (id-ref) prevent this change: \(again.listed). Give each fence device its own "
                     + "attributes, or follow docs/reference/manual-setup.md.")
         }
-        try await proof.requireFailover(of: view.nodes.map(\.name))
+        try await proof.requireFailover(of: view.nodes.filter(\.online).map(\.name))
         return plan
     }
 
@@ -142,7 +193,7 @@ package struct PairSetup {
         }
         var check = SurvivalCheck(try cleanup.result())
         check.usesQuorumDevice = await node.usesQuorumDevice()
-        let risks = check.fencing.nodes.flatMap(check.rows)
+        let risks = check.allRows
             .filter { $0.status == .fail || ($0.status == .warn && $0.check == "fencing-delays") }
         for text in Set(risks.map(\.text)).sorted() { console.say(text, label: "After the undo: ") }
         console.say("Simulated: no workload moves, stops or restarts. The cluster and any password files stay.")
@@ -195,9 +246,12 @@ package struct PairSetup {
         try await commit { try await cleanup.apply(to: node.cluster) }
     }
 
-    private func acceptsConversion(_ task: FenceTask?) -> Bool {
-        guard case .convert(let device) = task, !request.applies else { return false }
-        return console.confirms("Convert \(device.id) from \(device.type) to fence_forewarn?")
+    private func acceptsConversion(_ tasks: [FenceTask]) -> Bool {
+        let devices: [ConfiguredDevice] = tasks.filter(\.isConversion).compactMap(\.device)
+        guard !devices.isEmpty, !request.applies else { return false }
+        return console.confirms(
+            "Convert \(devices.map(\.id).listed) from \(devices.map(\.type).removingDuplicates.listed) to fence_forewarn?"
+        )
     }
 
     private func isConfirmed() -> Bool {

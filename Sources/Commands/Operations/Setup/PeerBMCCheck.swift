@@ -8,7 +8,8 @@ struct PeerBMCCheck {
     /// A password that was typed and has to be stored.
     private var newPassword: (path: String, secret: Secret)?
 
-    init(_ task: FenceTask, peer: String, given: [String: String], console: Console) throws {
+    /// - Parameter earlier: the checks of this run, so that a shared password file is asked for once.
+    init(_ task: FenceTask, peer: String, given: [String: String], console: Console, earlier: [PeerBMCCheck]) throws {
         guard LocalNode.path(of: "fence_forewarn") != nil else {
             throw OperationsError("fence_forewarn is missing on this node. Install the package forewarn-fence.")
         }
@@ -23,7 +24,15 @@ struct PeerBMCCheck {
                     .withUnsafeBytes { Array($0) }
             }
         } else {
-            newPassword = try Self.complete(&settings, peer: peer, console: console)
+            try Self.complete(&settings, peer: peer, console: console)
+        }
+        let isEnrolled: Bool = task.device?.type == "fence_forewarn" && task.device?.pin != nil
+        let file: String? = isEnrolled ? task.device?.text("password_file") : settings["password_file"]
+        if let file, settings["password_script"] == nil, !FileName.exists(file) {
+            newPassword =
+                try earlier.compactMap(\.newPassword).first { $0.path == file } ?? (
+                    file, Self.askPassword(of: peer, for: file, console: console)
+                )
         }
         options.merge(settings.mapValues { Array($0.utf8) }) { $1 }
         if let newPassword {
@@ -34,8 +43,10 @@ struct PeerBMCCheck {
         do {
             contact = try BMCContact.make(options: options)
         } catch {
-            let file = newPassword == nil ? settings["password_file"] : nil
-            let source = file.map { " The password came from \($0); delete that file to be asked again." } ?? ""
+            let source =
+                (newPassword == nil ? file : nil).map {
+                    " The password came from \($0); delete that file to be asked again."
+                } ?? ""
             throw OperationsError("The BMC of \(peer) cannot be used from this node. \(error)" + source)
         }
         if let guid = contact.pin.systemGUID, SystemUUID.read()?.order(in: guid) != nil {
@@ -43,14 +54,16 @@ struct PeerBMCCheck {
                 "The BMC given for \(peer) belongs to this server, which would power itself off. The two BMC addresses "
                     + "are probably swapped: correct them with --bmc NODE=ADDRESS or in pair.toml.")
         }
-        guard contact.power == .on else {
+        guard contact.power == .on || isEnrolled else {
             throw OperationsError(
                 "The BMC given for \(peer) reports power \(contact.power.rawValue). If \(peer) is running, this is "
                     + "another server's BMC: check the address.")
         }
-        console.say("The BMC of \(peer) accepts the login from this node and reports power on.")
+        console.say("The BMC of \(peer) accepts the login from this node and reports power \(contact.power.rawValue).")
         device = NodeReport.Device(basis: task.basis, settings: settings.merging(contact.settings) { $1 })
     }
+
+    static func passwordFile(of node: String) -> String { "/etc/forewarn/bmc-\(node).password" }
 
     var steps: [String] { newPassword.map { ["\($0.path): store the BMC password, readable by root only"] } ?? [] }
 
@@ -62,7 +75,7 @@ struct PeerBMCCheck {
     /// Asks for what a new device lacks.
     private static func complete(
         _ settings: inout [String: String], peer: String, console: Console
-    ) throws(OperationsError) -> (path: String, secret: Secret)? {
+    ) throws(OperationsError) {
         for (name, label, flag) in [
             ("ip", "address", "--bmc \(peer)=ADDRESS"), ("username", "user", "--bmc-user NAME"),
         ] {
@@ -71,14 +84,18 @@ struct PeerBMCCheck {
             }
             settings[name] = value
         }
-        guard settings["password_script"] == nil else { return nil }
-        let path = settings["password_file"] ?? "/etc/forewarn/bmc-\(peer).password"
-        settings["password_file"] = path
-        guard !FileName.exists(path) else { return nil }
+        if settings["password_script"] == nil, settings["password_file"] == nil {
+            settings["password_file"] = passwordFile(of: peer)
+        }
+    }
+
+    private static func askPassword(of peer: String, for path: String, console: Console) throws(OperationsError)
+        -> Secret
+    {
         guard let secret = console.askPassword("BMC password of \(peer)") else {
             throw OperationsError(
                 "The BMC password of \(peer) is missing. Put it into \(path) (mode 600), or run setup in a terminal.")
         }
-        return (path, secret)
+        return secret
     }
 }

@@ -91,7 +91,7 @@ struct PlacementCleanup {
             }
         }
         for rule in cib.section("constraints") where rule.child("rule") != nil && !SetupElements.isEdited(rule) {
-            if let id = rule["id"], draft.isRecorded(id) { draft.withdraw(id, label: id) }
+            if let id = rule["id"], HostRule.read(rule) == nil, draft.isRecorded(id) { draft.withdraw(id, label: id) }
         }
         for pair in cib.section("rsc_defaults").flatMap(\.children)
         where pair["name"] == "resource-stickiness" && pair["value"] == "1000" {

@@ -22,6 +22,8 @@ enum SetupElements {
         let original: XMLTree =
             if element.name == "op" {
                 monitor(id: id)
+            } else if let rule = HostRule.read(element) {
+                rule.element
             } else if element["node"] == nil {
                 BundleReading.rule(for: resource)
             } else {

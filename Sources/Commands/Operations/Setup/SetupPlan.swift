@@ -7,18 +7,32 @@ internal import PowerControl
 struct SetupPlan {
     struct Facts {
         let local: String
-        let peer: String
-        let report: NodeReport
+        let peers: [String]
+        var report: NodeReport
         var converts: Bool = false
         var isUnproven: Bool = false
         var usesQuorumDevice: Bool = false
+        /// Corosync is configured with `two_node`.
+        var hasTwoNodeQuorum: Bool = false
+        /// The peers on which no run of setup is expected, because they are offline or run no agent.
+        var agentless: Set<String> = []
+        /// The peers whose enrolled device this node has just logged in with.
+        var verified: Set<String> = []
+        /// The preferences of removed nodes stay, because services would move without them.
+        var keepsPreferences: Bool = false
+
+        var members: [String] { (peers + [local]).sorted() }
+
+        func isPair(_ cib: CIBReading) -> Bool { peers.count == 1 && !HostRule.areUsed(in: cib) }
     }
 
     private(set) var draft: CIBDraft
     /// What setup leaves to the operator.
     private(set) var notes: [String] = []
-    /// Changes that wait for a run on the peer.
+    /// Changes that wait for a run on another node.
     private(set) var deferred: [String] = []
+    /// The nodes on which setup has yet to run.
+    private(set) var awaited: [String] = []
     private let facts: Facts
     private let view: ClusterView
 
@@ -26,35 +40,65 @@ struct SetupPlan {
         draft = CIBDraft(cib)
         self.facts = facts
         self.view = view
-        try planDevices(cib)
-        for node in [facts.local, facts.peer].sorted() { try planMonitoring(of: node) }
+        if facts.isPair(cib) { try planPair(cib, peer: facts.peers[0]) } else { try planLargerCluster(cib) }
+        for node in facts.members { try planMonitoring(of: node) }
         try planFencingOptions()
     }
 
-    private mutating func planDevices(_ cib: CIBReading) throws {
+    private mutating func planLargerCluster(_ cib: CIBReading) throws {
+        notes += DepartedNodes(cib, joining: facts.peers).remove(from: &draft, keepsPreferences: facts.keepsPreferences)
+        let rollout: DeviceRollout = try DeviceRollout(draft.reading(), facts: facts)
+        for change in rollout.changes { try perform(change.task, for: change.node, settings: change.settings) }
+        try HostPlan(facts: facts, view: view, changes: rollout.changes).apply(to: &draft)
+        for node in facts.members {
+            let report: NodeReport? = rollout.reports[node]
+            draft.note(
+                NodeReport.noteName(of: node), try report?.note(),
+                step: report == nil
+                    ? "cluster: remove the recorded checks of \(node)" : "cluster: record the checks made on \(node)")
+        }
+        notes += rollout.notes
+        deferred = rollout.deferred
+        awaited = try FenceAccess(draft.reading()).unchecked.subtracting(facts.agentless).union(rollout.awaited)
+            .sorted()
+        if facts.members.count > 2, !facts.hasTwoNodeQuorum, cib.respectsQuorum { try withdrawDelays() }
+    }
+
+    /// Only a partition with quorum fences, so the delays that setup gave a pair would just slow down recovery.
+    private mutating func withdrawDelays() throws {
+        let cib: CIBReading = try draft.reading()
+        for owner in cib.section("crm_config") + cib.primitives {
+            for pair in owner.descendants("nvpair") {
+                guard let id = pair["id"], let name = pair["name"],
+                    ["pcmk_delay_base", "priority-fencing-delay"].contains(name),
+                    pair["value"].flatMap(ClusterTime.duration) != .zero, draft.hasWritten(pair)
+                else { continue }
+                draft.withdraw(id, label: "\(owner.name == "primitive" ? owner["id"] ?? "" : "cluster"): \(name)")
+            }
+        }
+    }
+
+    private mutating func planPair(_ cib: CIBReading, peer: String) throws {
         var reports = [facts.local: facts.report]
-        reports[facts.peer] = NodeReport.read(of: facts.peer, in: cib)
-        for (node, other) in [(facts.local, facts.peer), (facts.peer, facts.local)].sorted(by: <) {
+        reports[peer] = NodeReport.read(of: peer, in: cib)
+        for (node, other) in [(facts.local, peer), (peer, facts.local)].sorted(by: <) {
             guard let task = FenceTask(for: node, in: cib) else {
                 if FenceTask.bmcDevices(of: node, in: cib).isEmpty {
-                    notes.append("\(node) keeps its fence device: setup converts only plain devices for one BMC.")
+                    notes.append(FenceTask.keptNote(for: node))
                 }
                 continue
             }
             if let checked = reports[other]?.peerDevice, checked.basis == task.basis, let own = reports[node] {
-                try requireOwnership(of: checked, by: node, uuid: own.uuid, checkedOn: other)
-                try perform(task, for: node, settings: checked.settings)
-                continue
-            }
-            switch task {
-            case .create: deferred.append("create the fence device of \(node)")
-            case .enrol(let device): deferred.append("enrol the BMC of \(device.id)")
-            case .convert(let device) where facts.converts: deferred.append("convert \(device.id) to fence_forewarn")
-            case .convert(let device):
-                notes.append("\(device.id) keeps using \(device.type). Add --convert to change it to fence_forewarn.")
+                if !facts.isUnproven { try checked.requireOwnership(by: node, uuid: own.uuid, checkedOn: other) }
+                try perform(task, for: node, settings: checked.settings, allowing: other)
+            } else if case .convert(let device) = task, !facts.converts {
+                notes.append(FenceTask.unconvertedNote(for: device))
+            } else {
+                deferred.append(task.summary(for: node))
             }
         }
         guard deferred.isEmpty else {
+            awaited = [peer]
             return draft.note(
                 NodeReport.noteName(of: facts.local), try facts.report.note(),
                 step: "cluster: record the checks made on \(facts.local)")
@@ -64,30 +108,16 @@ struct SetupPlan {
         }
     }
 
-    private func requireOwnership(
-        of checked: NodeReport.Device, by node: String, uuid: String?, checkedOn other: String
-    ) throws(OperationsError) {
-        let guid = checked.settings["bmc_identity"].flatMap { BMCPin($0) }?.systemGUID
-        let machine = uuid.flatMap { SystemUUID($0) }
-        guard guid.flatMap({ machine?.order(in: $0) }) == nil, !facts.isUnproven else { return }
-        let cause =
-            guid == nil || machine == nil
-            ? "cannot be compared with that server, because one of the two has no UUID."
-            : "does not have that server's UUID, so it may control another server. If its address is wrong, run setup on "
-                + "\(other) with the right one."
-        throw OperationsError(
-            "The BMC given for \(node) \(cause) If its identify light shows that it is the right BMC, add --unproven.")
-    }
-
-    private mutating func perform(_ task: FenceTask, for node: String, settings: [String: String]) throws {
+    private mutating func perform(
+        _ task: FenceTask, for node: String, settings: [String: String], allowing other: String? = nil
+    ) throws {
         let id = task.device?.id ?? draft.unusedID("fence-\(node)")
         switch task {
         case .create:
             draft.add(
                 XMLTree("primitive", ["id": id, "class": "stonith", "type": "fence_forewarn"]), toSection: "resources",
                 step: "\(id): create a fence_forewarn device")
-            if !view.symmetric {
-                let other = node == facts.local ? facts.peer : facts.local
+            if !view.symmetric, let other {
                 draft.add(
                     SetupElements.permission(id: draft.unusedID("\(id)-allow"), for: id, on: other),
                     toSection: "constraints", step: "\(id): allow on \(other)")
@@ -108,7 +138,7 @@ struct SetupPlan {
         }
     }
 
-    /// A device shows that fencing works only while it is monitored from the other node.
+    /// A device shows that fencing works only while it is monitored from another node.
     private mutating func planMonitoring(of node: String) throws {
         let cib = try draft.reading()
         for device in FenceTask.dedicatedDevices(of: node, in: cib) {
@@ -155,11 +185,12 @@ struct SetupPlan {
         let isEnrolled = check.fencing.nodes.allSatisfy { node in
             check.fencing.devices.contains { $0.type == "fence_forewarn" && $0.pin != nil && $0.names(node) }
         }
-        var rows = check.fencing.nodes.flatMap(check.rows).filter { $0.check != "fence-timeout" }
+        var rows = check.allRows.filter { $0.check != "fence-timeout" }
         if !isEnrolled, let disabled = rows.first(where: { $0.check == "fencing-disabled" }) {
             rows.removeAll { $0 == disabled }
             notes.append(
-                "Fencing stays disabled until both BMCs are enrolled: an unchecked device could fence the wrong node.")
+                "Fencing stays disabled until \(facts.peers.count == 1 ? "both" : "all") BMCs are enrolled: an unchecked device could fence the wrong node."
+            )
         }
         apply(rows.flatMap(\.settings), check.fencing)
         apply(TimeoutCheck(fencing: try survival().fencing).settings, check.fencing)

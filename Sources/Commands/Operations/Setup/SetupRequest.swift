@@ -21,7 +21,7 @@ package struct SetupRequest {
     /// - Parameters:
     ///   - nodes: `NODE=ADDRESS[,ADDRESS]`.
     ///   - bmcs: `NODE=ADDRESS`.
-    ///   - options: `NAME=VALUE` for both BMCs.
+    ///   - options: `NAME=VALUE` for all BMCs.
     package init(file: String?, clusterName: String?, nodes: [String], bmcs: [String], options: [String]) throws {
         pair = try file.map(PairFile.init(path:)) ?? PairFile()
         pair.clusterName = clusterName ?? pair.clusterName
@@ -34,10 +34,7 @@ package struct SetupRequest {
         for (node, address) in try Self.pairs(bmcs, "--bmc node-a=10.0.9.1") {
             pair.nodes[node, default: .init()].bmc["ip"] = address
         }
-        guard pair.nodes.count <= 2 else {
-            throw OperationsError(
-                "Setup is for two nodes, not for \(pair.nodes.keys.sorted().listed). Check the names.")
-        }
+        try ClusterSize.requireSupported(pair.nodes.count)
     }
 
     func bmcOptions(of node: String) -> [String: String] { pair.bmc.merging(pair.nodes[node]?.bmc ?? [:]) { $1 } }

@@ -1,0 +1,59 @@
+internal import Cluster
+internal import HealthModel
+
+/// Whether the fence devices have kept up with the nodes that were added and removed.
+struct MembershipCheck {
+    let cib: CIBReading
+    let view: ClusterView
+    /// The members that are known to run no agent.
+    let agentless: Set<String>
+
+    func diagnoses() throws -> [Diagnosis] {
+        guard HostRule.areUsed(in: cib) else { return [] }
+        var found: [Diagnosis] = DepartedNodes(cib).devices.map { node, id, isRemovable in
+            Diagnosis(
+                .warn, "removed-node", node, "\(id) is for \(node), which is not in the cluster.",
+                run: [isRemovable ? "forewarn setup   # on every node" : "pcs stonith delete \(id.shellWord)"])
+        }
+        do {
+            try ClusterSize.requireSupported(cib.memberNames.count)
+        } catch {
+            found.append(Diagnosis(.warn, "cluster", "", "\(error)"))
+        }
+        return found + hosts(try FenceAccess(cib))
+    }
+
+    private func hosts(_ access: FenceAccess) -> [Diagnosis] {
+        let online: Set<String> = Set(view.nodes.filter(\.online).map(\.name))
+        let isThin: Bool = HostRule.all(in: cib).contains {
+            !HostRule.coversEveryQuorum(hosts: $0.hosts.count, members: cib.memberNames.count)
+        }
+        // A node without a device of its own is reported for that, with the same remedy.
+        let unchecked: [String] = access.unchecked.filter { node in
+            isThin
+                || online.contains(node) && !agentless.contains(node)
+                    && FenceTask(for: node, in: cib).map { $0.device != nil } ?? true
+        }.sorted()
+        var found: [Diagnosis] = []
+        if !unchecked.isEmpty {
+            found.append(
+                Diagnosis(
+                    .warn, "fence-hosts", "",
+                    "\(unchecked.listed) cannot fence every other node, because setup has not checked all BMCs from there.",
+                    affects: .crashRecovery, run: ["forewarn setup   # on \(unchecked.joined(separator: ", "))"]))
+        }
+        let exposed: [String] = agentless.intersection(online).sorted().filter { host in
+            access.devices.contains { node, device in
+                access.hosts(of: device.id) == nil && access.candidates(for: device.id, target: node).contains(host)
+                    && !view.resources.contains { $0.id == device.id && !$0.failed && $0.nodes.contains(host) }
+            }
+        }
+        guard !exposed.isEmpty else { return found }
+        return found + [
+            Diagnosis(
+                .warn, "fence-hosts", "",
+                "Pacemaker may use fence_forewarn on \(exposed.listed), where Forewarn does not run. Install it there, or let setup keep the devices away.",
+                affects: .crashRecovery, run: ["forewarn setup"])
+        ]
+    }
+}
