@@ -27,9 +27,6 @@ package actor DiskSense: Sense {
     private var lost: LostDrives
     private var controllers: ControllerDrives
     private var activity = DriveActivity()
-    /// The most paths that each drive had since this sense was made: one that went away is missed. The kernel removes a
-    /// path whose cable or port failed just as one that a person took out, so that only a new start forgets it.
-    private var pathCounts: [String: Int] = [:]
     /// When every drive was last to be read in one pass.
     private var wholePassAt: MonotonicInstant?
     /// What the last pass said of faulty members, by component id.
@@ -112,7 +109,6 @@ package actor DiskSense: Sense {
             drives.map { ($0.id, layers.carried(by: $0.blockNames)) }, uniquingKeysWith: { first, _ in first })
         let change = lost.look(drives, layers: layers, usesByID: uses)
         drives.removeAll(where: change.contains)
-        for drive in drives { pathCounts[drive.id] = max(pathCounts[drive.id] ?? 0, drive.paths.count) }
         let faulty = faultyMembers(of: drives, in: layers)
         let inUse = activity.inUse(drives, uses: uses, tree: configuration.tree, at: clock())
         schedule.areAwake(inUse, spacing: configuration.eventInterval)
@@ -125,10 +121,7 @@ package actor DiskSense: Sense {
         let begins = round == nil
         if begins {
             (owesSweep, toldFaulty) = (false, faulty)
-            if wanted.count == drives.count {
-                wholePassAt = clock()
-                pathCounts = pathCounts.filter { uses[$0.key] != nil }
-            }
+            if wanted.count == drives.count { wholePassAt = clock() }
             begin(wanted, inUse: inUse, isSweep: request == .sweep)
         }
         let ended = await endedRound(waits: begins || request == .due, atMost: patience)
@@ -279,11 +272,10 @@ package actor DiskSense: Sense {
                 guard clock() <= last else { break }
                 let isShort = !isSweep && schedule.isSuspect(drive.id)
                 let deadline = isShort ? configuration.suspectDeadline : configuration.deadline
-                let paths = pathCounts[drive.id] ?? 0
                 let isInUse = inUse.contains(drive.id)
                 group.addTask {
                     let measurement = await reading.measurement(
-                        of: drive, paths: paths, isInUse: isInUse, deadline: deadline)
+                        of: drive, isInUse: isInUse, deadline: deadline)
                     return (index, measurement)
                 }
             }

@@ -8,12 +8,11 @@ struct DriveReading: Sendable {
     let smartctl: (any IsolatedReader)?
 
     /// - Parameters:
-    ///   - paths: how many paths it is known to have, which may be more than it has now.
     ///   - isInUse: a drive that nothing uses is not read where it does not say whether it sleeps.
     func measurement(
-        of drive: FoundDrive, paths: Int = 1, isInUse: Bool = true, deadline: Duration
+        of drive: FoundDrive, isInUse: Bool = true, deadline: Duration
     ) async -> Measurement {
-        withPaths(drive, paths, await measurement(of: drive, isInUse, deadline))
+        withPaths(drive, await measurement(of: drive, isInUse, deadline))
     }
 
     private func measurement(of drive: FoundDrive, _ isInUse: Bool, _ deadline: Duration) async -> Measurement {
@@ -74,8 +73,8 @@ struct DriveReading: Sendable {
         Measurement(component: drive.component, condition: condition, message: message, identity: drive.identity)
     }
 
-    private func withPaths(_ drive: FoundDrive, _ known: Int, _ measurement: Measurement) -> Measurement {
-        let count = max(known, drive.paths.count)
+    private func withPaths(_ drive: FoundDrive, _ measurement: Measurement) -> Measurement {
+        let count = drive.paths.count
         guard count > 1 else { return measurement }
         var measurement = measurement
         let working = drive.paths.count(where: \.isUsable)
@@ -84,7 +83,6 @@ struct DriveReading: Sendable {
         measurement.notes += drive.paths.filter { !$0.isUsable }.map { "Path \($0.name) is \($0.state ?? "unknown")." }
         // Without any it is offline or silent, which says more.
         if working > 0, working < count { measurement.states = Set(measurement.states + [.pathLost]).sorted() }
-        if drive.paths.count < count { measurement.notes.append("It had \(count) paths and has \(drive.paths.count).") }
         return measurement
     }
 

@@ -47,6 +47,23 @@ import Testing
         #expect(!bench.passes(8).rules.contains("drive.path-lost"))
     }
 
+    @Test(arguments: [true, false]) func aRemovedPathIsMissedAcrossRestartsUntilRepairedOrCleared(isRepaired: Bool) {
+        var bench = bench()
+        let both = MeasurementBench.drive("1", [Quantity(.paths, 2, .count), Quantity(.pathsWorking, 2, .count)])
+        bench.found["sda"] = both
+        #expect(bench.passes(2).rules.isEmpty)
+        bench.found["sda"] = MeasurementBench.drive("1")
+        #expect(bench.passes(5).confirmedRules == ["drive.path-lost"])
+        bench.assessor = Assessor(configuration: bench.assessor.configuration, memory: bench.assessor.memory)
+        #expect(bench.passes(8).confirmedRules == ["drive.path-lost"])
+        if isRepaired {
+            bench.found["sda"] = both
+        } else {
+            #expect(bench.assessor.clear(at: bench.clock.now) == .cleared(lifted: [], remaining: []))
+        }
+        #expect(bench.passes(8).rules.isEmpty)
+    }
+
     @Test func aDriveThatFallsSilentIsNotThereAgain() {
         var bench = bench()
         bench.found["sda"] = Self.drive([.removed], .silent)

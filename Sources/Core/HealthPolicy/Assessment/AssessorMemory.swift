@@ -15,6 +15,8 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
     var drives: [KnownDrive]?
     /// nil without any, and in what earlier versions wrote.
     var fans: FittedFans?
+    /// The number of paths of each multipath drive; nil without any.
+    var paths: [String: Int]?
     /// Oldest first; nil without any.
     package var accepted: [AcceptedCounters]?
     /// The daemon takes these from its problem records at a start. Only history checkpoints store them.
@@ -45,6 +47,7 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         awaited = try container.decodeIfPresent(Set<String>.self, forKey: .awaited)
         drives = try container.decodeIfPresent([KnownDrive].self, forKey: .drives)
         fans = try container.decodeIfPresent(FittedFans.self, forKey: .fans)
+        paths = try container.decodeIfPresent([String: Int].self, forKey: .paths)
         accepted = try container.decodeIfPresent([AcceptedCounters].self, forKey: .accepted)
         carried = try container.decodeIfPresent([CarriedFinding].self, forKey: .carried)
     }

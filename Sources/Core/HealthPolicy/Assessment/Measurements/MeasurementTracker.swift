@@ -7,11 +7,13 @@ struct MeasurementTracker: Sendable {
     private(set) var byProbe: [String: MeasuredSense] = [:]
     /// The drives from before the restart, until the first sweep.
     private var formerDrives: [KnownDrive]
+    private var drivePaths: DrivePaths
     private(set) var accepted: [AcceptedCounters]
 
     init(_ memory: AssessorMemory, book: MeasurementBook) {
         self.book = book
         formerDrives = memory.drives ?? []
+        drivePaths = DrivePaths(memory)
         accepted = memory.accepted ?? []
     }
 
@@ -19,6 +21,7 @@ struct MeasurementTracker: Sendable {
         let drives =
             formerDrives.isEmpty ? KnownDrive.all(in: self[KnownDrive.probe], paths, configuration) : formerDrives
         if !drives.isEmpty { memory.drives = drives }
+        drivePaths.save(to: &memory)
         if !accepted.isEmpty { memory.accepted = accepted }
     }
 
@@ -33,6 +36,7 @@ struct MeasurementTracker: Sendable {
         defer { byProbe[pass.probe] = sense }
         var coverage = ProbePass.Coverage()
         for case (let slot, var measurement?) in assignSlots(pass, &sense, configuration.overrideSet).enumerated() {
+            if pass.probe == KnownDrive.probe { drivePaths.read(&measurement) }
             var counts: [String: Double] = [:]
             if let index: Int = accepted.firstIndex(where: { $0.covers(measurement.component) }) {
                 accepted[index].read(&measurement)
@@ -51,6 +55,7 @@ struct MeasurementTracker: Sendable {
             if pass.probe == KnownDrive.probe {
                 for drive in formerDrives { drive.recall(in: &sense, book: book, at: pass.instant) }
                 formerDrives = []
+                drivePaths.keep { id in sense.records.contains { $0.component.id == id } }
             }
         }
         if !pass.isFromExtension { sense.recordUses(in: pass) }
@@ -174,6 +179,10 @@ struct MeasurementTracker: Sendable {
     }
 
     mutating func acceptRemovals(_ configuration: AssessorConfiguration) {
+        let complete: [String] = drivePaths.acceptRemovals()
+        byProbe[KnownDrive.probe]?.updateAll { record in
+            if complete.contains(record.component.id) { record.tracks.remove { $0.rule.id == DrivePaths.rule } }
+        }
         for probe in byProbe.keys {
             // A drive that was replaced while the node was off needs no second sweep.
             byProbe[probe]?.forget { $0.missed >= ($0.former == nil ? configuration.confirmReadings : 1) }
