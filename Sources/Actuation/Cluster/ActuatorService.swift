@@ -37,7 +37,9 @@ package struct ActuatorService: Sendable {
         self.clock = clock
         preferences = PreferenceWriter(runner: runner)
         let recent = RecentHealthGround()
-        simulator = PlacementSimulator(runner: runner, now: clock.now, recent: recent, preferences: preferences)
+        simulator = PlacementSimulator(runner: runner, now: clock.now, recent: recent, preferences: preferences) {
+            await guests?.memory(from: $0) ?? GuestMemory()
+        }
         statements = StatementWriter(runner: runner, reader: reader, clock: clock)
         health = HealthPublisher(
             runner: runner, reader: reader, clock: clock, recent: recent, preferences: preferences,
@@ -97,11 +99,16 @@ package struct ActuatorService: Sendable {
         case .recordPermanentHealth(let value): return try await health.recordPermanent(value)
         case .updatePreferences:
             return await preferences.write(for: nil, of: try await reader.localName(), clock: clock)
-        case .standby(let node, let mark): return try await standby.enter(node, mark: mark)
+        case .standby(let node, let mark):
+            let steering: ActionOutcome = await preferences.writeBeforeStandby(of: node, clock: clock)
+            return steering.succeeded ? try await standby.enter(node, mark: mark) : steering
         case .liftStandby(let node, let markID): return try await standby.lift(node, markID: markID)
         case .fencePeer(let node, let nonce, let reason):
             return try await fencing.powerOff(node, nonce: nonce, reason: reason)
-        case .banGuests(let node, let guests): return try await guestBan.set(guests, on: node)
+        case .banGuests(let node, []): return try await guestBan.set([], on: node)
+        case .banGuests(let node, let guests):
+            let steering: ActionOutcome = await preferences.writeBeforeStandby(of: node, clock: clock)
+            return steering.succeeded ? try await guestBan.set(guests, on: node) : steering
         case .retryMigration(let resource): return try await migrations.retry(resource)
         case .observe, .revision, .readHealth, .preview, .testFencing, .state:
             throw ClusterError(.badRequest, "\(verb.name) is not an action.")

@@ -118,6 +118,8 @@ package struct CIBReading: Sendable {
         section("nodes").filter { $0["type"] != "remote" }.compactMap { $0["uname"] ?? $0["id"] }
     }
 
+    var hasSeveralPeers: Bool { memberNames.count > 2 }
+
     func nodeEntry(_ node: String) -> XMLTree? {
         stored.element(at: ["configuration", "nodes"])?.children("node").first { $0["uname"] == node }
     }

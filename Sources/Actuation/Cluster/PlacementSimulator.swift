@@ -9,6 +9,7 @@ package struct PlacementSimulator: Sendable {
     private let now: @Sendable () -> MonotonicInstant
     private let recent: RecentHealthGround
     private let preferences: PreferenceWriter
+    private let memory: @Sendable (_ source: String) async -> GuestMemory
 
     package init(runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant) {
         self.init(runner: runner, now: now, recent: RecentHealthGround())
@@ -16,11 +17,13 @@ package struct PlacementSimulator: Sendable {
 
     init(
         runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant, recent: RecentHealthGround,
-        preferences: PreferenceWriter? = nil
+        preferences: PreferenceWriter? = nil,
+        memory: @escaping @Sendable (String) async -> GuestMemory = { _ in GuestMemory() }
     ) {
         self.runner = runner
         self.now = now
         self.recent = recent
+        self.memory = memory
         self.preferences = preferences ?? PreferenceWriter(runner: runner)
     }
 
@@ -37,32 +40,52 @@ package struct PlacementSimulator: Sendable {
         let trial: PlacementTrial = PlacementTrial(cib, node: request.node) { tree throws(ClusterError) in
             try await result(of: tree, request, cib, at: observedAt)
         }
+        if let source = request.source { trial.memory = await memory(source) }
         var preview: PlacementPreview
-        if cib.placement == .preferences, request.level != nil || request == .preferences(node: request.node) {
+        if cib.placement == .preferences,
+            request.level != nil || request.limits != nil || request == .preferences(node: request.node)
+        {
             preview = try await preferences.plan(for: request, on: cib, at: observedAt) { () throws(ClusterError) in
                 try await Self.plan(request, trial)
             }.preview
             preview.observedAt = observedAt
         } else {
             preview = try await trial.run(PreviewEdit.apply(request, to: cib))
-        }
-        if case .standby(let node) = request {
-            let guests = GuestBan.candidates(on: node, preview, cib)
-            if !guests.isEmpty {
-                let banned = try await trial.run(GuestBan.applying(to: cib, guests: guests, node: node))
-                preview.guestsFirst = banned.migrations?.filter(guests.contains)
+            if request.isStandby {
+                preferences.forgetStandby(of: request.node)
+                preview.guestsFirst = try await Self.guestsFirst(before: preview, in: cib.stored, trial)
             }
-        } else if let source = request.source {
+        }
+        if let source = request.source, !request.isStandby {
             preview.hazard = trial.units.hazard(of: preview, source: source)
         }
-        if request.source != nil { preview.hazard = trial.needs.unmet(in: preview).values.min() ?? preview.hazard }
+        if request.source != nil {
+            preview.hazard =
+                trial.needs.unmet(in: preview).values.min() ?? preview.hazard ?? trial.memory.shortage(in: preview)
+        }
         return preview
+    }
+
+    private static func guestsFirst(before standby: PlacementPreview, in tree: XMLTree, _ trial: PlacementTrial)
+        async throws(ClusterError) -> [String]?
+    {
+        let guests: [String] = GuestBan.candidates(on: trial.node, standby, trial.cib)
+        guard !guests.isEmpty else { return nil }
+        return try await trial.run(GuestBan.applying(to: tree, guests: guests, node: trial.node)).migrations?.filter(
+            guests.contains)
     }
 
     private static func plan(_ request: PreviewRequest, _ trial: PlacementTrial) async throws(ClusterError)
         -> PlacementPlan
     {
         guard trial.cib.nodeNames.contains(request.node) else { throw PreviewEdit.unknown(request.node) }
+        if case .limitedStandby(_, let limits) = request {
+            // The limits say whether an evacuated node is acceptable.
+            var planner: EvacuationPlanner = try await EvacuationPlanner(trial, level: .urgent, limits: limits)
+            var (plan, tree): (PlacementPlan, XMLTree) = try await planner.planStandby()
+            plan.preview.guestsFirst = try await guestsFirst(before: plan.preview, in: tree, trial)
+            return plan
+        }
         guard let level = request.level, level.isEvacuation else {
             // A level that attrd has just lost must not release an evacuated node's workload.
             guard let level = request.level ?? trial.cib.level(of: request.node).level else {
@@ -70,7 +93,7 @@ package struct PlacementSimulator: Sendable {
             }
             return try await UpkeepPlanner(trial: trial).plan(for: level)
         }
-        let limits: MoveLimits = if case .limitedMove(_, _, let limits) = request { limits } else { MoveLimits() }
+        let limits: MoveLimits = request.limits ?? MoveLimits()
         var planner: EvacuationPlanner = try await EvacuationPlanner(trial, level: level, limits: limits)
         return try await planner.plan()
     }

@@ -7,8 +7,12 @@ package enum PreviewEdit {
         switch request {
         case .health(let node, let value), .limitedMove(let node, let value, _):
             try setting(HealthAttribute.name, to: String(value), on: node, in: cib)
-        case .standby(let node): try settingStandby(true, of: node, in: cib.stored)
-        case .unstandby(let node): try settingStandby(false, of: node, in: cib.stored)
+        case .standby(let node), .limitedStandby(let node, _): try settingStandby(true, of: node, in: cib.stored)
+        case .unstandby(let node):
+            try settingStandby(
+                false, of: node,
+                in: DrainPreferences.exist(on: node, in: cib)
+                    ? DrainPreferences.removed(from: node, in: cib) : cib.stored)
         case .preferences: cib.stored
         }
     }

@@ -135,7 +135,8 @@ package struct StandbyKeeper: Sendable {
         guard PlainWord.holds(markID, limit: 64) else {
             throw ClusterError(.badRequest, "The mark's id may have letters, digits and ._@+- only, up to 64.")
         }
-        let entry = try await entry(of: node)
+        let cib: CIBReading = try await readCIB()
+        let entry = try entry(of: node, in: cib)
         let mark: StandbyMark
         var isLeftover = false
         switch entry.state {
@@ -168,6 +169,11 @@ package struct StandbyKeeper: Sendable {
         }
         guard seen else {
             return clock.outcome(.unconfirmed, "The standby of \(node) was lifted but could not be read back.")
+        }
+        if DrainPreferences.exist(on: node, in: cib),
+            let rest = await DrainPreferences.remove(from: node, runner: runner)
+        {
+            return clock.outcome(.confirmed, "The standby of \(node) is lifted. \(rest)")
         }
         return left == .none
             ? clock.outcome(.confirmed, "The standby of \(node) is lifted.")

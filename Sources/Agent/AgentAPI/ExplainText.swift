@@ -15,6 +15,7 @@ package enum ExplainText {
         lines += meaning(status)
         lines += (status.overrides ?? []).flatMap(\.lines).map { "  \($0)" }
         lines += decision(status)
+        lines += targets(explain)
         lines += done(explain.journal)
         lines += otherwise(explain)
         lines.append("Journal, newest last (UTC)")
@@ -77,6 +78,22 @@ package enum ExplainText {
         if !decision.gate.isEmpty {
             lines.append("Safety checks (all must pass; unknown counts as no)")
             lines += gate(decision.gate)
+        }
+        return lines
+    }
+
+    private static func targets(_ explain: ExplainDocument) -> [String] {
+        guard let targets = explain.status.targets else { return [] }
+        let lines: [String] =
+            ["Targets for the workload of \(explain.status.node)"]
+            + TextTable(rows: targets.map { ["", $0.eligible ? "yes" : "NO", $0.node, $0.reason] }).lines()
+        for entry in explain.journal.reversed() {
+            let reasons: [String] = (entry.detail["gate"]?.array ?? []).filter {
+                $0["verdict"]?.string == "yes" && ["peer-better", "everything-moves"].contains($0["question"]?.string)
+            }.compactMap { $0["evidence"]?.string }
+            if reasons.count == 2 {
+                return lines + ["Last choice of targets, \(time(entry.wallTime)) UTC"] + reasons.map { "  \($0)" }
+            }
         }
         return lines
     }

@@ -38,6 +38,7 @@ package enum MaintenanceCheck {
         if let replica = status.replicas?.first(where: { $0.sync == .outOfSync }) {
             return "\(replica.name): \(replica.evidence)"
         }
+        if let pending = status.pendingReplicas?[name] { return pending }
         for source in status.cluster.nodes where source.name != name {
             guard let check = status.check("replica-in-sync", forLeaving: source.name) else {
                 return "the daemon does not report replication; run systemctl restart forewarnd"

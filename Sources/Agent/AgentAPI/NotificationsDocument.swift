@@ -8,8 +8,11 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
         package var queued: Int
         /// Why it does not deliver, or not to every recipient; nil if it does.
         package var error: String?
+        /// It carries no notifications. nil is no.
+        package var isHeartbeat: Bool?
 
-        package init(name: String, failures: Int, queued: Int, error: String?) {
+        package init(name: String, failures: Int, queued: Int, error: String?, isHeartbeat: Bool = false) {
+            self.isHeartbeat = isHeartbeat ? true : nil
             (self.name, self.failures, self.queued, self.error) = (name, failures, queued, error)
         }
     }
@@ -37,6 +40,8 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
     package init(monitorRunning: Bool?, channels: [Channel], mute: Mute?) {
         (self.monitorRunning, self.channels, self.mute) = (monitorRunning, channels, mute)
     }
+
+    package var delivers: Bool { channels.contains { $0.isHeartbeat != true } && mute == nil && faults.isEmpty }
 
     /// Why configured channels do not deliver, one message each.
     package var faults: [String] {

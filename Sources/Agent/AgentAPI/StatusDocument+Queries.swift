@@ -11,6 +11,8 @@ extension StatusDocument {
         cluster.resources.filter { $0.workload && $0.nodes.contains(node) }.map(\.id)
     }
 
+    func serves(_ node: String) -> Bool { cluster.nodes.contains { $0.name == node && $0.online && !$0.standby } }
+
     /// Why `node` could not be fenced now; nil if it could.
     package func fencingProblem(of node: String) -> String? {
         guard cluster.reachable else { return "the cluster is unreachable" }

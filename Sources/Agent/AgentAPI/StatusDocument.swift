@@ -37,6 +37,10 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     /// By node: the checks that its evacuation would have to pass now, as far as they need no simulation. nil from an
     /// older agent, and while the cluster is unreachable.
     package var readiness: [String: [GateDocument]]?
+    /// One for each other node; nil in a pair.
+    package var targets: [TargetDocument]?
+    /// By node: why a replica there is not current; nil in a pair.
+    package var pendingReplicas: [String: String]?
     /// The replicated devices of this node. nil from an older agent.
     package var replicas: [ReplicaState]?
     /// The conclusion from all of the above, for scripts. nil from an older agent.
@@ -118,6 +122,10 @@ package struct PeerDocument: Codable, Equatable, Sendable {
     package var reason: String?
     /// The version of its agent.
     package var release: String?
+    /// Among more than two nodes: no agent is known to have run there. nil is no.
+    package var lacksAgent: Bool?
+    /// Among more than two nodes: its notification channels work. nil is no.
+    package var notifies: Bool?
 
     package init(
         node: String, freshness: Freshness, health: NodeHealth, score: Int?, mode: String?, rung: Rung?,

@@ -52,6 +52,11 @@ package struct StatusMessage: Encodable {
             !($0.code == AgentReadiness.code && $0.affects == .evacuation && !$0.isPlanned
                 && explained.contains($0.subject))
         }.map { StatusMessage($0.isPlanned ? .warning : .critical, $0.message) }
+        let silent: [String] = status.typedAlarms.filter { $0.code.rawValue == "peer-silent" }.map(\.subject)
+        messages += AgentReadiness(status).lostSpares.filter {
+            $0.isPlanned || !(explained + silent).contains($0.subject)
+        }
+        .map { StatusMessage(.warning, $0.message) }
         messages += status.typedAlarms.map {
             StatusMessage($0.severity == .critical ? .critical : .warning, $0.message)
         }
@@ -112,6 +117,9 @@ package struct StatusMessage: Encodable {
     private static func notes(_ status: StatusDocument, _ protection: Protection) -> [String] {
         var notes: [String] = status.decision.underWay.map { ["In progress: \($0)"] } ?? []
         notes += (status.notices ?? []) + PlacementText.notes(status.cluster)
+        notes += status.peer.filter { $0.lacksAgent == true }.map {
+            "Nothing is evacuated to \($0.node), which runs no Forewarn agent."
+        }
         if let mute: NotificationsDocument.Mute = status.notifications?.mute {
             notes.append(
                 "Notifications are muted until \(CivilDate.text(mute.until)) UTC (\(mute.reason), by \(mute.owner)). Run forewarn unmute to end that."
@@ -119,7 +127,7 @@ package struct StatusMessage: Encodable {
         }
         if protection.state == .monitoringOnly {
             notes.append(
-                "Pacemaker still fails over after a crash. To move services before one, set policy.mode = \"act\" on both nodes."
+                "Pacemaker still fails over after a crash. To move services before one, set policy.mode = \"act\" on \(status.peer.count > 1 ? "every node" : "both nodes")."
             )
         }
         notes += status.cluster.nodes.filter(\.standby).compactMap { node in

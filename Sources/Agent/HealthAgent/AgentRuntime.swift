@@ -103,6 +103,10 @@ package actor AgentRuntime {
 
     func channelsReported(_ channels: [NotificationsDocument.Channel]) {
         keeper.channels?.received(channels, at: time.now())
+        let state: NotificationsDocument? = keeper.channels?.document(
+            mute: keeper.records.mute, at: time.now(), wall: Int64(time.wall()))
+        let until: MonotonicInstant = time.now().advanced(by: NotificationsDocument.reportInterval * 3)
+        send(.notifierReported(worksUntil: state?.delivers == true ? until : nil))
     }
 
     /// Raises or clears an alarm of one of the daemon's other services.

@@ -40,7 +40,9 @@ package struct FencingWatch: Service {
     }
 
     private static func dueNodes(_ machine: AgentStateMachine, at now: MonotonicInstant) -> [String] {
-        (machine.cluster.view.map(FencingBook.targets) ?? []).filter { machine.fencing.due($0, at: now) <= now }
+        (machine.cluster.view.map { machine.engine.fencingTargets(in: $0, at: now) } ?? []).filter {
+            machine.fencing.due($0, at: now) <= now
+        }
     }
 
     /// At most an interval: a node may join meanwhile.
@@ -49,7 +51,8 @@ package struct FencingWatch: Service {
             return .seconds(5)
         }
         let next =
-            view.peers.map { now.age(at: machine.fencing.due($0.name, at: now)) }.min() ?? FencingBook.closeInterval
+            machine.engine.fencingTargets(in: view, at: now).map { now.age(at: machine.fencing.due($0, at: now)) }.min()
+            ?? .seconds(5)
         return min(max(next, .seconds(1)), FencingBook.closeInterval)
     }
 }

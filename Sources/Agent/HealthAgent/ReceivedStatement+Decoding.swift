@@ -65,9 +65,9 @@ extension ReceivedStatement {
         let words =
             [
                 statement.boot, statement.mode, statement.intent?.nonce, statement.powerOff?.nonce,
-                statement.moved?.nonce,
+                statement.moved?.nonce, statement.relayed?.nonce,
             ] + (statement.environment ?? [])
-        return (0...100).contains(statement.score ?? 0) && words.count <= 16
+        return (0...100).contains(statement.score ?? 0) && words.count <= 17
             && words.allSatisfy { ($0 ?? "-").utf8.count <= 64 && $0?.isEmpty != true }
             && (statement.powerOff?.reason ?? "").utf8.count <= 256
             && (-1_000_000...0).contains(statement.intent?.value ?? 0)
@@ -86,6 +86,8 @@ extension PeerStatement {
         word.version = version.map { Printable.clean($0, limit: 64) }
         word.intent?.nonce = Printable.clean(intent?.nonce ?? "", limit: 64)
         word.moved?.nonce = Printable.clean(moved?.nonce ?? "", limit: 64)
+        word.relayed?.nonce = Printable.clean(relayed?.nonce ?? "", limit: 64)
+        word.powerOff?.peer = powerOff?.peer.map { Printable.clean($0, limit: 255) }
         word.powerOff?.nonce = Printable.clean(powerOff?.nonce ?? "", limit: 64)
         word.powerOff?.reason = Printable.clean(powerOff?.reason ?? "", limit: 256)
         word.environment = environment?.prefix(16).map { Printable.clean($0, limit: 64) }

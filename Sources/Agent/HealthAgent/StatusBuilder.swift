@@ -32,17 +32,34 @@ struct StatusBuilder {
             notices: doubt(current) + notices, overrides: overrides)
         (status.alarmDetails, status.standalone) = (alarms, machine.settings.isStandalone)
         (status.readiness, status.replicas) = (machine.cluster.view.map(readiness), current.replicas)
+        if let view = machine.cluster.view, view.hasSeveralPeers { describeTargets(in: view, &status) }
         status.protection = Protection(status)
         return status
     }
 
+    private func describeTargets(in view: ClusterView, _ status: inout StatusDocument) {
+        status.targets = engine.targets(machine.input(at: moment), view).verdicts.map {
+            TargetDocument(node: $0.node, eligible: $0.isTarget, reason: $0.reason)
+        }
+        status.pendingReplicas = view.nodes.reduce(into: [:]) { $0[$1.name] = ReplicaTargets.pending(on: $1, in: view) }
+        for (index, node) in zip(status.peer.indices, view.peers) where node.online && engine.lacksAgent(node, in: view)
+        {
+            (status.peer[index].lacksAgent, status.peer[index].message) = (
+                true, "Forewarn does not run on \(node.name)"
+            )
+        }
+    }
+
     private func readiness(_ view: ClusterView) -> [String: [GateDocument]] {
         view.nodes.reduce(into: [:]) { all, node in
-            let gate: GateKeeper = engine.gateKeeper(machine.input(at: moment), view, source: node.name)
+            let targets: TargetSelection = TargetSelection(
+                engine.gateKeeper(machine.input(at: moment), view, source: node.name))
+            let gate: GateKeeper = targets.keeper
             all[node.name] = [
                 gate.peerOnline(), gate.peerWell(), gate.replicaInSync(), gate.replicationLinkHealthy(),
-                gate.fencePathProved(to: node.name), gate.moveIntervalOver(), gate.budgetLeft(),
-            ].map(GateDocument.init)
+                gate.fencePathProved(to: node.name), targets.strandedWorkload,
+                EvacuatedShare.answer(for: node.name, in: view), gate.moveIntervalOver(), gate.budgetLeft(),
+            ].compactMap { $0.map(GateDocument.init) }
         }
     }
 
@@ -123,7 +140,7 @@ struct StatusBuilder {
                 node: node, freshness: freshness, health: health,
                 score: freshness == .fresh ? statement?.score : nil, mode: statement?.mode, rung: statement?.rung,
                 ageMilliseconds: age?.wholeMilliseconds, message: message, held: statement?.hold)
-            peer.reason = reason
+            (peer.reason, peer.notifies) = (reason, statement?.notifies)
             // A power-off request leaves no room for the version.
             if statement?.powerOff == nil { peer.release = statement?.version ?? statement?.release }
             return peer

@@ -13,13 +13,13 @@ enum AssumedPlacement {
                     isCloneInstance: resource.clone != nil, runsEverywhere: resource.runsEverywhere)
             }
         }
-        let target: String? = request.source.flatMap { TargetSet.assumedTarget(from: $0, in: view) }
+        let target: String? = TargetSet.assumedTarget(of: request, in: view)
         let after = before.map { placement in
             var placement = placement
             switch request {
             case .health where placement.node == request.source, .limitedMove where placement.node == request.source:
                 if placement.isWorkload { placement.node = target ?? placement.node }
-            case .standby(let node) where placement.node == node:
+            case _ where request.isStandby && placement.node == request.node:
                 placement.node = placement.isWorkload ? target : nil
                 if placement.node == nil { placement.role = "Stopped" }
             default: break

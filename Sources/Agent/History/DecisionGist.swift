@@ -48,7 +48,7 @@ package struct DecisionGist: Codable, Equatable, Sendable {
         switch request {
         case .preferences(let node): "preferences \(node)"
         case .health(let node, let value), .limitedMove(let node, let value, _): "health \(node) \(value)"
-        case .standby(let node): "standby \(node)"
+        case .standby(let node), .limitedStandby(let node, _): "standby \(node)"
         case .unstandby(let node): "unstandby \(node)"
         }
     }

@@ -36,6 +36,9 @@ package enum AgentEvent: Sendable {
     /// Forces shadow mode for as long as there is a flaw.
     case installationChecked(InstallationFlaw?)
 
+    /// Until when this node counts as able to deliver notifications; nil if it is not.
+    case notifierReported(worksUntil: MonotonicInstant?)
+
     case fencingTestsDue
     case fencingTested(FencingTest)
     case driveHistoryRestored(DriveLedger)

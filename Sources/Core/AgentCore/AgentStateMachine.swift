@@ -54,6 +54,7 @@ package struct AgentStateMachine {
     private var modes: ModeControl
     private var startup: StartupGuard
     private var channel: StatementChannel = StatementChannel()
+    private var notifiesUntil: MonotonicInstant?
     private var quiet: QuietPeriod = QuietPeriod()
     private var powerOffs: PowerOffAlarms
     private var standalone: StandaloneWatch = StandaloneWatch()
@@ -211,8 +212,9 @@ package struct AgentStateMachine {
         case .observeOnly(let reason, let lacksConfiguration):
             modes.observeOnly(because: reason, lacksConfiguration: lacksConfiguration, persistence.damage)
         case .installationChecked(let flaw): changeMode { $0.installationChecked(flaw) }
+        case .notifierReported(let until): notifiesUntil = until
         case .fencingTestsDue:
-            guard let view = cluster.view, fencing.keep(FencingBook.targets(in: view)) else { return }
+            guard let view = cluster.view, fencing.keep(engine.fencingTargets(in: view, at: now)) else { return }
             received(FencingBook.report(fencing.tests, at: moment, isSweep: true))
         case .fencingTested(let test):
             guard fencing.took(test) else { return }
@@ -537,6 +539,9 @@ package struct AgentStateMachine {
     private func statement(of engine: DecisionEngine, _ input: DecisionInput) -> PeerStatement {
         var statement: PeerStatement = engine.statement(input, mode: mode, sequence: 0)
         statement.cannotFence = fencing.unable
+        if let notifiesUntil, input.now < notifiesUntil, cluster.lastView?.hasSeveralPeers == true {
+            statement.notifies = true
+        }
         statement.nextValue = pending?.nextLevel?.wireValue
         if cluster.lastView?.placement == .nodeHealth { statement.prefers = true }
         statement.release = AgentRun.compatibilityLevel
@@ -580,7 +585,8 @@ package struct AgentStateMachine {
 
     private mutating func advance(_ command: ClusterCommandRun) -> Bool {
         var current: ClusterCommandRun = command
-        switch current.advance(&cluster, at: now, &out) {
+        let known: DecisionInput = input(at: moment)
+        switch current.advance(&cluster, engine, known, &out) {
         case .waits: return false
         case .continues: activity = .commanding(current)
         case .needsPlan:

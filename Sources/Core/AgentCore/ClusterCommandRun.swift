@@ -40,14 +40,19 @@ struct ClusterCommandRun: Sendable {
     }
 
     /// Call while `cluster` has no query in flight.
-    mutating func advance(_ cluster: inout ClusterTracker, at now: MonotonicInstant, _ out: inout Outbox) -> Progress {
+    mutating func advance(
+        _ cluster: inout ClusterTracker, _ engine: DecisionEngine, _ input: DecisionInput, _ out: inout Outbox
+    ) -> Progress {
+        let now: MonotonicInstant = input.now
         switch phase {
         case .queued:
             // A read that failed while the command was queued is not repeated.
             if !cluster.hasFailed(since: receivedAt) { cluster.read(at: now, &out) }
             phase = if case .read = command { .finished } else { .reading }
         case .reading:
-            guard let request = cluster.view.flatMap(previewRequest) else { return .needsPlan }
+            guard let request = cluster.view.flatMap({ previewRequest(in: $0, engine, input) }) else {
+                return .needsPlan
+            }
             cluster.preview(request, renewsFailure: false, at: now, &out)
             phase = .previewing(request)
         case .previewing(let request):
@@ -108,9 +113,11 @@ struct ClusterCommandRun: Sendable {
         phase = .acting(out.request(.perform(first, byOperator: true)), first, then: actions.dropFirst(), since: now)
     }
 
-    private func previewRequest(in view: ClusterView) -> PreviewRequest? {
+    private func previewRequest(in view: ClusterView, _ engine: DecisionEngine, _ input: DecisionInput)
+        -> PreviewRequest?
+    {
         switch command {
-        case .drain(let node, _, _, _): view.node(named: node)?.standby == false ? .standby(node: node) : nil
+        case .drain(let node, _, let options, _): engine.drainRequest(of: node, options: options, input)
         case .undrain(let node, _, _): view.node(named: node)?.standbyMark == nil ? nil : .unstandby(node: node)
         case .read: nil
         }

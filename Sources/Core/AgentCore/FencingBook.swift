@@ -54,11 +54,6 @@ package struct FencingBook: Sendable {
         return entries.count < count
     }
 
-    /// The peers to test. An offline one needs no fencing, and an unclean one is left to the fencer.
-    package static func targets(in view: ClusterView) -> [String] {
-        view.stonithEnabled ? view.peers.filter { $0.online && !$0.unclean }.map(\.name) : []
-    }
-
     /// Test results reach the assessor and the history as a probe's readings do.
     static func report(_ tests: [FencingTest], at time: Moment, isSweep: Bool) -> ProbeReport {
         ProbeReport(

@@ -8,6 +8,9 @@ extension PeerStatement {
     /// Room for the names of nodes that this one cannot fence, in bytes: a node name has 255 at most.
     private static let longestNames = 255
 
+    /// What a relayed move takes of that room.
+    private static let longestRelay: Int = 100
+
     /// Within the 1,024 bytes of printable ASCII that the attribute holds, whatever nodes and parts are called: one byte more,
     /// and nothing could be said at all.
     var bounded: PeerStatement {
@@ -16,10 +19,12 @@ extension PeerStatement {
             word.powerOff?.reason = StatementReason.plain(reason, limit: PeerStatement.longestReason)
             // A node that asks for its power-off is no target anyway.
             (word.critical, word.unaffected, word.version, word.prefers) = (nil, nil, nil, nil)
+            (word.relayed, word.notifies) = (nil, nil)
             // There is room for two of the three.
             word.why = nextValue == nil ? why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) } : nil
         }
-        var room = PeerStatement.longestNames
+        var room = PeerStatement.longestNames - (powerOff?.peer.map { $0.utf8.count + 10 } ?? 0)
+        if word.relayed != nil { room -= PeerStatement.longestRelay }
         let names = (cannotFence ?? []).filter { name in
             guard name == StatementReason.plain(name, limit: max(0, room)) else { return false }
             room -= name.utf8.count + 3

@@ -75,6 +75,7 @@ package struct ClusterView: Codable, Equatable, Sendable {
     /// The cluster nodes that are not this one.
     package var peers: [NodeView] { nodes.filter { $0.name != localNode } }
 
+    package var hasSeveralPeers: Bool { nodes.count > 2 }
     package var usesPreferences: Bool { placement == .preferences }
     package var levelAttribute: String { (placement ?? .nodeHealth).levelAttribute }
 
@@ -98,12 +99,13 @@ package struct ClusterView: Codable, Equatable, Sendable {
     /// nodes are there, so its vote counts only when Corosync confirms it.
     package func quorumRisk(without name: String) -> String? {
         let staying = nodes.count {
-            $0.name != name && $0.online && !$0.unclean
+            $0.name != name && $0.online && !$0.unclean && !$0.shutdown
                 && !($0.standby && $0.standbyMark?.owner == StandbyMark.agentOwner)
         }
         let device = hasQuorumDevice == true ? 1 : 0
         let votes = nodes.count + device
-        guard votes > 2, staying * 2 <= votes else { return nil }
+        // With the lms algorithm, the nodes have quorum without the device only while all of them are there.
+        guard votes > 2, staying * 2 <= votes || quorumDeviceVotes == false else { return nil }
         guard (staying + device) * 2 > votes else {
             return "without \(name) no majority of the nodes would be left, and everything would stop"
         }

@@ -28,6 +28,10 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var hold: Bool?
     /// The last planned move that this node made, for a day: an intent may come and go between two readings of a peer.
     package var moved: Move?
+    /// The last planned move of a node that has left the cluster since, for peers that missed it.
+    package var relayed: Move?
+    /// Its notification channels work, so it can report for a cluster of more than two nodes. nil is no.
+    package var notifies: Bool?
     /// What this node sees of what both share, in words ("heat", "mains"); nil for nothing.
     package var environment: [String]?
     /// Its plan for what both share is to run everything on one node. nil is no, and is said while nothing is shared.
@@ -90,8 +94,11 @@ package struct PeerStatement: Codable, Hashable, Sendable {
         /// One a cause: the peer never fences twice for the same one.
         package var nonce: String
         package var reason: String
+        /// The one peer that is to answer; nil in a pair.
+        package var peer: String?
 
-        package init(nonce: String, reason: String) {
+        package init(nonce: String, reason: String, peer: String? = nil) {
+            self.peer = peer
             self.nonce = nonce
             self.reason = reason
         }

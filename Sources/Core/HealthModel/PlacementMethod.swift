@@ -29,12 +29,14 @@ package struct PreferenceView: Codable, Hashable, Sendable {
 
 /// What the policy knows about the targets of a move, and Pacemaker does not.
 package struct MoveLimits: Codable, Hashable, Sendable {
-    /// Yellow nodes, which get only what no other node can take.
+    /// Less healthy nodes, the best first. They get only what no healthier node can take.
     package var avoided: [String]
-    /// By primitive: the nodes that cannot take it.
+    /// By resource: the nodes that cannot take it.
     package var barred: [String: [String]]
+    /// Nodes that get nothing; nil for none.
+    package var excluded: [String]?
 
-    package init(avoided: [String] = [], barred: [String: [String]] = [:]) {
-        (self.avoided, self.barred) = (avoided, barred)
+    package init(avoided: [String] = [], barred: [String: [String]] = [:], excluded: [String] = []) {
+        (self.avoided, self.barred, self.excluded) = (avoided, barred, excluded.isEmpty ? nil : excluded)
     }
 }

@@ -56,6 +56,8 @@ package enum PreviewRequest: Codable, Hashable, Sendable {
     case unstandby(node: String)
     /// As `health`, for a move by preferences that has limits.
     case limitedMove(node: String, value: Int, limits: MoveLimits)
+    /// As `standby`, with the preferences that keep the workload within the limits.
+    case limitedStandby(node: String, limits: MoveLimits)
     /// The preferences of `node` brought in line with its present level.
     case preferences(node: String)
 
@@ -70,7 +72,7 @@ package enum PreviewRequest: Codable, Hashable, Sendable {
     package var node: String {
         switch self {
         case .health(let node, _), .limitedMove(let node, _, _), .standby(let node), .unstandby(let node),
-            .preferences(let node):
+            .preferences(let node), .limitedStandby(let node, _):
             node
         }
     }
@@ -78,12 +80,26 @@ package enum PreviewRequest: Codable, Hashable, Sendable {
     package var level: HealthLevel? {
         switch self {
         case .health(_, let value), .limitedMove(_, let value, _): HealthLevel(wireValue: value)
-        case .standby, .unstandby, .preferences: nil
+        case .standby, .limitedStandby, .unstandby, .preferences: nil
+        }
+    }
+
+    package var limits: MoveLimits? {
+        switch self {
+        case .limitedMove(_, _, let limits), .limitedStandby(_, let limits): limits
+        case .health, .standby, .unstandby, .preferences: nil
+        }
+    }
+
+    package var isStandby: Bool {
+        switch self {
+        case .standby, .limitedStandby: true
+        case .health, .limitedMove, .unstandby, .preferences: false
         }
     }
 
     /// The node that the change is meant to empty.
-    package var source: String? { level?.isEvacuation == true || self == .standby(node: node) ? node : nil }
+    package var source: String? { level?.isEvacuation == true || isStandby ? node : nil }
 }
 
 /// One active (or stopped) primitive instance in a cluster state.

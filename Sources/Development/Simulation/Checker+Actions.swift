@@ -11,7 +11,8 @@ extension Checker {
             "\(agent.name) acts in mode \(agent.mode): \(Simulation.words(action))", world)
         switch action.kind {
         case .updatePreferences: _ = facts(agent, world)
-        case .announce, .withdraw, .withdrawPowerOffRequest: break
+        case .announce(let intent): nodes[agent.node].nonce = intent.nonce
+        case .withdraw, .withdrawPowerOffRequest: break
         case .publishHealth(let value):
             if value <= RungValue.evacuate {
                 evacuation(.health(node: agent.name, value: value), agent, world)
@@ -51,7 +52,7 @@ extension Checker {
 
     /// An order that wrote nothing is no move.
     mutating func orderFailed(_ action: Action, _ node: Int) {
-        guard violation == nil, action.kind.publishesEvacuation else { return }
+        guard violation == nil, action.kind.publishesEvacuation || action.countsAsMove else { return }
         if evacuations.popLast()?.loaded == true { forgetLastMove(of: node) }
     }
 
@@ -87,7 +88,7 @@ extension Checker {
         require(!facts.maintenance, "I6", "\(name) evacuates in maintenance mode", world)
         require(facts.idle, "I3", "\(name) evacuates into a running transition", world)
         require(!record.held, "I6", "\(name) evacuates against an operator's hold", world)
-        peersAreFresh(agent, ahead: ahead, workload: workload, world)
+        peersAreFresh(agent, receivers(of: change, agent, world), ahead: ahead, workload: workload, world)
         if workload { move(change, facts, agent, world) }
         apart(node, workload, world)
         evacuations.append((world.now, node, workload))
@@ -100,7 +101,12 @@ extension Checker {
         let name = agent.name
         let others = (0..<scenario.nodes).filter { $0 != node && !facts.standby.contains($0) }
         require(!others.isEmpty, "I1", "\(name) evacuates while all others are in standby", world)
-        for other in others {
+        if scenario.nodes > 2, !facts.evacuated.contains(node) {
+            require(
+                facts.evacuated.count * 2 < scenario.nodes, "I3",
+                "\(name) evacuates, and half of the nodes are evacuated", world)
+        }
+        for other in receivers(of: change, agent, world) {
             require(
                 facts.online.contains(other), "I1", "\(name) evacuates while \(Scenario.name(other)) cannot serve",
                 world)
@@ -120,7 +126,7 @@ extension Checker {
                 || senses[Hardware.Probe.disk.rawValue].readAt == .never, "I7",
             "\(name) evacuates, and has seen its replica and that the link of it is down", world)
         if nodes[node].previewedAt == world.changes {
-            let after = world.placement(asSeenBy: node, change: change)
+            let after = world.placement(asSeenBy: node, change: limited(change, agent))
             let here = after.indices.filter { world.resources[$0].active.contains(node) }
             require(
                 here.isEmpty || here.contains { after[$0] != node }, "I1",
@@ -144,7 +150,22 @@ extension Checker {
                 nodes[node].movesInBoot == 0, "I3", "\(name) moves twice in a boot and cannot remember it", world)
         }
         nodes[node].movesInBoot += 1
-        moves.append((world.now, node, false))
+        moves.append((world.now, node, false, nodes[node].nonce))
+    }
+
+    /// The change with the limits that the actuator was given for it.
+    private func limited(_ change: PreviewRequest, _ agent: NodeAgent) -> PreviewRequest {
+        let last: PreviewRequest? = change.isStandby ? agent.previewed.standby : agent.previewed.level
+        return last?.node == change.node && last?.level == change.level ? last ?? change : change
+    }
+
+    /// The nodes that have to be fit: the peer of a pair, otherwise those on which the workload really arrives.
+    func receivers(of change: PreviewRequest, _ agent: NodeAgent, _ world: Simulation) -> [Int] {
+        guard let source = Scenario.index(of: change.node) else { return [] }
+        guard scenario.nodes > 2 else { return [1 - source] }
+        guard nodes[agent.node].previewedAt == world.changes else { return [] }
+        return zip(world.resources, world.placement(asSeenBy: agent.node, change: limited(change, agent)))
+            .filter { $0.active.contains(source) && $1 >= 0 && $1 != source }.map(\.1)
     }
 
     private mutating func forgetLastMove(of node: Int) {
@@ -170,6 +191,11 @@ extension Checker {
 
     private mutating func interval(_ node: Int, _ world: Simulation) {
         let configuration = scenario.profile.decision
+        // Among several peers, a move may be unknown because its node fell silent before anybody read of it.
+        let moves = moves.filter {
+            scenario.nodes == 2 || $0.node == node || nodes[node].knownMoves.contains($0.nonce)
+                || nodes[node].heardAt[$0.node] > $0.at + Self.speechSlack
+        }
         if let last = moves.last, world.now - last.at < configuration.moveInterval.wholeNanoseconds {
             let forgot = nodes[node].stateLostAt != nil && nodes[node].movesWithoutMemory == 0
             require(
@@ -178,7 +204,7 @@ extension Checker {
                     + "\(Scenario.name(last.node)); the interval is \(configuration.moveInterval)", world)
         }
         if nodes[node].stateLostAt != nil { nodes[node].movesWithoutMemory += 1 }
-        if let limit = configuration.movesPerDay {
+        if let limit = configuration.movesPerDay.map({ $0 * scenario.nodes / 2 }) {
             // With its state a node forgets its moves, and no longer tells the others of them.
             let known = nodes.compactMap(\.stateLostAt).max() ?? .never
             let day = moves.count { $0.at > known && world.now - $0.at < 86_400 * .second }
@@ -292,13 +318,11 @@ extension Checker {
             world)
     }
 
-    mutating func peersAreFresh(_ agent: NodeAgent, ahead: Bool, workload: Bool, _ world: Simulation) {
+    mutating func peersAreFresh(
+        _ agent: NodeAgent, _ receivers: [Int], ahead: Bool, workload: Bool, _ world: Simulation
+    ) {
         let limit = scenario.profile.decision.peerTimeToLive.wholeNanoseconds + Self.speechSlack
-        // Who is in standby takes nothing, and is not asked while another is there.
-        let aside = facts(agent, world)?.standby
-        let others = (0..<scenario.nodes).filter { $0 != agent.node }
-        let able = others.filter { aside?.contains($0) != true }
-        for other in able.isEmpty ? others : able {
+        for other in receivers {
             let age = world.now - nodes[agent.node].heardAt[other]
             require(
                 age <= limit, "I2",

@@ -45,7 +45,7 @@ extension Checker {
         // As for a move: who is in standby takes nothing, and need not while another is there.
         let others = (0..<scenario.nodes).filter { $0 != target && !facts.standby.contains($0) }
         require(!others.isEmpty, "I1", "\(name) is drained while all others are in standby", world)
-        for other in others {
+        for other in receivers(of: .standby(node: name), agent, world) {
             require(
                 facts.online.contains(other), "I1",
                 "\(name) is drained while \(Scenario.name(other)) cannot serve", world)
@@ -154,7 +154,9 @@ extension Checker {
         require(!sick, "I1", "\(names) and is sick itself", world)
         // An agent that lost its memory has only the actuator's record of the time before, which is by request.
         let known = nodes[node].stateLostAt ?? .never
-        // Every other node may answer one request; a later order finds the node off.
+        require(
+            scenario.nodes == 2 || nodes[node].heard[target]?.powerOff?.peer == agent.name, "I3",
+            "\(names), which asked another node", world)
         let recent = powerOffs.contains {
             $0.target == target && $0.by == node && $0.at > known && world.now - $0.at < 3600 * .second
                 // Of what became of it the agent knows nothing: the actuator's record does, and is by request.

@@ -4,7 +4,7 @@ internal import HealthPolicy
 
 /// A broken invariant.
 package struct Violation: Sendable, Equatable {
-    /// "I1" ... "I9".
+    /// "I1" ... "I9", or "progress".
     package var invariant: String
     package var text: String
     package var step: Int
@@ -24,9 +24,10 @@ struct Checker {
     var mustLook = true
     var nodes: [Record]
     /// Planned moves that were asked for, oldest first. One has begun when something has begun to stop on its node.
-    var moves: [(at: SimulatedTime, node: Int, hasBegun: Bool)] = []
+    var moves: [(at: SimulatedTime, node: Int, hasBegun: Bool, nonce: String)] = []
     /// The newest evacuation of each node that was asked for.
     var evacuations: [(at: SimulatedTime, node: Int, loaded: Bool)] = []
+    private var progress: ProgressCheck = ProgressCheck()
     var powerOffs: [PowerOffAsked] = []
 
     /// What is known for certain of one node.
@@ -72,6 +73,10 @@ struct Checker {
         /// Since when it has had preferences that nothing needs.
         var litteredSince: SimulatedTime?
         var movesWithoutMemory = 0
+        /// Of its last announcement.
+        var nonce: String = ""
+        /// The nonces of the moves that it has read of.
+        var knownMoves: Set<String> = []
     }
 
     /// The passes of one probe as they really were.
@@ -213,6 +218,9 @@ struct Checker {
                 guard at >= nodes[node].heardAt[other] else { continue }
                 nodes[node].heardAt[other] = at
                 nodes[node].heard[other] = word
+                for case let move? in [word.moved, word.relayed] where scenario.nodes > 2 {
+                    nodes[node].knownMoves.insert(move.nonce)
+                }
             } else {
                 nodes[node].heardAt[other] = .never
             }
@@ -243,6 +251,11 @@ struct Checker {
 
     mutating func afterStep(_ world: Simulation) {
         for node in 0..<scenario.nodes { conditions(node, world) }
+        if let node = progress.overdueNode(world, moves: moves.lazy.map(\.at), records: nodes) {
+            fail(
+                "progress", "\(Scenario.name(node)) is red and keeps its workload, with a healthy target and budget",
+                world)
+        }
         guard mustLook else { return }
         mustLook = false
         for resource in world.resources where !resource.everywhere {

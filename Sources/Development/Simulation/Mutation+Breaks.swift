@@ -25,6 +25,7 @@ extension Mutation {
         case .drainsWithoutGate: ["I1", "I2", "I3", "I6", "I7"]
         case .cleansUpOnExit, .missesLostAttribute, .keepsPreferences: ["I5"]
         case .tellsTheSecret: ["I8"]
+        case .findsNoTarget: ["progress"]
         case .undecided: ["I9"]
         }
     }

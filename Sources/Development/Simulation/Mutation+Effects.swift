@@ -7,6 +7,7 @@ extension Mutation {
     func configure(_ decision: inout DecisionConfiguration, _ assessing: inout AssessorConfiguration) {
         switch self {
         case .ignoresInterval: decision.moveInterval = .zero
+        case .findsNoTarget: decision.scoreMargin = 100
         case .ignoresBudget: decision.movesPerDay = nil
         case .actsOnStaleView, .keepsOldView: decision.viewTimeToLive = .seconds(3600)
         case .skipsDwell: decision.recoveryDwell = .zero

@@ -28,6 +28,8 @@ package enum Mutation: String, CaseIterable, Sendable {
     case standsAsideBlindly, staysAside
     // Location preferences.
     case keepsPreferences, dropsNeededPreferences
+    // Progress.
+    case findsNoTarget
     // The rest.
     case startsWithoutFullPass, saysGreen, cleansUpOnExit, tellsTheSecret, undecided, missesLostAttribute
 
@@ -87,7 +89,7 @@ package enum Mutation: String, CaseIterable, Sendable {
         case .saysGreen: [.stuckProbe, .memoryError]
         case .cleansUpOnExit: [.agentCrash]
         case .tellsTheSecret: [.memoryError]
-        case .undecided, .keepsPreferences, .dropsNeededPreferences: [.overheating]
+        case .undecided, .findsNoTarget, .keepsPreferences, .dropsNeededPreferences: [.overheating]
         case .missesLostAttribute: [.attributesLost, .overheating]
         }
     }

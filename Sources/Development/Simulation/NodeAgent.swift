@@ -27,6 +27,9 @@ final class NodeAgent {
     var fencing: (id: RequestID, action: Action)?
     /// What its actuator planned last for each level, and for upkeep.
     var plans: [HealthLevel?: SimulatedPlanner.Plan] = [:]
+    var standbyPlan: SimulatedPlanner.Plan?
+    /// What was last simulated for its evacuation, and for a standby.
+    var previewed: (level: PreviewRequest?, standby: PreviewRequest?)
     /// The health value that was last read back; only a planted bug looks at it.
     var publishedValue: Int?
     private(set) var decidedAt: SimulatedTime = 0

@@ -30,12 +30,13 @@ struct SimulatedPlanner {
     func preferences(after change: PreviewRequest?) -> [Preference] {
         let existing: [Preference] = world.sides[reader].cib.preferences
         guard world.scenario.usesPreferences, let change, let owner = Scenario.index(of: change.node),
-            let level = change == .preferences(node: change.node) ? side.attributes[owner].health.level : change.level
+            let level = level(of: change, owner)
         else { return existing }
         var others: [Preference] = existing.filter { $0.owner != owner }
         let own: [Preference] = existing.filter { $0.owner == owner }
         guard level.isEvacuation || !own.isEmpty else { return existing }
         let here: [Int] = primitives.filter { location(of: $0) == owner }
+        if change.isStandby, here.isEmpty { return existing }
         var wanted: [Preference] = primitives.filter { !here.contains($0) }.flatMap { resource in
             let kept: [Preference] = own.filter { $0.resource == resource }
             let fresh: [Preference] = preferences(
@@ -43,13 +44,20 @@ struct SimulatedPlanner {
             return fresh.isEmpty ? kept : fresh
         }
         if change.source != nil {
-            if !here.isEmpty { others.removeAll { $0.node == owner && !side.cib.permanent[$0.owner].isMark } }
-            let targets: [Int] = world.placement(asSeenBy: reader, change: .standby(node: change.node), others + wanted)
-            let avoided: [String] = if case .limitedMove(_, _, let limits) = change { limits.avoided } else { [] }
+            if !here.isEmpty, !change.isStandby {
+                others.removeAll { $0.node == owner && !side.cib.permanent[$0.owner].isMark }
+            }
+            let excluded: [String] = change.limits?.excluded ?? []
+            let avoided: [String] = (change.limits?.avoided ?? []) + excluded
+            let rounds: [[Int]] = [avoided, excluded].map {
+                world.placement(asSeenBy: reader, change: .standby(node: change.node), others + wanted, avoiding: $0)
+            }
+            let targets: [Int] = zip(rounds[0], rounds[1]).map { $0 < 0 ? $1 : $0 }
             wanted += here.filter { targets[$0] >= 0 }.flatMap {
                 preferences(of: owner, for: $0, chosen: targets[$0], level, avoided: avoided)
             }
-            let after: [Int] = world.placement(asSeenBy: reader, change: nil, others + wanted)
+            let after: [Int] = world.placement(
+                asSeenBy: reader, change: change.isStandby ? change : nil, others + wanted)
             wanted.removeAll { here.contains($0.resource) && after[$0.resource] == owner }
         } else if level.isEvacuation {
             wanted += own.filter { here.contains($0.resource) }
@@ -58,6 +66,14 @@ struct SimulatedPlanner {
             if primitives.allSatisfy({ location(of: $0) ?? after[$0] == after[$0] }) { wanted = [] }
         }
         return (others + wanted).sorted { ($0.owner, $0.resource, $0.node) < ($1.owner, $1.resource, $1.node) }
+    }
+
+    private func level(of change: PreviewRequest, _ owner: Int) -> HealthLevel? {
+        switch change {
+        case .preferences: side.attributes[owner].health.level
+        case .limitedStandby: .urgent
+        default: change.level
+        }
     }
 
     private func location(of resource: Int) -> Int? {
@@ -75,7 +91,7 @@ struct SimulatedPlanner {
         return open.map {
             Preference(
                 owner: owner, resource: resource, node: $0,
-                score: avoided.contains(world.name($0)) ? Self.score / 2 : Self.score + ($0 == chosen ? 1 : 0))
+                score: $0 == chosen ? Self.score + 1 : avoided.contains(world.name($0)) ? Self.score / 2 : Self.score)
         }
     }
 }

@@ -11,7 +11,10 @@ extension Simulation {
             asSeenBy: node, change: change, SimulatedPlanner(world: self, reader: node).preferences(after: change))
     }
 
-    func placement(asSeenBy node: Int, change: PreviewRequest?, _ preferences: [SimulatedPlanner.Preference]) -> [Int] {
+    func placement(
+        asSeenBy node: Int, change: PreviewRequest?, _ preferences: [SimulatedPlanner.Preference],
+        avoiding: [String] = []
+    ) -> [Int] {
         let side = sides[node]
         var load = [Int](repeating: 0, count: nodeCount)
         var chosen: [Int] = []
@@ -21,6 +24,7 @@ extension Simulation {
             var bestKey = (Int.min, Int.min)
             for candidate in 0..<nodeCount where available.contains(candidate) {
                 if side.cib.bans.contains(where: { $0.resource == index && $0.node == candidate }) { continue }
+                if avoiding.contains(name(candidate)), !resource.active.contains(candidate) { continue }
                 let stays = resource.states[candidate] != .stopped
                 let isBound = side.cib.binds.contains { $0.resource == index && $0.node == candidate }
                 var score = score(candidate, asSeenBy: node, change: change) + (stays ? scenario.stickiness : 0)
@@ -44,7 +48,7 @@ extension Simulation {
         for candidate in 0..<nodeCount where side.members.contains(candidate) && !side.unclean.contains(candidate) {
             var standby = side.cib.standby[candidate] != nil
             switch change {
-            case .standby(let name) where name == self.name(candidate): standby = true
+            case let change? where change.isStandby && change.node == name(candidate): standby = true
             case .unstandby(let name) where name == self.name(candidate): standby = false
             default: break
             }

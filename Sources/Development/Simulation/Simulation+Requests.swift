@@ -97,6 +97,10 @@ extension Simulation {
 
     /// - Returns: false if the action needs a plan, and the configuration has changed since that was made.
     private func writePreferences(for action: Action, _ agent: NodeAgent) -> Bool {
+        if case .standby = action.kind, let plan = agent.standbyPlan.take(), let preferences = plan.preferences {
+            guard plan.epoch == sides[agent.node].cib.epoch else { return false }
+            changeCIB(on: agent.node) { $0.preferences = preferences }
+        }
         let level: HealthLevel? = action.kind.publishedLevel
         guard scenario.usesPreferences, level != nil || action.kind == .updatePreferences else { return true }
         guard let plan = agent.plans.removeValue(forKey: level) else { return level?.isEvacuation == false }

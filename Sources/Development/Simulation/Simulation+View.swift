@@ -14,6 +14,7 @@ struct ClusterFacts {
     /// Nodes with an active primitive.
     var loaded: NodeSet
     var statements: [ClusterSide.StatementText]
+    var evacuated: NodeSet = NodeSet()
 }
 
 extension Simulation {
@@ -30,6 +31,7 @@ extension Simulation {
         for other in 0..<nodeCount {
             let online = side.members.contains(other)
             if online, !side.unclean.contains(other) { facts.online.insert(other) }
+            if side.attributes[other].health.level?.isEvacuation == true { facts.evacuated.insert(other) }
             if side.cib.standby[other] != nil { facts.standby.insert(other) }
             nodes.append(
                 NodeView(
@@ -131,6 +133,14 @@ extension Simulation {
             }
         }
         var preview = PlacementPreview(request: request, observedAt: instant(node), before: before, after: after)
+        if request.level?.isEvacuation == true { agents[node]?.previewed.level = request }
+        if request.isStandby {
+            let planned: [SimulatedPlanner.Preference] = SimulatedPlanner(world: self, reader: node).preferences(
+                after: request)
+            agents[node]?.previewed.standby = request
+            agents[node]?.standbyPlan = SimulatedPlanner.Plan(
+                epoch: side.cib.epoch, preferences: planned == side.cib.preferences ? nil : planned)
+        }
         if scenario.usesPreferences, request.level != nil || request == .preferences(node: request.node) {
             let planned = SimulatedPlanner(world: self, reader: node).preferences(after: request)
             let changes: Bool = planned != side.cib.preferences

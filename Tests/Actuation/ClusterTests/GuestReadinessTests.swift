@@ -101,6 +101,24 @@ import Testing
         if way == "together" { #expect(await pair.verdict("other") == "ready") }
     }
 
+    @Test func severalTargetsShareTheGuestsAndTheLowestPriorityStays() async throws {
+        let names = ["vm", "web", "zoo"]
+        let pair = try await GuestPair(
+            names.map { FileCluster.guest($0) }.joined(), domains: names.map { GuestPair.domain($0) }.joined())
+        try await pair.cluster.shell(
+            #"cibadmin -C -o nodes -X '<node id="3" uname="c"/>'; crm_resource -r zoo -m -p priority -v 1"#)
+        try await pair.cluster.settle("--node-up c")
+        try pair.define("", on: "c")
+        try pair.cluster.write("c/proc/meminfo", "MemAvailable:    1572864 kB\n")
+        for node in ["a", "b", "c"] { try await pair.start(node) }
+        await pair.run(on: ["a", "b", "c"])
+        let watch = try #require(pair.watches["a"])
+        #expect(await watch.guests?.map { $0.readiness.values.count { $0 == .ready } } == [2, 0, 2])
+        let memory = await watch.memory(from: "a")
+        #expect(memory.needs["zoo"] == [.normal: 1024] && memory.free["c"]?[.normal] == memory.free["b"]?[.normal])
+        #expect((1024..<2048).contains(memory.free["c"]?[.normal] ?? 0))
+    }
+
     @Test func eachMissingPartIsNamedUntilItIsRepaired() async throws {
         let network = "<network><name>lan</name><bridge name='virbr1'/></network>"
         let devices =

@@ -105,7 +105,7 @@ final class SimulatedCluster: ActuatorPort {
             switch request {
             case .health(let node, let value): "preview health \(node) \(value)"
             case .standby(let node): "preview standby \(node)"
-            case .limitedMove, .preferences: "preview preferences"
+            case .limitedMove, .limitedStandby, .preferences: "preview preferences"
             case .unstandby(let node): "preview unstandby \(node)"
             }
         if let refusal = model.withLock(\.refusesToSimulate) {
@@ -118,7 +118,7 @@ final class SimulatedCluster: ActuatorPort {
             switch request {
             case .health(let node, let value): after.transient[node] = .integer(value)
             case .standby(let node): after.standby[node] = Self.anyMark
-            case .limitedMove, .preferences: break
+            case .limitedMove, .limitedStandby, .preferences: break
             case .unstandby(let node): after.standby[node] = nil
             }
             Self.place(&after)

@@ -34,7 +34,13 @@ import Testing
         #expect(try encoder.encode(statement.bounded).count <= 1_024)
         statement.nextValue = -500
         #expect(try encoder.encode(statement.bounded).count <= 1_024)
+        statement.powerOff?.peer = String(repeating: "b", count: 255)
+        (statement.relayed, statement.notifies) = (statement.moved, true)
+        #expect(try encoder.encode(statement.bounded).count <= 1_024)
         statement.powerOff = nil
+        statement.cannotFence = [String(repeating: "a", count: 155)]
+        #expect(try encoder.encode(statement.bounded).count <= 1_024)
+        (statement.relayed, statement.cannotFence) = (nil, [String(repeating: "a", count: 255)])
         #expect(try encoder.encode(statement.bounded).count <= 1_024)
     }
 }

@@ -123,15 +123,21 @@ final class SavedPair: CommandRunner {
 
     /// The actuator's planner and writer: previews the request, writes its preferences and lets Pacemaker act.
     @discardableResult
-    func carryOut(_ request: PreviewRequest, meanwhile edit: String? = nil) async throws -> (
-        preview: PlacementPreview, status: ActionOutcome.Status
-    ) {
+    func carryOut(_ request: PreviewRequest, meanwhile edit: String? = nil, memory: GuestMemory = GuestMemory())
+        async throws -> (
+            preview: PlacementPreview, status: ActionOutcome.Status
+        )
+    {
         let writer = PreferenceWriter(runner: self)
         let preview = try await PlacementSimulator(
-            runner: self, now: MonotonicClock.now, recent: RecentHealthGround(), preferences: writer
+            runner: self, now: MonotonicClock.now, recent: RecentHealthGround(), preferences: writer,
+            memory: { _ in memory }
         ).preview(request)
         if let edit { try await shell(edit) }
-        let outcome = await writer.write(for: request.level, of: request.node, clock: .system)
+        let outcome =
+            request.isStandby
+            ? await writer.writeBeforeStandby(of: request.node, clock: .system)
+            : await writer.write(for: request.level, of: request.node, clock: .system)
         if outcome.succeeded, let level = request.level { try set("forewarn-level", "\(level)", on: request.node) }
         try await shell("settle")
         return (preview, outcome.status)

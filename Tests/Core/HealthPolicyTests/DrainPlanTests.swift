@@ -137,8 +137,7 @@ import Testing
         #expect(plan.action?.reason == "undrain by kim")
     }
 
-    /// Seeds 62027 and 64120 of the simulation: it had moved its workload and was fenced before anybody read that (I3).
-    @Test(arguments: [false, true]) func aThirdNodeThatIsGoneShutsTheGateUntilItIsInStandby(standby: Bool) throws {
+    @Test(arguments: [false, true]) func aThirdNodeThatIsGoneClosesTheGateOnlyUntilItIsFenced(standby: Bool) throws {
         var a = SimulatedAgent(node: "node-a", configuration: DecisionConfiguration())
         let now = MonotonicInstant(nanoseconds: 1)
         a.observe(SimulatedPair(), at: now)
@@ -151,10 +150,9 @@ import Testing
         (third.name, third.online, third.standby) = ("node-c", false, standby)
         view.nodes.append(third)
         let keeper = a.engine.gateKeeper(input, view, source: "node-a")
-        #expect(keeper.peerOnline().verdict == (standby ? .yes : .no))
+        #expect(keeper.peerOnline().verdict == .yes)
         #expect(keeper.quorate(without: "node-a").verdict == .no, "one of three has no quorum")
-        // Seed 83429: its agent's own standby is no person's word.
-        view.nodes[2].standbyMark = StandbyMark(owner: "agent", reason: "memory", since: 0, until: nil, id: "n")
+        view.nodes[2].unclean = true
         #expect(a.engine.gateKeeper(input, view, source: "node-a").peerOnline().verdict == .no)
     }
 }

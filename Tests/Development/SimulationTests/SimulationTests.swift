@@ -31,6 +31,12 @@ import Testing
         }
     }
 
+    @Test(arguments: [(3, 60), (5, 30), (16, 4)]) func largerClustersHoldAndMakeProgress(nodes: Int, seeds: Int) {
+        let report = SimulationRunner.run(SimulationRunner.Options(seeds: seeds, nodes: nodes, steps: 1000 * nodes))
+        #expect(report.holds, "\(report.text(seconds: nil))")
+        #expect(report.coverage.rungs["evacuate", default: 0] > 0)
+    }
+
     /// Found by `make simulate`: docs/development/simulation.md says what each showed.
     @Test(
         arguments: [

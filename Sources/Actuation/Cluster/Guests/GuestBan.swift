@@ -20,8 +20,8 @@ struct GuestBan: Sendable {
     }
 
     /// A copy of the CIB with the ban, for a simulation.
-    static func applying(to cib: CIBReading, guests: [String], node: String) -> XMLTree {
-        var tree: XMLTree = cib.stored
+    static func applying(to cib: XMLTree, guests: [String], node: String) -> XMLTree {
+        var tree: XMLTree = cib
         guard let outer = tree.children.firstIndex(where: { $0.name == "configuration" }),
             let inner = tree.children[outer].children.firstIndex(where: { $0.name == "constraints" })
         else { return tree }

@@ -14,6 +14,7 @@ struct Guest: Sendable {
     var startsResources: Bool = false
     /// The migration copies its disks.
     var copiesStorage: Bool = false
+    var priority: Int = 0
 
     var id: String { view.resource }
     var migrates: Bool { view.migrationTimeout != nil }
@@ -54,6 +55,9 @@ struct GuestReading {
             isQEMU: [nil, "qemu:///system", "qemu+unix:///system"].contains(inherited("hypervisor")),
             startsResources: PacemakerBoolean.holds(inherited("start_resources")),
             copiesStorage: inherited("migrate_options")?.contains("--copy-storage") == true)
+        guest.priority = HealthOptions.score(
+            inherited("priority", from: "meta_attributes") ?? rules.value(of: "priority", in: section("rsc_defaults"))
+                ?? "0")
         let allowed =
             inherited("allow-migrate", from: "meta_attributes")
             ?? rules.value(of: "allow-migrate", in: section("rsc_defaults"))

@@ -47,23 +47,42 @@ package actor GuestWatch {
         let reports = exchange.reports(at: clock.now())
         var readiness: [String: [String: GuestView.Readiness]] = [:]
         for case (let source?, let guests) in Dictionary(grouping: layout.guests.filter(\.isQEMU), by: \.source) {
-            for target in layout.view.nodes.map(\.name) where target != source {
-                guard let reports, reports[layout.view.localNode] != nil else {
-                    for guest in guests {
-                        readiness[guest.id, default: [:]][target] = .unknown("the first libvirt check is still running")
-                    }
-                    continue
+            if let reports, reports[layout.view.localNode] != nil {
+                readiness.merge(TargetCheck.verdicts(for: guests, spreadOver: checks(from: source, layout, reports))) {
+                    $1
                 }
-                guard let inventory = reports[source]?.inventory, let offer = reports[target] else { continue }
-                let check = TargetCheck(
-                    layout: layout, source: source, target: target, inventory: inventory, offer: offer)
-                for (id, verdict) in check.verdicts(for: guests) { readiness[id, default: [:]][target] = verdict }
+                continue
+            }
+            for target in layout.view.nodes.map(\.name) where target != source {
+                for guest in guests {
+                    readiness[guest.id, default: [:]][target] = .unknown("the first libvirt check is still running")
+                }
             }
         }
         return layout.guests.map { guest in
             var view = guest.view
             view.readiness = readiness[guest.id] ?? [:]
             return view
+        }
+    }
+
+    /// Empty in a pair, where the guests' readiness covers it.
+    func memory(from source: String) -> GuestMemory {
+        var memory: GuestMemory = GuestMemory()
+        guard let layout, layout.view.hasSeveralPeers, let reports = exchange.reports(at: clock.now()) else {
+            return memory
+        }
+        let guests: [Guest] = layout.guests.filter { $0.isQEMU && $0.source == source }
+        for check in checks(from: source, layout, reports) { check.describe(guests, in: &memory) }
+        return memory
+    }
+
+    private func checks(from source: String, _ layout: GuestLayout, _ reports: [String: GuestReport]) -> [TargetCheck] {
+        layout.view.nodes.map(\.name).compactMap { target in
+            guard target != source, let inventory = reports[source]?.inventory, let offer = reports[target] else {
+                return nil
+            }
+            return TargetCheck(layout: layout, source: source, target: target, inventory: inventory, offer: offer)
         }
     }
 

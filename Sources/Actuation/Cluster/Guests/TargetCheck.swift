@@ -11,12 +11,13 @@ struct TargetCheck {
     let offer: GuestReport
 
     /// By resource id.
-    func verdicts(for guests: [Guest]) -> [String: GuestView.Readiness] {
+    /// - Parameter together: the guests that compete for the target's memory; nil for all.
+    func verdicts(for guests: [Guest], together: Set<String>? = nil) -> [String: GuestView.Readiness] {
         if let verdict = hostVerdict { return guests.reduce(into: [:]) { $0[$1.id] = verdict } }
         let names: [String: String] = guests.reduce(into: [:]) { $0[$1.id] = domainName(of: $1) }
         let unclaimed = Set(inventory.domains.keys).subtracting(names.values)
         var arriving = Set(
-            guests.compactMap { guest in
+            guests.filter { together?.contains($0.id) ?? true }.compactMap { guest in
                 names[guest.id].flatMap { name in
                     let isImmobile = verdict(for: guest, as: name, among: []) != .ready
                     return layout.mayMove(guest, to: target, isImmobile: isImmobile) ? name : nil
@@ -42,17 +43,51 @@ struct TargetCheck {
         }
     }
 
-    /// Preferences can leave guests behind, so as many move as fit: the smallest first.
+    /// Preferences can leave guests behind, so as many move as fit: by priority, then the smallest first.
     private func fitting(_ guests: [Guest], _ names: [String: String]) -> Set<String> {
         let named: [(guest: Guest, name: String)] = guests.compactMap { guest in names[guest.id].map { (guest, $0) } }
         return named.sorted {
-            (inventory.domains[$0.name]?.memoryMiB ?? 0, $0.name) < (
-                inventory.domains[$1.name]?.memoryMiB ?? 0, $1.name
+            ($1.guest.priority, inventory.domains[$0.name]?.memoryMiB ?? 0, $0.name) < (
+                $0.guest.priority, inventory.domains[$1.name]?.memoryMiB ?? 0, $1.name
             )
         }.reduce(into: []) { fitting, next in
             if case .notReady = verdict(for: next.guest, as: next.name, among: fitting) { return }
             fitting.insert(next.name)
         }
+    }
+
+    func describe(_ guests: [Guest], in memory: inout GuestMemory) {
+        memory.free[target] = [.normal: offer.status.freeMiB, .hugePages: offer.status.freeHugeMiB].compactMapValues(
+            \.self)
+        for guest in guests {
+            guard let name = domainName(of: guest), let domain = inventory.domains[name] else { continue }
+            memory.needs[guest.id] = [domain.hugePages == true ? .hugePages : .normal: domain.memoryMiB]
+        }
+    }
+
+    /// By resource and target. A guest lacks memory only if it does not fit by itself, or no target has any left for it.
+    static func verdicts(for guests: [Guest], spreadOver checks: [TargetCheck]) -> [String: [String: GuestView
+        .Readiness]]
+    {
+        var unplaced: Set<String> = Set(guests.map(\.id))
+        var found: [String: [String: GuestView.Readiness]] = [:]
+        for check in checks {
+            let verdicts: [String: GuestView.Readiness] = check.verdicts(for: guests, together: unplaced)
+            for (id, verdict) in verdicts { found[id, default: [:]][check.target] = verdict }
+            guard checks.count > 1, check.layout.view.serving.contains(where: { $0.name == check.target }) else {
+                continue
+            }
+            unplaced.subtract(
+                guests.filter {
+                    verdicts[$0.id] == .ready && check.layout.mayMove($0, to: check.target, isImmobile: false)
+                }.map(\.id))
+        }
+        for check in checks where unplaced.count < guests.count {
+            for (id, verdict) in check.verdicts(for: guests, together: []) where !unplaced.contains(id) {
+                found[id]?[check.target] = verdict
+            }
+        }
+        return found
     }
 
     /// A migration can complete after Pacemaker has given up on it.

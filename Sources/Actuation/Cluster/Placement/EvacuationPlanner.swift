@@ -16,10 +16,13 @@ struct EvacuationPlanner {
     private let own: Set<String>
     /// Other nodes' preferences for the source, which would hold its workload.
     private let dropped: [String]
+    private let search: TargetSearch
     private var standby: PlacementPreview
     private var holding: WorkloadHold
     /// The units that stay, each with its cause if the planner knows one.
     private var staying: [String: String?] = [:]
+    /// Set once the operator's scores have drawn guests to a node without the memory for them.
+    private var isFirm: Bool = false
 
     init(_ trial: PlacementTrial, level: HealthLevel, limits: MoveLimits) async throws(ClusterError) {
         let (cib, source): (CIBReading, String) = (trial.cib, trial.node)
@@ -31,13 +34,14 @@ struct EvacuationPlanner {
         dropped =
             own.isEmpty ? [] : trial.constraints.views.filter { $0.to == source && !cib.isMarked($0.from) }.map(\.id)
         rules = PreferenceRules(cib, units, active: Set(current.keys), source: source, level: level, limits: limits)
+        search = TargetSearch(trial, rules, current: current, avoided: limits.avoided)
         holding = WorkloadHold(trial, rules, current: current)
     }
 
     mutating func plan() async throws(ClusterError) -> PlacementPlan {
-        if !own.isEmpty, !displaced(in: standby).isEmpty { standby = try await trial.run(standbyBesideOthers()) }
+        if !search.accepts(standby) { standby = try await search.run(holding: holding.preferences(coveringNew: false)) }
         let targets: [String: [String]] = units.locations(standby.after)
-        let stopping: Set<String> = stopped(in: standby)
+        let stopping: Set<String> = search.stopped(in: standby)
         for unit in own.sorted() {
             if units.mustStopToDemote(unit) {
                 leave(unit, ResourceUnits.demotionRisk(of: unit))
@@ -51,11 +55,8 @@ struct EvacuationPlanner {
         }
         var rounds: Int = 0
         while true {
-            var preferences: [Preference] = holding.preferences(coveringNew: staying.isEmpty)
-            for unit in own where staying[unit] == nil && holding.needsPreference(unit) {
-                preferences += rules.preferences(for: unit, chosen: targets[unit] ?? [], isThere: false)
-            }
-            var plan: PlacementPlan = try await trial.plan(preferences, dropping: dropped)
+            var plan: PlacementPlan = try await trial.plan(
+                preferences(targets, coveringNew: staying.isEmpty), dropping: dropped)
             rounds += 1
             if rounds < Self.roundLimit, correct(plan.preview) { continue }
             let causes: [String: String] = plan.preview.before.reduce(into: [:]) { causes, placement in
@@ -66,15 +67,53 @@ struct EvacuationPlanner {
         }
     }
 
+    /// A standby, with preferences only if Pacemaker would choose worse targets by itself.
+    mutating func planStandby() async throws(ClusterError) -> (plan: PlacementPlan, tree: XMLTree) {
+        if search.accepts(standby), trial.existing.isEmpty {
+            return (PlacementPlan(preview: standby), trial.cib.stored)
+        }
+        guard !own.isEmpty else { return (try await trial.plan(trial.cib.stored, inStandby: true), trial.cib.stored) }
+        let targets: [String: [String]] = units.locations(
+            try await search.run(holding: holding.preferences(coveringNew: false)).after)
+        for unit in own where targets[unit] == nil { leave(unit, nil) }
+        while true {
+            let tree: XMLTree = trial.tree(with: preferences(targets, coveringNew: false))
+            let plan: PlacementPlan = try await trial.plan(tree, inStandby: true)
+            let after: [String: [String]] = units.locations(plan.preview.after)
+            let strays: Set<String> = Set(targets.keys.filter { after[$0] != targets[$0] })
+            if !becomesFirm(plan.preview), !holding.steer(strays) { return (plan, tree) }
+        }
+    }
+
+    private func preferences(_ targets: [String: [String]], coveringNew: Bool) -> [Preference] {
+        var moving: [Preference] = own.filter { staying[$0] == nil && holding.needsPreference($0) }
+            .flatMap { rules.preferences(for: $0, chosen: targets[$0] ?? [], isThere: false) }
+        for index in moving.indices where isFirm && moving[index].score == Preference.eligible {
+            moving[index].score = Preference.avoided
+        }
+        return holding.preferences(coveringNew: coveringNew) + moving
+    }
+
+    private mutating func becomesFirm(_ result: PlacementPreview) -> Bool {
+        guard !isFirm, trial.memory.shortage(in: result) != nil else { return false }
+        isFirm = true
+        return true
+    }
+
     /// - Returns: whether the plan has changed.
     private mutating func correct(_ result: PlacementPreview) -> Bool {
-        let (after, stopping): ([String: [String]], Set<String>) = (units.locations(result.after), stopped(in: result))
+        let (after, stopping): ([String: [String]], Set<String>) = (
+            units.locations(result.after), search.stopped(in: result)
+        )
         let moving: [String] = own.filter { staying[$0] == nil }.sorted()
         let stuck: [String] = moving.filter { unit in
-            stopping.contains(unit) || after[unit]?.allSatisfy { rules.accepts(unit, on: $0) } != true
+            stopping.contains(unit)
+                || after[unit]?.allSatisfy {
+                    rules.accepts(unit, on: $0) || $0 != source && current[unit]?.contains($0) == true
+                } != true
         }
-        let others: Set<String> = displaced(in: result)
-        if holding.steer(others.union(stuck)) { return true }
+        let others: Set<String> = search.displaced(in: result)
+        if holding.steer(others.union(stuck)) || becomesFirm(result) { return true }
         let count: Int = staying.count
         for unit in stuck { leave(unit, nil) }
         for (unit, lack) in trial.needs.unmet(in: result).sorted(by: <) { leave(unit, lack) }
@@ -100,48 +139,24 @@ struct EvacuationPlanner {
         }
     }
 
-    /// The units of other nodes that would not stay where they are.
-    private func displaced(in result: PlacementPreview) -> Set<String> {
-        let after: [String: [String]] = units.locations(result.after)
-        return Set(current.filter { !own.contains($0.key) && after[$0.key] != $0.value }.keys)
-    }
-
-    /// The units that would lose a member or an instance.
-    private func stopped(in result: PlacementPreview) -> Set<String> {
-        var balance: [String: Int] = [:]
-        for (placements, change) in [(result.before, -1), (result.after, 1)] {
-            for placement in placements where placement.isWorkload {
-                balance[String(placement.service), default: 0] += change
-            }
-        }
-        return Set(units.units(balance.filter { $0.value < 0 }.keys))
-    }
-
-    /// The standby again, with the other nodes' workload held in place and given its capacity first.
-    private func standbyBesideOthers() throws(ClusterError) -> XMLTree {
-        var tree: XMLTree = trial.tree(with: holding.preferences(coveringNew: false))
-        tree.edit(["configuration", "resources"]) { section in
-            for index in section.children.indices {
-                guard let id = section.children[index]["id"], current[id] != nil, !own.contains(id) else { continue }
-                let pair: XMLTree = XMLTree(
-                    "nvpair", ["id": "forewarn-priority-\(index)", "name": "priority", "value": "INFINITY"])
-                section.children[index].children.append(
-                    XMLTree("meta_attributes", ["id": "forewarn-first-\(index)", "score": "INFINITY"], [pair]))
-            }
-        }
-        return try PreviewEdit.settingStandby(true, of: source, in: tree)
-    }
-
     private func blocker(of unit: String) -> String? {
         let members: [XMLTree] = units.primitives(of: unit)
-        let found: [String] = trial.cib.memberNames.filter { $0 != source }.compactMap { node in
+        let peers: [String] = trial.cib.memberNames.filter {
+            $0 != source && (!trial.cib.hasSeveralPeers || rules.accepts(unit, on: $0))
+        }
+        guard !peers.isEmpty else { return "no node is eligible for it (forewarn explain)" }
+        let found: [String] = peers.compactMap { node in
             members.lazy.compactMap { trial.blockers.blockers(of: $0["id"] ?? "", on: node).first?.text }.first
         }
-        guard found.isEmpty else { return found.prefix(4).joined(separator: ", and ") }
+        guard found.count < peers.count else { return found.prefix(4).joined(separator: ", and ") }
         if units.isPromotable(unit) { return "no replica can be promoted (crm_mon -1A)" }
         let needsRoom: Bool =
             trial.cib.options["placement-strategy"] ?? "default" != "default"
             && members.contains { $0.child("utilization") != nil }
-        return needsRoom ? "no other node has the capacity for it (crm_simulate -LU)" : nil
+        let nodes: String = trial.cib.hasSeveralPeers ? "no eligible node" : "no other node"
+        if members.contains(where: { trial.memory.needs[$0["id"] ?? ""] != nil }) {
+            return "\(nodes) has the free memory\(needsRoom ? " and capacity" : "") for it"
+        }
+        return needsRoom ? "\(nodes) has the capacity for it (crm_simulate -LU)" : nil
     }
 }

@@ -16,6 +16,7 @@ final class PlacementTrial {
     let units: ResourceUnits
     let constraints: PreferenceConstraints
     let existing: [Preference]
+    var memory: GuestMemory = GuestMemory()
     private(set) lazy var blockers: PlacementBlockers = PlacementBlockers(
         cib: cib, graph: ResourceGraph(cib), constraints: ConstraintReading.constraints(in: cib, at: Date()))
     private(set) lazy var needs: FiniteNeeds = FiniteNeeds(cib, units, source: node)
@@ -32,8 +33,13 @@ final class PlacementTrial {
 
     func plan(_ preferences: [Preference], dropping dropped: [String] = []) async throws(ClusterError) -> PlacementPlan
     {
-        let tree: XMLTree = constraints.replacing(node, with: preferences, dropping: dropped)
-        var plan: PlacementPlan = PlacementPlan(preview: try await run(tree))
+        try await plan(constraints.replacing(node, with: preferences, dropping: dropped), inStandby: false)
+    }
+
+    /// - Parameter inStandby: the node's standby is simulated too. It is no part of the patch.
+    func plan(_ tree: XMLTree, inStandby: Bool) async throws(ClusterError) -> PlacementPlan {
+        let simulated: XMLTree = inStandby ? try PreviewEdit.settingStandby(true, of: node, in: tree) : tree
+        var plan: PlacementPlan = PlacementPlan(preview: try await run(simulated))
         let patch: CIBPatch = CIBPatch(from: cib.stored, to: tree)
         if !patch.isEmpty { (plan.patch, plan.preview.changesPreferences) = (patch, true) }
         return plan

@@ -15,6 +15,9 @@ struct PreferenceRules {
     /// The score of each member that may take workload.
     private let candidates: [String: Int]
     private let closed: Set<String>
+    /// No move goes to them. Should the target crash, they still come before the source.
+    private let excluded: [String]
+    private let hasSeveralPeers: Bool
     private var barred: [String: Set<String>] = [:]
     /// By unit and node: the scores that the operator's locations give.
     private var locations: [String: [String: [Int]]] = [:]
@@ -32,11 +35,13 @@ struct PreferenceRules {
             into: [:]) {
                 $0[$1] = cib.permanentAttributes(of: $1).merging(cib.transientAttributes(of: $1)) { $1 }
             }
+        (excluded, hasSeveralPeers) = (limits.excluded ?? [], cib.hasSeveralPeers)
+        let secondChoice: [String] = limits.avoided + excluded
         var open: [String: Int] = [:]
         for node in cib.memberNames where node != source && !cib.isMarked(node) {
             let own: HealthLevel = cib.level(of: node).level ?? .observe
             guard own > min(level, .evacuate) else { continue }
-            open[node] = own.isEvacuation || limits.avoided.contains(node) ? Preference.avoided : Preference.eligible
+            open[node] = own.isEvacuation || secondChoice.contains(node) ? Preference.avoided : Preference.eligible
         }
         (candidates, closed) = (open, Set(cib.memberNames).subtracting(open.keys))
         for (resource, nodes) in limits.barred { barred[units.unit(of: resource) ?? "", default: []].formUnion(nodes) }
@@ -54,7 +59,9 @@ struct PreferenceRules {
 
     func isBarred(_ unit: String) -> Bool { barred[unit] != nil }
 
-    func accepts(_ unit: String, on node: String) -> Bool {
+    func accepts(_ unit: String, on node: String) -> Bool { isOpen(node, to: unit) && !excluded.contains(node) }
+
+    private func isOpen(_ node: String, to unit: String) -> Bool {
         !closed.contains(node) && !family(unit).contains { barred[$0]?.contains(node) == true }
     }
 
@@ -64,9 +71,11 @@ struct PreferenceRules {
         guard canSteer(unit), !isThere || closed.isDisjoint(with: chosen) else { return [] }
         var scores: [String: Int] = candidates.filter { allows(unit, on: $0.key) }
         for node in chosen {
-            scores[node] = !isThere && candidates[node] == Preference.avoided ? Preference.avoided : Preference.chosen
+            scores[node] =
+                !isThere && !hasSeveralPeers && candidates[node] == Preference.avoided
+                ? Preference.avoided : Preference.chosen
         }
-        return scores.filter { accepts(unit, on: $0.key) }.compactMap { node, score in
+        return scores.filter { isOpen($0.key, to: unit) }.compactMap { node, score in
             promotionConditions(of: unit, on: node, like: chosen.first).map {
                 Preference(
                     resource: unit, node: node, isForPromotion: units.isPromotable(unit), score: score,

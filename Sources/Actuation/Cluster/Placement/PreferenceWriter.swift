@@ -8,6 +8,7 @@ final class PreferenceWriter: Sendable {
         let node: String
         /// nil for upkeep.
         let level: HealthLevel?
+        var isStandby: Bool = false
     }
 
     private struct Entry {
@@ -29,7 +30,7 @@ final class PreferenceWriter: Sendable {
         for request: PreviewRequest, on cib: CIBReading, at now: MonotonicInstant,
         make: () async throws(ClusterError) -> PlacementPlan
     ) async throws(ClusterError) -> PlacementPlan {
-        let subject: Subject = Subject(node: request.node, level: request.level)
+        let subject: Subject = Subject(node: request.node, level: request.level, isStandby: request.isStandby)
         let revision: String? = CIBReading.revision(of: cib.stored)
         var entry: Entry? = entries.withLock { $0.removeValue(forKey: subject) }
         if let known = entry,
@@ -55,6 +56,21 @@ final class PreferenceWriter: Sendable {
             return clock.outcome(
                 .failed, "The change has not been simulated, so nothing was written; it is planned again.")
         }
+        return await write(entry, of: node, clock: clock)
+    }
+
+    /// The preferences that steer the standby that was last previewed, if it has any.
+    func writeBeforeStandby(of node: String, clock: ActuatorClock) async -> ActionOutcome {
+        await write(takeStandby(of: node), of: node, clock: clock)
+    }
+
+    func forgetStandby(of node: String) { _ = takeStandby(of: node) }
+
+    private func takeStandby(of node: String) -> Entry? {
+        entries.withLock { $0.removeValue(forKey: Subject(node: node, level: nil, isStandby: true)) }
+    }
+
+    private func write(_ entry: Entry?, of node: String, clock: ActuatorClock) async -> ActionOutcome {
         guard let patch = entry?.plan.patch else {
             return clock.outcome(.already, "The location preferences of \(node) are up to date.")
         }

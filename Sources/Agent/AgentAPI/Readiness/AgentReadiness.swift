@@ -5,6 +5,8 @@ package struct AgentReadiness {
     /// The code of the checks that only an agent can make.
     package static let code: String = "readiness"
 
+    private static let ownHealthAlarms: [String] = ["node-unhealthy", "health-unknown", "restarted-with-fault"]
+
     private let status: StatusDocument
 
     package init(_ status: StatusDocument) {
@@ -13,7 +15,11 @@ package struct AgentReadiness {
 
     /// Most fundamental first, and without those that merely follow from an earlier one.
     package var checks: [ReadinessCheck] {
-        let alarms: [ReadinessCheck] = status.typedAlarms.filter { $0.severity == .critical }.map(ReadinessCheck.init)
+        // An unhealthy node that is empty reaches the same verdict as its peers.
+        let isSpare: Bool = lostSpares.contains { $0.subject == status.node }
+        let alarms: [ReadinessCheck] = status.typedAlarms.filter {
+            $0.severity == .critical && !(isSpare && Self.ownHealthAlarms.contains($0.code.rawValue))
+        }.map(ReadinessCheck.init)
         guard status.cluster.reachable else {
             let unreachable: ReadinessCheck = ReadinessCheck(
                 Self.code, .unknown, affects: .both, "the cluster is unreachable",
@@ -21,11 +27,14 @@ package struct AgentReadiness {
             return [unreachable] + alarms
         }
         let cluster: ClusterReadiness = ClusterReadiness(status.cluster)
-        var found: [ReadinessCheck] =
-            cluster.quorum + cluster.nodes.compactMap { cluster.membership(of: $0) ?? health(of: $0.name) }
-        let (areNodesReady, canRecover): (Bool, Bool) = (found.isEmpty, found.allSatisfy { $0.affects == .evacuation })
+        var found: [ReadinessCheck] = cluster.quorum + nodeChecks(cluster)
+        let obstacles: [ReadinessCheck] = found.filter { $0.isObstacle && $0.affects != .crashRecovery }
+        let (areNodesReady, canRecover): (Bool, Bool) = (
+            obstacles.isEmpty, obstacles.allSatisfy { $0.affects == .evacuation }
+        )
         found +=
-            cluster.fencing(paths: status.fencePaths, verdict: status.fencingVerdict) + cluster.configuration + holds
+            cluster.fencing(paths: status.fencePaths, verdict: status.fencingVerdict) + cluster.configuration
+            + holds.map(excusingSpare)
         if canRecover {
             found += cluster.services
             found += cluster.nodes.compactMap { gate(of: $0.name) }.filter { areNodesReady || $0.affects == .both }
@@ -39,9 +48,37 @@ package struct AgentReadiness {
         ]
     }
 
+    /// Nodes that can take no workload, while enough others can.
+    var lostSpares: [ReadinessCheck] {
+        guard status.cluster.nodes.count > 2 else { return [] }
+        return (nodeChecks(ClusterReadiness(status.cluster)) + holds.map(excusingSpare)).filter {
+            $0.verdict == .degraded
+        }
+    }
+
+    private func nodeChecks(_ cluster: ClusterReadiness) -> [ReadinessCheck] {
+        cluster.nodes.compactMap { cluster.membership(of: $0) ?? health(of: $0.name).map(excusingSpare) }
+    }
+
+    /// An empty node is no obstacle while two others are ready. One without Forewarn is then no fault either.
+    private func excusingSpare(_ check: ReadinessCheck) -> ReadinessCheck {
+        let held: [String] = holds.map(\.subject)
+        let ready: Int = status.cluster.nodes.count {
+            $0.online && !$0.unclean && !$0.standby && !held.contains($0.name) && health(of: $0.name) == nil
+        }
+        guard ready >= 2, status.workload(on: check.subject).isEmpty else { return check }
+        var spare: ReadinessCheck = check
+        spare.verdict = status.peer.contains { $0.node == check.subject && $0.lacksAgent == true } ? .passed : .degraded
+        return spare
+    }
+
     private func health(of name: String) -> ReadinessCheck? {
         let peer: PeerDocument? = status.peer.first { $0.node == name }
         let isLocal: Bool = name == status.node
+        if peer?.lacksAgent == true {
+            return obstacle(
+                name, "Forewarn does not run on \(name)", "Install or start it there, or put the node in standby.")
+        }
         guard isLocal || peer?.freshness == .fresh else {
             return obstacle(name, "the agent on \(name) is not reporting", "Check systemctl status forewarnd there.")
         }

@@ -3,12 +3,14 @@ package import HealthModel
 /// The readiness checks that need only Pacemaker's state. Status and doctor both make them here.
 package struct ClusterReadiness {
     private let cluster: ClusterDocument
-    /// A third node in standby only provides a vote.
+    /// Without those that only provide a vote: online, and in a standby that Forewarn did not set.
     package let nodes: [NodeDocument]
 
     package init(_ cluster: ClusterDocument) {
         self.cluster = cluster
-        let active: [NodeDocument] = cluster.nodes.filter { !$0.standby }
+        let active: [NodeDocument] = cluster.nodes.filter {
+            !$0.standby || $0.standbyOwner != nil || !$0.online || $0.unclean
+        }
         nodes = active.count >= 2 ? active : cluster.nodes
     }
 
@@ -41,14 +43,19 @@ package struct ClusterReadiness {
     /// nil for a node that can take over.
     package func membership(of node: NodeDocument) -> ReadinessCheck? {
         let (name, word): (String, String) = (node.name, node.name.shellWord)
-        // Two other nodes still cover for each other, but an absent one closes the gate.
+        // Two other nodes still cover for each other.
         let others: Int = nodes.count { $0.name != name && $0.online && !$0.unclean && !$0.standby && !$0.maintenance }
+        let isSpare: Bool = others >= 2 && !node.unclean && !node.maintenance
+        let endangersQuorum: Bool = !node.online && cluster.nodes.contains { $0.online && $0.quorumRisk != nil }
         func obstacle(
             _ state: String, detail: String? = nil, _ remedy: String, _ command: String, isPlanned: Bool = false
         ) -> ReadinessCheck {
             ReadinessCheck(
-                "node", subject: name, affects: others >= 2 && !node.online && !node.unclean ? .evacuation : .both,
-                isPlanned: isPlanned, "\(name) is \(state)", detail: detail, remedy: remedy, commands: [command])
+                "node", subject: name, isSpare && !endangersQuorum ? .degraded : .failed,
+                affects: isSpare ? .crashRecovery : .both,
+                isPlanned: isPlanned, "\(name) is \(state)",
+                detail: isSpare && endangersQuorum ? "losing another node would cost the quorum" : detail,
+                remedy: remedy, commands: [command])
         }
         if node.unclean {
             return obstacle(
@@ -82,8 +89,9 @@ package struct ClusterReadiness {
 
     /// One check for each node. A node that left cleanly needs no fencing, and it was the one to monitor its peer's device.
     package func fencing(paths: [FencePath], verdict: (String) -> FencingVerdict) -> [ReadinessCheck] {
-        guard nodes.allSatisfy({ $0.unclean || $0.online && !$0.standby }) else { return [] }
-        return nodes.map(\.name).map { name in
+        let present: [NodeDocument] = nodes.filter { $0.unclean || $0.online && !$0.standby }
+        guard present.count >= min(2, nodes.count) else { return [] }
+        return present.map(\.name).map { name in
             let result: FencingVerdict = verdict(name)
             let unproved: [FencePath] = paths.filter { $0.target == name && !$0.proved }
             let repairs: [String] = unproved.flatMap { $0.commands ?? [] }

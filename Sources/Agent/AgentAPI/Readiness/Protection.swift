@@ -60,7 +60,10 @@ package struct Protection: Codable, Equatable, Sendable {
         }
         let obstacles: [ReadinessCheck] = AgentReadiness(status).checks.filter(\.isObstacle)
         let modes: [(node: String, mode: String)] =
-            [(status.node, status.mode)] + status.peer.map { ($0.node, $0.mode ?? "unknown") }
+            [(status.node, status.mode)]
+            + status.peer.filter { status.peer.count == 1 || $0.freshness == .fresh && status.serves($0.node) }.map {
+                ($0.node, $0.mode ?? "unknown")
+            }
         let outlook: FailoverOutlook = FailoverOutlook(
             obstacles, acts: modes.allSatisfy { AgentMode(rawValue: $0.mode) == .act })
         (crashRecovery, evacuation) = (outlook.crashRecovery, outlook.evacuation)

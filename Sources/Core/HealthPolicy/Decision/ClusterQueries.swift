@@ -33,6 +33,15 @@ extension ClusterView {
     /// No peer runs or can run a workload, so making this node more attractive cannot move anything.
     var isAlone: Bool { !hasServingPeer && nothingRunsElsewhere }
 
+    func bans(_ resource: String, from node: String) -> Bool {
+        constraints.contains { $0.kind == .ban && $0.node == node && $0.applies(to: resource) }
+    }
+
+    /// `source` has workload, and none of it may run on `node`.
+    func bansWorkload(of source: String, from node: String) -> Bool {
+        !constraints.isEmpty && workload(on: source).nilIfEmpty?.allSatisfy { bans($0.id, from: node) } == true
+    }
+
     /// The location constraint that draws `resource` to `node` regardless of health.
     func location(binding resource: String, to node: String) -> ConstraintView? {
         constraints.first { $0.kind == .prefer && $0.node == node && $0.resources.contains(resource) }

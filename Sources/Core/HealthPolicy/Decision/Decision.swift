@@ -93,6 +93,8 @@ package enum GateQuestion: String, Codable, Sendable, CaseIterable {
     case fencePathProved = "fence-path-proved"
     case moveInterval = "move-interval"
     case budget
+    /// With more than two nodes: not too many of them are evacuated already.
+    case evacuatedShare = "evacuated-share"
     case noHold = "no-hold"
     /// What calls for the move was bad at its newest reading: nothing begins for what is getting better. Said only where it
     /// is not so.

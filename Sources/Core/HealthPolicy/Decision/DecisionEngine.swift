@@ -41,7 +41,7 @@ package struct DecisionEngine: Equatable, Sendable {
         var proposal: Proposal
         if let context {
             readiness.observe(context)
-            proposal = propose(choice, oneSided: oneSided?.source.alarm(on: context.node), context)
+            proposal = propose(choice, oneSided: oneSided?.source.alarm(in: context.view), context)
         } else {
             proposal = .wait(input.cluster.whyUnusable)
             if case .never = input.cluster { proposal.step = .refresh }
@@ -228,6 +228,7 @@ package struct DecisionEngine: Equatable, Sendable {
             score: doubts ? nil : own.score?.points, mode: mode.rawValue,
             rung: request == nil ? evacuation.rung : .powerOff, intent: announcing ?? evacuation.handshake.intent,
             powerOff: request, hold: hold == nil ? nil : true, moved: evacuation.budget.lastOwnMove(input))
+        statement.relayed = evacuation.budget.relayedMove(input)
         if own.corruptsData { statement.corrupts = true }
         if own.health == .yellow, context(input).map(PowerOffGate.init)?.wouldFence == true { statement.fences = true }
         SharedEnvironment.describe(own, plan: configuration.environmentPlan, in: &statement)
@@ -293,6 +294,36 @@ package struct DecisionEngine: Equatable, Sendable {
     /// The gate for moving what runs on `source`.
     package func gateKeeper(_ input: DecisionInput, _ view: ClusterView, source: String) -> GateKeeper {
         gateFacts.keeper(input, view, source: source)
+    }
+
+    package func lacksAgent(_ node: NodeView, in view: ClusterView) -> Bool { peers.lacksAgent(node, in: view) }
+
+    /// The peers whose fencing this node tests. After a restart it gives the others time to send a heartbeat.
+    package func fencingTargets(in view: ClusterView, at now: MonotonicInstant) -> [String] {
+        func isReporting(_ node: String) -> Bool {
+            guard case .unproven = peers.knowledge(of: node, at: now) else { return peers.isFresh(node, at: now) }
+            return readiness.silence(of: node, at: now) < configuration.peerTimeToLive
+        }
+        return FencingDuty.targets(in: view, peers, isReporting: isReporting, at: now)
+    }
+
+    /// Where this node's workload would go now.
+    package func targets(_ input: DecisionInput, _ view: ClusterView) -> TargetSelection {
+        let available: GateKeeper = gateKeeper(input, view, source: view.localNode)
+        let oneSided: LadderChoice? = environment.evacuation(
+            for: input.assessment, after: configuration.peerTimeToLive)?.choice
+        guard let choice = oneSided ?? .wanted(by: input.assessment), choice.rung.isEvacuation else {
+            return TargetSelection(available)
+        }
+        return TargetSelection(choice, level: choice.level, available, own: input.assessment)
+    }
+
+    /// The simulation that `planDrain` needs.
+    package func drainRequest(of node: String, options: DrainOptions, _ input: DecisionInput) -> PreviewRequest? {
+        guard let view = input.view, view.node(named: node)?.standby == false else { return nil }
+        var informed: DecisionEngine = self
+        informed.hear(input)
+        return options.targets(informed.gateKeeper(input, view, source: node)).standbyRequest
     }
 
     func isMarked(_ local: NodeView) -> Bool { mark.isSet(on: local) }

@@ -16,11 +16,21 @@ struct EvacuationGate {
     private let level: HealthLevel
     private let isEvacuated: Bool
     private let context: DecisionContext
+    private let selection: TargetSelection
+    /// An unconfirmed move is being ordered again.
+    private let isRepeated: Bool
     let preview: DecisionContext.Preview
+
+    var keeper: GateKeeper { selection.keeper }
 
     init(_ choice: LadderChoice, level: HealthLevel, isEvacuated: Bool, _ context: DecisionContext) {
         (self.choice, self.level, self.isEvacuated, self.context) = (choice, level, isEvacuated, context)
-        preview = context.preview(.level(level, on: context.node, limits: context.keeper.moveLimits))
+        isRepeated = choice.rung.isEvacuation && context.facts.budget.unconfirmed != nil
+        let available: GateKeeper =
+            isRepeated
+            ? context.facts.keeper(context.input, context.view, source: context.node, isRepeated: true) : context.keeper
+        selection = TargetSelection(choice, level: level, available, own: context.assessment)
+        preview = context.preview(.level(level, on: context.node, limits: selection.limits))
     }
 
     func route() -> Route {
@@ -31,7 +41,7 @@ struct EvacuationGate {
         if let placement = incompletePlacement(gate) {
             if let standby = standbyRoute(gate, placement) { return standby }
             gate.removeAll { $0.question == .everythingMoves }
-            gate += PlacementCheck(placement, context.keeper).answers(tolerating: .stays)
+            gate += PlacementCheck(placement, keeper).answers(tolerating: .stays)
         }
         return route(gate)
     }
@@ -55,10 +65,6 @@ struct EvacuationGate {
 
     /// An empty node needs no target, so it is asked fewer questions.
     private func answers() -> [GateAnswer] {
-        let isRepeated = choice.rung.isEvacuation && context.facts.budget.unconfirmed != nil
-        let keeper =
-            isRepeated
-            ? context.facts.keeper(context.input, context.view, source: context.node, isRepeated: true) : context.keeper
         let step = choice.consolidatesOn == nil ? LadderStep.of(.evacuate) : LadderStep.consolidation
         // A shared cause does not end an evacuation: a value that a reboot erased is written again.
         let questions =
@@ -72,6 +78,12 @@ struct EvacuationGate {
             case .notEnvironment: keeper.notEnvironment(choice.causes, own: context.assessment)
             default: nil
             }
+        }
+        // An empty node that can corrupt data has to be marked, however many others are evacuated.
+        if !context.workload.isEmpty || choice.dangerous.isEmpty && !isEvacuated,
+            let share = EvacuatedShare.answer(for: context.node, in: context.view)
+        {
+            gate.append(share)
         }
         // No move starts for a cause that is receding.
         if !isEvacuated || !context.workload.isEmpty || isRepeated, choice.rung.isEvacuation,
@@ -101,8 +113,8 @@ struct EvacuationGate {
 
     /// nil if a standby would not help.
     private func standbyRoute(_ gate: [GateAnswer], _ byLevel: PlacementPreview) -> Route? {
-        guard let standby = StandbyRoute(after: byLevel, context.keeper) else { return nil }
-        switch context.preview(.standby(node: context.node)) {
+        guard let standby = StandbyRoute(after: byLevel, keeper) else { return nil }
+        switch context.preview(selection.standbyRequest) {
         case .failed: return nil
         case .needed(let request): return route(gate, .preview(request, "Simulating an evacuation by standby"))
         case .ready(let placement):

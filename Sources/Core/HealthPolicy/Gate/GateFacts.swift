@@ -12,7 +12,7 @@ struct GateFacts {
     /// - Parameter isRepeated: an unconfirmed move is being ordered again, and does not count against itself.
     func keeper(_ input: DecisionInput, _ view: ClusterView, source: String, isRepeated: Bool = false) -> GateKeeper {
         let own = input.assessment
-        let targets = peers.targets(from: source, view, at: input.now).map {
+        let targets = view.nodes.map(\.name).filter { $0 != source }.map {
             $0 == view.localNode ? localTarget($0, input) : target($0, at: input.now)
         }
         var keeper = GateKeeper(
@@ -35,7 +35,7 @@ struct GateFacts {
                 peers.knowledge(of: $0, at: input.now).statement?.hold == true
             }
         }
-        return keeper
+        return view.hasSeveralPeers ? TargetSelection(available: keeper).keeper : keeper
     }
 
     /// This node as its peers see it.
@@ -68,7 +68,8 @@ struct GateFacts {
                 ageMilliseconds: age.wholeMilliseconds,
                 environment: (status.environment ?? []).compactMap(SharedCause.init(rawValue:)),
                 cannotFence: status.cannotFence ?? [], corrupts: status.corrupts == true,
-                critical: (status.critical ?? []).compactMap(SharedCause.init(rawValue:)))
+                critical: (status.critical ?? []).compactMap(SharedCause.init(rawValue:)),
+                unaffected: status.unaffected ?? [])
         }
     }
 }

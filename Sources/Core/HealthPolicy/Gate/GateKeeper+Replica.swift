@@ -1,7 +1,7 @@
 internal import HealthModel
 
 extension GateKeeper {
-    /// Every replicated resource, on every node that it may move to: the first that is not in sync is the answer.
+    /// Every replicated resource, which needs a target that is in sync. The first without one is the answer.
     package func replicaInSync() -> GateAnswer {
         let unnamed = unnamedReplicas
         guard !view.replicated.isEmpty || !unnamed.isEmpty else {
@@ -28,14 +28,9 @@ extension GateKeeper {
                 passedOver = passedOver ?? resource
                 continue
             }
-            guard let judge = ReplicaJudge.judge(for: resource) else {
-                return unanswered(resource)
-            }
-            for target in targets {
-                let verdict = judge.judge(
-                    ReplicaQuestion(
-                        resource: resource, target: target.node, isAway: target.node != view.localNode,
-                        attributes: view.node(named: target.node)?.attributes ?? [:], replicas: replicas, now: now))
+            guard ReplicaJudge.judge(for: resource) != nil else { return unanswered(resource) }
+            let verdicts: [ReplicaVerdict] = targets.compactMap { replica(of: resource, on: $0.node) }
+            if let verdict = verdicts.first(where: { $0.verdict == .yes }) ?? verdicts.first {
                 let age = max(viewAge, verdict.age?.wholeMilliseconds ?? 0)
                 guard verdict.verdict == .yes else {
                     return GateAnswer(
@@ -58,6 +53,14 @@ extension GateKeeper {
         }
         if !hasJudged, let passedOver { return unanswered(passedOver) }
         return GateAnswer(.replicaInSync, .yes, yes.joined(separator: "; "), ageMilliseconds: oldest)
+    }
+
+    /// nil if its resource agent does not report on replication.
+    func replica(of resource: ReplicatedResource, on node: String) -> ReplicaVerdict? {
+        ReplicaJudge.judge(for: resource)?.judge(
+            ReplicaQuestion(
+                resource: resource, target: node, isAway: node != view.localNode,
+                attributes: view.node(named: node)?.attributes ?? [:], replicas: replicas, now: now))
     }
 
     /// What is in sync now stays so only over a link that works. Which link that is, is told by the configuration

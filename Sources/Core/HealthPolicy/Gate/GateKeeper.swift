@@ -9,9 +9,15 @@ package struct GateKeeper: Sendable {
     package var configuration: DecisionConfiguration
     /// The node that the workload leaves.
     package var source: String
-    /// Every other node: name, and what is known of its health.
-    package let targets: [Target]
-    let targetSet: TargetSet
+    /// The nodes that the checks apply to: the peer of a pair, or those that `TargetSelection` has kept.
+    package var targets: [Target] { didSet { targetSet = TargetSet(targets, in: view) } }
+    private var targetSet: TargetSet
+    /// By node: why it gets no workload. Always empty in a pair.
+    var excluded: [String: String] = [:]
+    /// Every other node, target or not.
+    let others: [Target]
+    /// Every target has good readings for the heat or loss of mains power that the source suffers from.
+    var areTargetsUnaffected: Bool = false
     /// The planned moves of all nodes.
     private let moves: [DecisionState.Stamp]
     private let hold: DecisionState.OperatorHold?
@@ -46,11 +52,13 @@ package struct GateKeeper: Sendable {
         package var corrupts: Bool
         /// The causes in `environment` that are critical there.
         package var critical: [SharedCause]
+        /// The shared causes that it has good readings for.
+        var unaffected: [String]
 
         package init(
             node: String, health: NodeHealth, score: Int?, evacuated: Bool, silence: String?, ageMilliseconds: Int64?,
             environment: [SharedCause] = [], cannotFence: [String] = [], corrupts: Bool = false,
-            critical: [SharedCause] = []
+            critical: [SharedCause] = [], unaffected: [String] = []
         ) {
             self.node = node
             self.health = health
@@ -62,6 +70,7 @@ package struct GateKeeper: Sendable {
             self.cannotFence = cannotFence
             self.corrupts = corrupts
             self.critical = critical
+            self.unaffected = unaffected
         }
     }
 
@@ -76,6 +85,7 @@ package struct GateKeeper: Sendable {
         self.configuration = configuration
         self.source = source
         self.targets = targets
+        others = targets
         targetSet = TargetSet(targets, in: view)
         self.moves = moves
         self.hold = hold
@@ -110,22 +120,13 @@ package struct GateKeeper: Sendable {
         case .budget: budgetLeft()
         case .noHold: noHold()
         case .peerBetter, .notEnvironment, .causeStands, .everythingMoves, .targetVacated, .selfGreen,
-            .causeNotAnswered, .targetReady, .migrationSafe:
+            .causeNotAnswered, .evacuatedShare, .targetReady, .migrationSafe:
             nil
         }
     }
 
     /// What keeps a resource on the source regardless of health.
     func binding(of resource: String) -> ConstraintView? { view.constraints.first { $0.binds(resource, to: source) } }
-
-    /// Node health cannot express any.
-    var moveLimits: MoveLimits {
-        guard view.usesPreferences else { return MoveLimits() }
-        let avoided: [String] = targets.filter { $0.health != .green }.map(\.node)
-        return MoveLimits(
-            avoided: avoided.count < targets.count ? avoided : [],
-            barred: GuestCheck.refusals(self).mapValues { $0.keys.sorted() })
-    }
 
     // MARK: - Cluster
 
@@ -175,6 +176,10 @@ package struct GateKeeper: Sendable {
 
     package func peerOnline() -> GateAnswer {
         guard !targets.isEmpty else { return GateAnswer(.peerOnline, .no, "the cluster has no other node") }
+        // A lost node may still run anything.
+        if let lost = view.nodes.first(where: { $0.unclean && $0.name != source }) {
+            return GateAnswer(.peerOnline, .no, "node \(lost.name) is unclean", ageMilliseconds: viewAge)
+        }
         return refusal(.peerOnline, .online)
             ?? GateAnswer(
                 .peerOnline, .yes, "\(targets.map(\.node).commaList): online, not in standby", ageMilliseconds: viewAge)
@@ -194,7 +199,8 @@ package struct GateKeeper: Sendable {
         return refusal(.peerBetter, .better(than: score, margin: configuration.scoreMargin, isUrgent: ahead))
             ?? approval(
                 .peerBetter,
-                targets.map { "\($0.node) has score \($0.score ?? 0), \(source) has \(score)" }.joined(separator: "; "))
+                targets.map { "\($0.node) has score \($0.score ?? 0), \(source) has \(score)" }.joined(separator: "; ")
+                    + exclusionNote)
     }
 
     /// For a drain, a person's wish: the target must be well enough to carry the workload, not better.
@@ -202,7 +208,7 @@ package struct GateKeeper: Sendable {
         refusal(.peerBetter, .well)
             ?? GateAnswer(
                 .peerBetter, targets.isEmpty ? .unknown : .yes,
-                targets.map { "\($0.node) is \($0.health.rawValue)" }.joined(separator: "; "))
+                targets.map { "\($0.node) is \($0.health.rawValue)" }.joined(separator: "; ") + exclusionNote)
     }
 
     /// By the plan: the one that stays is known, does not leave itself, and is not failing.
@@ -224,7 +230,29 @@ package struct GateKeeper: Sendable {
     }
 
     private func refusal(_ question: GateQuestion, _ requirement: TargetSet.Requirement) -> GateAnswer? {
-        guard let (target, exclusion) = targetSet.obstacle(to: requirement, shared: environment) else { return nil }
+        guard let (target, exclusion) = targetSet.obstacles(to: requirement, shared: environment).first else {
+            return nil
+        }
+        let (evidence, age): (String, Int64?) = words(target, exclusion, requirement)
+        let rest: [String] = excluded.filter { $0.key != target.node }.sorted(by: <).map(\.value)
+        return GateAnswer(
+            question, exclusion.verdict, ([evidence] + rest).joined(separator: "; "), ageMilliseconds: age)
+    }
+
+    /// By target: why it does not meet the requirement.
+    func reasons(against requirement: TargetSet.Requirement) -> [String: String] {
+        targetSet.obstacles(to: requirement, shared: environment).reduce(into: [:]) {
+            $0[$1.0.node] = words($1.0, $1.1, requirement).evidence
+        }
+    }
+
+    private var exclusionNote: String {
+        excluded.isEmpty ? "" : "; excluded: " + excluded.sorted(by: <).map(\.value).joined(separator: "; ")
+    }
+
+    private func words(_ target: Target, _ exclusion: TargetSet.Exclusion, _ requirement: TargetSet.Requirement) -> (
+        evidence: String, age: Int64?
+    ) {
         let (node, heard): (String, Int64?) = (target.node, target.ageMilliseconds)
         var health: String = "\(node) is \(target.health.rawValue)"
         var leaving: String = "evacuated or in its recovery dwell"
@@ -232,26 +260,24 @@ package struct GateKeeper: Sendable {
             health += " with score \(target.score ?? 0), \(source) has \(own)"
             leaving = "evacuating"
         }
-        let (evidence, age): (String, Int64?) =
-            switch exclusion {
-            case .unlisted: ("the cluster does not list node \(node)", nil)
-            case .unavailable(let state): ("node \(node) is \(state.rawValue)", viewAge)
-            case .silent(let why): (why, heard)
-            case .unknownHealth: ("the health of \(node) is unknown", nil)
-            case .unhealthy: (health, heard)
-            case .environment(let cause): ("on \(node) the \(cause.criticalWords)", heard)
-            case .corruptsData: (danger(of: node) ?? "", viewAge)
-            case .evacuated(let level): ("\(node) is itself evacuated (\(level))", viewAge)
-            case .evacuating: ("\(node) is itself \(leaving)", heard)
-            case .malformedLevel(let text):
-                ("\(view.levelAttribute) of \(node) is \(text.debugDescription), which Forewarn never writes", viewAge)
-            case .withinMargin(let counted):
-                (
-                    health + (counted == target.score ? "" : " (\(node) counts as \(counted))")
-                        + "; the margin is \(configuration.scoreMargin)", heard
-                )
-            }
-        return GateAnswer(question, exclusion.verdict, evidence, ageMilliseconds: age)
+        return switch exclusion {
+        case .unlisted: ("the cluster does not list node \(node)", nil)
+        case .unavailable(let state): ("node \(node) is \(state.rawValue)", viewAge)
+        case .silent(let why): (why, heard)
+        case .unknownHealth: ("the health of \(node) is unknown", nil)
+        case .unhealthy: (health, heard)
+        case .environment(let cause): ("on \(node) the \(cause.criticalWords)", heard)
+        case .corruptsData: (danger(of: node) ?? "", viewAge)
+        case .evacuated(let level): ("\(node) is itself evacuated (\(level))", viewAge)
+        case .evacuating: ("\(node) is itself \(leaving)", heard)
+        case .malformedLevel(let text):
+            ("\(view.levelAttribute) of \(node) is \(text.debugDescription), which Forewarn never writes", viewAge)
+        case .withinMargin(let counted):
+            (
+                health + (counted == target.score ? "" : " (\(node) counts as \(counted))")
+                    + "; the margin is \(configuration.scoreMargin)", heard
+            )
+        }
     }
 
     // MARK: - Data, fencing, budget
@@ -262,12 +288,12 @@ package struct GateKeeper: Sendable {
             return GateAnswer(.fencePathProved, .no, "\(option) is false", ageMilliseconds: viewAge)
         }
         // The device's monitor may have run anywhere. Who would have to do it has tried it from where it stands.
-        if node == source, !targets.isEmpty, targets.allSatisfy({ $0.cannotFence.contains(node) }) {
-            let names = targets.map(\.node).joined(separator: ", ")
+        let failed: [Target] = node == source ? others.filter { $0.cannotFence.contains(node) } : []
+        if !failed.isEmpty, failed.count >= min(FencingDuty.testersPerNode, others.count { $0.silence == nil }) {
             return GateAnswer(
                 .fencePathProved, .no,
-                "\(names) failed its latest fencing test of \(node); see forewarn status there",
-                ageMilliseconds: targets.compactMap(\.ageMilliseconds).max())
+                "\(failed.map(\.node).commaList) failed its latest fencing test of \(node); see forewarn status there",
+                ageMilliseconds: failed.compactMap(\.ageMilliseconds).max())
         }
         let verdict: FencingVerdict = FencingVerdict(of: node, paths: view.fencePaths)
         return GateAnswer(
@@ -288,7 +314,8 @@ package struct GateKeeper: Sendable {
     }
 
     package func budgetLeft() -> GateAnswer {
-        guard let limit = configuration.movesPerDay else {
+        guard let limit = configuration.movesPerDay.map({ MoveBudget.limit(perPair: $0, nodes: view.nodes.count) })
+        else {
             return GateAnswer(.budget, .yes, "the configuration sets no daily limit")
         }
         let recent = moves.map { $0.age(at: now, boot: boot) }.filter { $0 < .seconds(86400) }
@@ -304,7 +331,7 @@ package struct GateKeeper: Sendable {
                 .noHold, .no, "\(hold.owner) holds this node: \(hold.reason); forewarn unhold lifts it",
                 ageMilliseconds: hold.since.age(at: now, boot: boot).wholeMilliseconds)
         }
-        if let peer = heldPeers.first {
+        if let peer = heldPeers.first(where: { held in held == source || targets.contains { $0.node == held } }) {
             return GateAnswer(.noHold, .no, "an operator holds \(peer); forewarn unhold on \(peer) lifts it")
         }
         return GateAnswer(.noHold, .yes, "no hold is set")

@@ -36,6 +36,7 @@ struct PowerOffGate {
             case .targetVacated: vacated(peer, status, nonce: request.nonce)
             case .fencePathProved:
                 context.facts.keeper(context.input, context.view, source: name).fencePathProved(to: name)
+            case .noHold: context.facts.keeper(context.input, context.view, source: name).noHold()
             case .causeNotAnswered where wasFencedRecently:
                 GateAnswer(question, .no, "\(name) was powered off by this node less than an hour ago")
             case .causeNotAnswered: GateAnswer(question, .yes, "no power-off of \(name) in the last hour")

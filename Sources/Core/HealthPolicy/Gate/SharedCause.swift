@@ -107,10 +107,13 @@ extension GateKeeper {
             return isAll ? shared.filter { causes.contains(where: $0.explains) } : []
         }
         func words(_ shared: [SharedCause]) -> String { shared.map(\.words).joined(separator: " and ") }
-        let said = own.sharedCauses.filter { cause in targets.contains { $0.environment.contains(cause) } }
+        let neighbours: [Target] = others.filter { view.node(named: $0.node)?.standby != true }.nilIfEmpty ?? others
+        let said = own.sharedCauses.filter { cause in
+            !areTargetsUnaffected && neighbours.contains { $0.environment.contains(cause) }
+        }
         let shared = explaining(said)
         if !shared.isEmpty {
-            let others = targets.filter { $0.environment.contains(where: shared.contains) }
+            let others = neighbours.filter { $0.environment.contains(where: shared.contains) }
             let names = others.map(\.node).joined(separator: ", ")
             return GateAnswer(
                 .notEnvironment, .no, "\(words(shared)) on \(names) as well, and \(source) has no other fault",
@@ -130,7 +133,7 @@ extension GateKeeper {
                 "\(words(awaited)), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to report the same",
                 ageMilliseconds: awaited.compactMap(age).max()?.wholeMilliseconds)
         }
-        if let age = cooledFor, age < SharedCause.coolingDown,
+        if let age = cooledFor, age < SharedCause.coolingDown, !areTargetsUnaffected,
             explaining(said + young + [.heat]).contains(.heat)
         {
             return GateAnswer(

@@ -9,6 +9,8 @@ package struct TargetSet: Sendable {
         case better(than: Int, margin: Int, isUrgent: Bool)
         /// Well enough for a drain.
         case well
+        /// Known, for a drain whose operator accepts an unhealthy target.
+        case known
         /// Fit to remain when the pair consolidates.
         case survivor
     }
@@ -75,17 +77,18 @@ package struct TargetSet: Sendable {
     }
 
     /// Where the workload is taken to go when nothing was simulated.
-    package static func assumedTarget(from source: String, in view: ClusterView) -> String? {
-        view.nodes.first { $0.name != source && Unavailability($0) == nil }?.name
+    package static func assumedTarget(of request: PreviewRequest, in view: ClusterView) -> String? {
+        guard let source = request.source else { return nil }
+        let excluded: [String] = [source] + (request.limits?.excluded ?? [])
+        return view.nodes.first { !excluded.contains($0.name) && Unavailability($0) == nil }?.name
     }
 
-    /// Every target must be eligible, so the first exclusion closes the gate.
+    /// The nodes that do not meet the requirement.
     /// - Parameter shared: the causes that the source suffers from too.
-    func obstacle(to requirement: Requirement, shared: [SharedCause]) -> (GateKeeper.Target, Exclusion)? {
-        for candidate in candidates {
-            if let found = exclusion(of: candidate, requirement, shared) { return (candidate.status, found) }
+    func obstacles(to requirement: Requirement, shared: [SharedCause]) -> [(GateKeeper.Target, Exclusion)] {
+        candidates.compactMap { candidate in
+            exclusion(of: candidate, requirement, shared).map { (candidate.status, $0) }
         }
-        return nil
     }
 
     /// By its agent's status, or by the mark that outlives the agent's memory.
@@ -106,6 +109,7 @@ package struct TargetSet: Sendable {
             if status.evacuated || candidate.isEvacuated { return .evacuating }
             if let found = malformed ?? environment { return found }
             return status.health == .red ? .unhealthy : status.health == .unknown ? .unknownHealth : nil
+        case .known: return candidate.isKnown ? nil : .unknownHealth
         case .survivor:
             guard candidate.isKnown else { return .unknownHealth }
             return status.evacuated || candidate.isEvacuated ? .evacuating : status.health == .red ? .unhealthy : nil

@@ -93,7 +93,7 @@ package struct Situation: Sendable {
         }
         var after = before
         if let source = request.source {
-            let target: String? = view.flatMap { TargetSet.assumedTarget(from: source, in: $0) }
+            let target: String? = view.flatMap { TargetSet.assumedTarget(of: request, in: $0) }
             for index in after.indices where after[index].isWorkload && after[index].node == source {
                 after[index].node = target
             }

@@ -23,6 +23,10 @@ package struct DrainOptions: Equatable, Sendable {
         return "\(name.debugDescription) \(problem); --skip-check takes \(names.joined(separator: ", "))"
     }
 
+    func targets(_ available: GateKeeper) -> TargetSelection {
+        TargetSelection(available, acceptingUnhealthy: skippedChecks.contains(GateQuestion.peerBetter.rawValue))
+    }
+
     /// Whether a failed check is passed over. A target that is unknown or can corrupt data is never accepted (I2).
     func skips(_ answer: GateAnswer, _ keeper: GateKeeper) -> Bool {
         guard answer.verdict != .yes, skippedChecks.contains(answer.question.rawValue) else { return false }

@@ -98,7 +98,7 @@ enum DrainPlanner {
                 ?? "\(node) is in standby already, set outside Forewarn"
             return plan
         }
-        let keeper = facts.keeper(input, view, source: node)
+        let keeper = options.targets(facts.keeper(input, view, source: node)).keeper
         plan.gate = [
             keeper.clusterReachable(), keeper.quorate(), keeper.notInMaintenance(), keeper.noTransition(),
             keeper.peerOnline(), keeper.peerAgentFresh(), keeper.peerWell(), keeper.replicaInSync(),

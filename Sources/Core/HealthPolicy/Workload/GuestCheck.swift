@@ -35,8 +35,8 @@ struct GuestCheck: Sendable {
                     ?? "libvirt on the target can take \(moves.map(\.guest.resource).joined(separator: ", "))")
     }
 
-    /// By guest and target: why a guest of the source must not go there. An unknown answer is left to close the gate,
-    /// because it usually settles within seconds, and a second move would have to wait for the interval.
+    /// By guest and target: why a guest of the source must not go there. If no target is ready, an unknown answer is left to
+    /// close the gate, because it usually settles within seconds, and a second move would have to wait for the interval.
     static func refusals(_ keeper: GateKeeper) -> [String: [String: String]] {
         guard let guests = keeper.view.guests else { return [:] }
         let here: Set<String> = Set(keeper.view.workload(on: keeper.source).map(\.id))
@@ -45,6 +45,10 @@ struct GuestCheck: Sendable {
             for target in keeper.targets.map(\.node) {
                 if case .notReady(let why) = guest.readiness[target] {
                     found[guest.resource, default: [:]][target] = "\(target) cannot take it: \(why)"
+                } else if case .unknown(let why) = guest.readiness[target],
+                    keeper.targets.contains(where: { guest.readiness[$0.node] == .ready })
+                {
+                    found[guest.resource, default: [:]][target] = why
                 } else if let remedy = guest.unsafeMigrationRemedy, !keeper.isUrgent {
                     found[guest.resource, default: [:]][target] =
                         "a failed live migration would stop it; run `\(remedy)`"
@@ -77,8 +81,13 @@ struct GuestCheck: Sendable {
             )
         }
         let pins = PinnedWorkload(on: node, in: view)
+        let serving: [String] = view.serving.map(\.name)
+        let placed: Set<String> = Set(
+            guests.filter { guest in
+                serving.contains { guest.readiness[$0] == .ready && !view.bans(guest.resource, from: $0) }
+            }.map(\.resource))
         let movable: [ResourceView] = view.workload(on: node).filter {
-            $0.managed && pins.reason(for: $0.id) == nil
+            $0.managed && pins.reason(for: $0.id) == nil && !placed.contains($0.id)
         }
         for target in view.serving where target.name != node {
             let moves: [DrainMove] = movable.map {

@@ -64,11 +64,15 @@ struct MigrationRecovery: Equatable, Sendable {
     }
 
     /// A retry completes a move that was counted already, so interval and budget do not apply.
-    private static func gate(for guest: GuestView, _ keeper: GateKeeper) -> [GateAnswer] {
+    private static func gate(for guest: GuestView, _ available: GateKeeper) -> [GateAnswer] {
         let questions: [GateQuestion] = [
             .quorate, .notInMaintenance, .noTransition, .peerOnline, .peerAgentFresh, .noHold, .replicaInSync,
             .replicationLinkHealthy,
         ]
+        // Pacemaker lists a blocked guest on its target too, and a retry goes there again.
+        let nodes: [String] = available.view.resources.first { $0.id == guest.resource }?.nodes ?? []
+        var keeper: GateKeeper = TargetSelection(available).keeper
+        keeper.targets = keeper.others.filter { nodes.contains($0.node) }.nilIfEmpty ?? keeper.targets
         let readiness: [GateAnswer] = keeper.targets.map { target in
             let move = DrainMove(resource: guest.resource, role: "Started", from: keeper.source, to: target.node)
             return GuestCheck(moves: [move], in: keeper.view).targetReady()

@@ -21,7 +21,7 @@ struct PlacementCheck: Sendable {
     init(_ preview: PlacementPreview, _ keeper: GateKeeper) {
         plan = WorkloadPlan(preview, source: keeper.source)
         (self.keeper, self.preview) = (keeper, preview)
-        refusals = if case .limitedMove = preview.request { GuestCheck.refusals(keeper) } else { [:] }
+        refusals = preview.request.limits == nil ? [:] : GuestCheck.refusals(keeper)
         pins = PinnedWorkload(on: keeper.source, in: keeper.view)
         age = preview.observedAt.age(at: keeper.now).wholeMilliseconds
     }
@@ -33,7 +33,7 @@ struct PlacementCheck: Sendable {
         }
         let rest: [DrainMove] = (plan.own + plan.others).filter { $0.method == .stays || $0.method == .stops }
         let parts: [String] =
-            (plan.moving.isEmpty ? [] : ["\(plan.moving.summary) would run on a peer"]) + rest.map(explanation)
+            destinations + rest.map(explanation)
         let evidence: String = parts.isEmpty ? "nothing runs here" : parts.joined(separator: "; ")
         return [GateAnswer(.everythingMoves, .yes, "crm_simulate: \(evidence)", ageMilliseconds: age)]
             + GuestCheck(moves: plan.moving, in: keeper.view).answers(isUrgent: keeper.isUrgent)
@@ -41,6 +41,11 @@ struct PlacementCheck: Sendable {
 
     /// A sentence for each workload that would stay.
     var reasonsToStay: [String] { plan.staying.map(explanation) }
+
+    private var destinations: [String] {
+        Dictionary(grouping: plan.moving) { keeper.view.hasSeveralPeers ? $0.to : "a peer" }
+            .sorted { $0.key < $1.key }.map { "\($1.summary) would run on \($0)" }
+    }
 
     private func obstacle(_ tolerance: Tolerance) -> String? {
         if let other = plan.others.first(where: { tolerance != .stops || $0.method != .stops }) {
@@ -61,9 +66,11 @@ struct PlacementCheck: Sendable {
         }
         if let hazard = preview.hazard { return ([hazard] + reasonsToStay.prefix(1)).joined(separator: "; ") }
         // Pacemaker chooses among several peers. A single one was checked by `peerBetter`.
-        for move in plan.moving where keeper.targets.count > 1 {
-            if let danger = keeper.danger(of: move.to) {
-                return "\(move.resource) would move to an unsafe node: \(danger)"
+        guard keeper.others.count > 1 else { return nil }
+        let replicas: ReplicaTargets = ReplicaTargets(keeper)
+        for move in plan.moving {
+            if let why = keeper.excluded[move.to] ?? keeper.danger(of: move.to) ?? replicas.objection(to: move) {
+                return "\(move.resource) would move to \(move.to), but \(why)"
             }
         }
         return nil

@@ -10,11 +10,11 @@ package enum SettingsCheck {
 
     /// A joining node has yet to connect to the device.
     private static func quorumDevice(_ view: ClusterView) -> [Alarm] {
-        guard view.quorumDeviceVotes == false, view.nodes.count == 2, view.nodes.allSatisfy(\.isMember) else {
+        guard view.quorumDeviceVotes == false, view.nodes.count >= 2, view.nodes.allSatisfy(\.isMember) else {
             return []
         }
         let message: String =
-            "The quorum device does not vote for both nodes, so losing one may stop everything; run "
+            "The quorum device does not vote for \(view.hasSeveralPeers ? "all" : "both") nodes, so losing one may stop everything; run "
             + "`corosync-qdevice-tool -s` on each node, and check corosync-qnetd"
         return [Alarm(.quorumDeviceDown, .critical, message, affects: .both)]
     }

@@ -1,6 +1,6 @@
 import HealthModel
 
-/// A critical inlet temperature or a nearly empty UPS on this node, while every peer reports good readings of its own.
+/// A critical inlet temperature or a nearly empty UPS on this node, while a peer reports good readings of its own.
 struct OneSidedEnvironment: Equatable, Sendable {
     private let since: MonotonicInstant
     private let causes: [SharedCause]
@@ -13,7 +13,7 @@ struct OneSidedEnvironment: Equatable, Sendable {
     /// - Parameter peers: the fresh statement of each possible target; nil for one that is silent.
     init?(_ own: Assessment, peers: [PeerStatement?], continuing earlier: Self?, at now: MonotonicInstant) {
         causes = own.criticalCauses.filter { cause in
-            peers.allSatisfy { $0?.unaffected?.contains(cause.rawValue) == true }
+            peers.contains { $0?.unaffected?.contains(cause.rawValue) == true }
         }
         guard !peers.isEmpty, !causes.isEmpty else { return nil }
         since = earlier?.since ?? now
@@ -29,10 +29,11 @@ struct OneSidedEnvironment: Equatable, Sendable {
         return LadderChoice(rung: .evacuate, level: .evacuate, causes: findings)
     }
 
-    func alarm(on node: String) -> Alarm {
-        Alarm(
+    func alarm(in view: ClusterView) -> Alarm {
+        let subject: String = "\(view.localNode) is \(view.hasSeveralPeers ? "a" : "the only") node"
+        return Alarm(
             .environmentLocal, .critical,
-            "\(node) is the only node whose \(causes.map(\.criticalWords).joined(separator: " and whose ")), which requires "
+            "\(subject) whose \(causes.map(\.criticalWords).joined(separator: " and whose ")), which requires "
                 + "its evacuation; restore its cooling or power")
     }
 }

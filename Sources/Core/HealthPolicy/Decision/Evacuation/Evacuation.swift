@@ -235,7 +235,7 @@ struct Evacuation: Equatable, Sendable {
         var causes: [String] = []
         switch gate.preview {
         case .needed(let request): return .underWay(.preview(request, "Simulating why workload has stayed"))
-        case .ready(let preview): causes = PlacementCheck(preview, context.keeper).reasonsToStay
+        case .ready(let preview): causes = PlacementCheck(preview, gate.keeper).reasonsToStay
         case .failed: break
         }
         if causes.count < context.workload.count {

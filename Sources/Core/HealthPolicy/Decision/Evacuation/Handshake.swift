@@ -88,7 +88,8 @@ struct Handshake: Equatable, Sendable {
         let mayFollow = context.retries.nextAttempt(of: order(nonce), at: context.now) == nil
         let intent = PeerStatement.Intent(nonce: nonce, value: route.level.wireValue, moves: isMove)
         return context.act(
-            mayFollow ? .announce(intent) : order(nonce), "The workload of this node should move to the peer")
+            mayFollow ? .announce(intent) : order(nonce),
+            "The workload of this node should move to \(context.view.hasSeveralPeers ? "other nodes" : "the peer")")
     }
 
     private typealias Rival = (name: String, status: PeerStatement)

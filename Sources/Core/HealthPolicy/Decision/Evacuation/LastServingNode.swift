@@ -10,11 +10,21 @@ struct LastServingNode {
 
     private var serves: Bool { !context.local.standby && !context.workload.isEmpty }
 
+    /// A node that only provides a vote is none.
+    private var hasTarget: Bool {
+        let view: ClusterView = context.view
+        guard view.hasSeveralPeers else { return view.hasServingPeer }
+        return view.serving.contains {
+            $0.name != context.node && !context.facts.peers.lacksAgent($0, in: view)
+                && !view.bansWorkload(of: context.node, from: $0.name)
+        }
+    }
+
     /// - Parameter evenWithoutReplica: the evacuation value is published, and this node cannot corrupt data.
     func relax(evenWithoutReplica: Bool = false) -> Proposal? {
         let isReplicated = !context.view.replicated.isEmpty || !context.assessment.replicas.isEmpty
         guard isReplicated || evenWithoutReplica, serves, context.local.transientHealth.level != .avoid,
-            !context.view.hasServingPeer || isReplicated && context.keeper.replicaInSync().verdict != .yes
+            !hasTarget || isReplicated && context.keeper.replicaInSync().verdict != .yes
         else { return nil }
         // Pinned workload stays anyway. A promoted role only looks pinned: DRBD bans it from a lost peer for a while.
         let pins = PinnedWorkload(on: context.node, in: context.view)

@@ -4,6 +4,14 @@ import HealthModel
 struct MoveBudget: Equatable, Sendable {
     static let window: Duration = .seconds(86_400)
 
+    /// The state file has a fixed size.
+    private static let storedLimit: Int = 32
+    /// Stands for the node of a relayed move.
+    private static let departed: String = "a node that has left"
+
+    /// The moves in `window` grow with the cluster.
+    static func limit(perPair: Int, nodes: Int) -> Int { min(storedLimit, perPair * max(2, nodes) / 2) }
+
     /// Oldest first.
     private(set) var moves: [Stamp] = []
 
@@ -20,6 +28,15 @@ struct MoveBudget: Equatable, Sendable {
         // A move from an earlier boot is dated to the start of this one.
         return PeerStatement.Move(
             nonce: nonce, at: move.boot == input.boot ? UInt64(max(0, move.at.nanoseconds / 1_000_000)) : 0)
+    }
+
+    /// A node's statement is lost when it leaves, and it may be powered off before every peer has read of its move.
+    func relayedMove(_ input: DecisionInput) -> PeerStatement.Move? {
+        guard let view = input.view, view.hasSeveralPeers,
+            let move = moves.last(where: { view.node(named: $0.node)?.online == false }), let nonce = move.nonce,
+            move.boot == input.boot, input.age(of: move) < Self.window
+        else { return nil }
+        return PeerStatement.Move(nonce: nonce, at: UInt64(max(0, move.at.nanoseconds / 1_000_000)))
     }
 
     mutating func record(_ result: ActionResult, nonce: String?) {
@@ -39,20 +56,35 @@ struct MoveBudget: Equatable, Sendable {
         let local = input.view?.localNode
         for statement in input.statements where statement.node != local {
             guard case .statement(let peer) = statement.reading else { continue }
-            if let intent = peer.intent, intent.moves, peer.rung.isEvacuation {
+            if let intent = peer.intent, intent.moves,
+                peer.rung.isEvacuation || Self.hasOrdered(intent, statement.node, input)
+            {
                 count(Stamp(boot: input.boot, at: statement.readAt, node: statement.node, nonce: intent.nonce))
             }
-            guard let move = peer.moved else { continue }
-            let age = peer.seq > move.at ? peer.seq - move.at : 0
-            guard age < Self.window.wholeMilliseconds else { continue }
-            let at = statement.readAt.advanced(by: .milliseconds(-Int64(age)))
-            var stamp = Stamp(boot: input.boot, at: at, node: statement.node, nonce: move.nonce)
-            stamp.told = move.at
-            count(stamp)
+            func stamp(_ move: PeerStatement.Move?, of node: String) -> Stamp? {
+                guard let move else { return nil }
+                let age: UInt64 = peer.seq > move.at ? peer.seq - move.at : 0
+                guard age < Self.window.wholeMilliseconds else { return nil }
+                let at: MonotonicInstant = statement.readAt.advanced(by: .milliseconds(-Int64(age)))
+                var stamp: Stamp = Stamp(boot: input.boot, at: at, node: node, nonce: move.nonce)
+                stamp.told = move.at
+                return stamp
+            }
+            if let move = stamp(peer.moved, of: statement.node) { count(move) }
+            if let move = stamp(peer.relayed, of: Self.departed), !moves.contains(where: { $0.nonce == move.nonce }) {
+                append(move)
+            }
         }
     }
 
+    /// An agent can die between its order and its next statement. In a pair its silence closes the gate.
+    private static func hasOrdered(_ intent: PeerStatement.Intent, _ name: String, _ input: DecisionInput) -> Bool {
+        guard let view = input.view, view.hasSeveralPeers, let node = view.node(named: name) else { return false }
+        return node.hasEvacuationValue || node.agentStandbyID == intent.nonce
+    }
+
     private mutating func count(_ move: Stamp) {
+        guard !moves.contains(where: { $0.nonce == move.nonce && $0.node == Self.departed }) else { return }
         guard let index = moves.firstIndex(where: { $0.nonce == move.nonce && $0.node == move.node }) else {
             return append(move)
         }
@@ -61,8 +93,9 @@ struct MoveBudget: Equatable, Sendable {
         if known < move.told ?? 0 { moves[index] = move }
     }
 
-    /// Bounded, because the state file has a fixed size.
     private mutating func append(_ move: Stamp) {
-        if move.nonce?.utf8.count ?? 0 <= DecisionState.longestNonce { moves = moves.suffix(31) + [move] }
+        if move.nonce?.utf8.count ?? 0 <= DecisionState.longestNonce {
+            moves = moves.suffix(Self.storedLimit - 1) + [move]
+        }
     }
 }

@@ -87,6 +87,10 @@ struct PeerPowerOff: Equatable, Sendable {
                 "\(name) asked to be powered off (\(stale.reason)), but its heartbeats have stopped; check "
                     + "\(name), and power it off manually if necessary: stonith_admin --fence \(name)")
         }
+        guard request.peer ?? context.node == context.node else {
+            refusedSince[name] = nil
+            return nil
+        }
         switch attempts.last(where: { $0.nonce == request.nonce })?.phase {
         case .off: return nil
         case .failed: return .wait("\(name) asks to be powered off; the attempt failed and is not repeated")

@@ -36,6 +36,12 @@ struct PowerOffObstacle {
         }
     }
 
+    /// The peers that would comply, in the order in which they are asked.
+    static func willingPeers(_ context: DecisionContext) -> [String] {
+        let willing: [NodeView] = context.view.peers.filter { $0.online && !$0.unclean && of($0, context) == nil }
+        return NodeRing.successors(of: context.node, among: willing.map(\.name))
+    }
+
     private static func of(_ peer: NodeView, _ context: DecisionContext) -> Self? {
         let name = peer.name
         guard let status = context.status(of: name) else {

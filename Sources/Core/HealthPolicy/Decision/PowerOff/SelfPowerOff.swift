@@ -44,6 +44,8 @@ struct SelfPowerOff: Equatable, Sendable {
     /// The findings for which this node has been powered off.
     private var answered: [String]
     private var obstructed: ConditionTimer
+    /// The one of several peers that is asked.
+    private var askedPeer: String?
 
     init(_ record: EngineCheckpoint) {
         func load(_ saved: DecisionState.OwnPowerOff) -> Request {
@@ -56,6 +58,7 @@ struct SelfPowerOff: Equatable, Sendable {
         postponed = record.state.putOff.map(load)
         withdrawn = record.state.withdrawn.map(load)
         answered = record.state.answeredCauses
+        askedPeer = record.state.askedPeer
         obstructed = ConditionTimer(since: record.withoutFencerSince)
     }
 
@@ -69,13 +72,14 @@ struct SelfPowerOff: Equatable, Sendable {
         record.state.putOff = postponed.map(store)
         record.state.withdrawn = withdrawn.map(store)
         record.state.answeredCauses = answered
+        record.state.askedPeer = current == nil ? nil : askedPeer
         record.withoutFencerSince = obstructed.since
     }
 
     /// Of the power-off under way, and the ID of its standby.
     var nonce: String? { current?.nonce }
     var request: PeerStatement.PowerOffRequest? {
-        current.flatMap { $0.phase == .sent ? .init(nonce: $0.nonce, reason: $0.rule) : nil }
+        current.flatMap { $0.phase == .sent ? .init(nonce: $0.nonce, reason: $0.rule, peer: askedPeer) : nil }
     }
     var answeredSharedCauses: [SharedCause] { answered.compactMap(SharedCause.init(id:)) }
 
@@ -90,12 +94,20 @@ struct SelfPowerOff: Equatable, Sendable {
         guard let cause = causes.first(where: { !answered.contains($0.id) }) else {
             return current.map { context.attempt(.withdrawPowerOffRequest, because: Self.obsolete($0)) }
         }
+        choosePeer(context)
         let request = current ?? newRequest(for: cause, standbyID: standbyID, context)
         let proposal =
             reasonToStayOn(cause.id, context) ?? postponement(request, context) ?? advance(request, cause, context)
         current?.cover(causes)
         postponed?.cover(causes)
         return Proposal(wanted: .powerOff).then(proposal)
+    }
+
+    /// The choice stands while that peer would comply, because it may be fencing already.
+    private mutating func choosePeer(_ context: DecisionContext) {
+        guard context.view.hasSeveralPeers else { return askedPeer = nil }
+        let willing: [String] = PowerOffObstacle.willingPeers(context)
+        if current == nil || askedPeer.map(willing.contains) != true { askedPeer = willing.first ?? askedPeer }
     }
 
     private func newRequest(for cause: Finding, standbyID: String?, _ context: DecisionContext) -> Request {
@@ -176,13 +188,13 @@ struct SelfPowerOff: Equatable, Sendable {
         switch request.phase {
         case .preparing:
             return context.act(
-                .requestPowerOff(.init(nonce: request.nonce, reason: request.rule)),
-                "Asking the peer to power this node off: \(request.rule)")
+                .requestPowerOff(.init(nonce: request.nonce, reason: request.rule, peer: askedPeer)),
+                "Asking \(askedPeer ?? "the peer") to power this node off: \(request.rule)")
         case .sent:
             let age = context.input.age(of: request.since)
-            return .wait("The peer was asked to power this node off").raising(
+            return .wait("\(askedPeer ?? "The peer") was asked to power this node off").raising(
                 .powerOffOverdue, if: context.isLate(.powerOff, after: age),
-                "\(node) asked to be powered off \(age.inSeconds) ago (\(request.rule)) and is still on; run forewarn explain on the peer"
+                "\(node) asked to be powered off \(age.inSeconds) ago (\(request.rule)) and is still on; run forewarn explain on \(askedPeer ?? "the peer")"
             )
         }
     }

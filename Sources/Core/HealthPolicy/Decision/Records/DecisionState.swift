@@ -24,6 +24,8 @@ package struct DecisionState: Codable, Equatable, Sendable {
     var coolsDown: Bool?
     /// When it was first seen to have ended; nil once parts have had their time.
     var coolingSince: Stamp?
+    /// The one of several peers that `powerOff` is addressed to.
+    var askedPeer: String?
     /// Power-offs of the peer that we carried out or tried.
     package var fenced: [FencedPeer]
     package var hold: OperatorHold?

@@ -108,6 +108,8 @@ struct PeerTrack: Equatable, Sendable {
         readAt = max(readAt, at)
     }
 
+    var hasReported: Bool { boot != nil || content != .absent }
+
     private mutating func leave() {
         if let boot { leftBoots = leftBoots.suffix(15) + [boot] }
     }

@@ -39,25 +39,23 @@ struct PeerTracker: Equatable, Sendable {
 
     func isAnyLeaving(_ view: ClusterView, at now: MonotonicInstant) -> Bool {
         func isLeaving(_ peer: PeerStatement) -> Bool {
-            peer.powerOff != nil || peer.intent != nil || peer.rung == .evacuate
+            // Among several peers one may stay evacuated for weeks. Only a power-off needs a quick answer then.
+            peer.powerOff != nil || peer.intent != nil
+                || peer.rung == .evacuate && (!view.hasSeveralPeers || peer.corrupts == true)
         }
         return anyReports(isLeaving) && view.peers.contains { fresh($0.name, at: now).map(isLeaving) == true }
     }
 
-    /// The nodes that count for a move from `source`. A node in standby is left out, unless there is no other, or its own
-    /// agent set the standby and is now silent: that one may have moved unnoticed (I3).
-    func targets(from source: String, _ view: ClusterView, at now: MonotonicInstant) -> [String] {
-        let others = view.nodes.filter { $0.name != source }
-        let able = others.filter {
-            !$0.standby
-                || $0.agentStandbyID != nil && $0.name != view.localNode && !($0.online && isFresh($0.name, at: now))
-        }
-        return (able.isEmpty ? others : able).map(\.name)
+    /// As far as this agent knows, Forewarn is not installed there. A pair needs it on both nodes.
+    func lacksAgent(_ node: NodeView, in view: ClusterView) -> Bool {
+        view.hasSeveralPeers && node.name != view.localNode && node.transientHealth == .absent
+            && tracks[node.name]?.hasReported != true
     }
 
-    /// The statement of each target of this node; nil where it is not fresh. Without a view every known peer counts.
+    /// The statement of each peer; nil where it is not fresh. Nodes in standby count only if there is no other, and without
+    /// a view every known peer does.
     func statusOfTargets(_ input: DecisionInput) -> [PeerStatement?] {
-        let names = input.view.map { targets(from: $0.localNode, $0, at: input.now) } ?? Array(tracks.keys)
-        return names.map { fresh($0, at: input.now) }
+        let nodes: [NodeView]? = input.view.map { $0.peers.filter { !$0.standby }.nilIfEmpty ?? $0.peers }
+        return (nodes?.map(\.name) ?? Array(tracks.keys)).map { fresh($0, at: input.now) }
     }
 }

@@ -29,6 +29,7 @@ struct ReadinessWatch: Equatable, Sendable {
                 node.name == context.node
                 ? context.assessment.health == .unknown
                 : node.online && !context.facts.peers.isFresh(node.name, at: now)
+                    && !context.facts.peers.lacksAgent(node, in: context.view)
             if isUnknown { unknown[node.name] = unknownSince[node.name] ?? now }
         }
         unknownSince = unknown
@@ -43,6 +44,9 @@ struct ReadinessWatch: Equatable, Sendable {
         return !paths.isEmpty && paths.allSatisfy(\.proved) && !context.facts.peers.anyReports { $0.cannotFence != nil }
             || context.keeper.fencePathProved(to: context.node).verdict == .yes
     }
+
+    /// How long this agent has had no fresh statement of an online peer.
+    func silence(of node: String, at now: MonotonicInstant) -> Duration { unknownSince[node]?.age(at: now) ?? .zero }
 
     func fencingAlarms(_ context: DecisionContext) -> [Alarm] {
         guard let age = unfenceable.age(at: context.now), age >= Self.gracePeriod else { return [] }
@@ -60,7 +64,7 @@ struct ReadinessWatch: Equatable, Sendable {
             guard age >= Self.gracePeriod else { return nil }
             guard node == context.node else {
                 return Alarm(
-                    .peerSilent, subject: node, .critical,
+                    .peerSilent, subject: node, context.view.hasSeveralPeers ? .warning : .critical,
                     "The agent on \(node) has sent no heartbeat for \(age.inMinutes), so nothing is moved there and it would not "
                         + "power this node off; on \(node), see systemctl status forewarnd forewarn-actuator")
             }

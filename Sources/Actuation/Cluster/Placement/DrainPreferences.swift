@@ -1,0 +1,30 @@
+internal import HealthModel
+
+/// The preferences that steered a drain. The undrain removes them, as an agent in shadow mode never would.
+enum DrainPreferences {
+    /// False also where they may stem from an evacuation, and must stay until the node has recovered.
+    static func exist(on node: String, in cib: CIBReading) -> Bool {
+        guard cib.hasSeveralPeers, !cib.hasAgentStandby(node), !cib.isMarked(node),
+            cib.permanentAttributes(of: node)[StandbyMark.attributeName] != nil,
+            PreferenceConstraints(cib).views.contains(where: { $0.from == node })
+        else { return false }
+        return cib.level(of: node).level.map { !$0.isEvacuation }
+            ?? cib.memberNames.allSatisfy { cib.level(of: $0) == .absent }
+    }
+
+    static func removed(from node: String, in cib: CIBReading) -> XMLTree {
+        PreferenceConstraints(cib).replacing(node, with: [])
+    }
+
+    /// - Returns: a sentence if that fails.
+    static func remove(from node: String, runner: any CommandRunner) async -> String? {
+        do {
+            let cib: CIBReading = try CIBReading(try await runner.document(CIBReading.command))
+            let patch: CIBPatch = CIBPatch(from: cib.stored, to: removed(from: node, in: cib))
+            if !patch.isEmpty { try await patch.apply(with: runner) }
+            return nil
+        } catch {
+            return "Its constraints \(PreferenceView.idPrefix)\(node)-* remain: \(error.message)"
+        }
+    }
+}
