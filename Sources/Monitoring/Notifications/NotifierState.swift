@@ -139,7 +139,7 @@ struct NotifierState: Codable, Sendable {
         return NotificationsDocument.Channel(
             name: channel.name, failures: all.map(\.failures).max() ?? 0,
             queued: all.reduce(0) { $0 + $1.pending.count },
-            error: all.compactMap(\.fault).first)
+            error: all.compactMap(\.fault).first, isHeartbeat: channel.kind == .heartbeat)
     }
 
     private func failingChannels(at now: Moment) -> [Notice] {

@@ -93,6 +93,29 @@ import Testing
         #expect(stage.headlines() == [])
     }
 
+    @Test(arguments: [true, false]) func oneOfSeveralSurvivorsReportsADeadNode(otherNotifies: Bool) throws {
+        var stage = try Stage()
+        stage.status.peer += stage.status.peer
+        stage.status.cluster.nodes.append(stage.status.cluster.nodes[1])
+        (stage.status.peer[1].node, stage.status.cluster.nodes[2].name) = ("c", "c")
+        (stage.status.peer[1].notifies, stage.status.cluster.nodes[1].online) = (otherNotifies, false)
+        stage.status.cluster.nodes[1].lastFencing = FencingRecord(
+            action: "off", succeeded: true, completed: stage.now.wall)
+        #expect(stage.headlines().count == (otherNotifies ? 0 : 2))
+        // The duty changes hands, which resolves nothing.
+        stage.status.peer[1].notifies = !otherNotifies
+        #expect(stage.headlines() == (otherNotifies ? ["CRITICAL b: the node is offline"] : []))
+        stage.status.cluster.nodes[1].online = true
+        #expect(stage.headlines() == ["RESOLVED b: the node is offline"])
+    }
+
+    @Test(arguments: [true, false]) func aMissingAgentIsReportedOnlyIfItHasRun(hasRun: Bool) throws {
+        var stage = try Stage()
+        if hasRun { stage.run() }
+        (stage.status.peer[0].freshness, stage.status.peer[0].lacksAgent) = (.absent, true)
+        #expect(stage.headlines() == (hasRun ? ["CRITICAL b: its Forewarn agent is silent"] : []))
+    }
+
     @Test func aSilentPeerIsOneProblem() throws {
         var stage = try Stage()
         stage.status.peer[0].freshness = .stale

@@ -63,7 +63,8 @@ struct EventTracker: Codable, Equatable, Sendable {
             guard let record: FencingRecord = node.lastFencing else { continue }
             // Pacemaker retries a failed fencing every few seconds: one notification an hour.
             let mark: String = record.succeeded ? "\(record.completed)" : "failed \(record.completed / 3600)"
-            guard fencings.updateValue(mark, forKey: node.name) != mark else { continue }
+            guard fencings.updateValue(mark, forKey: node.name) != mark, ReportingDuty(status).reports(node: node.name)
+            else { continue }
             events.append(Self.notice(record, of: node.name, status, peers))
         }
         return events.filter { $0.startedAt >= horizon }

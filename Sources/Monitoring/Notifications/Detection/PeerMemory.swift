@@ -11,6 +11,8 @@ struct PeerMemory: Codable, Equatable, Sendable {
         }
     }
 
+    func hasReported(_ node: String) -> Bool { reports[node] != nil }
+
     func lastKnown(of node: String, in status: StatusDocument) -> String {
         // The daemon may have seen a last statement between two polls.
         let reason: String? = status.peer.first { $0.node == node }?.reason

@@ -46,7 +46,7 @@ struct ProblemTracker: Codable, Sendable {
 
     private mutating func begin(_ found: Notice, _ problems: Problems, delay: Duration, at now: Moment) -> Notice? {
         var problem: Notice = found
-        guard
+        guard !problems.withheld.contains(found.id),
             let since: Int64 = found.kind == .finding
                 ? found.startedAt : debounce.settled("begin \(found.id)", for: delay, at: now)
         else { return nil }

@@ -12,6 +12,8 @@ struct Problems: Sendable {
     ]
 
     var present: [Notice]
+    /// The ids of present problems that this node does not begin to report. It still follows one that it has reported.
+    private(set) var withheld: Set<String> = []
     /// The ids of offline peers, which are worse than silent ones.
     private(set) var lost: Set<String> = []
     /// The daemon's newest record of each hardware problem, by notice id.
@@ -48,6 +50,12 @@ struct Problems: Sendable {
         // A silent peer is reported above, with its last known state.
         present += (status.alarmDetails ?? []).filter { $0.code.rawValue != "peer-silent" && !folded.contains($0) }
             .map { Self.notice($0, status, at: time) }
+        let duty: ReportingDuty = ReportingDuty(status)
+        for peer in status.peer where !duty.reports(node: peer.node) {
+            withheld.insert(Notice.id(.peer, key: peer.node))
+        }
+        withheld.formUnion(
+            (status.alarmDetails ?? []).filter { !duty.reports($0) }.map { Self.notice($0, status, at: time).id })
         for record in (status.problems ?? []) + open { records[Notice.id(.finding, key: record.id)] = record }
         unknownIDs = Set(
             status.assessment.findings.map {
@@ -107,7 +115,7 @@ struct Problems: Sendable {
         _ peer: PeerDocument, _ status: StatusDocument, _ peers: PeerMemory, at time: Int64
     ) -> Notice? {
         guard let node: NodeDocument = status.cluster.nodes.first(where: { $0.name == peer.node }),
-            !node.online || peer.freshness != .fresh
+            !node.online || peer.freshness != .fresh && (peer.lacksAgent != true || peers.hasReported(peer.node))
         else { return nil }
         let isDrained: Bool = node.standby && node.standbyOwner != StandbyMark.agentOwner
         var evidence: [String] = [peers.lastKnown(of: peer.node, in: status)]

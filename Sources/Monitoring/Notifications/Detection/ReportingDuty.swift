@@ -1,0 +1,29 @@
+internal import AgentAPI
+internal import HealthModel
+
+/// Which node reports what every node sees, so that it is sent once. A node leaves that to a peer only while the peer says
+/// that its channels work, which no node of a pair does.
+struct ReportingDuty {
+    /// Alarms about the cluster or another node, which every agent raises.
+    private static let sharedAlarms: Set<String> = [
+        "bundle-unguarded", "cluster-option", "drain-reminder", "drain-unfinished", "migration-unsafe",
+        "quorum-device-down",
+    ]
+
+    private let local: String
+    private let reporters: [String]
+
+    init(_ status: StatusDocument) {
+        local = status.node
+        let online: [String] = status.cluster.nodes.filter { $0.online && !$0.unclean }.map(\.name)
+        reporters =
+            [local]
+            + status.peer.filter { $0.freshness == .fresh && $0.notifies == true }.map(\.node).filter(online.contains)
+    }
+
+    func reports(node: String) -> Bool { NodeRing.successors(of: node, among: reporters).first == local }
+
+    func reports(_ alarm: Alarm) -> Bool {
+        !Self.sharedAlarms.contains(alarm.code.rawValue) || reporters.min() == local
+    }
+}
