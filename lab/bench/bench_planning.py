@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Compares planning the move of 50 and 500 guests with a bare crm_simulate. Needs no running cluster."""
+"""Compares planning an evacuation on 2 and 16 nodes with a bare crm_simulate. Needs no running cluster."""
 
 import argparse
 import json
@@ -7,16 +7,19 @@ import os
 import re
 import shlex
 import statistics
+import string
 import subprocess
 import tempfile
 import time
 from pathlib import Path
+from typing import NamedTuple
+from xml.etree import ElementTree
 
 RESOURCES: int = 50
-SIZES: tuple[int, ...] = (RESOURCES, 500)
 SIMULATE: str = "/usr/sbin/crm_simulate"
+# All guests have the same parameters, so that a copied history matches. Otherwise Pacemaker would restart them.
 GUEST: str = """<primitive id="vm{n}" class="ocf" provider="heartbeat" type="VirtualDomain">
-<instance_attributes id="i{n}"><nvpair id="c{n}" name="config" value="/etc/vm{n}.xml"/></instance_attributes>
+<instance_attributes id="i{n}"><nvpair id="c{n}" name="config" value="/etc/vm.xml"/></instance_attributes>
 <meta_attributes id="m{n}"><nvpair id="a{n}" name="allow-migrate" value="true"/></meta_attributes>
 <operations><op id="o{n}" name="monitor" interval="10s"/>
 <op id="t{n}" name="migrate_to" interval="0" timeout="600s" on-fail="block"/></operations></primitive>"""
@@ -26,25 +29,53 @@ have-quorum="1" dc-uuid="1"><configuration><crm_config><cluster_property_set id=
 <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources>{resources}</resources>
 <constraints><rsc_location id="home" rsc-pattern="vm" node="a" score="100"/></constraints>
 </configuration><status/></cib>"""
+STICKINESS: str = """<rsc_defaults><meta_attributes id="defaults">
+<nvpair id="stickiness" name="resource-stickiness" value="1000"/></meta_attributes></rsc_defaults>"""
 
 
-def status(scratch: Path, count: int) -> str:
-    """The history of one started guest, repeated: crm_simulate needs minutes to start hundreds."""
-    single = CIB.format(resources=GUEST.format(n=0))
-    subprocess.run([SIMULATE, "-QSp", "-u", "a", "-u", "b", "-O", scratch], input=single, text=True, check=True)
-    return re.sub(
-        r"(?s)<lrm_resource .*?</lrm_resource>",
-        lambda found: "".join(found[0].replace("vm0", f"vm{n}") for n in range(count)),
-        re.findall(r"(?s)<status>.*</status>", scratch.read_text())[0],
+class Case(NamedTuple):
+    nodes: int
+    resources: int
+    # The guests are spread evenly over this many nodes.
+    hosts: int
+    target: int
+
+
+CASES: tuple[Case, ...] = (Case(2, RESOURCES, 1, 4), Case(2, 500, 1, 4), Case(16, 200, 16, 5), Case(16, 200, 1, 5))
+
+
+def configuration(nodes: str, count: int) -> str:
+    members = "".join(f'<node id="{index}" uname="{node}"/>' for index, node in enumerate(nodes, start=1))
+    text = CIB.format(resources="".join(GUEST.format(n=n) for n in range(count)))
+    return re.sub("<nodes>.*</nodes>", f"<nodes>{members}</nodes>", text)
+
+
+def status(scratch: Path, nodes: str, hosts: list[str]) -> str:
+    """Guest n runs on hosts[n]. One guest's history is repeated, since crm_simulate needs minutes to start hundreds."""
+    command = [SIMULATE, "-QSp", *(f"--node-up={node}" for node in nodes), "-O", str(scratch)]
+    subprocess.run(command, input=configuration(nodes, 1), text=True, check=True)
+    section = ElementTree.parse(scratch).findall("status")[0]
+    started, probed = (
+        ElementTree.tostring(section.findall(f"*[@uname='{node}']//lrm_resource")[0], "unicode") for node in "ab"
     )
+    for node in nodes:
+        section.findall(f"*[@uname='{node}']//lrm_resources")[0][:] = [
+            ElementTree.fromstring((started if host == node else probed).replace("vm0", f"vm{n}"))
+            for n, host in enumerate(hosts)
+        ]
+    return ElementTree.tostring(section, "unicode")
 
 
-def prepare(directory: Path, actuator: Path, count: int) -> tuple[list[str], list[str]]:
-    """Returns Forewarn's command and the bare one, for a cluster with `count` guests on node a."""
-    directory.mkdir()
+def prepare(directory: Path, actuator: Path, case: Case) -> tuple[list[str], list[str]]:
+    """Returns Forewarn's command and the bare one for emptying node a."""
     cib, standby, config = directory / "cib.xml", directory / "standby.xml", directory / "forewarn.toml"
-    empty = CIB.format(resources="".join(GUEST.format(n=n) for n in range(count)))
-    cib.write_text(empty.replace("<status/>", status(cib, count)))
+    nodes = string.ascii_lowercase[: case.nodes]
+    hosts = [nodes[n % case.hosts] for n in range(case.resources)]
+    count = hosts.count("a")
+    empty = configuration(nodes, case.resources)
+    if case.hosts > 1:
+        empty = empty.replace("</configuration>", f"{STICKINESS}</configuration>")
+    cib.write_text(empty.replace("<status/>", status(cib, nodes, hosts)))
     standby.write_bytes(cib.read_bytes())
     change = ["/usr/sbin/crm_attribute", "-N", "a", "-n", "standby", "-v", "on"]
     subprocess.run(change, env={**os.environ, "CIB_file": str(standby)}, check=True)
@@ -90,13 +121,14 @@ def main() -> None:
         parser.error(f"{actuator} does not exist; build it first")
     if arguments.runs < 1:
         parser.error("--runs must be at least 1")
-    with tempfile.TemporaryDirectory() as directory:
-        for count in SIZES:
-            plan, bare = prepare(Path(directory, str(count)), actuator, count)
+    for case in CASES:
+        with tempfile.TemporaryDirectory() as directory:
+            plan, bare = prepare(Path(directory), actuator, case)
             pairs = [(milliseconds(plan), milliseconds(bare)) for _ in range(arguments.runs)]
             ours, theirs = (statistics.median(times) for times in zip(*pairs, strict=True))
-            print(f"{count} resources, median of {arguments.runs}: plan {ours:.0f} ms, crm_simulate {theirs:.0f} ms")
-            print(f"time ratio: {ours / theirs:.2f} (target: at most 4)")
+            print(f"== {case.nodes} nodes, {case.resources} resources on {case.hosts} of them")
+            print(f"median of {arguments.runs}: plan {ours:.0f} ms, crm_simulate {theirs:.0f} ms")
+            print(f"time ratio: {ours / theirs:.2f} (target: at most {case.target})")
             print(f"peak memory of the actuator: {peak_megabytes(plan):.1f} MB", flush=True)
 
 

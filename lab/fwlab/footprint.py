@@ -153,24 +153,24 @@ def scraping(place):
         yield
 
 
-def ours():
-    """Every service of ours on node-a."""
+def ours(node="node-a"):
+    """Every service of ours on a node."""
     found = []
     for name in profile.SERVICES:
-        found += nodes.processes("node-a", name)
+        found += nodes.processes(node, name)
     # What a service starts for one read is gone in a moment, and is counted with it.
     found = [pid for pid in found if parent(pid) not in found]
     wanted = len(profile.SERVICES) + len(profile.PROBES)
     if len(found) < wanted:
-        raise LabError(f"only {len(found)} processes of ours run on node-a; there should be {wanted}")
+        raise LabError(f"only {len(found)} processes of ours run on {node}; there should be {wanted}")
     return sorted(set(found))
 
 
-def fence_agents():
+def fence_agents(node="node-a"):
     """Pacemaker's fencer, and the CPU of the agents that it ran until now: the monitors of the other node's device."""
-    fencers = nodes.processes("node-a", "pacemaker-fenced")
+    fencers = nodes.processes(node, "pacemaker-fenced")
     if len(fencers) != 1:
-        raise LabError(f"there should be one pacemaker-fenced on node-a, and there are {len(fencers)}")
+        raise LabError(f"there should be one pacemaker-fenced on {node}, and there are {len(fencers)}")
     return fencers[0], sample(fencers[0])[1]
 
 

@@ -1,10 +1,12 @@
 """The lab as a whole: up, down, and what it remembers between two commands."""
 
+import contextlib
 import json
 import pathlib
 import shutil
 import signal
 import time
+from collections.abc import Iterator
 
 from . import applog, bmc, cib, cluster, network, preflight, profile, quorum, redfish, topology
 from . import node as nodes
@@ -82,6 +84,18 @@ def up(build=None, fence="fence_forewarn", stock=False, quiet=False, schedules="
         bmc.set_power(name, "on")
     cluster.wait_settled(90)
     tell(f"lab: up in {time.monotonic() - began:.1f} s; the service runs on {cluster.active()}")
+
+
+@contextlib.contextmanager
+def temporary(build: pathlib.Path, shape: topology.Topology, schedules: str = "lab") -> Iterator[None]:
+    """A new lab that is removed at the end, also if it came only half up."""
+    if STATE.exists():
+        raise LabError("the lab is up already; run: lab/lab down")
+    try:
+        up(build, quiet=True, schedules=schedules, shape=shape)
+        yield
+    finally:
+        down()
 
 
 def compile_tools():

@@ -86,11 +86,11 @@ def doubt(ours, bare):
 
 
 def own_move(drill):
-    """(decision to first answer, beginning of the first bad reading to attribute), ms; leaves the pair healthy."""
+    """(decision to first answer, beginning of the first bad reading to attribute), ms; leaves the nodes healthy."""
     source = cluster.active()
     drill.t0 = boottime()
     bmc.set_sensor(source, "CPU Temp", CRITICAL)
-    answered = drill.served_by(profile.other(source))
+    answered, _ = drill.served_elsewhere(source)
     decided = agent.decided(source, drill.t0)
     reading = agent.bad_reading(source, drill.t0)
     visible = wait_for("the attribute in Pacemaker's log", lambda: attribute_visible(source, drill.t0), 5)
