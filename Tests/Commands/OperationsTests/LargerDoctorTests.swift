@@ -38,6 +38,19 @@ import Testing
         #expect(rows.contains { $0.check == "crash" && $0.isGood } == (more != "c"))
     }
 
+    @Test func aLostNodeIsReportedOnce() async throws {
+        let cluster = try await configured(adding: "c")
+        try await cluster.file.shell(
+            #"crm_resource -r svc -M -N node-b; settle; crm_resource -r svc -U; cibadmin -M -X '<node_state id="2" in_ccm="false"/>'"#
+        )
+        #expect(try await cluster.doctor().problems == ["fail node node-b"])
+    }
+
+    @Test func nodesWithoutADeviceShareOneRow() async throws {
+        let rows = try await SavedCluster(adding: "c").doctor().filter { $0.check == "fence-device" }
+        #expect(rows.count == 1 && rows.allSatisfy { $0.text.hasSuffix("applies to node-b, node-c.") })
+    }
+
     @Test func sixteenNodesGetNoAdviceForPairs() async throws {
         let report = try await configured(adding: "cdefghijklmnop").file.doctor()
         #expect(report.results.problems == ["warn second-level "])

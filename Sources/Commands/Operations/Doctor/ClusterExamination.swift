@@ -30,13 +30,8 @@ struct ClusterExamination {
         if cib.isLarge, survival.usesQuorumDevice == true { view.quorumDeviceVotes = true }
         var found: [Diagnosis] = try await diagnoses(of: view, rest: rest)
         guard cib.isLarge else { return found }
-        // crm_simulate assumes that quorum survives a crash. The row of the absent node says that it would not.
-        if cib.respectsQuorum, view.nodes.contains(where: { !$0.online }) {
-            found.removeAll {
-                $0.isGood && ["crash", "outage"].contains($0.check) && view.quorumRisk(without: $0.subject) != nil
-            }
-        }
-        return Condensation.joiningNodes(found)
+        found = Condensation.withoutConsequences(found, in: view, needsQuorum: cib.respectsQuorum)
+        return Condensation.joiningCauses(Condensation.joiningNodes(found))
     }
 
     private func diagnoses(of view: ClusterView, rest: Rehearsal) async throws -> [Diagnosis] {

@@ -16,16 +16,26 @@ struct FailoverCheck: Sendable {
     private var capacity: CapacityCheck { CapacityCheck(cib: cib, loss: loss, runner: runner) }
 
     func diagnoses() async -> [Diagnosis] {
+        let nodes: [String] = view.nodes.filter(\.online).map(\.name)
+        // The simulations take most of doctor's time, so a larger cluster is checked in two halves at once.
+        let half: Int = cib.isLarge ? nodes.count / 2 : 0
+        async let first = diagnoses(of: nodes[..<half])
+        async let second = diagnoses(of: nodes[half...])
+        let found: [Diagnosis] = await first + second
+        return found + capacity.summary(after: found)
+    }
+
+    private func diagnoses(of nodes: ArraySlice<String>) async -> [Diagnosis] {
         var found: [Diagnosis] = []
-        for node in view.nodes where node.online {
-            async let crash = attempt(node.name, self.crash)
-            async let evacuation = attempt(node.name) { name throws(ClusterError) in [try await self.evacuation(name)] }
+        for node in nodes {
+            async let crash = attempt(node, self.crash)
+            async let evacuation = attempt(node) { name throws(ClusterError) in [try await self.evacuation(name)] }
             let rows: [Diagnosis] = await crash
             // A lack of room also stops the evacuation, and is reported once.
             let isShort: Bool = rows.contains { $0.check == "capacity" }
             found += await rows + evacuation.filter { $0.isGood || !isShort }
         }
-        return found + capacity.summary(after: found)
+        return found
     }
 
     private func attempt(_ node: String, _ body: @Sendable (String) async throws(ClusterError) -> [Diagnosis]) async

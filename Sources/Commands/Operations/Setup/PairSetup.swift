@@ -172,7 +172,9 @@ package struct PairSetup {
                 "Shared attribute sets (id-ref) prevent this change: \(again.listed). Give each fence device its own "
                     + "attributes, or follow docs/reference/manual-setup.md.")
         }
-        try await proof.requireFailover(of: view.nodes.filter(\.online).map(\.name))
+        let devices: [String] = ConfiguredDevice.devices(in: cib.tree).map(\.id)
+        let busy: [String] = view.resources.filter { !devices.contains($0.id) }.flatMap(\.nodes)
+        try await proof.requireFailover(of: view.nodes.map(\.name).filter { !cib.isLarge || busy.contains($0) })
         return plan
     }
 
