@@ -6,6 +6,15 @@ import Testing
 
 @testable import DiskProbe
 
+private func rootIsOnADevice() -> Bool {
+    let root = BlockLayers(tree: KernelTree()).mounts.mounts.last { $0.point == "/" }
+    return root?.source.hasPrefix("/dev/") ?? false
+}
+
+private func virtioDisk() -> String? {
+    KernelTree().names("/sys/block").first { $0.hasPrefix("vd") }
+}
+
 /// The block devices of the machine that the tests run on: whatever they are, every one must be told and none believed
 /// to be well without having been read.
 @Suite struct RealMachineTests {
@@ -20,12 +29,12 @@ import Testing
     }
 
     /// The root file system stands on some drive, unless this is a container on a network or a memory file system.
-    @Test func theRootFileSystemIsOnADrive() throws {
+    @Test(.enabled(if: rootIsOnADevice(), "the root file system is not on a block device"))
+    func theRootFileSystemIsOnADrive() throws {
         let tree = KernelTree()
         let layers = BlockLayers(tree: tree)
-        guard let root = layers.mounts.mounts.last(where: { $0.point == "/" }), root.source.hasPrefix("/dev/") else {
-            return
-        }
+        let mount = layers.mounts.mounts.last { $0.point == "/" }
+        let root = try #require(mount)
         let found = DriveDiscovery(tree: tree, records: []).drives()
         let carrying = found.filter {
             layers.carried(by: $0.blockNames).contains { $0.kind == .mount && $0.name == "/" }
@@ -33,9 +42,9 @@ import Testing
         #expect(carrying.count >= 1, "\(root)")
     }
 
-    @Test func aVirtioDiskOfThisMachineIsUnsupportedAndNotFailing() async throws {
-        let disks = KernelTree().names("/sys/block").filter { $0.hasPrefix("vd") }
-        guard let disk = disks.first else { return }
+    @Test(.enabled(if: virtioDisk() != nil, "this machine has no virtio disk"))
+    func aVirtioDiskOfThisMachineIsUnsupportedAndNotFailing() async throws {
+        let disk = try #require(virtioDisk())
         let result = await DiskSense(reader: FakeReader()).read(.sweep)
         let measurement = try #require(result.measurements.first { $0.component.name.hasPrefix(disk) })
         #expect(measurement.condition == .unsupported && measurement.states.isEmpty)
@@ -72,8 +81,10 @@ import Testing
     }
 
     /// smartctl from the distribution, where it is installed, with a controller that is not there.
-    @Test func theInstalledSmartctlAnswersWithinItsDeadline() async throws {
-        guard let smartctl = SmartctlReader.installed() else { return }
+    @Test(.enabled(if: SmartctlReader.installed() != nil, "smartctl is not installed"))
+    func theInstalledSmartctlAnswersWithinItsDeadline() async throws {
+        let installed = SmartctlReader.installed()
+        let smartctl = try #require(installed)
         let arguments = ControllerDrives.arguments(node: "/dev/bus/0", type: "megaraid,8")
         let answer = await smartctl.read(device: "a", arguments: arguments, deadline: .seconds(60))
         guard case .answered(let bytes) = answer else {
