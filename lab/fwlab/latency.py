@@ -1,7 +1,8 @@
-"""From an event in the kernel to the finding in the daemon: carrier loss of a link, removal of a disk."""
+"""From an event in the kernel to the finding in the daemon: carrier loss or removal of a link, removal of a disk."""
 
 import contextlib
 import fcntl
+import json
 import os
 import pathlib
 import re
@@ -38,6 +39,7 @@ def measure():
     misses = 0
     for label, round_trips in (
         ("carrier loss to finding", links),
+        ("removal of a link, including `ip link del`, to finding", removed_links),
         ("removal of a loop device to finding", loops),
     ):
         times = round_trips()
@@ -116,6 +118,24 @@ def links():
                 process.stdin.close()
         finally:
             nodes.enter(NODE, ["ip", "link", "del", LINK], check=False)
+    return times
+
+
+def removed_links() -> list[float]:
+    """Veths that are deleted one after the other."""
+    times = []
+    names = [f"fwgone{number:02}" for number in range(ROUNDS)]
+    with reconfigured({"nic": f"replication = {json.dumps(names)}"}, {"nic": "1s"}):
+        for name in names:
+            orders = f"link add {name} up type veth peer name {MATE}\nlink set {MATE} up\n"
+            nodes.enter(NODE, ["ip", "-batch", "-"], text_input=orders)
+            try:
+                added = boottime()
+                wait_for(f"a reading of {name}", lambda: has_read(added, "nic"), 60, 0.2)
+            finally:
+                began = boottime()
+                nodes.enter(NODE, ["ip", "link", "del", name])
+            times.append((seen(name, "link.removed", began) - began) / 1e6)
     return times
 
 
@@ -204,6 +224,6 @@ def detach(number):
         os.close(control)
 
 
-def has_read(since):
-    """The disk service has gone over the drives that came."""
-    return sense("disk").get("ageMilliseconds", 1e9) * 1e6 < boottime() - since - 2e9
+def has_read(since, probe="disk"):
+    """The probe has read the devices that were added."""
+    return sense(probe).get("ageMilliseconds", 1e9) * 1e6 < boottime() - since - 2e9
