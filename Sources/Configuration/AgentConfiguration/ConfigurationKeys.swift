@@ -133,7 +133,7 @@ enum PolicyKeys {
         "policy", "recovery", .dwell,
         "With \"latched\", only `forewarn clear NODE` ends an evacuation.")
     static let movesPerDay = Key<Int?>.limit(
-        "policy", "moves_per_day", 2, 1...24, "Maximum planned moves in 24 hours.")
+        "policy", "moves_per_day", 2, 1...24, "Maximum planned moves in 24 hours, for every two nodes.")
     static let scoreMargin = Key<Int>.integer(
         "policy", "score_margin", 10, 0...100,
         "Points by which the peer must be better. A peer that is not red counts as at least 60.")
