@@ -12,6 +12,13 @@ enum PlacementText {
             let subject: String = names.count > 3 ? "\(names.count) resources" : words(names)
             let level: String = cluster.nodes.first { $0.name == node }?.transientHealth ?? ""
             let hasRecovered: Bool = Int(level) != nil && !isEvacuation(level) && !marked.contains(node)
+            let owner: String? = cluster.nodes.first { $0.name == node && $0.standby }?.standbyOwner
+            if cluster.nodes.count > 2, owner != nil, owner != StandbyMark.agentOwner, !isEvacuation(level),
+                !marked.contains(node)
+            {
+                return
+                    "The constraints \(PreferenceView.idPrefix)\(node)-* keep \(subject) in place while \(node) is drained."
+            }
             return "The constraints \(PreferenceView.idPrefix)\(node)-* keep \(subject) off \(node)"
                 + (hasRecovered ? ", to prevent a move back. See forewarn doctor." : " until it has recovered.")
         }

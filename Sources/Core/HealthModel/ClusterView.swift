@@ -311,6 +311,8 @@ package struct FencePath: Codable, Hashable, Sendable {
     package var evidence: String
     /// It is not proved only because nothing tests it. nil is no.
     package var isUnverified: Bool?
+    /// With more than two nodes: the peers of the target whose fencer may not use the device. nil for none.
+    package var bannedHosts: [String]?
     /// Shell commands that repair it; nil if none is known.
     package var commands: [String]?
 

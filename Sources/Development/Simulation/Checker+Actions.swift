@@ -240,7 +240,7 @@ extension Checker {
             && world.now - nodes[node].senses[Hardware.Probe.disk.rawValue].readAt >= world.period(.disk) * 3
         let holdsData =
             value == RungValue.avoid && facts.loaded.contains(node)
-            && (isAlone(node, facts) || scenario.replicated && world.isResyncing || isReplicaUnread
+            && (isAlone(node, facts, world) || scenario.replicated && world.isResyncing || isReplicaUnread
                 || nodes[node].senses[Hardware.Probe.disk.rawValue].isResyncing)
         if value != RungValue.avoid || !(holdsData || nodes[node].danger || hasConfirmedCause(node, world)) {
             bmcIsFresh(node, "publishes \(value)", world)
@@ -264,8 +264,16 @@ extension Checker {
         if healthy, !holdsData, !isRewritten { nodes[node].evacuated = false }
     }
 
-    private func isAlone(_ node: Int, _ facts: ClusterFacts) -> Bool {
-        !(0..<scenario.nodes).contains { $0 != node && facts.online.contains($0) && !facts.standby.contains($0) }
+    /// Among several peers, one that is banned from all its workload only provides a vote.
+    private func isAlone(_ node: Int, _ facts: ClusterFacts, _ world: Simulation) -> Bool {
+        let own: [Int] = world.resources.indices.filter {
+            !world.resources[$0].everywhere && world.resources[$0].active.contains(node)
+        }
+        return !(0..<scenario.nodes).contains { other in
+            let banned: [Int] = world.sides[node].cib.bans.filter { $0.node == other }.map(\.resource)
+            return other != node && facts.online.contains(other) && !facts.standby.contains(other)
+                && (scenario.nodes == 2 || !own.allSatisfy(banned.contains))
+        }
     }
 
     // MARK: - Conditions

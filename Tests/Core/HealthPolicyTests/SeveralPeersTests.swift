@@ -120,6 +120,14 @@ import Testing
         }
     }
 
+    @Test func onlyANodeThatMayUseTheDeviceTestsIt() {
+        var cluster = Cluster(3)
+        cluster.view.fencePaths[0].bannedHosts = ["node-b"]
+        cluster.statements["node-c"]?.cannotFence = ["node-a"]
+        #expect(cluster.testers(of: "node-a") == ["node-c"])
+        #expect(cluster.targets.keeper.fencePathProved(to: "node-a").verdict == .no)
+    }
+
     @Test func aLeavingNodeAndADeadQuorumDeviceDoNotVote() {
         var (three, five) = (Cluster(3).view, Cluster(5).view)
         #expect([three, five].allSatisfy { $0.quorumRisk(without: "node-a") == nil })

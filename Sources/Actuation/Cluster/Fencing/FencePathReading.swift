@@ -20,6 +20,10 @@ struct FencePathReading {
     private func path(to target: String, by way: FencingConfiguration.Way) -> FencePath {
         var path: FencePath = FencePath(
             target: target, device: way.id, level: way.level, node: nil, proved: false, since: nil, evidence: "")
+        if monitor.nodes.count > 2, way.device != nil {
+            let banned: [String] = monitor.nodes.map(\.name).filter { $0 != target && !fencing.permits(way.id, on: $0) }
+            path.bannedHosts = banned.isEmpty ? nil : banned
+        }
         let finding: Finding =
             if !monitor.stonithEnabled {
                 .broken("\(FencingOption.enabled.name(in: cib.options)) is false")

@@ -288,8 +288,11 @@ package struct GateKeeper: Sendable {
             return GateAnswer(.fencePathProved, .no, "\(option) is false", ageMilliseconds: viewAge)
         }
         // The device's monitor may have run anywhere. Who would have to do it has tried it from where it stands.
+        var testers: [String] {
+            FencingDuty.testers(of: node, among: others.filter { $0.silence == nil }.map(\.node), in: view)
+        }
         let failed: [Target] = node == source ? others.filter { $0.cannotFence.contains(node) } : []
-        if !failed.isEmpty, failed.count >= min(FencingDuty.testersPerNode, others.count { $0.silence == nil }) {
+        if !failed.isEmpty, failed.count >= min(FencingDuty.testersPerNode, testers.count) {
             return GateAnswer(
                 .fencePathProved, .no,
                 "\(failed.map(\.node).commaList) failed its latest fencing test of \(node); see forewarn status there",

@@ -5,6 +5,13 @@ import HealthModel
 enum FencingDuty {
     static let testersPerNode: Int = 2
 
+    /// Those of `nodes` that may use all of the target's devices, or else some of them.
+    static func testers(of target: String, among nodes: [String], in view: ClusterView) -> [String] {
+        let bans: [[String]] = view.fencePaths.filter { $0.target == target }.map { $0.bannedHosts ?? [] }
+        return nodes.filter { !bans.joined().contains($0) }.nilIfEmpty
+            ?? nodes.filter { node in bans.contains { !$0.contains(node) } }
+    }
+
     /// An offline node needs no fencing, and an unclean one is left to the fencer.
     static func targets(
         in view: ClusterView, _ peers: PeerTracker, isReporting: (String) -> Bool, at now: MonotonicInstant
@@ -16,9 +23,10 @@ enum FencingDuty {
         let groups: [[String]] = [false, true].map { standby in agents.filter { $0.standby == standby }.map(\.name) }
         return online.map(\.name).filter { target in
             guard view.hasSeveralPeers else { return target != view.localNode }
-            return groups.flatMap { NodeRing.successors(of: target, among: $0) }.prefix(testersPerNode).first {
-                $0 == view.localNode || peers.fresh($0, at: now)?.cannotFence?.contains(target) != true
-            } == view.localNode
+            return testers(of: target, among: groups.flatMap { NodeRing.successors(of: target, among: $0) }, in: view)
+                .prefix(testersPerNode).first {
+                    $0 == view.localNode || peers.fresh($0, at: now)?.cannotFence?.contains(target) != true
+                } == view.localNode
         }
     }
 }
