@@ -143,6 +143,7 @@ extension ClusterView {
         for index in resources.indices where followers.contains(resources[index].id) {
             resources[index].followsReplica = true
         }
+        TakeoverReading.complete(&self, from: cib, graph: graph)
         unguardedBundles = BundleReading.unguarded(in: cib)
         let found: [ReadinessCheck] =
             FencingFaults(cib: cib, fencing: fencing).all + OrderingFaults(cib: cib, graph: graph).all

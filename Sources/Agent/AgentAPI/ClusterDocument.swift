@@ -48,11 +48,25 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
         nodes = view.nodes.map { node in
             var document: NodeDocument = NodeDocument(node)
             document.quorumRisk = view.quorumRisk(without: node.name)
+            if view.hasSeveralPeers, node.standby { document.drainRisk = Self.drainRisk(of: node.name, in: view) }
             return document
         }
         resources = view.resources.map(ResourceDocument.init)
         faults = view.faults
         (placement, preferences) = (view.placement, view.preferences)
+    }
+
+    /// Another drained node may have been declared safe to power off already.
+    private static func drainRisk(of name: String, in view: ClusterView) -> String? {
+        var rest: ClusterView = view
+        let drained: [Int] = view.nodes.indices.filter {
+            view.nodes[$0].name != name && view.nodes[$0].online && view.nodes[$0].standby
+                && view.nodes[$0].standbyMark != nil
+        }
+        for index in drained { rest.nodes[index].online = false }
+        guard !drained.isEmpty, rest.quorumRisk(without: name) != nil else { return nil }
+        return
+            "the cluster would lose its quorum if \(drained.map { view.nodes[$0].name }.joined(separator: ", ")), also drained, went off too"
     }
 }
 
@@ -69,6 +83,8 @@ package struct NodeDocument: Codable, Equatable, Sendable {
     package var standbyUntil: Int64?
     /// Why the cluster could lose quorum without this node; nil if it would not.
     package var quorumRisk: String?
+    /// The same for a node in standby, if the other drained nodes went off too.
+    package var drainRisk: String?
     /// The level in the status section and in the nodes section: a number, "absent" or "malformed".
     package var transientHealth: String
     package var permanentHealth: String

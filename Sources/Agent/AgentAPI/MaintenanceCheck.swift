@@ -25,7 +25,7 @@ package enum MaintenanceCheck {
                 return "it may have the only current copy of \(replica.name)"
             }
         }
-        return node.quorumRisk
+        return node.quorumRisk ?? node.drainRisk
     }
 
     /// What `undrain --wait` still waits for; nil once `name` is online and its data is current.

@@ -175,6 +175,8 @@ package struct NodeView: Codable, Equatable, Sendable {
     package var attributes: [String: String]
     /// For notifications only: no decision reads it. nil if Pacemaker remembers none.
     package var lastFencing: FencingRecord?
+    /// What `ResourceView.utilization` counts against.
+    package var capacity: [String: Int]?
 
     package init(
         name: String, id: String, online: Bool, unclean: Bool, standby: Bool, maintenance: Bool, pending: Bool,
@@ -265,6 +267,12 @@ package struct ResourceView: Codable, Hashable, Sendable {
     package var isOff: Bool?
     /// It runs beside a replica, like a read-only address, and is no more workload than the replica. nil is no.
     package var followsReplica: Bool?
+    /// With more than two nodes: those that no location of an opt-in cluster allows it on, and those where it has failed or
+    /// is not installed. nil for none.
+    package var notAllowedOn: [String]?
+    package var failedOn: [String]?
+    /// With more than two nodes and a placement strategy; nil for none.
+    package var utilization: [String: Int]?
 
     package init(
         id: String, agent: String, role: String, nodes: [String], managed: Bool, blocked: Bool, failed: Bool,

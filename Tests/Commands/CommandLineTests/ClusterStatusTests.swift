@@ -40,6 +40,25 @@ import Testing
         #expect(StatusText.lines(status)[1] == "Crash recovery: not ready. Evacuation: ready.")
     }
 
+    @Test(arguments: [["a"], ["a", "c"]]) func onlyOneOfThreeIsSafeToPowerOff(drained: [String]) {
+        let mark = StandbyMark(owner: "user.root", reason: "work", since: 0, until: nil, id: "m")
+        let nodes = ["a", "b", "c"].map {
+            NodeView(
+                name: $0, id: $0, online: true, unclean: false, standby: drained.contains($0), maintenance: false,
+                pending: false,
+                shutdown: false, isDC: false, transientHealth: .absent, permanentHealth: .absent, otherHealthTotal: 0,
+                standbyMark: drained.contains($0) ? mark : nil, statement: nil)
+        }
+        let view = ClusterView(
+            observedAt: MonotonicInstant(nanoseconds: 0), localNode: "a", dc: "a", quorate: true,
+            maintenanceMode: false, transition: .idle,
+            stonithEnabled: true, stonithAction: "off", symmetric: true, healthStrategy: nil, healthBase: nil,
+            nodes: nodes, resources: [],
+            fencePaths: [], replicated: [])
+        let status = trio { $0.cluster = ClusterDocument(view, unchangedAt: nil, at: view.observedAt) }
+        #expect((MaintenanceCheck.powerOffRisk(of: "a", in: status) == nil) == (drained == ["a"]))
+    }
+
     @Test func protectionEndsWithTheLastTargetOrWithUnwatchedWorkload() {
         #expect(!Protection(trio { ($0.peer[0].health, $0.peer[1].freshness) = (.red, .stale) }).isProtected)
         #expect(

@@ -24,6 +24,8 @@ import Testing
         #expect(rows.problems == ["fail capacity node-a"] && rows.contains { $0.text.contains("no room for svc") })
         try await cluster.file.shell("crm_attribute -N node-c -z -n cpu -v 4; settle")
         #expect(try await cluster.doctor().first { $0.check == "capacity" }?.status == .ok)
+        #expect(try await cluster.doctor(excluded: ["node-b"]).problems == [])
+        #expect(try await cluster.doctor(excluded: ["node-c"]).problems == ["fail evacuation node-a"])
         try await cluster.file.shell(
             #"for n in b c; do add constraints "<rsc_location id='$n' rsc='svc' node='node-$n' score='-INFINITY'/>"; done"#
         )

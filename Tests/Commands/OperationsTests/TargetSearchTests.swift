@@ -23,6 +23,17 @@ import Testing
         return cluster
     }
 
+    private func database() async throws -> SavedPair {
+        try await cluster(
+            [],
+            """
+            add resources "<clone id='dbs'><meta_attributes id='m'><nvpair id='p' name='promotable' value='true'/></meta_attributes>
+            <primitive id='db' class='ocf' provider='pacemaker' type='Stateful'/></clone>"
+            add constraints "<rsc_colocation id='with' rsc='svc' with-rsc='dbs' with-rsc-role='Promoted' score='INFINITY'/>"
+            for n in a=10 b=5 c=5; do crm_attribute -N node-${n%=*} -n master-db -v ${n#*=}; done
+            """)
+    }
+
     private func evacuation(of node: String = "node-a", _ limits: MoveLimits = MoveLimits()) -> PreviewRequest {
         .level(.evacuate, on: node, limits: limits)
     }
@@ -89,14 +100,7 @@ import Testing
     @Test(arguments: [("node-b", "node-c"), ("node-c", "node-b")]) func aPromotionAvoidsAStaleReplica(
         stale: String, current: String
     ) async throws {
-        let cluster = try await cluster(
-            [],
-            """
-            add resources "<clone id='dbs'><meta_attributes id='m'><nvpair id='p' name='promotable' value='true'/></meta_attributes>
-            <primitive id='db' class='ocf' provider='pacemaker' type='Stateful'/></clone>"
-            add constraints "<rsc_colocation id='with' rsc='svc' with-rsc='dbs' with-rsc-role='Promoted' score='INFINITY'/>"
-            for n in a=10 b=5 c=5; do crm_attribute -N node-${n%=*} -n master-db -v ${n#*=}; done
-            """)
+        let cluster = try await database()
         try #require(await cluster.places() == ["db@node-a", "svc@node-a"])
         let result = try await cluster.carryOut(evacuation(MoveLimits(barred: ["dbs": [stale]])))
         #expect(try await cluster.places() == ["db@\(current)", "svc@\(current)"])
@@ -117,6 +121,49 @@ import Testing
         #expect(try await cluster.places(.change(.unstandby(node: "node-a"))) == ["svc@node-a"])
         #expect(try await keeper.lift("node-a", markID: mark.id).succeeded)
         #expect(PreferenceConstraints(try cluster.read()).views.isEmpty)
+    }
+
+    @Test func anUndrainAfterARebootRemovesTheDrainsPreferences() async throws {
+        let cluster = try await cluster()
+        try cluster.set("forewarn-level", "-500", on: "node-b")
+        try await cluster.carryOut(.limitedStandby(node: "node-a", limits: MoveLimits(avoided: ["node-b"])))
+        let keeper = StandbyKeeper(runner: cluster, clock: .system)
+        #expect(try await keeper.enter("node-a", mark: mark).succeeded)
+        #expect(try await keeper.lift("node-a", markID: mark.id).succeeded)
+        #expect(PreferenceConstraints(try cluster.read()).views.isEmpty)
+    }
+
+    @Test(arguments: [false, true]) func oldPreferencesDoNotCountAgainstAHealthyNode(isDrain: Bool) async throws {
+        let cluster = try await cluster()
+        try await cluster.carryOut(evacuation())
+        try cluster.set("forewarn-level", "0", on: "node-a")
+        let limits = MoveLimits(avoided: ["node-c"])
+        try await cluster.carryOut(
+            isDrain ? .limitedStandby(node: "node-b", limits: limits) : evacuation(of: "node-b", limits))
+        #expect(try await cluster.places() == ["svc@node-a"])
+    }
+
+    @Test(arguments: [("node-b", "node-c"), ("node-c", "node-b")]) func aHealthyReplicaIsPromotedBeforeAnEvacuatedOne(
+        red: String, green: String
+    ) async throws {
+        let cluster = try await database()
+        try await cluster.carryOut(evacuation(of: red))
+        try await cluster.carryOut(.preferences(node: red))
+        #expect(try await cluster.places(.change(.standby(node: "node-a"))) == ["db@\(green)", "svc@\(green)"])
+    }
+
+    @Test func theViewShowsOptInLocationsFailuresAndUtilization() async throws {
+        let cluster = try await cluster(
+            [],
+            """
+            crm_attribute -n symmetric-cluster -v false; add constraints "<rsc_location id='b' rsc='svc' node='node-b' score='0'/>"
+            crm_attribute -n placement-strategy -v balanced; crm_attribute -N node-a -z -n cpu -v 9; crm_resource -r svc -z -p cpu -v 2
+            """)
+        try cluster.set("fail-count-svc#start_0", "INFINITY", on: "node-b")
+        let view = try await Rehearsal(.nothing, on: cluster.read(), runner: cluster).view(
+            from: "node-a", hasQuorumDevice: false)
+        #expect(view.resources[0].notAllowedOn == ["node-c"] && view.resources[0].failedOn == ["node-b"])
+        #expect(view.resources[0].utilization == ["cpu": 2] && view.local?.capacity == ["cpu": 9])
     }
 
     @Test func anUndrainKeepsThePreferencesOfAnEvacuation() async throws {

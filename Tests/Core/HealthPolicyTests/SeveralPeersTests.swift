@@ -90,6 +90,21 @@ import Testing
         #expect(cluster.targets.strandedWorkload?.evidence == "app has no target: node-b is red")
     }
 
+    @Test func statusSeesWhenTheEligibleNodesCannotTakeTheWorkload() {
+        func shortage(_ change: (inout ClusterView) -> Void) -> String? {
+            var cluster = Cluster(3)
+            cluster.statements["node-b"]?.hold = true
+            (cluster.view.resources[0].utilization, cluster.view.nodes[2].capacity) = (["cpu": 4], ["cpu": 5])
+            change(&cluster.view)
+            return cluster.targets.strandedWorkload?.evidence
+        }
+        #expect(shortage { _ in } == nil)
+        #expect(shortage { $0.resources[0].notAllowedOn = ["node-c"] } == "app has no target: node-b is on hold")
+        #expect(shortage { $0.resources[0].failedOn = ["node-c"] }?.hasSuffix("it cannot start on node-c") == true)
+        #expect(shortage { $0.nodes[2].capacity = nil }?.hasSuffix("node-c has too little cpu") == true)
+        #expect(shortage { $0.resources += $0.resources } == "the eligible nodes have too little cpu for its workload")
+    }
+
     @Test func oneReplicaInSyncIsEnoughIfItsNodeIsEligible() {
         var cluster = Cluster(3)
         let database = ReplicatedResource(id: "app", why: "promotable clone", agent: "ocf:heartbeat:pgsql")

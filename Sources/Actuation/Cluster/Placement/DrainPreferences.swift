@@ -4,12 +4,11 @@ internal import HealthModel
 enum DrainPreferences {
     /// False also where they may stem from an evacuation, and must stay until the node has recovered.
     static func exist(on node: String, in cib: CIBReading) -> Bool {
-        guard cib.hasSeveralPeers, !cib.hasAgentStandby(node), !cib.isMarked(node),
-            cib.permanentAttributes(of: node)[StandbyMark.attributeName] != nil,
-            PreferenceConstraints(cib).views.contains(where: { $0.from == node })
-        else { return false }
-        return cib.level(of: node).level.map { !$0.isEvacuation }
-            ?? cib.memberNames.allSatisfy { cib.level(of: $0) == .absent }
+        guard cib.hasSeveralPeers, cib.permanentAttributes(of: node)[StandbyMark.attributeName] != nil else {
+            return false
+        }
+        let constraints: PreferenceConstraints = PreferenceConstraints(cib)
+        return constraints.views.contains { $0.from == node } && !constraints.isEvacuated(node)
     }
 
     static func removed(from node: String, in cib: CIBReading) -> XMLTree {

@@ -14,7 +14,8 @@ struct EvacuationPlanner {
     private let current: [String: [String]]
     /// The units with workload on the source.
     private let own: Set<String>
-    /// Other nodes' preferences for the source, which would hold its workload.
+    /// Other nodes' preferences for the source, which would hold its workload. Among several peers also those of healthy nodes,
+    /// which would count against them as targets.
     private let dropped: [String]
     private let search: TargetSearch
     private var standby: PlacementPreview
@@ -30,9 +31,16 @@ struct EvacuationPlanner {
         standby = try await trial.run(PreviewEdit.settingStandby(true, of: source, in: trial.tree(with: [])))
         current = units.locations(standby.before)
         own = Set(current.filter { $0.value.contains(source) }.keys)
+        let inService: Set<String> = Set(trial.constraints.views.map(\.from)).filter {
+            cib.hasSeveralPeers && !trial.constraints.isEvacuated($0)
+        }
         // A marked node must stay the last resort.
         dropped =
-            own.isEmpty ? [] : trial.constraints.views.filter { $0.to == source && !cib.isMarked($0.from) }.map(\.id)
+            own.isEmpty
+            ? []
+            : trial.constraints.views.filter {
+                $0.to == source && !cib.isMarked($0.from) || inService.contains($0.from)
+            }.map(\.id)
         rules = PreferenceRules(cib, units, active: Set(current.keys), source: source, level: level, limits: limits)
         search = TargetSearch(trial, rules, current: current, avoided: limits.avoided)
         holding = WorkloadHold(trial, rules, current: current)
@@ -77,7 +85,9 @@ struct EvacuationPlanner {
             try await search.run(holding: holding.preferences(coveringNew: false)).after)
         for unit in own where targets[unit] == nil { leave(unit, nil) }
         while true {
-            let tree: XMLTree = trial.tree(with: preferences(targets, coveringNew: false))
+            let tree: XMLTree = trial.constraints.replacing(
+                source, with: preferences(targets, coveringNew: false), dropping: dropped,
+                isForDrain: !trial.constraints.isEvacuated(source))
             let plan: PlacementPlan = try await trial.plan(tree, inStandby: true)
             let after: [String: [String]] = units.locations(plan.preview.after)
             let strays: Set<String> = Set(targets.keys.filter { after[$0] != targets[$0] })

@@ -3,6 +3,8 @@ package import HealthModel
 /// Preferences as location constraints. They name resources by pattern, so that one constraint serves many, and none
 /// prevents an operator from deleting a resource.
 package struct PreferenceConstraints {
+    private static let drainTag: String = "drain"
+
     /// Everything that Forewarn has written.
     package let views: [PreferenceView]
     private let cib: CIBReading
@@ -22,6 +24,15 @@ package struct PreferenceConstraints {
         }
     }
 
+    /// Whether `owner` is, or may be, kept empty for a fault. A node that is off or in shadow mode has no level.
+    func isEvacuated(_ owner: String) -> Bool {
+        if cib.isMarked(owner) || cib.hasAgentStandby(owner) { return true }
+        return cib.level(of: owner).level?.isEvacuation
+            ?? views.contains {
+                $0.from == owner && !$0.id.hasPrefix("\(PreferenceView.idPrefix)\(owner)-\(Self.drainTag)")
+            }
+    }
+
     /// Without those for later resources.
     func preferences(of owner: String) -> [Preference] {
         zip(views, elements).filter { $0.0.from == owner }.flatMap { view, element -> [Preference] in
@@ -39,7 +50,9 @@ package struct PreferenceConstraints {
     }
 
     /// The CIB with exactly these preferences of `owner`, and without the constraints in `dropped`.
-    func replacing(_ owner: String, with preferences: [Preference], dropping dropped: [String] = []) -> XMLTree {
+    func replacing(
+        _ owner: String, with preferences: [Preference], dropping dropped: [String] = [], isForDrain: Bool = false
+    ) -> XMLTree {
         let obsolete: Set<String> = Set(dropped + views.filter { $0.from == owner }.map(\.id))
         let groups: [Preference: [Preference]] = Dictionary(grouping: preferences) { preference in
             var shared: Preference = preference
@@ -54,7 +67,9 @@ package struct PreferenceConstraints {
         tree.edit(["configuration", "constraints"]) { section in
             section.children.removeAll { obsolete.contains($0["id"] ?? "") }
             section.children += ordered.enumerated().map {
-                element($1.shared, pattern: $1.pattern, id: "\(PreferenceView.idPrefix)\(owner)-\($0 + 1)")
+                element(
+                    $1.shared, pattern: $1.pattern,
+                    id: "\(PreferenceView.idPrefix)\(owner)-\(isForDrain ? Self.drainTag : "")\($0 + 1)")
             }
         }
         return tree

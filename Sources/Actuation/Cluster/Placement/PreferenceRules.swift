@@ -75,14 +75,20 @@ struct PreferenceRules {
                 !isThere && !hasSeveralPeers && candidates[node] == Preference.avoided
                 ? Preference.avoided : Preference.chosen
         }
-        return scores.filter { isOpen($0.key, to: unit) }.compactMap { node, score in
-            promotionConditions(of: unit, on: node, like: chosen.first).map {
-                Preference(
-                    resource: unit, node: node, isForPromotion: units.isPromotable(unit), score: score,
-                    conditions: $0 + scoreConditions(Set(family(unit).flatMap { needs.attributes[$0] ?? [] }), on: node)
-                )
+        // No replica has the primary's promotion score, so these decide if the primary's node crashes.
+        let fallbacks: [Preference] =
+            isThere && hasSeveralPeers && units.isPromotable(unit)
+            ? promotionTieBreaks(for: unit).filter { !chosen.contains($0.node) } : []
+        return fallbacks
+            + scores.filter { isOpen($0.key, to: unit) }.compactMap { node, score in
+                promotionConditions(of: unit, on: node, like: chosen.first).map {
+                    Preference(
+                        resource: unit, node: node, isForPromotion: units.isPromotable(unit), score: score,
+                        conditions: $0
+                            + scoreConditions(Set(family(unit).flatMap { needs.attributes[$0] ?? [] }), on: node)
+                    )
+                }
             }
-        }
     }
 
     /// After the move a preference has only to cancel the operator's locations for the source, and decide the tie.

@@ -56,16 +56,19 @@ package struct AgentReadiness {
         }
     }
 
+    /// Nodes that are unhealthy, evacuated, silent or on hold.
+    package var unfitTargets: Set<String> {
+        Set(status.cluster.nodes.map(\.name).filter { health(of: $0) != nil } + holds.map(\.subject))
+    }
+
     private func nodeChecks(_ cluster: ClusterReadiness) -> [ReadinessCheck] {
         cluster.nodes.compactMap { cluster.membership(of: $0) ?? health(of: $0.name).map(excusingSpare) }
     }
 
     /// An empty node is no obstacle while two others are ready. One without Forewarn is then no fault either.
     private func excusingSpare(_ check: ReadinessCheck) -> ReadinessCheck {
-        let held: [String] = holds.map(\.subject)
-        let ready: Int = status.cluster.nodes.count {
-            $0.online && !$0.unclean && !$0.standby && !held.contains($0.name) && health(of: $0.name) == nil
-        }
+        let ready: Int = Set(status.cluster.nodes.filter { $0.online && !$0.unclean && !$0.standby }.map(\.name))
+            .subtracting(unfitTargets).count
         guard ready >= 2, status.workload(on: check.subject).isEmpty else { return check }
         var spare: ReadinessCheck = check
         spare.verdict = status.peer.contains { $0.node == check.subject && $0.lacksAgent == true } ? .passed : .degraded

@@ -13,6 +13,8 @@ struct ClusterExamination {
     var tests: [FencingTest] = []
     /// In a larger cluster, the members that run no agent. A saved CIB does not show them.
     var agentless: Set<String> = []
+    /// In a larger cluster, the members that the agents would move nothing to.
+    var excluded: Set<String> = []
 
     private var cib: CIBReading { survival.cib }
 
@@ -61,7 +63,8 @@ struct ClusterExamination {
         if !view.maintenanceMode { found += services(cluster, loss, rest: rest.after) }
         return await found + ReplicationCheck(view: view).diagnoses()
             + FailoverCheck(
-                cib: cib, view: view, loss: loss, runner: runner, onError: schedulerFailure, agentless: agentless
+                cib: cib, view: view, loss: loss, runner: runner, onError: schedulerFailure, agentless: agentless,
+                excluded: excluded
             ).diagnoses()
             + NodeHealthCheck(cib: cib, view: view, runner: runner).diagnoses()
             + ConnectivityCheck(cib: cib, view: view, runner: runner).diagnoses()

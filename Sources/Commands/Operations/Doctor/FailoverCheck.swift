@@ -12,6 +12,8 @@ struct FailoverCheck: Sendable {
     let onError: @Sendable (ClusterError) -> Diagnosis
     /// Nothing evacuates these nodes.
     var agentless: Set<String> = []
+    /// The agents would move nothing to these nodes now.
+    var excluded: Set<String> = []
 
     private var capacity: CapacityCheck { CapacityCheck(cib: cib, loss: loss, runner: runner) }
 
@@ -82,12 +84,27 @@ struct FailoverCheck: Sendable {
         }
         if view.usesPreferences, view.workloadNames(on: node).isEmpty { return ok(outcome("move", node)) }
         let simulator: PlacementSimulator = PlacementSimulator(runner: runner) { view.observedAt }
+        let limits: MoveLimits = MoveLimits(excluded: excluded.union(agentless).subtracting([node]).sorted())
         let direct: PlacementPreview = try await simulator.preview(
-            .level(.evacuate, on: node), on: cib, at: view.observedAt)
-        if EvacuationOutlook(of: node, in: view, byLevel: direct, standby: nil).route == .direct {
-            return ok(outcome("move", node))
+            .level(.evacuate, on: node, limits: limits), on: cib, at: view.observedAt)
+        func refusal(_ preview: PlacementPreview) -> Diagnosis? {
+            let strays: [Placement] = preview.arriving.filter {
+                $0.isWorkload && limits.excluded?.contains($0.node ?? "") == true
+            }
+            guard !strays.isEmpty else { return nil }
+            return Diagnosis(
+                .fail, "evacuation", node,
+                "\(event), \(strays.map(\.resource).listed) would stay: Pacemaker would choose \(Set(strays.compactMap(\.node)).sorted().listed), "
+                    + "where nothing is moved now.", affects: .evacuation,
+                run: ["forewarn explain   # on \(node.shellWord)"])
         }
-        let standby: PlacementPreview = try await simulator.preview(.standby(node: node), on: cib, at: view.observedAt)
+        if EvacuationOutlook(of: node, in: view, byLevel: direct, standby: nil).route == .direct {
+            return refusal(direct) ?? ok(outcome("move", node))
+        }
+        let standby: PlacementPreview = try await simulator.preview(
+            limits.excluded == nil ? .standby(node: node) : .limitedStandby(node: node, limits: limits), on: cib,
+            at: view.observedAt)
+        if let refused = refusal(standby) { return refused }
         let outlook: EvacuationOutlook = EvacuationOutlook(of: node, in: view, byLevel: direct, standby: standby)
         let (staying, stranded): ([String], [String]) = (
             loss.staying(on: node, in: direct), loss.staying(on: node, in: standby)

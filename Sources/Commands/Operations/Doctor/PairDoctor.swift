@@ -79,9 +79,11 @@ package struct PairDoctor {
         survival.usesQuorumDevice = await node.usesQuorumDevice()
         let local = try await node.cluster.localName()
         let statements: [String: PeerStatement] = try await node.cluster.statements()
+        let status: StatusDocument? = cib.isLarge ? try? await APIClient(socket: socket).status() : nil
         var found: [Diagnosis] = try await ClusterExamination(
             survival: survival, runner: node.runner, isLive: true, tests: testFencing(survival.fencing, from: local),
-            agentless: cib.isLarge ? FenceAccess.agentless(in: cib, statements: statements).subtracting([local]) : []
+            agentless: cib.isLarge ? FenceAccess.agentless(in: cib, statements: statements).subtracting([local]) : [],
+            excluded: status.map { AgentReadiness($0).unfitTargets } ?? []
         ).diagnoses()
         // The daemon raises the alarms about cluster options too, and misses the agent of an absent node.
         let reported: [Diagnosis] = await agent().filter { row in

@@ -37,9 +37,13 @@ extension ClusterView {
         constraints.contains { $0.kind == .ban && $0.node == node && $0.applies(to: resource) }
     }
 
+    func allows(_ resource: ResourceView, on node: String) -> Bool {
+        resource.notAllowedOn?.contains(node) != true && !bans(resource.id, from: node)
+    }
+
     /// `source` has workload, and none of it may run on `node`.
     func bansWorkload(of source: String, from node: String) -> Bool {
-        !constraints.isEmpty && workload(on: source).nilIfEmpty?.allSatisfy { bans($0.id, from: node) } == true
+        workload(on: source).nilIfEmpty?.allSatisfy { !allows($0, on: node) } == true
     }
 
     /// The location constraint that draws `resource` to `node` regardless of health.

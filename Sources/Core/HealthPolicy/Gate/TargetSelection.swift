@@ -70,18 +70,9 @@ package struct TargetSelection {
         }
     }
 
-    /// A "no" for workload that constraints allow only on excluded nodes; nil if there is none. Needs no simulation.
+    /// A "no" if some workload certainly has no target; nil otherwise, and in a pair.
     package var strandedWorkload: GateAnswer? {
-        guard !keeper.excluded.isEmpty else { return nil }
-        for resource in keeper.view.workload(on: keeper.source) {
-            let allowed: [String] = keeper.others.map(\.node).filter { !keeper.view.bans(resource.id, from: $0) }
-            let reasons: [String] = allowed.compactMap { keeper.excluded[$0] }
-            if !allowed.isEmpty, reasons.count == allowed.count {
-                return GateAnswer(
-                    .everythingMoves, .no, "\(resource.id) has no target: \(reasons.joined(separator: "; "))")
-            }
-        }
-        return nil
+        keeper.view.hasSeveralPeers ? TargetRoom(keeper).shortage.map { GateAnswer(.everythingMoves, .no, $0) } : nil
     }
 
     /// Green nodes are equal, so that Pacemaker spreads the workload among them.
