@@ -40,6 +40,12 @@ import Testing
         #expect(rows.contains { $0.check == "crash" && $0.isGood } == (more != "c"))
     }
 
+    @Test func aPairIsToldOfTheDeviceOfARemovedNode() async throws {
+        let device = SavedPair.device("old", "fence_forewarn", ["ip": "192.0.2.3", "pcmk_host_list": "node-c"])
+        let plan = try await SavedPair(SavedPair.service + device).setUp(on: "a")
+        #expect(plan.notes.contains { $0.hasPrefix("old is for node-c") })
+    }
+
     @Test func aLostNodeIsReportedOnce() async throws {
         let cluster = try await configured(adding: "c")
         try await cluster.file.shell(

@@ -58,7 +58,7 @@ struct Diagnosis: Equatable, Encodable {
             status, check.code, check.subject,
             check.commands.isEmpty && !check.refersToDoctor ? check.message : check.cause, affects: check.affects,
             run: check.commands)
-        isPlanned = check.isPlanned
+        isPlanned = check.isPlanned && check.isObstacle
     }
 
     /// The remedy gets its own line, where it is not wrapped.

@@ -46,7 +46,9 @@ enum HostCheck {
 
     static func agent(_ status: StatusDocument) -> [Diagnosis] {
         // Doctor has made the checks of the cluster itself, on a newer reading.
-        let readiness: [ReadinessCheck] = AgentReadiness(status).checks.filter { $0.code == AgentReadiness.code }
+        let readiness: [ReadinessCheck] = AgentReadiness(status).checks.filter {
+            $0.code == AgentReadiness.code && $0.verdict != .passed
+        }
         return status.typedAlarms.map(Diagnosis.init) + unmonitored(status) + delivery(status, broken: .warn)
             + readiness.map(Diagnosis.init)
     }

@@ -26,6 +26,8 @@ struct PreferenceCheck {
                 return Diagnosis(.warn, "preference", node, "\(fact), which has left the cluster.", run: removal)
             }
             guard !cib.isMarked(node), cib.level(of: node).level?.isEvacuation != true else { return nil }
+            // An undrain removes those of a drain.
+            if cib.isLarge, PacemakerBoolean.holds(cib.permanentAttributes(of: node)["standby"]) { return nil }
             guard cib.level(of: node) != .absent else {
                 return Diagnosis(
                     .warn, "preference", node,

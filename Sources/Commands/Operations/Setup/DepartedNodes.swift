@@ -41,10 +41,14 @@ struct DepartedNodes {
 
     var preferences: [String] { PreferenceConstraints(cib).views.filter { names.contains($0.from) }.map(\.id) }
 
+    static func note(on device: String, of node: String) -> String {
+        "\(device) is for \(node), which is not in the cluster. Delete it yourself if you no longer need it."
+    }
+
     /// - Returns: notes on what stays.
     func remove(from draft: inout CIBDraft, keepsPreferences: Bool) -> [String] {
         var notes: [String] = devices.filter { !$0.isRemovable }.map {
-            "\($0.id) is for \($0.node), which is not in the cluster. Delete it yourself if you no longer need it."
+            Self.note(on: $0.id, of: $0.node)
         }
         var ids: [String] = keepsPreferences ? [] : preferences
         if keepsPreferences, !preferences.isEmpty {

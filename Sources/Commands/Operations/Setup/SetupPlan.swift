@@ -40,7 +40,12 @@ struct SetupPlan {
         draft = CIBDraft(cib)
         self.facts = facts
         self.view = view
-        if facts.isPair(cib) { try planPair(cib, peer: facts.peers[0]) } else { try planLargerCluster(cib) }
+        if facts.isPair(cib) {
+            notes += DepartedNodes(cib, joining: facts.peers).devices.map { DepartedNodes.note(on: $0.id, of: $0.node) }
+            try planPair(cib, peer: facts.peers[0])
+        } else {
+            try planLargerCluster(cib)
+        }
         for node in facts.members { try planMonitoring(of: node) }
         try planFencingOptions()
     }
