@@ -158,7 +158,8 @@ struct EvacuationPlanner {
         let found: [String] = peers.compactMap { node in
             members.lazy.compactMap { trial.blockers.blockers(of: $0["id"] ?? "", on: node).first?.text }.first
         }
-        guard found.count < peers.count else { return found.prefix(4).joined(separator: ", and ") }
+        let causes: String? = found.isEmpty ? nil : found.prefix(4).joined(separator: ", and ")
+        guard found.count < peers.count else { return causes }
         if units.isPromotable(unit) { return "no replica can be promoted (crm_mon -1A)" }
         let needsRoom: Bool =
             trial.cib.options["placement-strategy"] ?? "default" != "default"
@@ -167,6 +168,6 @@ struct EvacuationPlanner {
         if members.contains(where: { trial.memory.needs[$0["id"] ?? ""] != nil }) {
             return "\(nodes) has the free memory\(needsRoom ? " and capacity" : "") for it"
         }
-        return needsRoom ? "\(nodes) has the capacity for it (crm_simulate -LU)" : nil
+        return needsRoom ? "\(nodes) has the capacity for it (crm_simulate -LU)" : causes
     }
 }
