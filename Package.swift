@@ -116,6 +116,7 @@ let package = Package(
             name: "DiskProbe",
             dependencies: ["DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "ProbeRuntime"],
             swiftSettings: strict),
+        .target(name: "UPSProbe", dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime"], swiftSettings: strict),
         .target(
             name: "RAIDProbe", dependencies: ["Assessing", "HealthModel", "LinuxAccess", "ProbeRuntime"],
             swiftSettings: strict),
@@ -211,7 +212,8 @@ let package = Package(
             name: "forewarn-probe",
             dependencies: [
                 "AgentConfiguration", "BMCProbe", "DeviceEvents", "DiskProbe", "LinuxAccess", "MemoryProbe",
-                "NICProbe", "ProbeRuntime", "RAIDProbe", "RedfishProbe", "SensorProbe", "SystemProbe", argumentParser,
+                "NICProbe", "ProbeRuntime", "RAIDProbe", "RedfishProbe", "SensorProbe", "SystemProbe", "UPSProbe",
+                argumentParser,
             ],
             swiftSettings: strict),
         .executableTarget(
@@ -261,6 +263,7 @@ let package = Package(
             name: "DiskProbeTests",
             dependencies: ["DiskProbe", "DriveData", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime"],
             swiftSettings: strict),
+        .testTarget(name: "UPSProbeTests", dependencies: ["HealthModel", "UPSProbe"], swiftSettings: strict),
         .testTarget(
             name: "RAIDProbeTests",
             dependencies: ["DriveData", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime", "RAIDProbe"],

@@ -177,7 +177,7 @@ extension ActuatorVerb {
         switch self {
         case .observe, .revision, .readHealth, .preview, .testFencing, .state: true
         case .publishHealth, .recordPermanentHealth, .standby, .liftStandby, .fencePeer, .retryMigration, .banGuests,
-            .updatePreferences:
+            .updatePreferences, .stopWorkload, .resumeWorkload, .powerOnPeer:
             false
         }
     }

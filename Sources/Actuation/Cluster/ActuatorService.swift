@@ -13,6 +13,8 @@ package struct ActuatorService: Sendable {
     private let clock: ActuatorClock
     private let standby: StandbyKeeper
     private let fencing: PeerFencing
+    private let powerOn: PeerStarter
+    private let workload: WorkloadStop
     private let tester: FencingTester
     private let guestBan: GuestBan
     private let migrations: MigrationRetry
@@ -47,6 +49,9 @@ package struct ActuatorService: Sendable {
         standby = StandbyKeeper(runner: runner, clock: clock)
         fencing = PeerFencing(
             runner: runner, reader: reader, ledger: ledger, clock: clock, timeoutSeconds: fenceTimeoutSeconds)
+        powerOn = PeerStarter(
+            runner: runner, reader: reader, ledger: ledger, clock: clock, timeoutSeconds: fenceTimeoutSeconds)
+        workload = WorkloadStop(runner: runner, clock: clock)
         tester = FencingTester(runner: runner, clock: clock, timeoutSeconds: min(fenceTimeoutSeconds, 30))
         self.logger = logger
     }
@@ -105,6 +110,9 @@ package struct ActuatorService: Sendable {
         case .liftStandby(let node, let markID): return try await standby.lift(node, markID: markID)
         case .fencePeer(let node, let nonce, let reason):
             return try await fencing.powerOff(node, nonce: nonce, reason: reason)
+        case .powerOnPeer(let node, let nonce): return try await powerOn.powerOn(node, nonce: nonce)
+        case .stopWorkload(let mark): return try await workload.stop(mark)
+        case .resumeWorkload: return try await workload.resume()
         case .banGuests(let node, []): return try await guestBan.set([], on: node)
         case .banGuests(let node, let guests):
             let steering: ActionOutcome = await preferences.writeBeforeStandby(of: node, clock: clock)
@@ -152,6 +160,9 @@ extension ActuatorVerb {
         case .fencePeer: "fence-peer"
         case .banGuests: "ban-guests"
         case .retryMigration: "retry-migration"
+        case .stopWorkload: "stop-workload"
+        case .resumeWorkload: "resume-workload"
+        case .powerOnPeer: "power-on-peer"
         }
     }
 }

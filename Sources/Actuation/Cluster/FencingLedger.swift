@@ -93,6 +93,9 @@ package actor FencingLedger {
     /// The one power-off of this cause; nil if it had none, or if the record cannot be read, which `reserve` tells.
     package func order(of nonce: String) -> PowerOffOrder? { try? load().first { $0.nonce == nonce }?.order }
 
+    /// The nonce of the node's newest power-off; nil if it had none, or if the record cannot be read.
+    func newestNonce(of node: String) -> String? { try? load().last { $0.node == node }?.nonce }
+
     /// One sentence if no power-off can be granted because the record cannot be read; the file is left as it is.
     package func trouble() -> String? {
         do {

@@ -34,10 +34,16 @@ struct StandbyEntry {
     /// The CIB daemons apply changes in one order on all nodes, so of two such changes at once, each naming the other's
     /// node, only the first one matches.
     func unmarkedPath(whileServing others: [String]) -> String {
-        let on = ["true", "on", "yes", "y", "1"].map { "@value='\($0)'" }.joined(separator: " or ")
-        let serving = "[not(.//nvpair[@name='standby' and (\(on))])]"
         let names = others.map { "@uname='\($0)'" }.joined(separator: " or ")
-        return "//nodes/node[@uname='\(node)']\(serving)[//nodes/node[\(names)]\(serving)]"
+        return "\(servingPath)[//nodes/node[\(names)]\(Self.serving)]"
+    }
+
+    /// The node as long as it has no standby that counts as true.
+    var servingPath: String { "//nodes/node[@uname='\(node)']\(Self.serving)" }
+
+    private static var serving: String {
+        let on: String = ["true", "on", "yes", "y", "1"].map { "@value='\($0)'" }.joined(separator: " or ")
+        return "[not(.//nvpair[@name='standby' and (\(on))])]"
     }
 
     /// Standby and mark of the node as long as the standby is in our word and the mark exactly this one.
@@ -82,5 +88,19 @@ struct StandbyEntry {
     private func pair(_ name: String) -> XMLTree? {
         element.children("instance_attributes").filter { $0.child("rule") == nil }
             .flatMap { $0.children("nvpair") }.first { $0["name"] == name }
+    }
+}
+
+extension StandbyEntry {
+    init(of node: String, in cib: CIBReading) throws(ClusterError) {
+        guard PlainWord.holds(node, limit: 255) else {
+            throw ClusterError(.badRequest, "\(node.debugDescription) is not the name of a cluster node.")
+        }
+        guard let element = cib.nodeEntry(node), let id = element["id"], PlainWord.holds(id, limit: 255) else {
+            throw ClusterError(.badRequest, "There is no node \(node) in the CIB; see `crm_node -l`.")
+        }
+        self.init(
+            node: node, id: id, element: element,
+            transientlyInStandby: PacemakerBoolean.holds(cib.transientAttributes(of: node)["standby"]))
     }
 }

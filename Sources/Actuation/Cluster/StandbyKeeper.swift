@@ -21,7 +21,7 @@ package struct StandbyKeeper: Sendable {
             throw ClusterError(.badRequest, "The mark's fields may have letters, digits and ._@+- only, up to 64 each.")
         }
         let cib = try await readCIB()
-        let entry = try entry(of: node, in: cib)
+        let entry = try StandbyEntry(of: node, in: cib)
         switch entry.state {
         case .ours(let current) where current == mark:
             return clock.outcome(.already, "\(node) is already in standby with this mark.")
@@ -120,7 +120,7 @@ package struct StandbyKeeper: Sendable {
             let monitor = try await readMonitor()
             let cib = try await readCIB()
             let others = OtherNodes(besides: node, monitor: monitor, cib: cib)
-            if try entry(of: node, in: cib).state != .none {
+            if try StandbyEntry(of: node, in: cib).state != .none {
                 why = "somebody else put it in standby at the same time"
             } else if others.serving.isEmpty {
                 why = others.sentence
@@ -136,7 +136,7 @@ package struct StandbyKeeper: Sendable {
             throw ClusterError(.badRequest, "The mark's id may have letters, digits and ._@+- only, up to 64.")
         }
         let cib: CIBReading = try await readCIB()
-        let entry = try entry(of: node, in: cib)
+        let entry = try StandbyEntry(of: node, in: cib)
         let mark: StandbyMark
         var isLeftover = false
         switch entry.state {
@@ -191,18 +191,6 @@ package struct StandbyKeeper: Sendable {
     }
 
     private func entry(of node: String) async throws(ClusterError) -> StandbyEntry {
-        try entry(of: node, in: try await readCIB())
-    }
-
-    private func entry(of node: String, in cib: CIBReading) throws(ClusterError) -> StandbyEntry {
-        guard PlainWord.holds(node, limit: 255) else {
-            throw ClusterError(.badRequest, "\(node.debugDescription) is not the name of a cluster node.")
-        }
-        guard let element = cib.nodeEntry(node), let id = element["id"], PlainWord.holds(id, limit: 255) else {
-            throw ClusterError(.badRequest, "There is no node \(node) in the CIB; see `crm_node -l`.")
-        }
-        return StandbyEntry(
-            node: node, id: id, element: element,
-            transientlyInStandby: PacemakerBoolean.holds(cib.transientAttributes(of: node)["standby"]))
+        try StandbyEntry(of: node, in: try await readCIB())
     }
 }

@@ -60,7 +60,8 @@ package enum StatusText {
         guard let node = status.cluster.nodes.first(where: { $0.name == name }) else { return "unknown" }
         var states: [String] = node.unclean ? ["unclean"] : node.online ? [] : ["offline"]
         if node.standby {
-            states.append([nil, StandbyMark.agentOwner].contains(node.standbyOwner) ? "standby" : "drained")
+            states.append(
+                [nil, StandbyMark.agentOwner, StandbyMark.upsOwner].contains(node.standbyOwner) ? "standby" : "drained")
         }
         let state: [String] = states.isEmpty ? [] : ["(\(states.joined(separator: ", ")))"]
         let workload: [String] = status.workload(on: name)

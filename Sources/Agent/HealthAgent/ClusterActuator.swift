@@ -40,8 +40,10 @@ package struct ClusterActuator: ActuatorPort, FencingTestPort {
 
     package func perform(_ verb: ActuatorVerb) async throws(RequestFailure) -> ActionOutcome {
         do {
-            guard case .fencePeer = verb else { return try await client.perform(verb) }
-            return try await client.perform(verb, within: fenceDeadline)
+            switch verb {
+            case .fencePeer, .powerOnPeer: return try await client.perform(verb, within: fenceDeadline)
+            default: return try await client.perform(verb)
+            }
         } catch {
             throw RequestFailure(error)
         }

@@ -74,6 +74,7 @@ extension Configuration {
         result.policy.recoveryDwell = other.policy.recoveryDwell
         result.policy.recoveryDwellLimit = other.policy.recoveryDwellLimit
         result.policy.environmentPlan = other.policy.environmentPlan
+        result.policy.environmentDelay = other.policy.environmentDelay
         result.policy.acknowledged = other.policy.acknowledged
         result.overrides = other.overrides
         return result
@@ -83,7 +84,8 @@ extension Configuration {
         [
             ("[node]", node == other.node), ("[bmc]", bmc == other.bmc),
             ("the probe sections", senses == other.senses),
-            ("the readings and groups of [policy]", policy == other.policy), ("[cluster]", cluster == other.cluster),
+            ("the readings, groups and link_debounce of [policy]", policy == other.policy),
+            ("[cluster]", cluster == other.cluster),
             ("[paths]", paths == other.paths), ("[access]", access == other.access),
         ].filter { !$0.1 }.map(\.0)
     }

@@ -32,6 +32,8 @@ package struct ConfigurationSummary: Sendable {
                 "recovery_dwell_limit_ms": milliseconds(policy.recoveryDwellLimit),
                 "recovery": .string(policy.recovery.rawValue),
                 "environment_plan": .string(policy.environmentPlan.rawValue),
+                "environment_delay_ms": milliseconds(policy.environmentDelay),
+                "link_debounce_ms": milliseconds(policy.linkDebounce),
                 "acknowledge": .array(policy.acknowledged.map(\.rawValue).sorted().map { .string($0) }),
                 "moves_per_day": policy.movesPerDay.map { .integer(Int64($0)) } ?? .null,
                 "score_margin": .integer(Int64(policy.scoreMargin)),

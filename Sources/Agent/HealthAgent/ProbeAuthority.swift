@@ -17,7 +17,7 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
         case .bmc: probe == "bmc" || probe == "redfish"
         case .disk: probe == "disk"
         case .raid: probe == "raid"
-        case .host: ["sensors", "nic", "memory", "system"].contains(probe)
+        case .host: ["sensors", "nic", "memory", "system", "ups"].contains(probe)
         case .extensions: ProbeAuthority.isExtension(probe)
         }
     }
@@ -43,6 +43,7 @@ package enum ProbeAuthority: String, CaseIterable, Sendable {
         case "raid": [.drive, .array, .storageController, .battery, .fan, .powerSupply]
         case "sensors": [.temperature, .fan, .voltage, .current, .power, .humidity, .intrusion, .other]
         case "nic": [.nic]
+        case "ups": [.battery]
         case "memory": [.memory, .pciDevice, .processor, .kernel]
         case "system": [.fileSystem, .clock, .kernel, .memory, .processor, .battery, .power]
         default: ComponentKind.ofExtensions

@@ -67,7 +67,8 @@ extension ReceivedStatement {
                 statement.boot, statement.mode, statement.intent?.nonce, statement.powerOff?.nonce,
                 statement.moved?.nonce, statement.relayed?.nonce,
             ] + (statement.environment ?? [])
-        return (0...100).contains(statement.score ?? 0) && words.count <= 17
+        return [statement.score, statement.scoreWithoutBMC].allSatisfy { (0...100).contains($0 ?? 0) }
+            && words.count <= 17
             && words.allSatisfy { ($0 ?? "-").utf8.count <= 64 && $0?.isEmpty != true }
             && (statement.powerOff?.reason ?? "").utf8.count <= 256
             && (-1_000_000...0).contains(statement.intent?.value ?? 0)

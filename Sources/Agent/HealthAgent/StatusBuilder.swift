@@ -90,7 +90,24 @@ struct StatusBuilder {
     /// brings along.
     private var notices: [String] {
         guard case .view(let view) = cluster else { return [] }
-        return loneRestart(view) + unprotectedData(view)
+        return loneRestart(view) + unprotectedData(view) + powerLoss(view)
+    }
+
+    /// A BMC loses power with its server, so it cannot confirm that the server is off.
+    private func powerLoss(_ view: ClusterView) -> [String] {
+        let exposed: [String] = view.nodes.map(\.name).filter { node in
+            let paths: [FencePath] = view.fencePaths.filter { $0.target == node }
+            return paths.contains { $0.isBMC == true }
+                && !paths.fencingLevels(\.level).contains {
+                    $0.allSatisfy { $0.isBMC != true && ($0.proved || $0.isUnverified == true) }
+                }
+        }
+        guard !exposed.isEmpty, view.stonithEnabled else { return [] }
+        let subject: String = exposed.count == view.nodes.count ? "a node" : exposed.joined(separator: " or ")
+        return [
+            "Power loss is not covered: if \(subject) loses power together with its BMC, its services do not fail over. "
+                + "It needs a working second fencing level: forewarn setup --outlet or --sbd."
+        ]
     }
 
     /// What would keep a failing node from being evacuated is told before it fails: data of which nobody can tell whether it is

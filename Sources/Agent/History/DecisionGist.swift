@@ -67,6 +67,9 @@ package struct DecisionGist: Codable, Equatable, Sendable {
         case .withdrawPowerOffRequest: ("withdraw-power-off-request", "")
         case .banGuests(let node, _): ("ban-guests", node)
         case .retryMigration(let resource): ("retry-migration", resource)
+        case .stopWorkload: ("stop-workload", "")
+        case .resumeWorkload: ("resume-workload", "")
+        case .powerOnPeer(let node, _): ("power-on-peer", node)
         case .fencePeer(let node, _, _): ("fence-peer", node)
         }
     }

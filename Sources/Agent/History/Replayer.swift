@@ -77,7 +77,9 @@ package struct Replayer: Sendable {
             summary.reports += 1
             assessor.dayIs(day)
             assessor.received(report, at: entry.at)
-        case .assessed: assessment = assessor.assess(at: entry.at)
+        case .assessed:
+            assessor.peersReported(Array(statements.values), in: cluster)
+            assessment = assessor.assess(at: entry.at)
         case .view(let view):
             cluster = .view(view)
             summary.node = view.localNode

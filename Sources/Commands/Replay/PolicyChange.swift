@@ -29,6 +29,7 @@ struct PolicyChange: Codable, Equatable {
             ("peer_time_to_live", text(decision.peerTimeToLive)), ("watch_interval", text(decision.watchInterval)),
             ("vacate_deadline", text(decision.vacateDeadline)), ("intent_settle", text(decision.intentSettle)),
             ("environment_plan", decision.environmentPlan.rawValue),
+            ("environment_delay", text(decision.consolidateAfter)),
         ]
     }
 
@@ -38,6 +39,7 @@ struct PolicyChange: Codable, Equatable {
             ("recovery_readings", "\(assessor.recoveryReadings)"),
             ("reading_time_to_live", text(assessor.readingTimeToLive)),
             ("longest_reading_time_to_live", text(assessor.longestTimeToLive)),
+            ("link_debounce", text(assessor.linkDebounce ?? .seconds(30))),
             ("bmc required", "\(assessor.requiredProbes.contains("bmc"))"),
             ("needed_mounts", "\(assessor.neededMounts ?? [])"),
             ("unneeded_mounts", "\(assessor.unneededMounts ?? [])"),

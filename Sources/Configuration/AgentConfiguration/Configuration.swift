@@ -115,6 +115,8 @@ package struct Configuration: Equatable, Sendable {
         package var movesPerDay: Int?
         package var scoreMargin: Int
         package var environmentPlan: EnvironmentPlan
+        package var environmentDelay: Duration
+        package var linkDebounce: Duration
         /// Redundancy that the hardware does not tell.
         package var groups: [PartGroup]
         package var acknowledged: Set<Weakness>

@@ -25,6 +25,7 @@ enum TextForm: Sendable {
     /// `Endpoint`.
     case url
     case mailAddress
+    case ups
 
     var words: String {
         switch self {
@@ -39,6 +40,7 @@ enum TextForm: Sendable {
         case .group: "\"power-supplies=2\", \"fans=4\" or \"uplinks=1:eth0,eth1\""
         case .listenAddress: "\"IP:PORT\", \"[IPv6]:PORT\" or \"\""
         case .url: "a URL without a user or password"
+        case .ups: "a UPS as upsc names it: \"NAME\", \"NAME@HOST\" or \"NAME@HOST:PORT\""
         case .mailAddress: "a bare mail address"
         }
     }
@@ -66,8 +68,8 @@ enum TextForm: Sendable {
         case .listenAddress:
             guard let endpoint: Endpoint = Endpoint("http://" + text) else { return false }
             return endpoint.port != nil && endpoint.path.isEmpty && InternetAddress.parse(endpoint.host) != nil
-        case .url:
-            return Endpoint(text) != nil
+        case .ups: return Configuration.UPS.server(of: text) != nil
+        case .url: return Endpoint(text) != nil
         case .mailAddress:
             let parts: [Substring] = text.split(separator: "@", omittingEmptySubsequences: false)
             return parts.count == 2 && (1...64).contains(parts[0].count) && InternetAddress.isHost(String(parts[1]))

@@ -6,7 +6,7 @@ package enum ConfigurationKeys {
         + MonitorKeys.all + NotifyKeys.all
 
     static let sections: [String] = [
-        "node", "bmc", "disk", "sensors", "nic", "memory", "system", "extensions", "raid", "redfish", "policy",
+        "node", "bmc", "disk", "sensors", "nic", "memory", "system", "extensions", "raid", "redfish", "ups", "policy",
         "cluster", "paths",
         "access", "monitor", "notify",
     ]
@@ -139,8 +139,14 @@ enum PolicyKeys {
         "Points by which the peer must be better. A peer that is not red counts as at least 60.")
     static let environmentPlan = Key<Configuration.EnvironmentPlan>.choice(
         "policy", "environment_plan", .stay,
-        "When both nodes are hot or without mains for two minutes, \"consolidate\" moves everything to the busier one and powers the other off. Set it on both; an extension alone cannot trigger it."
+        "When both nodes are hot or without mains, \"consolidate\" runs everything on one and powers the other off until that ends. It also stops the workload before the UPS is empty. Set it on both; an extension alone cannot trigger it."
     )
+    static let environmentDelay: Key<Duration> = .duration(
+        "policy", "environment_delay", .seconds(120), .seconds(5)...(.seconds(3600)),
+        "How long heat or a mains failure must last before a consolidation, and be over before it is undone.")
+    static let linkDebounce: Key<Duration> = .duration(
+        "policy", "link_debounce", .seconds(4), .seconds(1)...(.seconds(30)),
+        "How long a service link must be down before a move, while the peer's works.")
     static let groups = Key<[String]>.names(
         "policy", "groups", [], .group,
         "Redundant parts and how many are needed. Arrays, bonds, rings and redundancy sensors are detected.")
@@ -154,6 +160,7 @@ enum PolicyKeys {
         longestReadingTimeToLive.description,
         recoveryReadings.description, moveInterval.description, recoveryDwell.description, movesPerDay.description,
         scoreMargin.description, recoveryDwellLimit.description, recovery.description, environmentPlan.description,
+        environmentDelay.description, linkDebounce.description,
         groups.description, acknowledge.description,
     ]
 }

@@ -88,6 +88,8 @@ extension Configuration.Policy {
         recoveryDwellLimit = reader.value(PolicyKeys.recoveryDwellLimit)
         recovery = reader.value(PolicyKeys.recovery)
         environmentPlan = reader.value(PolicyKeys.environmentPlan)
+        environmentDelay = reader.value(PolicyKeys.environmentDelay)
+        linkDebounce = reader.value(PolicyKeys.linkDebounce)
         groups = reader.value(PolicyKeys.groups).compactMap(PartGroup.init)
         acknowledged = Set(reader.value(PolicyKeys.acknowledge).compactMap(Configuration.Weakness.init(rawValue:)))
         reader.require(

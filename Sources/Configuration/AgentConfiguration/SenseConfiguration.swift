@@ -11,6 +11,7 @@ extension Configuration {
         package var extensions: Extensions
         package var raid: RAID = RAID()
         package var redfish: Redfish?
+        package var ups: UPS?
     }
 
     /// How often a sense looks, and how long it may take.
@@ -96,6 +97,7 @@ extension Configuration.Senses {
                 deadline: reader.value(SenseKeys.extensionsDeadline)))
         raid = Configuration.RAID(&reader)
         redfish = Configuration.Redfish(&reader)
+        ups = Configuration.UPS(&reader)
         reader.require(
             disk.closeInterval <= disk.interval,
             [SenseKeys.diskCloseInterval.path, SenseKeys.diskInterval.path],

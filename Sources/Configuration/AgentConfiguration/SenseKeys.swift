@@ -79,7 +79,7 @@ enum SenseKeys {
             systemDeadline.description, systemWrites.description, extensionsDirectory.description,
             extensionsInterval.description, extensionsDeadline.description,
             RAIDKeys.tools.description, RAIDKeys.interval.description, RAIDKeys.deadline.description,
-        ] + RedfishKeys.all
+        ] + RedfishKeys.all + UPSKeys.all
 
     private static func interval(_ section: String, _ seconds: Int, most: Int) -> Key<Duration> {
         .duration(

@@ -10,6 +10,8 @@ extension AssessorConfiguration {
             optionalProbes: configuration.bmc.isRequired ? [] : ["bmc"], confirmReadings: policy.confirmReadings,
             confirmWindow: policy.confirmWindow, recoveryReadings: policy.recoveryReadings,
             readingTimeToLive: policy.readingTimeToLive, longestTimeToLive: policy.longestReadingTimeToLive)
+        linkDebounce = policy.linkDebounce
+        resumeCharge = configuration.senses.ups?.resumeCharge
         replicationLinks = configuration.senses.nic.replication
         if !policy.groups.isEmpty { groups = policy.groups }
         if !configuration.overrides.isEmpty { overrides = configuration.overrides }

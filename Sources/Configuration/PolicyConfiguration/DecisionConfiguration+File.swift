@@ -12,6 +12,8 @@ extension DecisionConfiguration {
             recoversByItself: policy.recovery == .dwell, movesPerDay: policy.movesPerDay,
             peerTimeToLive: cluster.peerTimeToLive, watchInterval: cluster.watchInterval,
             vacateDeadline: cluster.vacateDeadline, intentSettle: cluster.intentSettle,
-            environmentPlan: policy.environmentPlan == .consolidate ? .consolidate : .stay)
+            environmentPlan: policy.environmentPlan == .consolidate ? .consolidate : .stay,
+            consolidateAfter: policy.environmentDelay)
+        upsServers = configuration.senses.ups?.servers
     }
 }

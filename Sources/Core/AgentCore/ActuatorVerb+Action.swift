@@ -16,6 +16,9 @@ extension ActuatorVerb {
         case .liftStandby(let node, let markID): self = .liftStandby(node: node, markID: markID)
         case .banGuests(let node, let guests): self = .banGuests(node: node, guests: guests)
         case .retryMigration(let resource): self = .retryMigration(resource: resource)
+        case .stopWorkload(let mark): self = .stopWorkload(mark: mark)
+        case .resumeWorkload: self = .resumeWorkload
+        case .powerOnPeer(let node, let nonce): self = .powerOnPeer(node: node, nonce: nonce)
         case .fencePeer(let node, let nonce, let reason):
             // The peer wrote the reason as a sentence, or anybody else did: it goes into the fencer's record as one word.
             self = .fencePeer(node: node, nonce: nonce, reason: PlainText.word(reason, or: "requested"))
@@ -38,6 +41,9 @@ extension Action.Kind {
         case .withdrawPowerOffRequest: "withdraw-power-off-request"
         case .banGuests: "ban-guests"
         case .retryMigration: "retry-migration"
+        case .stopWorkload: "stop-workload"
+        case .resumeWorkload: "resume-workload"
+        case .powerOnPeer: "power-on-peer"
         case .fencePeer: "fence-peer"
         }
     }
@@ -46,14 +52,15 @@ extension Action.Kind {
     package var value: String {
         switch self {
         case .announce(let intent): "\(intent.value) \(intent.nonce)"
-        case .withdraw, .withdrawPowerOffRequest, .updatePreferences: ""
+        case .withdraw, .withdrawPowerOffRequest, .updatePreferences, .resumeWorkload: ""
+        case .stopWorkload(let mark): mark.id
         case .publishHealth(let value), .recordPermanentHealth(let value): String(value)
         case .standby(let node, let mark): "\(node) \(mark.id)"
         case .liftStandby(let node, let markID): "\(node) \(markID)"
         case .banGuests(let node, let guests): ([node] + guests).joined(separator: " ")
         case .retryMigration(let resource): resource
         case .requestPowerOff(let request): request.nonce
-        case .fencePeer(let node, let nonce, _): "\(node) \(nonce)"
+        case .fencePeer(let node, let nonce, _), .powerOnPeer(let node, let nonce): "\(node) \(nonce)"
         }
     }
 
@@ -62,7 +69,10 @@ extension Action.Kind {
 
     /// Takes seconds, and must not hold up the loop.
     package var takesLong: Bool {
-        if case .fencePeer = self { true } else { false }
+        switch self {
+        case .fencePeer, .powerOnPeer: true
+        default: false
+        }
     }
 
     /// Only our own statement changes; nothing in the cluster's configuration or state does.

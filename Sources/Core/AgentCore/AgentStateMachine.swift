@@ -469,6 +469,8 @@ package struct AgentStateMachine {
         if case .fencePeer(let peer, _, _) = action.kind {
             powerOffs.finished(peer, outcome)
             out.add(.wakeSoon)
+        } else if action.kind.takesLong {
+            out.add(.wakeSoon)
         } else if !action.countsAsMove || !outcome.succeeded {
             activity.evaluation?.allowExtraRead()
             cluster.read(at: now, &out)
@@ -504,7 +506,9 @@ package struct AgentStateMachine {
     private mutating func sendHeartbeat() {
         assess()
         var input: DecisionInput = input(at: moment)
-        if isOverdue { (input.assessment.health, input.assessment.score) = (.unknown, nil) }
+        if isOverdue {
+            (input.assessment.health, input.assessment.score, input.assessment.scoreWithoutBMC) = (.unknown, nil, nil)
+        }
         _ = send(statement(of: engine, input))
     }
 
@@ -683,6 +687,7 @@ package struct AgentStateMachine {
     // MARK: - Shared steps
 
     private mutating func assess() {
+        assessor.peersReported(cluster.statements.all, in: cluster.knowledge)
         assessment = assessor.assess(at: now)
         out.record(.assessed)
     }

@@ -91,12 +91,15 @@ package struct FencingBook: Sendable {
                 ? "\(local) can fence \(node), but not with every configured device: \(failures)" : nil
         }
         if entry.test.isInconclusive {
-            return "\(local) cannot verify that it can fence \(node), so \(node) is not evacuated: \(failures)"
+            return
+                "\(local) cannot verify that it can fence \(node), so \(node) is evacuated only for an urgent fault: \(failures)"
         }
         let why =
             entry.test.ways.isEmpty
             ? "the cluster has no fence device for it; see docs/guide/install.md"
             : failures
-        return "\(local) cannot fence \(node), so its services would not fail over if it crashed: \(why)"
+        return
+            "\(local) cannot fence \(node), so its services would not fail over if it crashed: \(why)\(why.hasSuffix(".") ? "" : ".") "
+            + "After a crash: \(ManualFencing.steps(for: node))"
     }
 }

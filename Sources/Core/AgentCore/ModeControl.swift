@@ -79,7 +79,7 @@ extension AgentMode {
     package func allows(_ action: Action) -> Bool {
         switch action.kind {
         // These only undo or maintain what this agent did in act mode.
-        case .withdrawPowerOffRequest, .liftStandby, .updatePreferences: true
+        case .withdrawPowerOffRequest, .liftStandby, .updatePreferences, .resumeWorkload: true
         case .publishHealth(let value) where self == .advise:
             HealthLevel(wireValue: value) >= .avoid && !action.countsAsMove
         default: self == .act

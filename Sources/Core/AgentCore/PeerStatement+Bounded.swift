@@ -19,7 +19,7 @@ extension PeerStatement {
             word.powerOff?.reason = StatementReason.plain(reason, limit: PeerStatement.longestReason)
             // A node that asks for its power-off is no target anyway.
             (word.critical, word.unaffected, word.version, word.prefers) = (nil, nil, nil, nil)
-            (word.relayed, word.notifies) = (nil, nil)
+            (word.relayed, word.notifies, word.link, word.scoreWithoutBMC, word.hostsUPS) = (nil, nil, nil, nil, nil)
             // There is room for two of the three.
             word.why = nextValue == nil ? why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) } : nil
         }

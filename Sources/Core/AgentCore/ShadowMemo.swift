@@ -15,6 +15,7 @@ struct ShadowMemo: Sendable {
         /// Replaces the revision while the cluster is changing.
         var observedAt: MonotonicInstant?
         var isPlanDue: Bool
+        var ups: UPSState?
     }
 
     /// Dwell times and budgets expire without any change of grounds.
@@ -36,7 +37,7 @@ struct ShadowMemo: Sendable {
             },
             revision: cluster.settledRevision,
             observedAt: cluster.settledRevision == nil ? cluster.lastView?.observedAt : nil,
-            isPlanDue: engine.isPlanDue(at: now))
+            isPlanDue: engine.isPlanDue(at: now), ups: assessment.ups)
     }
 
     func covers(_ present: ShadowMemo) -> Bool {

@@ -11,6 +11,10 @@ package enum StatementReason {
     /// "evacuate: CPU Temp temperature.upper-critical; stopped by peer-agent-fresh"; nil where nothing is wrong. Nothing in
     /// it counts: what stands is the same text.
     static func words(_ decision: Decision?, _ assessment: Assessment) -> String? {
+        if assessment.scoreWithoutBMC != nil { return "its BMC is unreadable" }
+        if assessment.health != .red, let link = assessment.suspectedFailure, link.cutsService == true {
+            return plain("its service link \(link.partName) is down")
+        }
         guard let decision, decision.wanted != .observe || !decision.causes.isEmpty else { return nil }
         let causes = decision.causes.map { id in
             assessment.findings.first { $0.id == id }.map { "\($0.partName) \($0.rule)" } ?? Finding.label(ofID: id)

@@ -15,6 +15,12 @@ package struct Assessment: Codable, Equatable, Sendable {
     package var replicationLinks: [ReplicationLink]
     /// The shared causes ("heat", "mains") that this node has a current reading for; nil for none.
     package var monitoredEnvironment: [String]?
+    /// Whether every service has a working link on this node; nil if that is unknown.
+    package var hasServiceLink: Bool?
+    /// The score by the other probes, if health is unknown only because the BMC is unreadable and no failure was seen before.
+    package var scoreWithoutBMC: Int?
+    /// nil without `[ups]`.
+    package var ups: UPSState?
 
     package init(
         assessedAt: MonotonicInstant, health: NodeHealth, score: HealthScore?, findings: [Finding],

@@ -321,6 +321,8 @@ package struct FencePath: Codable, Hashable, Sendable {
     package var isUnverified: Bool?
     /// With more than two nodes: the peers of the target whose fencer may not use the device. nil for none.
     package var bannedHosts: [String]?
+    /// The device is a BMC, which loses power with its server. nil is no.
+    package var isBMC: Bool?
     /// Shell commands that repair it; nil if none is known.
     package var commands: [String]?
 

@@ -29,6 +29,8 @@ package struct Finding: Codable, Hashable, Sendable {
     package var entity: String?
     /// It was confirmed before the daemon started, and has been neither confirmed nor disproved since. nil is no.
     package var isCarried: Bool?
+    /// A service has no working link because of it. nil is no.
+    package var cutsService: Bool?
 
     /// How much attention it needs: a faulty part is at least a warning, even if nothing depends on it.
     package var attention: Severity { max(severity, min(partSeverity ?? severity, .degraded)) }

@@ -59,6 +59,12 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var version: String?
     /// It can evacuate by preferences. Said only under node health, where setup needs it for the conversion. nil is no.
     package var prefers: Bool?
+    /// Whether its service links work, and have for long enough that a restarted switch is ready; nil if that is unknown.
+    package var link: Bool?
+    /// `Assessment.scoreWithoutBMC`.
+    package var scoreWithoutBMC: Int?
+    /// Whether it runs the NUT server that it reads. Only with `consolidates` and a UPS.
+    package var hostsUPS: Bool?
 
     package static let longestWhy = 120
 

@@ -34,6 +34,11 @@ extension Checker {
         case .standby(let target, _): standby(target, agent, world)
         case .liftStandby(let target, let id): lift(target, id, agent, world)
         case .retryMigration, .banGuests: fail("I2", "\(agent.name) migrates in a cluster without guests", world)
+        case .stopWorkload, .resumeWorkload, .powerOnPeer:
+            _ = facts(agent, world)
+            if let why = powerPlan.objection(to: action.kind, agent, isHeld: nodes[agent.node].held, world) {
+                fail("I2", "\(agent.name) orders \(Simulation.words(action)), but \(why)", world)
+            }
         case .requestPowerOff: powerOffRequest(agent, world)
         case .fencePeer(let target, let nonce, let reason):
             fence(target, nonce, isInquiry: reason == PeerStatement.PowerOffRequest.inquiry, agent, world)
@@ -111,7 +116,11 @@ extension Checker {
                 facts.online.contains(other), "I1", "\(name) evacuates while \(Scenario.name(other)) cannot serve",
                 world)
         }
-        require(facts.proved.contains(node), "I7", "\(name) evacuates, and nobody can fence it", world)
+        if !facts.proved.contains(node) { world.coverage.reached("move without fencing") }
+        linkMove(to: receivers(of: change, agent, world), agent, world)
+        require(
+            facts.proved.contains(node) || nodes[node].isUrgent, "I7", "\(name) evacuates, and nobody can fence it",
+            world)
         require(
             !(scenario.replicated && world.isResyncing && resyncIsOld(world)
                 && world.resources[0].active.contains(node)),
@@ -151,6 +160,21 @@ extension Checker {
         }
         nodes[node].movesInBoot += 1
         moves.append((world.now, node, false, nodes[node].nonce))
+    }
+
+    /// A lost link alone moves nothing to a node that has lost its own, and waits longer if no peer's is known to work.
+    private mutating func linkMove(to receivers: [Int], _ agent: NodeAgent, _ world: Simulation) {
+        let record: Record = nodes[agent.node]
+        let link: SenseFacts = record.senses[Hardware.Probe.nic.rawValue]
+        guard link.urgent != 0, !record.danger, record.senses.count(where: \.mayBeConfirmed) == 1, link.mayBeConfirmed,
+            !mayConsolidate(agent.node, world)
+        else { return }
+        world.coverage.reached("move for a lost link")
+        let wait: SimulatedTime = (record.heard.contains { $0?.link == true } ? 4 : 30) * .second
+        require(world.now - link.urgentSince >= wait, "I2", "\(agent.name) moves too soon after losing its link", world)
+        require(
+            !receivers.contains { record.heard[$0]?.link == false }, "I2",
+            "\(agent.name) moves while the switch restarts", world)
     }
 
     /// The change with the limits that the actuator was given for it.
@@ -303,12 +327,16 @@ extension Checker {
         }
     }
 
-    /// By the plan, and both nodes have been in the heat for as long as it says; a moment after its end they may not know.
+    /// By the plan, and both nodes have been hot or on battery for as long as it says; a moment after its end they may not know.
     func mayConsolidate(_ node: Int, _ world: Simulation) -> Bool {
         let plan = scenario.profile.decision
-        guard plan.environmentPlan == .consolidate, scenario.nodes == 2, let since = world.roomHotSince else {
-            return false
+        guard plan.environmentPlan == .consolidate, scenario.nodes == 2 else { return false }
+        if let outage = world.ups.outage, world.now - outage.lowerBound >= plan.consolidateAfter.wholeNanoseconds,
+            world.now - outage.upperBound <= 90 * .second
+        {
+            return true
         }
+        guard let since = world.roomHotSince else { return false }
         let lasted = min(world.now, world.roomHotUntil ?? world.now) - since
         let lag = (world.roomHotUntil.map { world.now - $0 } ?? 0)
         return lasted >= plan.consolidateAfter.wholeNanoseconds && lag <= 90 * .second
@@ -337,7 +365,10 @@ extension Checker {
                 "\(agent.name) evacuates, and the agent on \(Scenario.name(other)) has been silent", world)
             guard workload, let word = nodes[agent.node].heard[other] else { continue }
             require(word.hold != true, "I6", "\(agent.name) evacuates onto a node that a person holds", world)
-            require(word.health != .unknown, "I2", "\(agent.name) evacuates onto a node of unknown health", world)
+            if word.health == .unknown { world.coverage.reached("move to an unreadable BMC") }
+            require(
+                word.health != .unknown || word.scoreWithoutBMC != nil && nodes[agent.node].isUrgent, "I2",
+                "\(agent.name) evacuates onto a node of unknown health", world)
             require(word.health != .red || ahead, "I1", "\(agent.name) evacuates onto a red node", world)
         }
     }

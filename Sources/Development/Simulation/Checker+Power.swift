@@ -193,6 +193,13 @@ extension Checker {
             !texts.contains { ($0?.utf8.count ?? 0) >= Self.secret.utf8.count && $0?.contains(Self.secret) == true },
             "I8", "the statement of \(agent.name) holds a secret", world)
         let node = agent.node
+        if statement.scoreWithoutBMC != nil {
+            let wasRed: Bool = nodes[node].danger || nodes[node].senses.contains { $0.bad == 7 }
+            require(!wasRed, "I2", "\(agent.name) offers itself without its BMC, but was failing when last read", world)
+        }
+        require(
+            statement.link != true || nodes[node].senses[Hardware.Probe.nic.rawValue].urgent & 3 != 3, "I2",
+            "\(agent.name) reports a working service link that is down", world)
         guard statement.health == .green || statement.health == .yellow else { return }
         let age = world.now - nodes[node].senses[Hardware.Probe.bmc.rawValue].readAt
         require(

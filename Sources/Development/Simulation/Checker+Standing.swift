@@ -8,6 +8,11 @@ extension Checker {
         lostAttribute(node, world)
         alone(node, world)
         obsoletePreferences(node, world)
+        if scenario.hasUPS, let agent = world.agents[node] {
+            let mayAct: Bool = isFree(agent, world) && !nodes[node].held && agent.fencing == nil
+            let isOverdue: Bool = powerPlan.isOverdue(agent, isFree: mayAct, world)
+            require(!isOverdue, "progress", "\(agent.name) does not stop or restart the workload for its UPS", world)
+        }
     }
 
     /// A node in service removes its preferences once that moves nothing.

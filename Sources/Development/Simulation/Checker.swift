@@ -29,6 +29,7 @@ struct Checker {
     var evacuations: [(at: SimulatedTime, node: Int, loaded: Bool)] = []
     private var progress: ProgressCheck = ProgressCheck()
     var powerOffs: [PowerOffAsked] = []
+    var powerPlan: PowerPlanCheck = PowerPlanCheck()
 
     /// What is known for certain of one node.
     struct Record {
@@ -77,6 +78,8 @@ struct Checker {
         var nonce: String = ""
         /// The nonces of the moves that it has read of.
         var knownMoves: Set<String> = []
+
+        var isUrgent: Bool { danger || senses.contains { $0.urgent != 0 } }
     }
 
     /// The passes of one probe as they really were.
@@ -93,6 +96,9 @@ struct Checker {
         var good = 0
         var replicationLinkIsLost = false
         var isResyncing = false
+        /// The last eight passes with an urgent reading, newest in bit 0, and when the first of them was made.
+        var urgent: UInt8 = 0
+        var urgentSince: SimulatedTime = .never
     }
 
     init(_ scenario: Scenario) {
@@ -179,6 +185,8 @@ struct Checker {
             sense.readAt = now - (instant.nanoseconds - observed)
             sense.replicationLinkIsLost = pass.replicationLinkIsLost
             sense.isResyncing = pass.isResyncing
+            if sense.urgent == 0 { sense.urgentSince = sense.readAt }
+            sense.urgent = sense.urgent << 1 | (pass.isUrgent ? 1 : 0)
             sense.bad = (sense.bad << 1 | (pass.isBad ? 1 : 0)) & 7
             sense.good = pass.isBad ? 0 : sense.good + 1
             if sense.bad.nonzeroBitCount >= (probe == .bmc ? 2 : 1) { sense.confirmed = true }

@@ -60,11 +60,16 @@ package struct Coverage: Sendable {
             case .withdrawPowerOffRequest: ("withdraw-power-off-request", nil)
             case .banGuests: ("ban-guests", nil)
             case .retryMigration: ("retry-migration", nil)
+            case .stopWorkload: ("stop-workload", nil)
+            case .resumeWorkload: ("resume-workload", nil)
+            case .powerOnPeer: ("power-on-peer", nil)
             case .fencePeer: ("fence-peer", "power-off")
             }
         actions["\(word) \(outcome.status.rawValue)", default: 0] += 1
         if let rung, outcome.succeeded { rungs[rung, default: 0] += 1 }
     }
+
+    mutating func reached(_ situation: String) { actions[situation, default: 0] += 1 }
 
     mutating func faultBegan(_ kind: FaultKind) {
         guard let index = FaultKind.ordinal[kind] else { return }

@@ -4,6 +4,8 @@ enum Event: Sendable {
     case probe(node: Int, probe: Int)
     /// The BMC's log has a new entry, and its probe is woken by it.
     case logEntry(node: Int)
+    /// The carrier of the service link changes, which wakes the probe.
+    case linkChanges(node: Int, isLost: Bool)
     /// A report that was delayed, repeated or overtaken arrives.
     case deliver(slot: Int)
     indirect case agent(node: Int, life: Int, NodeAgent.Input)

@@ -28,6 +28,12 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case fenceDeviceDeleted = "fence-device-deleted"
     /// `crm_simulate` fails while everything else answers.
     case previewFails = "preview-fails"
+    /// Every service link goes down, and they return seconds apart.
+    case switchRestart = "switch-restart"
+    /// The BMC answers neither its probe nor the fence agent.
+    case bmcHangs = "bmc-hangs"
+    /// The pair's UPS discharges, and is charged again some time after the end.
+    case mainsLost = "mains-lost", upsStale = "ups-stale"
 
     static let ordinal: [FaultKind: Int] = Dictionary(
         uniqueKeysWithValues: allCases.enumerated().map { ($1, $0) })
@@ -43,6 +49,8 @@ package enum FaultKind: String, CaseIterable, Sendable {
         case .partition: 20...200
         case .memoryError: 100...400
         case .drain: 60...600
+        case .switchRestart: 10...200
+        case .bmcHangs: 400...1500
         default: 60...500
         }
     }

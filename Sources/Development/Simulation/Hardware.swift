@@ -55,6 +55,8 @@ struct Hardware {
         var isNonsense = false
         var replicationLinkIsLost = false
         var isResyncing = false
+        /// The node seems about to stop, or its service link is down.
+        var isUrgent: Bool = false
     }
 
     mutating func read(
@@ -137,7 +139,7 @@ extension Hardware {
         return Pass(
             report: Self.report("bmc", readings), isBad: bad, isOdd: bad || odd, errors: errors,
             isFirstLook: change == .first,
-            isNonsense: bmcIsMad)
+            isNonsense: bmcIsMad, isUrgent: temperature >= 100 || fan == 0)
     }
 
     private static let bmcReadings: [Reading] = [
@@ -215,7 +217,7 @@ extension Hardware {
     private func readLink() -> Pass {
         Pass(
             report: Self.report("nic", linkIsLost ? Self.lostLink : Self.soundLink), isBad: false,
-            isOdd: linkIsLost)
+            isOdd: linkIsLost, isUrgent: linkIsLost)
     }
 
     /// A replicated device and its link.

@@ -14,6 +14,7 @@ struct ProgressCheck {
         for node in 0..<world.nodeCount {
             guard let agent = world.agents[node], agent.assessment.health == .red,
                 Self.hasBudget(agent, moves, records, world), Self.mayLeave(agent, world),
+                world.fencePathIsProved(node) || records[node].danger,
                 (0..<world.nodeCount).contains(where: { Self.isTarget($0, of: node, records, world) })
             else {
                 if !dueSince.isEmpty { dueSince[node] = nil }
@@ -58,9 +59,10 @@ struct ProgressCheck {
         return (world.scenario.usesPreferences || world.nodeCount == 2) && evacuated * 2 < world.nodeCount
             && side.quorate && side.unclean.isEmpty && !side.cib.maintenance && side.cib.bans.isEmpty
             && side.cib.binds.isEmpty
-            && world.transition(asSeenBy: node) == .idle && world.fencePathIsProved(node)
+            && world.transition(asSeenBy: node) == .idle
             && !world.machines[node].previewFails
             && !world.isResyncing && !world.scenario.readsReplica && world.roomHotSince == nil
+            && world.ups.outage == nil
             && agent.assessment.findings.contains {
                 $0.severity >= .failing && $0.confidence == .confirmed && $0.isReceding != true
             }
@@ -71,7 +73,8 @@ struct ProgressCheck {
         guard other != node, side.members.contains(other), let agent = world.agents[other], works(agent, world),
             case .said(let status, _) = side.attributes[other].statement
         else { return false }
-        return status.health == .green && status.rung == .observe && !records[other].held
+        let isWell: Bool = status.health == .green || records[node].danger && status.scoreWithoutBMC == 100
+        return isWell && status.link != false && status.rung == .observe && !records[other].held
             && side.cib.standby[other] == nil
             && side.attributes[other].health.level == .observe && !side.cib.permanent[other].isMark
             && side.cib.otherHealth[other] == 0

@@ -19,6 +19,7 @@ struct Scenario: Sendable {
     var usesPreferences: Bool { seed % 13 < 9 }
     /// Without any, Pacemaker moves resources back unless a preference stays.
     var stickiness: Int { usesPreferences && nodes == 2 && seed % 13 < 3 ? 0 : Simulation.stickiness }
+    var hasUPS: Bool = false
     var mode: AgentMode
     var faults: [Fault]
 
@@ -75,9 +76,12 @@ struct Scenario: Sendable {
             SimulatedTime(profile.long ? 900 : 120) * .second * SimulatedTime(share) / SimulatedTime(max(1, nodes / 2))
         // Drawn after all others, so that those of a seed stay what they were.
         readsReplica = !replicated && (focus.isEmpty ? seed % 6 == 1 : focus.contains(.replicationLinkLost))
+        hasUPS = nodes == 2 && focus.isEmpty && (seed % 6 == 0 || seed % 18 == 1)
         let late: KeyValuePairs<FaultKind, Bool> = [
             .probeCrash: focus.isEmpty && seed % 8 == 3, .replicationLinkLost: readsReplica,
             .fenceDeviceDeleted: focus.isEmpty && seed % 11 == 4, .previewFails: focus.isEmpty && seed % 7 == 5,
+            .switchRestart: focus.isEmpty && seed % 5 == 1, .bmcHangs: focus.isEmpty && seed % 4 == 1,
+            .mainsLost: hasUPS, .upsStale: hasUPS && seed % 4 == 2,
         ]
         let kinds = FaultKind.allCases.filter { ($0 != .resync || replicated) && !late.map(\.key).contains($0) }
         // Most faults matter only to a node that has a reason to act.

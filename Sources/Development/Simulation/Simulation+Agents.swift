@@ -9,6 +9,7 @@ extension Simulation {
         lives += 1
         var decision = scenario.profile.decision
         var assessing = AssessorConfiguration()
+        if scenario.hasUPS { assessing.resumeCharge = 50 }
         mutation?.configure(&decision, &assessing)
         var stored: StoredState = disks[node].map { .loaded(mutation?.remembered($0) ?? $0) } ?? .none
         if checker.stateWasLost(node), mutation != .forgetsThatItForgets {

@@ -75,6 +75,16 @@ extension Simulation {
         case .forgedStatement: forge(node, &salt)
         case .foreignHealth: changeCIB(on: node) { $0.otherHealth[node] = -10_000 }
         case .resync: break
+        case .switchRestart:
+            for other in 0..<nodeCount {
+                queue.add(.linkChanges(node: other, isLost: true), at: now + salt.milliseconds(0...1000))
+                queue.add(.linkChanges(node: other, isLost: false), at: now + fault.lasts + salt.seconds(0...20))
+            }
+        case .bmcHangs:
+            machines[node].dead = .bmc
+            setDevice(.fenceFails, node)
+        case .mainsLost: ups.outage = now..<now + fault.lasts
+        case .upsStale: ups.stale.insert(node)
         case .fenceFails, .fenceHangs, .fenceLies, .fenceFlickers, .fenceDeviceDeleted: setDevice(fault.kind, node)
         case .previewFails: for other in 0..<nodeCount { machines[other].previewFails = true }
         case .drain: drain(node, &salt)
@@ -147,7 +157,13 @@ extension Simulation {
                 cib.bans.removeAll { $0.node == node }
                 cib.binds.removeAll { $0.node == node }
             }
-        case .agentHang, .nodeCrash, .nodeLeaves, .wallJump, .attributesLost, .forgedStatement, .resync, .clear: break
+        case .bmcHangs:
+            machines[node].dead = nil
+            setDevice(nil, node)
+        case .upsStale: ups.stale.remove(node)
+        case .switchRestart, .mainsLost, .agentHang, .nodeCrash, .nodeLeaves, .wallJump, .attributesLost,
+            .forgedStatement, .resync, .clear:
+            break
         }
         return true
     }

@@ -35,10 +35,11 @@ extension Simulation {
     func powerCut(_ node: Int) {
         machines[node].power = false
         kernelDies(node)
-        // Somebody comes, looks and switches it on again.
+        // Somebody comes, looks and switches it on again; after a mains failure that takes longer.
         queue.add(
             .powerOn(node: node, token: machines[node].token),
-            at: now + (scenario.profile.long ? random.seconds(60...240) : random.seconds(6...24)))
+            at: now + (scenario.profile.long ? random.seconds(60...240) : random.seconds(6...24))
+                * (ups.outage == nil ? 1 : 4))
     }
 
     func powerOn(_ node: Int, _ token: Int) -> Bool {

@@ -17,6 +17,11 @@ extension Simulation {
         queue.add(
             .probe(node: node, probe: number),
             at: now + period - period / 20 + random.milliseconds(0...Int(period / 10 / .millisecond)))
+        if probe == .bmc, scenario.hasUPS, let agent = agents[node], agent.hungUntil <= now {
+            let state: UPSState = ups.state(seenBy: node, at: now, period: period)
+            checker.powerPlan.delivered(state, to: agent, at: now)
+            agent.send(.report(SimulatedUPS.report(state, at: instant(node))))
+        }
         return read(probe, node)
     }
 

@@ -38,6 +38,7 @@ extension Simulation {
             }
             if case .fencePeer(let target, let nonce, let reason) = action.kind {
                 agent.fencing = (id, action)
+                if SharedCause.isOne(reason) { shedRequests.insert(nonce) }
                 return requestFencing(
                     of: target, nonce: nonce, isInquiry: reason == PeerStatement.PowerOffRequest.inquiry, agent)
             }
@@ -158,6 +159,21 @@ extension Simulation {
             checker.standbyLifted(target, standing, agent, self)
             changeCIB(on: node) { $0.standby[target] = nil }
             return ended(.confirmed)
+        case .stopWorkload(let mark):
+            changeCIB(on: node) { cib in
+                cib.standby = cib.standby.map {
+                    $0 == nil || $0?.mark?.owner == StandbyMark.agentOwner ? .marked(mark) : $0
+                }
+            }
+            return ended(.confirmed)
+        case .resumeWorkload:
+            changeCIB(on: node) { $0.standby = $0.standby.map { $0?.mark?.owner == StandbyMark.upsOwner ? nil : $0 } }
+            return ended(.confirmed)
+        case .powerOnPeer(let target, _):
+            guard let target = Scenario.index(of: target), machines[target].device == .works else {
+                return ended(.failed)
+            }
+            return ended(powerOn(target, machines[target].token) ? .confirmed : .already)
         case .announce, .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .fencePeer, .retryMigration, .banGuests:
             return ended(.refused)
         }

@@ -40,6 +40,9 @@ final class Simulation {
     /// The heat of the room, as it really is.
     var roomHotSince: SimulatedTime?
     var roomHotUntil: SimulatedTime?
+    var ups: SimulatedUPS = SimulatedUPS()
+    /// The nonces of the power-offs that were requested for heat or mains power.
+    var shedRequests: Set<String> = []
 
     var checker: Checker
     var coverage = Coverage()
@@ -121,6 +124,9 @@ final class Simulation {
         switch event {
         case .probe(let node, let probe): return probeTimer(node, probe)
         case .logEntry(let node): return read(.bmc, node)
+        case .linkChanges(let node, let isLost):
+            machines[node].hardware.linkIsLost = isLost
+            return read(.nic, node)
         case .deliver(let slot): return deliver(slot)
         case .agent(let node, let life, let input): return agent(node, life: life, event)?.take(input) ?? false
         case .fenced(let node, let life, let slot): return fencingEnded(node, life, slot)

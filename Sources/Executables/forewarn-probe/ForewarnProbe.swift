@@ -11,7 +11,7 @@ struct ForewarnProbe: AsyncParsableCommand {
         commandName: "forewarn-probe", abstract: "Reads one kind of device and reports what it measured.",
         subcommands: [
             BMC.self, Disk.self, Host.self, Extensions.self, Sensors.self, NIC.self, Memory.self, System.self,
-            RAID.self, Redfish.self, Events.self,
+            RAID.self, Redfish.self, UPS.self, Events.self,
         ])
 
     static func main() async {

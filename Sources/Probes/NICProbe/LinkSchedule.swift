@@ -37,9 +37,9 @@ struct LinkSchedule {
         return readingsToCalm > 0 ? moving : quiet
     }
 
-    /// After an event: everything is looked at soon, because an event's reading is short.
+    /// After an event: everything is looked at soon, because an event's reading is short and a lost link needs a second one.
     mutating func heard() -> Duration {
         readingsToCalm = calmReadings
-        return moving
+        return min(moving, .seconds(1))
     }
 }

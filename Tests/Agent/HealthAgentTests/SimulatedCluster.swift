@@ -176,7 +176,8 @@ final class SimulatedCluster: ActuatorPort {
         case .standby(let node, let mark): model.standby[node] = mark
         case .liftStandby(let node, _): model.standby[node] = nil
         case .fencePeer(let node, _, _): model.online.remove(node)
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .retryMigration, .banGuests,
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .stopWorkload, .resumeWorkload,
+            .powerOnPeer, .retryMigration, .banGuests,
             .updatePreferences:
             break
         }
@@ -245,7 +246,8 @@ final class SimulatedCluster: ActuatorPort {
 
     private static func words(_ verb: ActuatorVerb) -> String {
         switch verb {
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .retryMigration, .banGuests,
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .stopWorkload, .resumeWorkload,
+            .powerOnPeer, .retryMigration, .banGuests,
             .updatePreferences:
             "?"
         case .publishHealth(let value): "publish \(value)"

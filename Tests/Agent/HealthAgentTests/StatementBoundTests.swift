@@ -17,6 +17,7 @@ import Testing
         statement.fences = true
         statement.corrupts = true
         statement.ends = true
+        (statement.link, statement.scoreWithoutBMC, statement.hostsUPS) = (false, 100, false)
         (statement.critical, statement.unaffected) = (["heat", "mains"], ["heat", "mains"])
         statement.release = "10.100.100-rc.10"
         statement.version = statement.release

@@ -278,6 +278,22 @@ struct ClusterModel: Sendable {
                 return .unconfirmed
             }
             powerOff(node, by: local, at: now)
+        case .stopWorkload(let mark):
+            for name in names
+            where nodes[name]?.standby == nil || nodes[name]?.standby?.mark?.owner == StandbyMark.agentOwner {
+                nodes[name]?.standby = Standby(mark: mark)
+                happened.append("\(name) is in standby for \(mark.owner)")
+            }
+        case .resumeWorkload:
+            for name in names where nodes[name]?.standby?.mark?.owner == StandbyMark.upsOwner {
+                nodes[name]?.standby = nil
+                happened.append("the standby of \(name) is lifted")
+            }
+        case .powerOnPeer(let node, _):
+            // The timeline says when it has booted.
+            guard nodes[node]?.fencingWorks == true else { return .failed }
+            nodes[node]?.powered = true
+            happened.append("\(node) is switched on by \(local)")
         case .banGuests(let node, let guests):
             for index in services.indices where services[index].needsClone {
                 services[index].bans[node] =

@@ -68,13 +68,13 @@ extension Hardware {
     private static let gauges: Set<String> = [
         "temperature", "input", "link-speed", "spare-left", "endurance-used", "space-free", "inodes-free",
         "bond-members", "bond-members-up", "optic-receive-power", "io-stall", "io-stall-60", "memory-stall",
-        "memory-stall-60", "clock-offset", "load",
+        "memory-stall-60", "clock-offset", "load", "battery-charge",
     ]
 
     private static func unit(of name: String) -> QuantityUnit {
         switch name {
         case "temperature", "input": .celsius
-        case "spare-left", "endurance-used", "space-free", "inodes-free": .percent
+        case "spare-left", "endurance-used", "space-free", "inodes-free", "battery-charge": .percent
         case "link-speed": .megabitsPerSecond
         case "optic-receive-power": .dBm
         case "power-on-hours": .hours

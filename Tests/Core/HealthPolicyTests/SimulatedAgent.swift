@@ -81,7 +81,8 @@ struct SimulatedAgent: Sendable {
             pair.standby[name] = nil
             if pair.leftMarks[name]?.id == id { pair.leftMarks[name] = nil }
         case .fencePeer(let name, _, _): pair.powerOff(name)
-        case .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .retryMigration, .banGuests, .updatePreferences:
+        case .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .stopWorkload, .resumeWorkload, .powerOnPeer,
+            .retryMigration, .banGuests, .updatePreferences:
             break
         }
         engine.finished(action, outcome, before)

@@ -30,6 +30,7 @@ import Testing
         "DeviceEvents": ["HealthModel", "LinuxAccess", "CUdev"],
         "ProbeRuntime": ["TerminalText", "HealthModel", "LinuxAccess"],
         "DiskProbe": ["DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "ProbeRuntime"],
+        "UPSProbe": ["HealthModel", "LinuxAccess", "ProbeRuntime"],
         "RAIDProbe": ["Assessing", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "SensorProbe": ["CSensors", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
         "NICProbe": ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
@@ -70,7 +71,7 @@ import Testing
         "forewarn-probe": [
             "RedfishProbe",
             "AgentConfiguration", "BMCProbe", "DeviceEvents", "DiskProbe", "LinuxAccess", "MemoryProbe", "NICProbe",
-            "ProbeRuntime", "RAIDProbe", "SensorProbe", "SystemProbe",
+            "ProbeRuntime", "RAIDProbe", "SensorProbe", "SystemProbe", "UPSProbe",
         ],
         "forewarn-actuator": ["Cluster", "AgentConfiguration", "LinuxAccess"],
         "fence_forewarn": ["PowerControl"],

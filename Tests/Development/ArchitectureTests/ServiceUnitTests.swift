@@ -2,7 +2,9 @@ import Testing
 
 /// What systemd would refuse our services, by the units as they are.
 @Suite struct ServiceUnitTests {
-    private static let probes = ["bmc", "disk", "host", "extensions", "raid", "redfish"].map { "forewarn-probe@\($0)" }
+    private static let probes = ["bmc", "disk", "host", "extensions", "raid", "redfish", "ups"].map {
+        "forewarn-probe@\($0)"
+    }
 
     /// Of an instance: those of its template, then those of its drop-in.
     private func lines(of unit: String) throws -> [Substring] {

@@ -31,6 +31,21 @@ import Testing
         }
     }
 
+    @Test func theOrdinaryDisastersAreReached() {
+        var coverage = Coverage()
+        var missing = [
+            "move without fencing", "move to an unreadable BMC", "move for a lost link", "stop-workload confirmed",
+            "resume-workload confirmed", "power-on-peer confirmed",
+        ]
+        for first in stride(from: 1, to: 500, by: 10) where !missing.isEmpty {
+            var options = SimulationRunner.Options(seeds: 10)
+            options.first = UInt64(first)
+            coverage.add(SimulationRunner.run(options).coverage)
+            missing.removeAll { coverage.actions[$0] != nil }
+        }
+        #expect(missing.isEmpty)
+    }
+
     @Test(arguments: [(3, 60), (5, 30), (16, 4)]) func largerClustersHoldAndMakeProgress(nodes: Int, seeds: Int) {
         let report = SimulationRunner.run(SimulationRunner.Options(seeds: seeds, nodes: nodes, steps: 1000 * nodes))
         #expect(report.holds, "\(report.text(seconds: nil))")

@@ -20,6 +20,7 @@ struct FencePathReading {
     private func path(to target: String, by way: FencingConfiguration.Way) -> FencePath {
         var path: FencePath = FencePath(
             target: target, device: way.id, level: way.level, node: nil, proved: false, since: nil, evidence: "")
+        if way.device?.kind == .bmc { path.isBMC = true }
         if monitor.nodes.count > 2, way.device != nil {
             let banned: [String] = monitor.nodes.map(\.name).filter { $0 != target && !fencing.permits(way.id, on: $0) }
             path.bannedHosts = banned.isEmpty ? nil : banned

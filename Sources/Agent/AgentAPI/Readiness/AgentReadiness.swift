@@ -86,13 +86,23 @@ package struct AgentReadiness {
             return obstacle(name, "the agent on \(name) is not reporting", "Check systemctl status forewarnd there.")
         }
         let remedy: String = "Run forewarn explain\(isLocal ? "" : " there") for details."
+        if isLocal, status.health != .red, let link = lostLink {
+            return obstacle(name, "\(name) has lost its link \(link)", "Check the cable and the switch.")
+        }
         switch peer?.health ?? status.health {
         case .red: return obstacle(name, "\(name) is unhealthy", remedy)
-        case .unknown: return obstacle(name, "the health of \(name) is unknown", remedy)
+        case .unknown: return obstacle(name, "the health of \(name) is unknown", detail: peer?.reason, remedy)
         case .green, .yellow:
             let isEvacuated: Bool = [.evacuate, .standby, .powerOff].contains(isLocal ? status.rung : peer?.rung)
             return isEvacuated ? obstacle(name, "\(name) is still evacuated", remedy) : nil
         }
+    }
+
+    /// A needed link that is down, while the agent waits to see whether it returns.
+    private var lostLink: String? {
+        status.assessment.findings.first {
+            $0.severity >= .failing && ["link.carrier-lost", "bond.down"].contains($0.rule)
+        }?.component
     }
 
     private var holds: [ReadinessCheck] {

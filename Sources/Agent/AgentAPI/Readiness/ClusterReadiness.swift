@@ -59,9 +59,16 @@ package struct ClusterReadiness {
         }
         if node.unclean {
             return obstacle(
-                "lost and not fenced yet", "See stonith_admin --history \(name).", "stonith_admin --history \(word)")
+                "lost and not fenced yet",
+                "See stonith_admin --history \(name). If fencing keeps failing: \(ManualFencing.steps(for: name)).",
+                "stonith_admin --history \(word)")
         }
         if node.standby, let owner = node.standbyOwner {
+            if owner == StandbyMark.upsOwner {
+                return obstacle(
+                    "stopped for a low UPS battery", "It resumes once mains power and charge are back.",
+                    "forewarn undrain \(word)")
+            }
             guard owner != StandbyMark.agentOwner else {
                 return obstacle(
                     "out of service", detail: node.standbyReason, "Repair it, then run forewarn clear there.",

@@ -18,6 +18,7 @@ package struct Assessor: Sendable {
     private var eventLog: EventLogTracker
     private var replicas: ReplicaTracker
     private var carried: [CarriedFinding]
+    private var linkGrace: LinkGrace = LinkGrace()
 
     package init(
         configuration: AssessorConfiguration = AssessorConfiguration(), latches: [LatchedFinding] = [],
@@ -69,6 +70,10 @@ package struct Assessor: Sendable {
 
     package mutating func demote(_ rules: [String]) { demoted = Set(rules) }
     package mutating func workloadUses(_ paths: WorkloadPaths?) { self.paths = paths }
+    package mutating func peersReported(_ statements: [NodeStatement], in cluster: ClusterKnowledge) {
+        linkGrace.peersReported(statements, in: cluster)
+    }
+
     /// Call before each report. Drives are not forecast without a day.
     package mutating func dayIs(_ day: NodeDay?) { measurements.forecaster.today = day }
 
@@ -163,7 +168,25 @@ package struct Assessor: Sendable {
             }
         }
         if !monitored.isEmpty { assessment.monitoredEnvironment = monitored.map(\.rawValue) }
+        assessment.hasServiceLink = ServiceLinks.work(measurements, paths, findings, freshness)
+        assessment.ups = configuration.resumeCharge.map {
+            UPSReadings(measurements[UPSState.probe], freshness, configuration).state(findings, resumeCharge: $0)
+        }
+        if health == .unknown, !mayBeFailing, lacksOnlyBMC(findings, freshness) {
+            assessment.scoreWithoutBMC = ScoreTable.score(of: findings).points
+        }
         return assessment
+    }
+
+    /// A failure counts even if it is stale, only suspected, or from before the daemon started.
+    private func lacksOnlyBMC(_ findings: [Finding], _ freshness: ProbeFreshness) -> Bool {
+        let isUnreadable: Bool =
+            !freshness.isFresh("bmc") || !sensors.malfunctions.isEmpty
+            || findings.contains { $0.rule == BMCRules.sensorsLost.id }
+        return isUnreadable && freshness.isCompleteWithoutBMC
+            && !findings.contains {
+                $0.scope == .node && ($0.isCarried == true ? $0.partSeverity : nil) ?? $0.severity >= .failing
+            }
     }
 
     private func freshness(at now: MonotonicInstant) -> ProbeFreshness {
@@ -182,7 +205,9 @@ package struct Assessor: Sendable {
             all.append(entry)
         }
         let measured = MeasurementFindings.all(in: measurements, reporter, freshness, configuration)
-        if !measured.isEmpty { all += ImpactAnalysis(measurements, paths, freshness, configuration).weigh(measured) }
+        if !measured.isEmpty {
+            all += ImpactAnalysis(measurements, paths, freshness, configuration, grace: linkGrace).weigh(measured)
+        }
         for entry in carried { entry.add(to: &all) }
         return all
     }

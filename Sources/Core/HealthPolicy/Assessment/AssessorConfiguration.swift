@@ -26,6 +26,10 @@ package struct AssessorConfiguration: Codable, Equatable, Sendable {
     package var unneededMounts: [String]?
     /// nil without any.
     package var overrides: [HealthOverride]?
+    /// How long a service link must be down while a peer's works; nil in what earlier versions recorded.
+    package var linkDebounce: Duration? = .seconds(4)
+    /// The charge in percent at which a UPS counts as charged; nil without a UPS.
+    package var resumeCharge: Int?
 
     /// Numbers below 1 become 1, and the window is never shorter than K.
     package init(

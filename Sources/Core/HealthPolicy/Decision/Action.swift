@@ -24,6 +24,12 @@ package struct Action: Codable, Equatable, Sendable {
         case retryMigration(resource: String)
         /// Bans guests from a node as the first step of a drain; an empty list removes the ban.
         case banGuests(node: String, guests: [String])
+        /// Puts every node in standby in one change, so that the workload stops without moving first.
+        case stopWorkload(mark: StandbyMark)
+        /// Lifts those standbys, again in one change.
+        case resumeWorkload
+        /// Powers on the peer that was powered off for the request `nonce`.
+        case powerOnPeer(node: String, nonce: String)
 
         package static func publish(_ level: HealthLevel) -> Kind { .publishHealth(value: level.wireValue) }
         package static func record(_ level: HealthLevel) -> Kind { .recordPermanentHealth(value: level.wireValue) }

@@ -26,6 +26,8 @@ package struct DecisionConfiguration: Codable, Equatable, Sendable {
     package var environmentPlan: EnvironmentPlan
     /// How long both must have suffered from it.
     package var consolidateAfter: Duration
+    /// The hosts of the NUT servers that this node reads; nil without a UPS.
+    package var upsServers: [String]?
 
     package init(
         scoreMargin: Int = 10, moveInterval: Duration = .seconds(1800), recoveryDwell: Duration = .seconds(600),
@@ -52,6 +54,12 @@ package struct DecisionConfiguration: Codable, Equatable, Sendable {
 }
 
 extension DecisionConfiguration {
+    /// Whether a NUT server runs on this node; nil without a UPS.
+    func hostsUPS(on node: String) -> Bool? {
+        func short(_ host: String) -> String { host.prefix { $0 != "." }.lowercased() }
+        return upsServers?.contains { ["localhost", "127", "::1", short(node)].contains(short($0)) }
+    }
+
     /// Evacuations within so long make the recovery dwell longer.
     package static let relapseWindow = Duration.seconds(7 * 86_400)
     /// Times the first dwell: 10 and 30 minutes, 1, 2 and 6 hours (ScanCore's steps after thermal shutdowns:

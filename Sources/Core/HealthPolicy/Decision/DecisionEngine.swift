@@ -19,6 +19,9 @@ package struct DecisionEngine: Equatable, Sendable {
 
     private var peers: PeerTracker
     private var environment: SharedEnvironment
+    private var link: ServiceLinkWatch
+    private var battery: BatteryShutdown
+    private var peerPowerOn: PeerPowerOn
     private var readiness: ReadinessWatch
     private var retries: RetrySchedule
     private var uptime: UptimeLog
@@ -47,21 +50,24 @@ package struct DecisionEngine: Equatable, Sendable {
             if case .never = input.cluster { proposal.step = .refresh }
         }
         let decision = Decision(proposal, for: choice, held: evacuation.rung, at: input.now)
-        return input.view.map { requiringFreshView(decision, $0) } ?? decision
+        return input.view.map { requiringFreshView(decision, $0, input.assessment) } ?? decision
     }
 
     // MARK: - Priority
 
-    /// First what a peer is owed, then this node's own health, then housekeeping.
+    /// First an ending battery and what a peer is owed, then this node's own health, then housekeeping.
     private mutating func propose(_ choice: LadderChoice?, oneSided: Alarm?, _ context: DecisionContext) -> Proposal {
         let guests = migrations.evaluate(context)
+        var powerOn: Proposal? = peerPowerOn.evaluate(context)
         let alarms: [[Alarm]] = [
             consolidation(context).alarms, SettingsCheck.alarms(context.view), readiness.silenceAlarms(context),
             [SharedEnvironment.stopAlarm(context), oneSided].compactMap(\.self), guests.alarms,
-            readiness.fencingAlarms(context),
+            readiness.fencingAlarms(context), LesserRisk.alarms(context), powerOn?.alarms ?? [],
             readiness.drainAlarms(context) ?? evacuation.overdueAlarms(choice, context),
         ]
-        let owed = Proposal(alarms: alarms.flatMap(\.self)).then(peerPowerOff.evaluate(context))
+        powerOn?.alarms = []
+        let owed = Proposal(alarms: alarms.flatMap(\.self)).then(battery.evaluate(context)).then(
+            peerPowerOff.evaluate(context))
         guard owed.isWaiting else { return owed }
 
         let own = proposeOwn(choice, context)
@@ -69,6 +75,7 @@ package struct DecisionEngine: Equatable, Sendable {
         let isQuiet = own.isWaiting && own.gate.isEmpty && !(own.wanted ?? choice?.rung ?? context.held).isEvacuation
         let proposal = isQuiet && owed.reason != nil ? owed.then(own.unexplained) : owed.unexplained.then(own)
         let result = proposal.then(peerPowerOff.inquiry(context, recheckingBy: proposal.recheckAt)).then(guests.retry)
+            .then(powerOn)
         guard result.isWaiting, evacuation.handshake.intent == nil, selfPowerOff.nonce == nil else { return result }
         return result.then(upkeep.evaluate(context))
     }
@@ -133,14 +140,15 @@ package struct DecisionEngine: Equatable, Sendable {
     }
 
     /// Nothing is done, simulated or refused on an expired view (I2), and the view is kept fresh while something is under way.
-    private func requiringFreshView(_ decision: Decision, _ view: ClusterView) -> Decision {
+    private func requiringFreshView(_ decision: Decision, _ view: ClusterView, _ own: Assessment) -> Decision {
         var decision = decision
         let now = decision.decidedAt
         let age = view.observedAt.age(at: now)
         var isUnderWay: Bool {
             evacuation.handshake.intent != nil || selfPowerOff.nonce != nil || !decision.gate.closed.isEmpty
                 || decision.wanted.isEvacuation && !view.workload(on: view.localNode).isEmpty
-                || peers.isAnyLeaving(view, at: now)
+                || peers.isAnyLeaving(view, at: now) || ServiceLinkWatch.awaitsPeers(own)
+                || own.ups == .low && view.hasServingPeer
         }
         if age > view.timeToLive(atLeast: configuration.viewTimeToLive),
             decision.step != .wait || !decision.gate.isEmpty
@@ -172,6 +180,9 @@ package struct DecisionEngine: Equatable, Sendable {
         mark.observe(input)
         evacuation.observe(input, configuration)
         environment.observe(input, peers)
+        link.observe(input)
+        battery.observe(input)
+        peerPowerOn.observe(input)
         selfPowerOff.observe(input, peers)
         guard let view = input.view else { return }
         transition.update(view.transition != .idle, at: input.now)
@@ -192,6 +203,7 @@ package struct DecisionEngine: Equatable, Sendable {
         mark.finished(result)
         selfPowerOff.finished(result)
         peerPowerOff.finished(result)
+        peerPowerOn.finished(result)
         migrations.finished(result)
         retries.finished(result, pause: peerPowerOff.retryPause(after: result))
     }
@@ -232,6 +244,10 @@ package struct DecisionEngine: Equatable, Sendable {
         if own.corruptsData { statement.corrupts = true }
         if own.health == .yellow, context(input).map(PowerOffGate.init)?.wouldFence == true { statement.fences = true }
         SharedEnvironment.describe(own, plan: configuration.environmentPlan, in: &statement)
+        if statement.consolidates == true {
+            statement.hostsUPS = configuration.hostsUPS(on: input.view?.localNode ?? "")
+        }
+        (statement.link, statement.scoreWithoutBMC) = (link.status(input), own.scoreWithoutBMC)
         return statement
     }
 
@@ -401,6 +417,9 @@ package struct DecisionEngine: Equatable, Sendable {
         migrations = MigrationRecovery(record)
         peers = PeerTracker(record, timeToLive: configuration.peerTimeToLive)
         environment = SharedEnvironment(record)
+        link = ServiceLinkWatch(record)
+        battery = BatteryShutdown(record)
+        peerPowerOn = PeerPowerOn(record)
         readiness = ReadinessWatch(record)
         retries = RetrySchedule(record)
         uptime = UptimeLog(record)
@@ -417,6 +436,8 @@ package struct DecisionEngine: Equatable, Sendable {
         upkeep.save(to: &record)
         migrations.save(to: &record)
         peers.save(to: &record)
+        link.save(to: &record)
+        battery.save(to: &record)
         readiness.save(to: &record)
         retries.save(to: &record)
         record.busySince = transition.since
@@ -430,6 +451,7 @@ package struct DecisionEngine: Equatable, Sendable {
         mark.save(to: &record)
         selfPowerOff.save(to: &record)
         peerPowerOff.save(to: &record)
+        peerPowerOn.save(to: &record)
         environment.save(to: &record)
         uptime.save(to: &record)
         record.state.hold = hold

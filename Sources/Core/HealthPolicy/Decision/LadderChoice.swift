@@ -16,6 +16,12 @@ package struct LadderChoice: Equatable, Sendable {
     /// Those, or the causes of a consolidation.
     var powerOffCauses: [Finding] { dangerous + (consolidatesOn == nil ? [] : causes) }
 
+    /// The node is about to stop, can corrupt data or has lost its service link, so staying is the greater risk.
+    var isUrgent: Bool {
+        rung.isEvacuation && consolidatesOn == nil
+            && causes.contains { $0.consequence != .none || $0.isSharedStop || $0.cutsService == true }
+    }
+
     /// An evacuation for the inlet temperature or the UPS alone.
     var isForEnvironment: Bool { rung == .evacuate && causes.contains { $0.scope == .environment } }
 

@@ -23,6 +23,7 @@ extension Alarm.Code {
     static let migrationUnsafe: Alarm.Code = Alarm.Code(rawValue: "migration-unsafe")
     static let onlyGoodCopy: Alarm.Code = Alarm.Code(rawValue: "only-good-copy")
     static let peerPowerOffRefused: Alarm.Code = Alarm.Code(rawValue: "peer-power-off-refused")
+    static let peerShed: Alarm.Code = Alarm.Code(rawValue: "peer-shed")
     static let peerSilent: Alarm.Code = Alarm.Code(rawValue: "peer-silent")
     static let powerOffBlocked: Alarm.Code = Alarm.Code(rawValue: "power-off-blocked")
     static let powerOffOverdue: Alarm.Code = Alarm.Code(rawValue: "power-off-overdue")
@@ -34,7 +35,9 @@ extension Alarm.Code {
     static let simulationFailed: Alarm.Code = Alarm.Code(rawValue: "simulation-failed")
     static let standbyKept: Alarm.Code = Alarm.Code(rawValue: "standby-kept")
     static let standbyOverdue: Alarm.Code = Alarm.Code(rawValue: "standby-overdue")
+    static let stopFailed: Alarm.Code = Alarm.Code(rawValue: "stop-failed")
     static let targetNotReady: Alarm.Code = Alarm.Code(rawValue: "target-not-ready")
+    static let upsNotReporting: Alarm.Code = Alarm.Code(rawValue: "ups-not-reporting")
 }
 
 extension Proposal {

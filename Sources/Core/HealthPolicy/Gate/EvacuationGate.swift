@@ -75,7 +75,10 @@ struct EvacuationGate {
             // The environment costs few points, so scores say nothing about it.
             case .peerBetter where choice.isForEnvironment: keeper.peerWell()
             case .peerBetter: keeper.peerBetter(than: context.assessment, ahead: level <= .urgent)
-            case .notEnvironment: keeper.notEnvironment(choice.causes, own: context.assessment)
+            case .notEnvironment:
+                ServiceLinkWatch.sharedOutage(choice, keeper.targets)
+                    ?? keeper.notEnvironment(choice.causes, own: context.assessment)
+            case .fencePathProved where choice.isUrgent: LesserRisk.waiving(keeper.fencePathProved(to: context.node))
             default: nil
             }
         }

@@ -47,7 +47,8 @@ struct GateFacts {
             node: node, health: own.suspectsFailure ? .unknown : own.health,
             score: own.suspectsFailure ? nil : own.score?.points,
             evacuated: held.isEvacuation, silence: nil, ageMilliseconds: 0, environment: own.sharedCauses,
-            cannotFence: cannotFence, corrupts: own.corruptsData, critical: own.criticalCauses)
+            cannotFence: cannotFence, corrupts: own.corruptsData, critical: own.criticalCauses,
+            scoreWithoutBMC: own.scoreWithoutBMC)
     }
 
     private func target(_ node: String, at now: MonotonicInstant) -> GateKeeper.Target {
@@ -69,7 +70,8 @@ struct GateFacts {
                 environment: (status.environment ?? []).compactMap(SharedCause.init(rawValue:)),
                 cannotFence: status.cannotFence ?? [], corrupts: status.corrupts == true,
                 critical: (status.critical ?? []).compactMap(SharedCause.init(rawValue:)),
-                unaffected: status.unaffected ?? [])
+                unaffected: status.unaffected ?? [], hasServiceLink: status.link,
+                scoreWithoutBMC: status.health == .unknown ? status.scoreWithoutBMC : nil)
         }
     }
 }

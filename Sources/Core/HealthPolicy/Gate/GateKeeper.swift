@@ -54,11 +54,16 @@ package struct GateKeeper: Sendable {
         package var critical: [SharedCause]
         /// The shared causes that it has good readings for.
         var unaffected: [String]
+        /// `PeerStatement.link`.
+        var hasServiceLink: Bool?
+        /// Set if its health is unknown only because its BMC is unreadable.
+        var scoreWithoutBMC: Int?
 
         package init(
             node: String, health: NodeHealth, score: Int?, evacuated: Bool, silence: String?, ageMilliseconds: Int64?,
             environment: [SharedCause] = [], cannotFence: [String] = [], corrupts: Bool = false,
-            critical: [SharedCause] = [], unaffected: [String] = []
+            critical: [SharedCause] = [], unaffected: [String] = [], hasServiceLink: Bool? = nil,
+            scoreWithoutBMC: Int? = nil
         ) {
             self.node = node
             self.health = health
@@ -71,6 +76,7 @@ package struct GateKeeper: Sendable {
             self.corrupts = corrupts
             self.critical = critical
             self.unaffected = unaffected
+            (self.hasServiceLink, self.scoreWithoutBMC) = (hasServiceLink, scoreWithoutBMC)
         }
     }
 
@@ -247,7 +253,8 @@ package struct GateKeeper: Sendable {
     }
 
     private var exclusionNote: String {
-        excluded.isEmpty ? "" : "; excluded: " + excluded.sorted(by: <).map(\.value).joined(separator: "; ")
+        LesserRisk.note(on: targets)
+            + (excluded.isEmpty ? "" : "; excluded: " + excluded.sorted(by: <).map(\.value).joined(separator: "; "))
     }
 
     private func words(_ target: Target, _ exclusion: TargetSet.Exclusion, _ requirement: TargetSet.Requirement) -> (
@@ -264,7 +271,11 @@ package struct GateKeeper: Sendable {
         case .unlisted: ("the cluster does not list node \(node)", nil)
         case .unavailable(let state): ("node \(node) is \(state.rawValue)", viewAge)
         case .silent(let why): (why, heard)
-        case .unknownHealth: ("the health of \(node) is unknown", nil)
+        case .unknownHealth:
+            (
+                "the health of \(node) is unknown"
+                    + (target.scoreWithoutBMC == nil ? "" : ", because its BMC is unreadable"), nil
+            )
         case .unhealthy: (health, heard)
         case .environment(let cause): ("on \(node) the \(cause.criticalWords)", heard)
         case .corruptsData: (danger(of: node) ?? "", viewAge)

@@ -29,7 +29,13 @@ package struct TargetSelection {
 
     init(_ choice: LadderChoice, level: HealthLevel, _ available: GateKeeper, own: Assessment) {
         keeper = available
+        if choice.isUrgent { keeper.targets = LesserRisk.accepting(keeper.targets) }
         guard keeper.view.hasSeveralPeers else { return }
+        exclude {
+            ServiceLinkWatch.sharing(choice, $0.targets).reduce(into: [:]) {
+                $0[$1.node] = ServiceLinkWatch.evidence($1.node)
+            }
+        }
         leaveEnvironment(choice)
         let margin: Int = keeper.configuration.scoreMargin
         require(
@@ -64,7 +70,7 @@ package struct TargetSelection {
             }
             let rank: String = avoided.contains(other.node) ? "gets what healthier nodes cannot take" : "first choice"
             let reasons: [String] =
-                ["\(other.health.rawValue), score \(other.score ?? 0): \(rank)"]
+                ["\(other.health.rawValue), score \(other.score ?? other.scoreWithoutBMC ?? 0): \(rank)"]
                 + refusals.compactMap { $0[other.node].map { "not for \($0)" } }.sorted()
             return Verdict(node: other.node, isTarget: true, reason: reasons.joined(separator: "; "))
         }
@@ -79,7 +85,9 @@ package struct TargetSelection {
     private var avoided: [String] {
         guard keeper.targets.count > 1 else { return [] }
         func rank(_ target: GateKeeper.Target) -> Int {
-            target.health == .green ? .max : (target.score ?? 0) - (target.health == .yellow ? 0 : 100)
+            // Below every yellow node, and above every red one.
+            if target.scoreWithoutBMC != nil { return -1 }
+            return target.health == .green ? .max : (target.score ?? 0) - (target.health == .yellow ? 0 : 100)
         }
         let best: Int? = keeper.targets.map(rank).max()
         return keeper.targets.filter { rank($0) != best }.sorted { (rank($1), $0.node) < (rank($0), $1.node) }.map(

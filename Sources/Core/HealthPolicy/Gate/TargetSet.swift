@@ -109,7 +109,7 @@ package struct TargetSet: Sendable {
             if status.evacuated || candidate.isEvacuated { return .evacuating }
             if let found = malformed ?? environment { return found }
             return status.health == .red ? .unhealthy : status.health == .unknown ? .unknownHealth : nil
-        case .known: return candidate.isKnown ? nil : .unknownHealth
+        case .known: return candidate.isKnown || status.scoreWithoutBMC != nil ? nil : .unknownHealth
         case .survivor:
             guard candidate.isKnown else { return .unknownHealth }
             return status.evacuated || candidate.isEvacuated ? .evacuating : status.health == .red ? .unhealthy : nil

@@ -52,6 +52,10 @@ enum ArrayRules {
             advice: "Restore mains power or shut down the load; the UPS battery is almost empty.",
             source: "NUT, upsc(8): ups.status LB", scope: .environment),
         row(
+            "battery.feed-lost", .advisory, [.battery], .says(.feedLost), family: "battery.feed", rank: 1,
+            advice: "Restore mains power to this UPS, or switch it on; the node depends on its other feeds.",
+            source: "NUT, upsc(8): ups.status OB or OFF", scope: .environment),
+        row(
             "battery.low", .advisory, [.battery], .says(.lowBattery), family: "battery.state", rank: 1,
             advice: "Wait for the charge or learn cycle to end; if it does not, replace the battery.", source: tools),
     ]

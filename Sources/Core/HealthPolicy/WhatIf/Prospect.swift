@@ -28,7 +28,7 @@ package struct Prospect: Equatable, Sendable {
     enum Doing: Hashable, Sendable {
         case announces, withdraws, publishes(HealthLevel), records(HealthLevel), standby(String), lifts(String),
             requests, takesBack
-        case fences(String), retries(String), updatesPreferences
+        case fences(String), retries(String), updatesPreferences, stopsWorkload, resumesWorkload, powersOn(String)
 
         init(_ kind: Action.Kind) {
             self =
@@ -41,6 +41,9 @@ package struct Prospect: Equatable, Sendable {
                 case .standby(let node, _), .banGuests(let node, _): .standby(node)
                 case .liftStandby(let node, _): .lifts(node)
                 case .retryMigration(let resource): .retries(resource)
+                case .stopWorkload: .stopsWorkload
+                case .resumeWorkload: .resumesWorkload
+                case .powerOnPeer(let node, _): .powersOn(node)
                 case .requestPowerOff: .requests
                 case .withdrawPowerOffRequest: .takesBack
                 case .fencePeer(let node, _, _): .fences(node)
@@ -83,6 +86,9 @@ extension Prospect {
                 : "would evacuate \(moves.joined(separator: ", ")) by going into standby (\(colour))\(end)"
         case .retries(let guest): return "would retry the live migration of \(guest)"
         case .lifts(let node): return "would lift the standby of \(node)"
+        case .stopsWorkload: return "would stop the workload before the battery ends"
+        case .resumesWorkload: return "would start the workload again"
+        case .powersOn(let node): return "would power \(node) on again"
         case .requests: return "would ask to be powered off"
         case .takesBack: return "would withdraw its power-off request"
         case .fences(let node): return "would power \(node) off at its own request"

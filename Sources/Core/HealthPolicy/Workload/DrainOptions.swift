@@ -27,10 +27,12 @@ package struct DrainOptions: Equatable, Sendable {
         TargetSelection(available, acceptingUnhealthy: skippedChecks.contains(GateQuestion.peerBetter.rawValue))
     }
 
-    /// Whether a failed check is passed over. A target that is unknown or can corrupt data is never accepted (I2).
+    /// Whether a failed check is passed over. A target that can corrupt data, or lacks more than its BMC, is never accepted (I2).
     func skips(_ answer: GateAnswer, _ keeper: GateKeeper) -> Bool {
         guard answer.verdict != .yes, skippedChecks.contains(answer.question.rawValue) else { return false }
         return answer.question != .peerBetter
-            || keeper.targets.allSatisfy { $0.health != .unknown && keeper.danger(of: $0.node) == nil }
+            || keeper.targets.allSatisfy {
+                ($0.health != .unknown || $0.scoreWithoutBMC != nil) && keeper.danger(of: $0.node) == nil
+            }
     }
 }

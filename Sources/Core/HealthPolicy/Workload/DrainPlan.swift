@@ -129,6 +129,11 @@ enum DrainPlanner {
                 plan.verdict +=
                     ". To drain it anyway (to repair its BMC, for example), add --skip-check fence-path-proved; if a resource "
                     + "then fails to stop, the node cannot be fenced"
+            } else if plan.gate.closed.map(\.question) == [.peerBetter], options.skippedChecks.isEmpty,
+                let unread = keeper.targets.first(where: { $0.scoreWithoutBMC != nil })
+            {
+                plan.verdict +=
+                    ". Run forewarn bmc reset on \(unread.node), or add --skip-check peer-better to drain to it anyway"
             } else if plan.gate.closed.map(\.question) == [.everythingMoves], !stopping.isEmpty, !options.allowsStops {
                 plan.verdict += ". To stop \(stopping) until the undrain, add --allow-stop"
             }

@@ -35,7 +35,7 @@ package enum SettingsCheck {
             // With fencing enabled and no device, Pacemaker recovers nothing.
             let hasDevices: Bool = view.nodes.allSatisfy { node in view.fencePaths.contains { $0.target == node.name } }
             wrong(
-                option, is: "false", "nothing is moved and no node powered off",
+                option, is: "false", "only an urgent fault moves anything, and no node is powered off",
                 remedy: hasDevices ? "crm_attribute -n \(option) -v true" : "forewarn setup", affects: .both)
         }
         if view.stonithAction != "off" {
@@ -105,6 +105,13 @@ package enum SettingsCheck {
             view.quorate,
             !view.maintenanceMode, let names = view.unserved.map(\.id).nilIfEmpty?.commaList
         else { return [] }
+        if view.nodes.contains(where: { $0.online && $0.isStoppedForUPS }) {
+            let message: String =
+                "\(names) was stopped, because the UPS was nearly empty. It starts again by itself once mains power and "
+                + "ups.resume_charge are back. To start it now, run forewarn undrain on the node that ran it last (forewarn hold first, "
+                + "if still on battery)"
+            return [Alarm(.serviceDown, .critical, message, affects: .both)]
+        }
         let remedy =
             switch node.standbyMark?.owner {
             case nil: "crm_standby -N \(node.name) -D"

@@ -124,7 +124,8 @@ struct EventTracker: Codable, Equatable, Sendable {
                 "Pacemaker \(record.succeeded ? "confirmed" : "could not confirm") the fencing. \(status.placement)",
             advice: record.succeeded
                 ? "Find the cause before the node rejoins: run forewarn explain \(node) on \(status.node)."
-                : "Its resources cannot be recovered until it is fenced: run forewarn test-fence \(node) on \(status.node).",
+                : "Its resources cannot be recovered until it is fenced: run forewarn test-fence \(node) on \(status.node). "
+                    + "If it cannot be fenced: \(ManualFencing.steps(for: node)).",
             at: record.completed)
     }
 }

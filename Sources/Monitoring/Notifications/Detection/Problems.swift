@@ -128,7 +128,9 @@ struct Problems: Sendable {
             action: "Nothing can be evacuated from \(status.node) to it. \(status.placement)",
             advice: node.online
                 ? "Run systemctl status forewarnd forewarn-actuator on \(peer.node)."
-                : "Check its power and console, and run forewarn explain \(peer.node) on \(status.node).", at: time)
+                : "Check its power and console, and run forewarn explain \(peer.node) on \(status.node)."
+                    + (node.unclean ? " If fencing keeps failing: \(ManualFencing.steps(for: peer.node))." : ""),
+            at: time)
     }
 
     private static func response(_ status: StatusDocument) -> String {

@@ -2,9 +2,7 @@ internal import HealthModel
 
 /// Adjusts the severity and points of measured faults to what the workload would lose.
 struct ImpactAnalysis {
-    /// Time to replug a cable or restart a switch.
-    private static let carrierGrace: Duration = .seconds(30)
-
+    private let grace: LinkGrace
     private let measurements: MeasurementTracker
     private let configuration: AssessorConfiguration
     private let mounts: MountNeed?
@@ -14,8 +12,9 @@ struct ImpactAnalysis {
 
     init(
         _ measurements: MeasurementTracker, _ paths: WorkloadPaths?, _ freshness: ProbeFreshness,
-        _ configuration: AssessorConfiguration
+        _ configuration: AssessorConfiguration, grace: LinkGrace
     ) {
+        self.grace = grace
         (self.measurements, self.configuration, now) = (measurements, configuration, freshness.now)
         mounts = paths.map { MountNeed($0, configuration) }
         for (probe, sense) in measurements.sortedByProbe where freshness.isFresh(probe) {
@@ -74,16 +73,14 @@ struct ImpactAnalysis {
         case .idle(let reason): finding.lower(to: .advisory, because: reason)
         case .spare(let reason): finding.lower(to: .degraded, because: reason)
         case .needed(let reason):
-            if finding.rule == LinkRules.carrierLost, isOnlyLinkOfAService(ComponentKey(finding.component)) {
-                finding.raise(to: .failing)
+            if LinkRules.outages.contains(finding.rule), isOnlyLinkOfAService(ComponentKey(finding.component)) {
+                if finding.rule == LinkRules.carrierLost { finding.raise(to: .failing) }
+                finding.cutsService = true
             }
             if finding.severity >= .failing { finding.evidence.append(reason) }
         }
-        // The peer sees the suspicion, so neither of two nodes on one dead switch moves to the other. A hypothetical
-        // failure is dated in the future and gets no grace.
-        if finding.rule == LinkRules.carrierLost || finding.rule == LinkRules.bondDown, finding.severity >= .failing,
-            finding.firstSeen <= now, finding.firstSeen.age(at: now) < Self.carrierGrace
-        {
+        // The peer sees the suspicion, so neither of two nodes on one dead switch moves to the other.
+        if grace.covers(finding, debounce: configuration.linkDebounce, at: now) {
             (finding.confidence, finding.penalty) = (.suspected, 0)
         }
     }

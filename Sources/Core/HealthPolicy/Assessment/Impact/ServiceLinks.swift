@@ -16,6 +16,22 @@ enum ServiceLinks {
         return result.filter { $0.value.networks == nil || !$0.value.carries.isEmpty }
     }
 
+    /// Whether every service has a working link; nil if no link is known to carry one, or one was set down on purpose.
+    static func work(
+        _ measurements: MeasurementTracker, _ paths: WorkloadPaths?, _ findings: [Finding], _ freshness: ProbeFreshness
+    ) -> Bool? {
+        guard freshness.isFresh("nic") else { return nil }
+        if findings.contains(where: { $0.cutsService == true && $0.severity >= .failing }) { return false }
+        let links: MeasuredSense = measurements["nic"]
+        var isServed: [String: Bool] = [:]
+        for (key, use) in adding(paths, to: links.uses.mapValues(\.use)) {
+            for carried in use.carries where carried.kind == .service && isServed[carried.name] != true {
+                isServed[carried.name] = links.record(of: key)?.isWorking == true
+            }
+        }
+        return isServed.isEmpty || isServed.values.contains(false) ? nil : true
+    }
+
     /// The one that the resource names, or that has the narrowest network around the address. Of two that are as good neither,
     /// also where one holds it: the standby could not tell, and would look better for the same dead switch.
     private static func link(of service: ServiceAddress, among networks: [LinkNetwork]) -> String? {

@@ -46,7 +46,7 @@ enum MeasurementFindings {
                 evidence: ["the \(probe) probe reports more than \(MeasuredSense.limit) components"])
             all.append(JudgedFinding(finding: finding, lastRead: newest, limit: limit))
         }
-        return all
+        return probe == UPSState.probe ? UPSReadings(sense, freshness, configuration).weigh(all) : all
     }
 
     /// The component is missing from sweeps, unread since a fault, or left out of reports for too long.

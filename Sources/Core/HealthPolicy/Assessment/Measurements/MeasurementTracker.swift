@@ -147,9 +147,12 @@ struct MeasurementTracker: Sendable {
     /// Whether a current reading would show a mains failure. The batteries of other probes back a RAID cache.
     func monitorsMains(_ freshness: ProbeFreshness, _ configuration: AssessorConfiguration) -> Bool {
         freshness.fresh.contains { probe in
-            guard probe == "system" || ExtensionLimit.isExtension(probe) else { return false }
+            guard probe == "system" || probe == UPSState.probe || ExtensionLimit.isExtension(probe) else {
+                return false
+            }
             return self[probe].records.contains {
-                $0.component.kind == .battery && $0.isCurrent(at: freshness.now, configuration)
+                $0.component.kind == .battery && !$0.states.contains(.feedLost)
+                    && $0.isCurrent(at: freshness.now, configuration)
                     && configuration.overrideSet.mayFail("battery.on-battery", $0.component)
             }
         }

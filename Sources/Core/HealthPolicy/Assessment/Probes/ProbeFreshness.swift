@@ -29,7 +29,16 @@ struct ProbeFreshness {
     var isComplete: Bool { hasFullPass && probes.relied.isSubset(of: fresh) }
     var wasEverComplete: Bool { requiredProbes { $0.lastSweep != nil } }
     /// Some probe has not yet swept often enough to confirm a finding.
-    var isStarting: Bool { probes.ledgers.values.contains { $0.sweepCount < configuration.confirmReadings } }
+    var isStarting: Bool {
+        probes.ledgers.values.contains { $0.sweepCount < configuration.confirmReadings && $0.probe != UPSState.probe }
+    }
+
+    /// The BMC probe has tried, and every probe that does not read the BMC is fresh.
+    var isCompleteWithoutBMC: Bool {
+        let others: Set<String> = probes.relied.subtracting(["bmc", "redfish"])
+        return lastReport(of: "bmc") != nil && others.isSubset(of: fresh)
+            && !others.allSatisfy(ExtensionLimit.isExtension)
+    }
 
     func isFresh(_ probe: String) -> Bool { fresh.contains(probe) }
     func lastReport(of probe: String) -> MonotonicInstant? { probes.ledgers[probe]?.newest }

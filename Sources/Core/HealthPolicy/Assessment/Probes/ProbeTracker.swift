@@ -47,7 +47,10 @@ struct ProbeTracker: Sendable {
             read: (read, asked), isMute: pass.isAllUnsupported)
         // An awaited probe may find that the node has no devices for it.
         if pass.isInventory, !isBlind, awaited.remove(probe) != nil { relied.remove(probe) }
-        if ledgers[probe]?.readCount != 0, !configuration.optionalProbes.contains(probe) { relied.insert(probe) }
+        // An unreadable UPS says nothing about the health of the node.
+        if ledgers[probe]?.readCount != 0, probe != UPSState.probe, !configuration.optionalProbes.contains(probe) {
+            relied.insert(probe)
+        }
     }
 
     func pace(

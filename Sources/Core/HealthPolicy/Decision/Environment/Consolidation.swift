@@ -72,6 +72,10 @@ struct Consolidation {
         guard status.isFitToFence else { return false }
         if own.stillEndsBySharedCause, status.ends != true { return true }
         if own.replicas.contains(where: { $0.isSource == false }) { return true }
+        // Without the node that the UPS is cabled to, the other would see neither the battery end nor mains return.
+        if let hostsUPS = context.configuration.hostsUPS(on: context.node), status.hostsUPS == !hostsUPS {
+            return !hostsUPS
+        }
         return (context.workload.count, own.score?.points ?? 0, peer.name)
             < (context.view.workload(on: peer.name).count, status.score ?? 0, context.node)
     }

@@ -42,6 +42,21 @@ package struct DecisionState: Codable, Equatable, Sendable {
     /// How far the clock of which boot had come when that was last written down; nil while there is nothing to date.
     var seen: Uptime?
 
+    /// The peer that this node powered off in a consolidation, until it rejoins.
+    var shed: ShedPeer?
+
+    struct ShedPeer: Codable, Equatable {
+        enum Phase: String, Codable {
+            case unconfirmed, off, poweredOn
+        }
+
+        let node: String
+        let nonce: String
+        let cause: SharedCause
+        var at: Stamp
+        var phase: Phase
+    }
+
     struct Uptime: Codable, Equatable {
         var boot: String
         var at: MonotonicInstant

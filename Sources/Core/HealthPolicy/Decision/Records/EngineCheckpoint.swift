@@ -23,6 +23,10 @@ package struct EngineCheckpoint: Codable, Equatable, Sendable {
     var busySince: MonotonicInstant?
     var migrations: Migrations?
     var preferencesCheckedAt: String?
+    var linkDownAt: MonotonicInstant?
+    var chargedSince: MonotonicInstant?
+    var upsSilentSince: MonotonicInstant?
+    var normalSince: MonotonicInstant?
 
     struct Peer: Codable, Equatable {
         let content: StatementReading

@@ -54,7 +54,8 @@ struct ReadinessWatch: Equatable, Sendable {
         return [
             Alarm(
                 .fencingUnverified, .critical,
-                "\(context.node) cannot be evacuated, because its fencing is not verified: \(evidence)")
+                "\(context.node) is evacuated only for an urgent fault, because its fencing is not verified: \(evidence)"
+            )
         ]
     }
 
@@ -71,6 +72,12 @@ struct ReadinessWatch: Equatable, Sendable {
             let problems = context.assessment.senses.filter { $0.freshness != .fresh && $0.freshness != .nothingToSay }
                 .compactMap { $0.message.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 } }
             let cause = problems.isEmpty ? "forewarn status shows the cause" : problems.joined(separator: "; ")
+            guard context.assessment.scoreWithoutBMC == nil else {
+                return Alarm(
+                    .healthUnknown, .critical,
+                    "The health of \(node) has been unknown for \(age.inMinutes), so only an urgent fault moves anything to it: "
+                        + "\(cause); if its BMC hangs, run forewarn bmc reset")
+            }
             return Alarm(
                 .healthUnknown, .critical,
                 "The health of \(node) has been unknown for \(age.inMinutes), so nothing is moved to or from it: "

@@ -24,7 +24,8 @@ struct RetrySchedule: Equatable, Sendable {
         let proposal = Proposal(step: due == nil ? .act(action) : .wait, recheckAt: due, awaitsRetry: due != nil)
         let key = Self.key(action.kind)
         switch action.kind {
-        case .publishHealth, .recordPermanentHealth, .standby, .liftStandby, .updatePreferences:
+        case .publishHealth, .recordPermanentHealth, .standby, .liftStandby, .updatePreferences, .stopWorkload,
+            .resumeWorkload, .powerOnPeer:
             guard let streak = streak(key, at: context.now) else { return proposal }
             let age = streak.since.age(at: context.now)
             return proposal.raising(
@@ -51,6 +52,7 @@ struct RetrySchedule: Equatable, Sendable {
     }
 
     private static func pause(after result: ActionResult) -> Duration {
+        if case .powerOnPeer = result.action.kind { return .seconds(30) }
         guard let level = result.action.kind.publishedLevel, result.outcome.status == .refused else {
             return .seconds(2)
         }
@@ -73,6 +75,9 @@ struct RetrySchedule: Equatable, Sendable {
         case .liftStandby(let node, _): "lift \(node)"
         case .banGuests(let node, _): "ban \(node)"
         case .retryMigration(let resource): "migrate \(resource)"
+        case .stopWorkload: "stop-workload"
+        case .resumeWorkload: "resume-workload"
+        case .powerOnPeer(let node, _): "power-on \(node)"
         case .requestPowerOff: "request"
         case .withdrawPowerOffRequest: "withdraw-request"
         case .fencePeer(let node, _, _): "fence \(node)"
