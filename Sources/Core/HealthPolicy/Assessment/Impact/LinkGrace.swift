@@ -11,7 +11,7 @@ struct LinkGrace: Sendable {
 
     mutating func peersReported(_ statements: [NodeStatement], in cluster: ClusterKnowledge) {
         // An empty node gains nothing by haste, and would be no target for its whole recovery dwell.
-        guard let view = cluster.view,
+        guard case .view(let view) = cluster,
             view.resources.contains(where: { $0.nodes.contains(view.localNode) && $0.isWorkload })
         else { return }
         for entry in statements where entry.node != view.localNode {
