@@ -260,8 +260,8 @@ def main(build: Path) -> int:
         try:
             site = Site(build, Path(directory), cleanup)
             install(site)
-            status_page = importlib.import_module("tests.cluster.test_status_page")
-            page = status_page.Page(site, f"http://127.0.0.1:{site.port}/")
+            browser = importlib.import_module("tests.cluster.browser")
+            page = browser.Page(site, f"http://127.0.0.1:{site.port}/")
             cleanup.callback(page.close)
             for step in (fail, repair, break_monitoring):
                 step(site, page)

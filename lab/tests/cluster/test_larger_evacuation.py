@@ -1,12 +1,13 @@
 """Evacuations on three and five nodes. Unhealthy and offline nodes are no targets and block nothing."""
 
 import pytest
-from fwlab import agent, bmc, cluster, placement, topology
+from fwlab import agent, bmc, cluster, monitor, placement, topology
 from fwlab.drill import Drill, attribute_visible
 from fwlab.profile import CRITICAL, NON_CRITICAL
 from fwlab.shell import Violation, boottime
 from fwlab.workloads import resources
 
+from .browser import LISTEN, status_page
 from .steps import drain, evacuate, moved_once, overheat, wait_plan
 
 TIMEOUT: int = 40
@@ -21,13 +22,30 @@ def wait_seen(drill: Drill, viewer: str, node: str, health: str) -> None:
 
 @pytest.mark.topology(size=3)
 @pytest.mark.slow
+@pytest.mark.seconds(60)
 def test_three_in_turn(drill: Drill) -> None:
-    """Two nodes overheat one after the other, and the service ends on the third."""
+    """Two nodes overheat one after the other, and the service ends on the third. The status page follows."""
     first = drill.active()
-    second = evacuate(drill, first, topology.peers(first))
-    wait_seen(drill, second, first, "red")
-    third = evacuate(drill, second, [node for node in topology.peers(second) if node != first])
-    drill.health(third, "green")
+    with monitor.running(first, LISTEN), status_page(drill, first) as page:
+        page.shows("#verdict", "Protected")
+        for node in topology.nodes():
+            page.shows(".node", node, "Healthy", "app" if node == first else "Nothing")
+        drill.check(len(page.texts(".node")) == 3, f"the page shows the nodes {page.texts('.node')}")
+        page.capture("three-healthy")
+
+        second = evacuate(drill, first, topology.peers(first))
+        wait_seen(drill, second, first, "red")
+        page.shows(".node", second, "Healthy", "app")
+        page.shows(".node", first, "Unhealthy", "evacuated")
+        page.shows("#verdict", "Protected")
+        page.capture("three-one-red")
+
+        third = evacuate(drill, second, [node for node in topology.peers(second) if node != first])
+        drill.health(third, "green")
+        page.shows("#verdict", "Not protected", f"{first} is unhealthy", f"{second} is unhealthy")
+        page.shows(".node", third, "Healthy", "app")
+        page.capture("three-two-red")
+        page.capture("three-phone", 360, 1500, "dark")
 
 
 @pytest.mark.topology(size=3)

@@ -11,62 +11,14 @@ import pytest
 from fwlab import agent, bmc, cluster, monitor, profile, topology, tunnel
 from fwlab import node as nodes
 from fwlab.profile import CRITICAL
-from fwlab.shell import LabError, Recorded, run
+from fwlab.shell import Recorded, run
 
+from .browser import LISTEN, status_page
 from .steps import crash_and_fence, overheat
 
 TIMEOUT = 60
 REASON = "<img src=x> & <b>fan</b>"
 INTEGRATIONS = profile.ROOT / "integrations"
-SCREENSHOTS = profile.ROOT / ".build-screenshots"
-
-
-class Page:
-    """One tab that is never reloaded, so every check also tests the live update."""
-
-    def __init__(self, drill, url):
-        # Imported here, so that the other drills and the demo need no browser.
-        from selenium import webdriver
-        from selenium.webdriver.chrome.service import Service
-
-        options = webdriver.ChromeOptions()
-        options.ignore_local_proxy_environment_variables()
-        # Chromium's sandbox does not support root, which the lab needs.
-        for flag in ("headless", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "hide-scrollbars"):
-            options.add_argument(f"--{flag}")
-        options.add_argument("--no-proxy-server")
-        options.add_argument("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
-        self.drill = drill
-        self.browser = webdriver.Chrome(service=Service("/usr/bin/chromedriver"), options=options)
-        self.browser.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "UTC"})
-        self.browser.get(url)
-
-    def close(self):
-        self.browser.quit()
-
-    def texts(self, selector):
-        script = "return [...document.querySelectorAll(arguments[0])].map(e => e.textContent)"
-        return self.browser.execute_script(script, selector)
-
-    def shows(self, selector, *words):
-        def found():
-            texts = self.texts(selector)
-            if not any(all(word in text for word in words) for text in texts):
-                raise LabError(f"it shows {texts} under {self.texts('#verdict')}")
-            return True
-
-        self.drill.until(f"{selector} to show {words}", found, TIMEOUT, 0.5)
-
-    def capture(self, name, width=1200, height=1500, scheme="light"):
-        command = self.browser.execute_cdp_cmd
-        screen = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600}
-        command("Emulation.setDeviceMetricsOverride", screen)
-        command("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
-        SCREENSHOTS.mkdir(exist_ok=True)
-        self.browser.save_screenshot(str(SCREENSHOTS / f"{name}.png"))
-        needed = self.browser.execute_script("return document.documentElement.scrollWidth")
-        self.drill.check(needed <= width, f"the page needs {needed} pixels on a screen of {width}")
-        self.drill.mark(f"page: {name}")
 
 
 @contextlib.contextmanager
@@ -172,10 +124,9 @@ def test_status_page(drill):
     peer = profile.other(node)
     with contextlib.ExitStack() as stack:
         for name in profile.PAIR:
-            stack.enter_context(monitor.running(name, f'[monitor]\nlisten = "0.0.0.0:{tunnel.PAGE_PORT}"\n'))
+            stack.enter_context(monitor.running(name, LISTEN))
         stack.enter_context(prometheus(node))
-        drill.until("the status page", lambda: tunnel.get(node, "/v1/overview"), TIMEOUT)
-        page = stack.enter_context(contextlib.closing(Page(drill, stack.enter_context(tunnel.page(node)))))
+        page = stack.enter_context(status_page(drill, node))
         healthy(page, node, peer)
         drained(drill, page, node, peer)
         red(drill, page, node, peer)
