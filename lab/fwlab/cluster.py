@@ -143,6 +143,11 @@ def statement(node):
     return json.loads(ElementTree.fromstring(done.stdout).find(".//attribute").get("value"))
 
 
+def links_work() -> bool:
+    """Every agent tells its peers that its service links work."""
+    return all(statement(node).get("link") for node in topology.nodes())
+
+
 def permanent(node, name, ask=None):
     found = query(f"//nodes/node[@uname='{node}']/instance_attributes/nvpair[@name='{name}']", ask)
     return None if found is None else found.get("value")

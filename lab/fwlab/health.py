@@ -3,7 +3,7 @@
 import signal
 import time
 
-from . import agent, bmc, cluster, network, product, profile, topology
+from . import agent, bmc, cluster, network, product, profile, supplies, topology, ups
 from . import node as nodes
 from .shell import LabError, wait_for
 
@@ -14,6 +14,10 @@ STOPPABLE = ("forewarnd", "forewarn-actuator", "forewarn-probe", "pacemaker-attr
 def bring_about(with_product, timeout=50):
     """Undoes whatever a drill may have left, then waits until everything is verified healthy."""
     network.heal()
+    ups.restore()
+    for name in topology.nodes():
+        supplies.restore(name)
+        network.reconnect_bmc(name)
     for name in topology.bmcs():
         bmc.nominal(name)
     for name in topology.nodes():
@@ -43,7 +47,8 @@ def revive(name):
         except LabError:
             pass
     if nodes.running(name) and bmc.power(name) == "on" and linked(name):
-        nodes.enter(name, ["sh", "-c", "rm -f /run/lab/*.hold"])
+        nodes.enter(name, ["sh", "-c", "rm -f /run/lab/*.hold /run/lab/stop-fails"])
+        network.set_service_links((name,), "up")
         return
     bmc.set_power(name, "off")
     bmc.set_power(name, "on")

@@ -8,7 +8,7 @@ import signal
 import time
 from collections.abc import Iterator
 
-from . import applog, bmc, cib, cluster, network, preflight, profile, quorum, redfish, topology
+from . import appliance, applog, bmc, cib, cluster, network, preflight, profile, quorum, redfish, topology
 from . import node as nodes
 from .shell import LabError, run, say
 
@@ -111,6 +111,7 @@ def down(keep_logs=True):
     """Removes everything of this lab, whatever state it is in. Only processes that it recorded itself are signalled."""
     for path in sorted(profile.RUN.glob("client/*.pid")):
         nodes.Recorded(path).end()
+    appliance.stop_all()
     for name in profile.INDEX:
         record = nodes.init(name)
         if record.pid is not None:
@@ -151,7 +152,7 @@ def save_logs(folder="last"):
         if console.exists():
             shutil.copy2(console, last / name / "console.log")
     for name in profile.BMCS:
-        for file in ("chassis.log", "sim.log", "redfish.log"):
+        for file in ("chassis.log", "sim.log", "redfish.log", "outlets.log"):
             source = bmc.directory(name) / file
             if source.exists():
                 (last / name).mkdir(parents=True, exist_ok=True)

@@ -6,7 +6,7 @@ import pathlib
 import signal
 import subprocess
 
-from . import agent, bmc, client, cluster, lab, network, node, preflight, profile, topology
+from . import agent, bmc, client, cluster, lab, network, node, preflight, profile, rack_verbs, topology
 from .shell import LabError, say
 
 
@@ -70,6 +70,7 @@ def parser():
         (["node"], {"nargs": "?", "help": "default: the last node"}),
     )
     verb("heal", "join both rings again")
+    rack_verbs.register(verb)
     verb("client", "who answers at the service's address")
     options = (
         (
@@ -132,7 +133,7 @@ NEED_A_LAB = {"enter", "set-sensor", "sel", "nominal", "crash", "power", "partit
 
 def dispatch(arguments):
     name = topology.node_name(arguments.node) if getattr(arguments, "node", None) is not None else None
-    if arguments.verb in NEED_A_LAB and not lab.STATE.exists():
+    if (arguments.verb in NEED_A_LAB or "handler" in arguments) and not lab.STATE.exists():
         raise LabError("the lab is not up; run: lab/lab up")
     match arguments.verb:
         case "check":
@@ -184,6 +185,8 @@ def dispatch(arguments):
             from fwtest import launch
 
             return launch.cluster(arguments)
+        case _:
+            arguments.handler(arguments)
     return 0
 
 

@@ -56,3 +56,21 @@ def heal():
         for index in (0, 1):
             link = f"v{name[-1]}{index}"
             run(["ip", "-n", profile.SWITCH, "link", "set", link, "master", f"br{index}"], check=False)
+
+
+def set_service_links(nodes: tuple[str, ...], state: str) -> None:
+    """Sets switch ports "up" or "down", so that eth0 of these nodes gains or loses its carrier. Ring 1 stays."""
+    commands = "".join(f"link set v{node[-1]}0 {state}\n" for node in nodes)
+    run(["ip", "-n", profile.SWITCH, "-batch", "-"], text_input=commands)
+
+
+def isolate_bmc(node: str) -> None:
+    """Until they reboot, the other nodes' packets to this BMC are lost. Its own node and the lab still reach it."""
+    entry = [profile.BMCS[node], "dev", "eth2", "lladdr", "02:00:00:00:de:ad", "nud", "permanent"]
+    for namespace in filter(exists, map(profile.netns, topology.peers(node))):
+        run(["ip", "-n", namespace, "neighbour", "replace", *entry])
+
+
+def reconnect_bmc(node: str) -> None:
+    for namespace in map(profile.netns, topology.peers(node)):
+        run(["ip", "-n", namespace, "neighbour", "flush", "to", profile.BMCS[node], "nud", "permanent"], check=False)

@@ -23,6 +23,7 @@ to = ["ops@example.org"]
 type = "alertmanager"
 url = "http://{ADDRESS}:9093"
 """
+SETTINGS = '[notify]\ngroup_wait = "1s"\nmin_interval = "1s"\nalarm_delay = "2s"\n' + CHANNELS
 
 
 @contextlib.contextmanager

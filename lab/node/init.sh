@@ -79,6 +79,12 @@ runtime() {
     chmod 755 "/run/$1"
 }
 
+# As `systemctl enable --now forewarn-probe@ups`, once a UPS is configured.
+start_ups_probe() {
+    [ ! -e /run/lab/forewarn-probe-ups.pid ] && grep -qxF '[ups]' "$config" || return 0
+    supervise forewarn-probe-ups forewarn-host "--clear-groups" "" "$probe" ups --config "$config" &
+}
+
 if [ -x /usr/sbin/forewarnd ]; then
     runtime forewarn
     runtime forewarn-actuator
@@ -91,6 +97,8 @@ if [ -x /usr/sbin/forewarnd ]; then
     supervise forewarn-probe-disk forewarn-disk "--groups disk" "+sys_rawio,+sys_admin" $probe disk --config $config &
     supervise forewarn-probe-host forewarn-host "--clear-groups" "" $probe host --config $config &
     supervise forewarn-probe-extensions forewarn-extensions "--clear-groups" "" $probe extensions --config $config &
+    start_ups_probe
+    trap start_ups_probe USR1
 fi
 
 # Its threads hand the kernel deadlines by the wall clock, and the kernel has the machine's.

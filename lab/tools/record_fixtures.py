@@ -16,10 +16,10 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from fwlab import agent, bmc, cluster, health, lab, monitor, product, profile, topology  # noqa: E402
+from fwlab import agent, bmc, cluster, health, lab, monitor, product, profile, receivers, topology  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.shell import LabError, boottime, wait_for  # noqa: E402
-from tests.cluster import stock, test_notify  # noqa: E402
+from tests.cluster import stock  # noqa: E402
 
 DRIVE: dict[str, object] = {
     "component": {"kind": "drive", "id": "lab-drive", "name": "lab drive"},
@@ -74,7 +74,7 @@ def report_drive(node: str) -> None:
 def record_monitor(node: str, out: pathlib.Path) -> None:
     """No receiver runs, so the notifications stay in the queue."""
     state: pathlib.Path = monitor.state_directory(node)
-    with monitor.running(node, test_notify.SETTINGS):
+    with monitor.running(node, receivers.SETTINGS):
         wait_for("the sensor history", (state / "history.sqlite").exists, 90)
         wait_for("a failed delivery", lambda: '"lastError"' in (state / "notifications.json").read_text(), 90)
     (out / "monitor").mkdir()

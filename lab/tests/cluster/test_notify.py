@@ -6,11 +6,11 @@ import pytest
 from fwlab import agent, bmc, monitor, profile, receivers
 from fwlab import node as nodes
 from fwlab.drill import Drill
+from fwlab.receivers import SETTINGS
 from fwlab.shell import say
 
 from .steps import crash_and_fence, overheat
 
-SETTINGS = '[notify]\ngroup_wait = "1s"\nmin_interval = "1s"\nalarm_delay = "2s"\n' + receivers.CHANNELS
 TIMEOUT = 60
 
 

@@ -1,0 +1,42 @@
+"""Changes forewarn.toml on a running node."""
+
+import json
+import signal
+import tomllib
+
+from . import agent
+from . import node as nodes
+from .shell import wait_for
+
+Tables = dict[str, dict[str, object]]
+
+
+def change(node: str, changes: Tables) -> None:
+    """Sets these keys and restarts Forewarn. A file that Forewarn rejects is not installed."""
+    path = nodes.directory(node) / "disk/etc-forewarn/forewarn.toml"
+    current = tomllib.loads(path.read_text())
+    wanted = current | {table: current.get(table, {}) | keys for table, keys in changes.items()}
+    if wanted == current:
+        return
+    draft = path.with_name("draft.toml")
+    draft.write_text("\n".join(render(name, table) for name, table in wanted.items()))
+    nodes.enter(node, ["forewarnd", "check-config", f"/etc/forewarn/{draft.name}"])
+    draft.rename(path)
+    restart(node)
+
+
+def render(name: str, table: dict[str, object] | list[dict[str, object]]) -> str:
+    """A table, or an array of tables, whose values are scalars or lists."""
+    if isinstance(table, list):
+        return "\n".join(render(f"[{name}]", entry) for entry in table)
+    return f"[{name}]\n" + "".join(f"{key} = {json.dumps(value)}\n" for key, value in table.items())
+
+
+def restart(node: str) -> None:
+    old = set(nodes.processes(node, "forewarnd"))
+    for program in ("forewarnd", "forewarn-actuator", "forewarn-probe"):
+        nodes.signal_process(node, program, signal.SIGTERM)
+    # node/init.sh then starts the probes that the file newly enables.
+    nodes.init(node).signal(signal.SIGUSR1)
+    wait_for(f"a new daemon on {node}", lambda: set(nodes.processes(node, "forewarnd")) - old, 30)
+    wait_for(f"the daemon on {node} to answer", lambda: agent.status(node), 30)
