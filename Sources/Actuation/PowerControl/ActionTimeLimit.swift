@@ -14,7 +14,8 @@ struct ActionTimeLimit {
             case .reboot: timing.longestOff + timing.longestStatus + timing.powerWait
             default: timing.longestStatus
             }
-        hardDeadline = power + (hasPasswordScript ? timing.loginTimeout : .zero) + Self.slack
+        let contact: Duration = [.off, .reboot, .monitor].contains(action) ? timing.contactTimeout ?? .zero : .zero
+        hardDeadline = power + contact + (hasPasswordScript ? timing.loginTimeout : .zero) + Self.slack
     }
 
     /// The process has ended by then, even if its last message blocks.

@@ -143,6 +143,9 @@ package struct FenceAgent {
         }
         if clock.isInterrupted { throw PowerError(.interrupted, device: target.address) }
         let device = request.plug.map { "\(target.address) (plug \($0))" } ?? target.address
+        if let limit = request.timing.contactTimeout, [.off, .reboot, .monitor].contains(request.action) {
+            try target.requireContact(within: limit, device: device)
+        }
         let controller = PowerController(
             device: device, transport: transport(request, target, login.pin, device), clock: clock,
             timing: request.timing,

@@ -124,6 +124,9 @@ extension FenceOption {
             summary: "Time limit for one answer, for status and monitor, and for the power-on of a reboot;"
                 + " 10 by default for Redfish"),
         FenceOption(
+            name: "contact_timeout", kind: .second, placeholder: "seconds", defaultValue: "0",
+            summary: "Fail off, reboot and monitor if the BMC is silent this long; 0 disables it"),
+        FenceOption(
             name: "retry_on", kind: .integer, placeholder: "attempts", defaultValue: "1",
             summary: "Retries of a power-on that has no effect"),
     ]

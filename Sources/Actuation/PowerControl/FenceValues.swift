@@ -91,6 +91,7 @@ struct FenceValues {
         var timing: PowerTiming = PowerTiming(kind)
         timing.powerTimeout = try timeout("power_timeout") ?? timing.powerTimeout
         timing.loginTimeout = try timeout("login_timeout") ?? timing.loginTimeout
+        timing.contactTimeout = try seconds("contact_timeout", 0...60).flatMap { $0 > .zero ? $0 : nil }
         timing.powerWait = try seconds("power_wait", 0...3600) ?? timing.powerWait
         timing.powerUpRetries = try integer("retry_on", 0...1000) ?? timing.powerUpRetries
         if kind == .redfish { timing.cacheTime = try seconds("power_cache_time", 0...3600) ?? timing.cacheTime }

@@ -11,6 +11,8 @@ package struct PowerTiming: Hashable, Sendable {
     package var powerWait: Duration = .zero
     /// How often an accepted power-up that shows no effect is given again.
     package var powerUpRetries = 1
+    /// Off, reboot and monitor fail if the BMC shows no sign of life for this long, so that the next fencing level starts sooner.
+    var contactTimeout: Duration?
 
     /// How long the BMC may report an outdated power state; nil if it never does.
     package var cacheTime: Duration?
