@@ -6,9 +6,9 @@ private let interruptionFlag = Atomic<Bool>(false)
 
 /// SIGTERM, SIGINT and SIGHUP: somebody's way of saying that an action took too long (SIGKILL follows), or a terminal that
 /// was closed. The agent then ends as soon as it can, closing its session, because a BMC has few of them.
-enum Interruption {
+package enum Interruption {
     /// Whether such a signal came.
-    static var isRequested: Bool { interruptionFlag.load(ordering: .relaxed) }
+    package static var isRequested: Bool { interruptionFlag.load(ordering: .relaxed) }
 
     /// Longest wait at once, in milliseconds, of a wait that such a signal shall end: one that comes between the question
     /// whether it came and the system call does not end that call.
@@ -17,7 +17,7 @@ enum Interruption {
     /// From now on those signals are noted instead of ending the process; waits end early (EINTR). A reader of our output
     /// that goes away, or a limit on file sizes that a debug file meets, must not end a power-off half-way, so SIGPIPE and
     /// SIGXFSZ are ignored.
-    static func watch() {
+    package static func watch() {
         // Makes the global before the handler can need it.
         _ = isRequested
         var action = sigaction()

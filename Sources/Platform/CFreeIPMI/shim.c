@@ -151,6 +151,14 @@ int fwpc_read_system_guid(fwpc_session *session, uint8_t *guid) {
     return error;
 }
 
+int fwpc_request(fwpc_session *session, uint8_t lun, uint8_t function, const uint8_t *request, uint32_t request_length,
+                 uint8_t *answer, uint32_t *length) {
+    int received = ipmi_cmd_raw(session->context, lun, function, request, request_length, answer, *length);
+    if (received < 0) return ipmi_ctx_errnum(session->context);
+    *length = (uint32_t)received;
+    return received < 2 ? IPMI_ERR_IPMI_ERROR : 0;
+}
+
 const char *fwpc_error_text(int error) { return ipmi_ctx_strerror(error); }
 
 static uint32_t sel_field(fiid_obj_t answer, const char *name) {

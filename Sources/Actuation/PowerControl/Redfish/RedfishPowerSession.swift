@@ -41,6 +41,8 @@ final class RedfishPowerSession: PowerSession {
         return BMCIdentity(pin: BMCPin(systemGUID: uuid?.sent(.written), manufacturer: 0, product: 0, device: 0))
     }
 
+    func readSupplies() throws -> PowerSupplies { try PowerSupplies(system: system) { try connection.get($0) } }
+
     /// A Redfish service that is starting answers 503.
     func isStarting() -> Bool { false }
 

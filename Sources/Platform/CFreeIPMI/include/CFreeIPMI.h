@@ -64,6 +64,10 @@ int fwpc_power_down(fwpc_session *session);
 /* Chassis Control 1h, power up (IPMI 2.0, 28.3). */
 int fwpc_power_up(fwpc_session *session);
 
+/* Any request: its command and data. `answer` gets command, completion code and data; `length` is its size, then its length. */
+int fwpc_request(fwpc_session *session, uint8_t lun, uint8_t function, const uint8_t *request, uint32_t request_length,
+                 uint8_t *answer, uint32_t *length);
+
 /* What Get Device ID tells (IPMI 2.0, 20.1). */
 struct fwpc_device_id {
     uint32_t manufacturer;     /* IANA enterprise number */
