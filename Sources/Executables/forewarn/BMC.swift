@@ -1,4 +1,3 @@
-internal import AgentAPI
 internal import ArgumentParser
 internal import Operations
 
@@ -6,9 +5,9 @@ extension Forewarn {
     struct BMC: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "bmc",
-            abstract: "Inspects or enrols a node's BMC, or clears its event log.",
+            abstract: "Inspects, enrols or resets a node's BMC, or clears its event log.",
             discussion: "Run as root on a node. Only enrol needs a running cluster.",
-            subcommands: [Look.self, Enrol.self, Doctor.self, ClearSEL.self])
+            subcommands: [Look.self, Enrol.self, Doctor.self, ClearSEL.self, Reset.self])
 
         struct Choice: ParsableArguments {
             @Argument(help: "The cluster node behind the BMC.") var node: String
@@ -24,23 +23,10 @@ extension Forewarn {
                 do { try BMCChoice.check(set) } catch { throw ValidationError("\(error)") }
             }
 
-            /// Carries out `body`; exit code 1 with a sentence if it throws.
             func run(_ body: (BMCOperations, BMCChoice) async throws -> Void) async throws {
-                BMCOperations.harden()
-                let result = ResultOutput()
                 var choice = BMCChoice(node: node)
-                choice.device = device
-                choice.settings = set
-                choice.configuration = cib
-                var code: Int32 = 0
-                do {
-                    try await body(BMCOperations { result.line($0) }, choice)
-                } catch {
-                    StandardStream.error.line("forewarn: \(error)")
-                    code = 1
-                }
-                code = result.end(code, program: "forewarn")
-                guard code == 0 else { throw ExitCode(code) }
+                (choice.device, choice.settings, choice.configuration) = (device, set, cib)
+                try await BMC.report { try await body(BMCOperations(tell: $0), choice) }
             }
         }
 
