@@ -68,7 +68,11 @@ struct SurvivalCheck {
                 .map(withTimeouts)
         }
         rows += timeouts
-        if !missing.contains(where: { $0.subject == node }) { rows.append(secondWay(to: node)) }
+        let outlets: [Diagnosis] = OutletCheck(fencing: fencing).diagnoses(of: node)
+        if !missing.contains(where: { $0.subject == node }) {
+            rows += outlets
+            if !outlets.contains(where: { $0.status == .fail }) { rows.append(secondWay(to: node)) }
+        }
         rows += own.filter { $0.type == "fence_forewarn" && $0.pin == nil }.map {
             Diagnosis(
                 .warn, "enrolment", $0.id,
@@ -173,7 +177,8 @@ struct SurvivalCheck {
         return Diagnosis(
             .warn, "second-level", node,
             "If \(node) loses its power, its BMC cannot confirm that it is off, and its services start nowhere. Add a "
-                + "switched PDU or sbd as a second fencing level.", run: ["man fence_forewarn"])
+                + "switched PDU or sbd as a second fencing level.",
+            run: ["forewarn setup --help   # see --outlet and --sbd"])
     }
 
     private enum Means: Hashable {

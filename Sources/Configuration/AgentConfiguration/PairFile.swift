@@ -7,6 +7,8 @@ package struct PairFile: Equatable, Sendable {
         package var addresses: [String] = []
         /// Options of fence_forewarn for this node's BMC.
         package var bmc: [String: String] = [:]
+        /// `ADDRESS:PLUG`, one for each power supply.
+        package var outlets: [String] = []
 
         package init() {}
     }
@@ -19,6 +21,11 @@ package struct PairFile: Equatable, Sendable {
     package var nodes: [String: Node] = [:]
     /// Options of fence_forewarn for all BMCs.
     package var bmc: [String: String] = [:]
+    /// `agent`, and its options for all outlets.
+    package var outlets: [String: String] = [:]
+    /// A shared disk, or "watchdog".
+    package var sbd: String?
+    package var quorumDevice: String?
 
     package init() {}
 
@@ -33,17 +40,19 @@ package struct PairFile: Equatable, Sendable {
     }
 
     private mutating func read(_ file: ConfigurationValue) throws {
-        let top = try Self.table(file, "the file", keys: ["cluster_name", "bmc", "nodes"])
+        let top = try Self.table(
+            file, "the file", keys: ["cluster_name", "bmc", "nodes", "outlets", "sbd", "quorum_device"])
+        outlets = try Self.options(top["outlets"], "outlets")
+        sbd = try top["sbd"].map { try Self.text($0, "sbd") }
+        quorumDevice = try top["quorum_device"].map { try Self.text($0, "quorum_device") }
         clusterName = try top["cluster_name"].map { try Self.text($0, "cluster_name") }
         bmc = try Self.options(top["bmc"], "bmc")
         for (name, value) in try Self.table(top["nodes"], "nodes") {
-            let entries = try Self.table(value, "nodes.\(name)", keys: ["addresses", "bmc"])
+            let entries = try Self.table(value, "nodes.\(name)", keys: ["addresses", "bmc", "outlets"])
             var node = Node()
             node.bmc = try Self.options(entries["bmc"], "nodes.\(name).bmc")
-            if let value = entries["addresses"] {
-                let list = if case .list(let list) = value { list } else { [value] }
-                node.addresses = try list.map { try Self.text($0, "nodes.\(name).addresses") }
-            }
+            node.addresses = try Self.texts(entries["addresses"], "nodes.\(name).addresses")
+            node.outlets = try Self.texts(entries["outlets"], "nodes.\(name).outlets")
             nodes[name] = node
         }
         guard !nodes.isEmpty else { throw Problem(description: "No node is described. Add [nodes.NAME] for each.") }
@@ -67,6 +76,12 @@ package struct PairFile: Equatable, Sendable {
 
     private static func options(_ value: ConfigurationValue?, _ name: String) throws -> [String: String] {
         try table(value, name).reduce(into: [:]) { $0[$1.key] = try text($1.value, "\(name).\($1.key)") }
+    }
+
+    private static func texts(_ value: ConfigurationValue?, _ name: String) throws -> [String] {
+        guard let value else { return [] }
+        let list: [ConfigurationValue] = if case .list(let list) = value { list } else { [value] }
+        return try list.map { try text($0, name) }
     }
 
     private static func text(_ value: ConfigurationValue, _ name: String) throws -> String {

@@ -40,8 +40,12 @@ extension Forewarn {
         var clusterName: String?
         @Option(help: "New cluster: the tool that creates it (default: pcs if installed).") var tool: SetupRequest.Tool?
         @Option(help: .init("New cluster: Corosync's token timeout.", valueName: "ms")) var token: UInt32?
+        @OptionGroup var fallbacks: Fallbacks
 
         func run() async throws {
+            guard fallbacks.isEmpty || !(standalone || undo || convertPlacement) else {
+                throw ValidationError("Add outlets, sbd or a quorum device in a separate run of setup.")
+            }
             if standalone {
                 guard !convert, !convertPlacement, from == nil, (bmc + node + set).isEmpty else {
                     throw ValidationError("--standalone takes only --apply, --undo and --config.")
@@ -56,12 +60,11 @@ extension Forewarn {
             do {
                 request = try SetupRequest(
                     file: from, clusterName: clusterName, nodes: node, bmcs: bmc, options: options)
+                try fallbacks.add(to: &request)
             } catch {
                 throw ValidationError("\(error)")
             }
-            request.applies = apply
-            request.undoes = undo
-            request.converts = convert
+            (request.applies, request.undoes, request.converts) = (apply, undo, convert)
             request.convertsPlacement = convertPlacement
             request.isUnproven = unproven
             request.tool = tool

@@ -37,6 +37,11 @@ package struct ClusterAccess: Sendable {
         try await CIBPatch(from: old.stored, to: new).apply(with: runner)
     }
 
+    package func setTransient(_ attribute: String, to value: String, of node: String) async throws(ClusterError) {
+        _ = try await runner.succeed(
+            PacemakerCommand(.crmAttribute, ["-N", node, "-n", attribute, "-v", value, "-l", "reboot"]))
+    }
+
     package func deleteTransient(_ attribute: String, of node: String) async throws(ClusterError) {
         _ = try await runner.succeed(
             PacemakerCommand(.crmAttribute, ["-N", node, "-n", attribute, "-D", "-l", "reboot"]))

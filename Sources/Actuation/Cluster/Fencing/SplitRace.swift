@@ -49,6 +49,18 @@ package struct SplitRace {
         return hasLevels(node) ? each.reduce(.zero, +) : each.min() ?? .zero
     }
 
+    /// Until the next level has stopped a node whose BMC is silent; nil unless the first level gives up quickly.
+    ///
+    /// The delays are paid once, before the first level, so a margin must cover this too. Otherwise the loser's command to a
+    /// working BMC could cross the winner's to the outlets. It assumes 1.5 s for each outlet, and 3 s for sbd to read its message.
+    package func fallbackTime(of node: String) -> Duration? {
+        guard hasLevels(node), let silence = firstDevices(for: node).first?.seconds("contact_timeout"), silence > .zero,
+            let next = fencing.usableLevels(for: node).dropFirst().first
+        else { return nil }
+        return next.compactMap(\.device).map { $0.delay(for: node) + .milliseconds($0.kind == .sbd ? 3000 : 1500) }
+            .reduce(silence, +)
+    }
+
     package func powerOffTime(of node: String) -> Duration? {
         let each: [Duration?] = firstDevices(for: node).map(\.powerOffTime)
         return each.contains(nil) ? nil : each.compactMap { $0 }.reduce(.zero, +)

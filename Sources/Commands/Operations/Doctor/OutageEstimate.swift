@@ -52,7 +52,7 @@ struct OutageEstimate {
         if fixed + random > .zero, fencing.cib.isLarge, fencing.cib.respectsQuorum {
             advice.append("remove the fencing delays, since quorum decides a split")
         }
-        if fixed > .zero, !fencing.cib.isLarge,
+        if fixed > .zero, !fencing.cib.isLarge, SplitRace(fencing)?.fallbackTime(of: node) == nil,
             devices.contains(where: { $0.type == "fence_forewarn" && $0.powerOffTime == nil })
         {
             advice.append("measure both nodes with forewarn test-fence --power-off and rerun setup")

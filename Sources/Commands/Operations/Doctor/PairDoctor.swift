@@ -85,6 +85,12 @@ package struct PairDoctor {
             agentless: cib.isLarge ? FenceAccess.agentless(in: cib, statements: statements).subtracting([local]) : [],
             excluded: status.map { AgentReadiness($0).unfitTargets } ?? []
         ).diagnoses()
+        let fallbacks: [Diagnosis] = await checkFallbacks(survival.fencing, from: local)
+        found.removeAll { row in
+            row.check == "second-level" && row.isGood
+                && fallbacks.contains { $0.status == .fail && [$0.subject, ""].contains(row.subject) }
+        }
+        found += fallbacks
         // The daemon raises the alarms about cluster options too, and misses the agent of an absent node.
         let reported: [Diagnosis] = await agent().filter { row in
             !found.contains {
@@ -93,6 +99,20 @@ package struct PairDoctor {
         }
         if let file = node.corosync { found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file) }
         return found + reported + HostCheck.agreement(statements, path: configurationPath)
+    }
+
+    private func checkFallbacks(_ fencing: FencingConfiguration, from local: String) async -> [Diagnosis] {
+        let supplies: NodeSupplies = NodeSupplies(local: local, bmc: LocalBMC(configurationPath: configurationPath))
+        let outlets: [Diagnosis] = await OutletCheck(fencing: fencing).liveDiagnoses(
+            of: fencing.cib.onlineMembers, from: local, supplies: supplies.count)
+        guard fencing.reliesOnSBD(local), !SBDDaemon().holdsWatchdog else { return outlets }
+        let text: String =
+            "sbd does not run with a watchdog on \(local), which could therefore count as fenced while it runs."
+        return outlets + [
+            Diagnosis(
+                .fail, "sbd", local, text, affects: .crashRecovery,
+                run: ["systemctl enable sbd   # then drain this node and restart its cluster services"])
+        ]
     }
 
     /// All peers at once, since each silent BMC takes a timeout. In a larger cluster this node need not be one that fences.

@@ -42,9 +42,13 @@ struct SplitCheck {
             set: [ClusterSetting(.option, "priority-fencing-delay", ClusterTime.text(wanted))])
     }
 
+    private func slowestPowerOff(of node: String) -> Duration {
+        max(race.powerOffTime(of: node) ?? FencingDelays.assumedPowerOffTime, race.fallbackTime(of: node) ?? .zero)
+    }
+
     private func delays() -> Diagnosis {
         let nodes: [String] = race.nodes
-        let (favoured, other) = (race.powerOffTime(of: nodes[0]), race.powerOffTime(of: nodes[1]))
+        let (favoured, other) = (slowestPowerOff(of: nodes[0]), slowestPowerOff(of: nodes[1]))
         let current: FencingDelays = race.delays
         // A crash of the favoured node waits for both delays, so it should be the one that runs less.
         let (idle, busy) =
@@ -53,7 +57,7 @@ struct SplitCheck {
         func time(of node: String) -> Duration {
             let isByPriority = current.priority > current.base && (node == nodes[0] || current.base == .zero)
             let margin = isByPriority ? current.priority - current.base : current.base
-            return race.powerOffTime(of: node) ?? max(FencingDelays.assumedPowerOffTime, margin - FencingDelays.skew)
+            return max(slowestPowerOff(of: node), race.powerOffTime(of: node) ?? margin - FencingDelays.skew)
         }
         let wanted = FencingDelays.smallest(favoured: time(of: idle), other: time(of: busy))
         let unmeasured = fencing.nodes.filter { race.powerOffTime(of: $0) == nil }

@@ -69,6 +69,16 @@ struct CIBDraft {
         steps.append(step)
     }
 
+    /// Adds an option to a device that setup has created, without its value in the plan or the records.
+    mutating func add(secret name: String, _ value: String, to device: String) {
+        guard let path = find(device) else { return }
+        let pair: XMLTree = XMLTree(
+            "nvpair", ["id": unusedID("\(device)-options-\(name)"), "name": name, "value": value])
+        let set: Path = child("instance_attributes", of: path)
+        tree[keyPath: set].children.append(pair)
+        steps.append("\(device): set \(name), which every reader of the CIB can see")
+    }
+
     /// Stores or removes a value in setup's own property set.
     mutating func note(_ name: String, _ value: String?, step: String? = nil) {
         let pair = value.map { XMLTree("nvpair", ["id": name, "name": name, "value": $0]) }
@@ -130,6 +140,8 @@ struct CIBDraft {
     mutating func undo() throws(OperationsError) -> [String] {
         let devices: [XMLTree] = editedDevices
         var kept: [String] = devices.compactMap { $0["id"] }
+        try FencingLevels.requireUndoable(self, kept: devices)
+        for id in kept { FencingLevels.withdrawHandover(of: id, in: &self) }
         let spared: Set<String> = Set(devices.flatMap(\.ids))
         for record in records.reversed() where !spared.contains(record.id) {
             guard let path = find(record.id) else { continue }
@@ -163,8 +175,8 @@ struct CIBDraft {
             if let record = records.first(where: { $0.id == element["id"] }) {
                 if record.old != nil || element.setting != record.new || SetupElements.isEdited(element) { return true }
             } else if !element.name.hasSuffix("_attributes"), element.name != "operations" {
-                // `forewarn test-fence` stores its measurement in the device.
-                return element["name"] != "forewarn-power-off-ms"
+                // `forewarn test-fence` stores its measurement in the device, and a secret has no record.
+                return !["forewarn-power-off-ms", "community"].contains(element["name"])
             }
             return element.children.contains(where: isEdited)
         }
@@ -196,7 +208,8 @@ struct CIBDraft {
             guard element["id"] != id else { return nil }
             var copy = element
             copy.children = element.children.compactMap(pruned)
-            let isOptional = element.attributes.isEmpty && ["operations", "rsc_defaults"].contains(element.name)
+            let isOptional =
+                element.attributes.isEmpty && ["operations", "rsc_defaults", "fencing-topology"].contains(element.name)
             return isOptional && copy.children.isEmpty && !element.children.isEmpty ? nil : copy
         }
         tree = pruned(tree) ?? tree
@@ -233,7 +246,9 @@ extension XMLTree {
 
     /// The one attribute of an element that setup may change.
     fileprivate var setting: String {
-        get { self[name == "primitive" ? "type" : "value"] ?? "" }
-        set { self[name == "primitive" ? "type" : "value"] = newValue }
+        get { self[settingName] ?? "" }
+        set { self[settingName] = newValue }
     }
+
+    private var settingName: String { name == "primitive" ? "type" : name == "fencing-level" ? "devices" : "value" }
 }

@@ -131,17 +131,12 @@ struct ClusterCreation {
     private func succeed(_ command: [String], input: [UInt8]? = nil) async throws(OperationsError) {
         let result = await node.run(command, input: input, deadline: .seconds(900))
         guard !result.succeeded else { return }
-        let lines = String(decoding: result.output + [0x0A] + result.errorOutput, as: UTF8.self).replacing(
-            #/\e\[[0-9;]*m/#, with: ""
-        ).split(separator: "\n")
-        let errors = lines.filter { $0.lowercased().contains("error") }
-        let cause = (errors.isEmpty ? lines.suffix(2) : errors.prefix(3)).joined(separator: "; ")
         let needs =
             tool == .pcs
             ? "All nodes need pcsd running and the same password for hacluster, and none may be in another cluster."
             : "On Debian 12 use pcs. crmsh needs csync2 and SSH keys for root, and setup must run on \(addresses.keys.min() ?? "") first."
         throw OperationsError(
-            "\(command.prefix(3).joined(separator: " ")) failed (\(cause.isEmpty ? "no answer" : cause)). \(needs) "
+            "\(command.prefix(3).joined(separator: " ")) failed (\(result.complaint)). \(needs) "
                 + "Correct this and run setup again.")
     }
 
@@ -154,7 +149,7 @@ struct ClusterCreation {
         return String(words[1])
     }
 
-    private static func isName(_ word: String) -> Bool {
+    static func isName(_ word: String) -> Bool {
         !word.isEmpty && word.first != "-"
             && word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.:".contains($0)) }
     }

@@ -86,6 +86,7 @@ package struct PairSetup {
             converts: request.converts || acceptsConversion(peers.compactMap { FenceTask(for: $0, in: cib) }),
             isUnproven: request.isUnproven, usesQuorumDevice: await node.usesQuorumDevice(),
             hasTwoNodeQuorum: node.corosync?.sections("quorum").last?["two_node"] == "1")
+        facts.detectionTime = TotemTimes.read().untilNoticed(nodes: peers.count + 1)
         if peers.count > 1 {
             facts.agentless = try await FenceAccess.agentless(in: cib, statements: node.cluster.statements())
                 .subtracting(joining + [local])
@@ -93,7 +94,23 @@ package struct PairSetup {
         return facts
     }
 
+    /// - Returns: false if the plan was only shown.
+    private func addQuorumDevice(_ cib: CIBReading) async throws -> Bool {
+        guard let host = request.pair.quorumDevice else { return true }
+        let device: QuorumDeviceSetup = QuorumDeviceSetup(host: host)
+        guard
+            try await device.isNeeded(cib: cib, corosync: node.corosync ?? CorosyncSection(""), sbd: SBDSettings.read())
+        else { return true }
+        console.list("Plan to add the quorum device:", [device.command.joined(separator: " ")])
+        console.say("Once it votes, a second plan removes the fencing delays.")
+        guard isConfirmed() else { return false }
+        try await device.add(members: cib.memberNames, password: console.askPassword)
+        console.say("\(host) votes.")
+        return true
+    }
+
     private func configure(_ first: CIBReading, checked: PeerChecks, joining: [String] = []) async throws {
+        guard try await addQuorumDevice(first) else { return }
         var facts: SetupPlan.Facts = try await survey(first, joining: joining)
         var checks: PeerChecks = checked
         try checks.checkAll(in: first, facts: facts)
@@ -103,30 +120,38 @@ package struct PairSetup {
         } else {
             facts.report.devices = checks.devices
         }
+        let fallbacks: FallbackChecks = try await FallbackChecks(request, cib: node.cluster.read(), facts: facts)
+        if !fallbacks.isDeferred { (facts.outlets, facts.sbd) = (fallbacks.outlets, fallbacks.rollout?.level) }
         // The prompts may have taken minutes.
         let cib = try await node.cluster.read()
         let plan = try await Self.provenPlan(for: cib, facts: facts, runner: node.runner)
         let staleFiles: [String] = departedNodes(cib)?.passwordFiles.filter(FileName.exists) ?? []
-        let steps: [String] = checks.steps + plan.draft.steps + staleFiles.map { "\($0): delete" }
+        let steps: [String] =
+            [checks.steps, fallbacks.steps, plan.draft.steps].flatMap { $0 } + staleFiles.map { "\($0): delete" }
         console.list("Plan:", steps)
         console.list("Later, when setup runs on \(plan.awaited.listed):", plan.deferred)
-        for note in plan.notes { console.say(note, label: "Note: ") }
+        for note in plan.notes + fallbacks.notes { console.say(note, label: "Note: ") }
         if steps.isEmpty {
             console.say("Nothing to change.")
         } else {
             console.say("Simulated: no workload moves, stops or restarts, and failover still schedules.")
             guard isConfirmed() else { return }
             try checks.storePasswords()
+            try await fallbacks.apply(cluster: node.cluster)
             try await commit {
                 if !plan.draft.steps.isEmpty { try await node.cluster.change(from: cib, to: plan.draft.tree) }
             }
             for path in staleFiles { try FileName.remove(path) }
             try await clearFailedStarts(in: cib, facts: facts)
+            if fallbacks.isDeferred, FallbackChecks.canFollow(try plan.draft.reading(), members: facts.members) {
+                return try await configure(
+                    node.cluster.read(), checked: PeerChecks(request, console: console), joining: joining)
+            }
         }
         try await offerPlacement()
         console.say(
             plan.awaited.isEmpty
-                ? "Next: forewarn doctor. The agents can take a minute to notice changes."
+                ? "Next: " + (fallbacks.advice ?? "forewarn doctor. The agents can take a minute to notice changes.")
                 : "Next: run forewarn setup\(facts.converts ? " --convert" : "") on \(plan.awaited.listed).")
     }
 
@@ -195,6 +220,16 @@ package struct PairSetup {
         }
         var check = SurvivalCheck(try cleanup.result())
         check.usesQuorumDevice = await node.usesQuorumDevice()
+        if check.usesQuorumDevice == true {
+            console.say("The quorum device stays. To remove it: pcs quorum device remove", label: "Note: ")
+        }
+        if check.fencing.runsSBD, !check.fencing.waitsForWatchdog,
+            !check.fencing.nodes.contains(where: check.fencing.reliesOnSBD)
+        {
+            console.say(
+                "sbd keeps running. To stop it, run systemctl disable sbd and restart the cluster, one node at a time.",
+                label: "Note: ")
+        }
         let risks = check.allRows
             .filter { $0.status == .fail || ($0.status == .warn && $0.check == "fencing-delays") }
         for text in Set(risks.map(\.text)).sorted() { console.say(text, label: "After the undo: ") }

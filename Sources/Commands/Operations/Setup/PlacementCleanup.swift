@@ -30,7 +30,9 @@ struct PlacementCleanup {
         for preference in PreferenceConstraints(cib).views { draft.withdraw(preference.id, label: preference.id) }
         let method: PlacementMethod = .preferences
         for node in cib.nodeNames {
-            var names: [String] = [Self.healthAttribute, method.levelAttribute, method.markAttribute]
+            var names: [String] = [
+                Self.healthAttribute, method.levelAttribute, method.markAttribute, SBDRollout.attribute,
+            ]
             if cib.hasAgentStandby(node) { names += ["standby", StandbyMark.attributeName] }
             removeAttributes(names, of: node)
         }

@@ -20,6 +20,12 @@ struct SetupPlan {
         var verified: Set<String> = []
         /// The preferences of removed nodes stay, because services would move without them.
         var keepsPreferences: Bool = false
+        /// The outlets that this run has checked.
+        var outlets: [Outlet] = []
+        /// Set once sbd runs on every node.
+        var sbd: SBDRollout.Level?
+        /// Until Corosync notices a lost node.
+        var detectionTime: Duration = .zero
 
         var members: [String] { (peers + [local]).sorted() }
 
@@ -46,6 +52,7 @@ struct SetupPlan {
         } else {
             try planLargerCluster(cib)
         }
+        try FallbackPlan(facts: facts, isSymmetric: view.symmetric).apply(to: &draft)
         for node in facts.members { try planMonitoring(of: node) }
         try planFencingOptions()
     }
@@ -166,7 +173,9 @@ struct SetupPlan {
                 let monitor: XMLTree = SetupElements.monitor(id: draft.unusedID("\(id)-monitor"))
                 draft.add(operation: monitor, to: id, step: "\(id): monitor every 60 s")
             }
-            if !view.constraints.contains(where: { $0.kind == .ban && $0.node == node && $0.resources.contains(id) }) {
+            // The view still has the ban of a device that this plan has replaced.
+            let bans: [ConstraintView] = view.constraints.filter { $0.kind == .ban && draft.unusedID($0.id) != $0.id }
+            if !bans.contains(where: { $0.node == node && $0.resources.contains(id) }) {
                 let ban: XMLTree = SetupElements.ban(id: draft.unusedID("\(id)-place"), of: id, from: node)
                 draft.add(ban, toSection: "constraints", step: "\(id): ban from \(node)")
             }

@@ -16,6 +16,7 @@ package struct SetupRequest {
     package var tool: Tool?
     package var tokenMilliseconds: UInt32?
     private(set) var pair: PairFile
+    private(set) var outlets: OutletRequest = OutletRequest()
 
     /// Flags override the file.
     /// - Parameters:
@@ -35,6 +36,33 @@ package struct SetupRequest {
             pair.nodes[node, default: .init()].bmc["ip"] = address
         }
         try ClusterSize.requireSupported(pair.nodes.count)
+    }
+
+    /// Completes the request. A node's outlets replace those that the file gives it.
+    /// - Parameter places: `NODE=ADDRESS:PLUG`.
+    package mutating func add(
+        outlets places: [String], agent: String?, options: [String], sbd: String?, quorumDevice: String?
+    ) throws {
+        let given: [(key: String, value: String)] = try places.flatMap {
+            try Self.pairs([$0], "--outlet node-a=10.0.9.5:3")
+        }
+        for (node, own) in Dictionary(grouping: given, by: \.key) {
+            pair.nodes[node, default: .init()].outlets = own.map(\.value)
+        }
+        pair.outlets.merge(try Self.pairs(options, "--outlet-option ipport=161")) { $1 }
+        if let agent { pair.outlets["agent"] = agent }
+        outlets = try OutletRequest(pair)
+        pair.sbd = sbd ?? pair.sbd
+        pair.quorumDevice = quorumDevice ?? pair.quorumDevice
+        if let disk = pair.sbd, disk != "watchdog",
+            !disk.hasPrefix("/") || !ClusterCreation.isName(disk.filter { $0 != "/" })
+        {
+            throw OperationsError(
+                "sbd takes the word watchdog, or the absolute path of one shared disk without special characters.")
+        }
+        if let host = pair.quorumDevice, !InternetAddress.isHost(host) || !ClusterCreation.isName(host) {
+            throw OperationsError("The quorum device must be a host name or an address, without a port.")
+        }
     }
 
     func bmcOptions(of node: String) -> [String: String] { pair.bmc.merging(pair.nodes[node]?.bmc ?? [:]) { $1 } }

@@ -1,12 +1,14 @@
 internal import Cluster
+internal import Glibc
 internal import LinuxAccess
 
-/// How sbd is set up on this machine. Self-fencing is sbd's alone; here it is only looked at.
+/// How sbd is set up on this machine.
 struct SBDSettings {
     /// Debian's, then that of Red Hat and SUSE.
     static let standardPaths: [String] = ["/etc/default/sbd", "/etc/sysconfig/sbd"]
 
     let path: String
+    let values: [String: String]
     /// Shared disks; none means that only the watchdog ends a node.
     var devices: [String]
     var watchdogTimeout: Duration
@@ -17,17 +19,41 @@ struct SBDSettings {
     init(_ text: String, path: String = standardPaths[0]) {
         self.path = path
         var values: [String: String] = [:]
-        for line in text.split(separator: "\n") where !line.hasPrefix("#") {
-            let parts = line.split(separator: "=", maxSplits: 1)
-            guard parts.count == 2 else { continue }
-            values[String(parts[0])] = parts[1].filter { $0 != "\"" && $0 != "'" }
+        for (name, value) in text.split(whereSeparator: \.isNewline).compactMap(Self.assignment) {
+            values[name] = value
         }
+        self.values = values
         devices = (values["SBD_DEVICE"] ?? "").split { $0 == ";" || $0 == " " }.map(String.init)
         watchdogTimeout = values["SBD_WATCHDOG_TIMEOUT"].flatMap { ClusterTime.duration($0) } ?? .seconds(5)
         let device = values["SBD_WATCHDOG_DEV"].map { KernelFile.linkTarget($0) ?? $0 }
         let name = device?.split(separator: "/").last ?? "watchdog"
         // The device without a number is the first one (Documentation/watchdog/watchdog-kernel-api.rst).
         watchdogName = name == "watchdog" ? "watchdog0" : String(name)
+    }
+
+    /// systemd reads the file, and ignores space around names and values.
+    private static func assignment(_ line: Substring) -> (name: String, value: String)? {
+        guard let sign = line.firstIndex(of: "=") else { return nil }
+        let words: [Substring] = line[sign...].dropFirst().filter { $0 != "\"" && $0 != "'" }.split(
+            whereSeparator: \.isWhitespace)
+        return (line[..<sign].filter { !$0.isWhitespace }, words.joined(separator: " "))
+    }
+
+    /// Replaces or appends assignments, and keeps all other lines.
+    func write(_ changes: [String: String]) throws {
+        var lines: [Substring] = String(decoding: try TextFile.read(path), as: UTF8.self).split(
+            omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        if lines.last == "" { lines.removeLast() }
+        for (name, value) in changes.sorted(by: <) {
+            let line: Substring = value.contains(" ") ? "\(name)=\"\(value)\"" : "\(name)=\(value)"
+            if let index = lines.lastIndex(where: { Self.assignment($0)?.name == name }) {
+                lines[index] = line
+            } else {
+                lines.append(line)
+            }
+        }
+        try PrivateFile.replace(path, with: Array((lines.joined(separator: "\n") + "\n").utf8))
+        chmod(path, 0o644)
     }
 
     /// nil where sbd is not installed.
