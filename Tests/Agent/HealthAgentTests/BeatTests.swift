@@ -91,6 +91,21 @@ import Testing
         #expect(status.readiness?["a"]?.first?.verdict == .no)
     }
 
+    @Test(arguments: [(nil, true), (false, true), (true, false)] as [(Bool?, Bool)])
+    func powerLossNeedsAWorkingSecondLevel(outletWorks: Bool?, isReported: Bool) async {
+        let stage = await AgentStage()
+        var bmc = FencePath(target: "a", device: "bmc", level: 1, node: "b", proved: true, since: nil, evidence: "")
+        bmc.isBMC = true
+        let outlet = outletWorks.map {
+            FencePath(target: "a", device: "pdu", level: 2, node: "b", proved: $0, since: nil, evidence: "")
+        }
+        stage.cluster.change { $0.fencePaths = [bmc, outlet].compactMap(\.self) }
+        await stage.settle()
+        #expect(
+            await stage.loop.status().notices?.contains { $0.hasPrefix("Power loss is not covered: if a loses") }
+                == isReported)
+    }
+
     @Test func aRestartOfTheLastNodeIsWarnedOf() async {
         let stage = await AgentStage()
         await stage.settle()

@@ -42,6 +42,7 @@ final class SimulatedCluster: ActuatorPort {
         var fenceReasons: [String] = []
         /// Which state of the CIB stands; nil for a cluster that does not say.
         var revision: String?
+        var fencePaths: [FencePath]?
 
         /// The vacated peer, in standby by its own agent, asks to be switched off for the cause of this nonce.
         mutating func peerAsks(_ nonce: String, reason: String = "memory") {
@@ -230,7 +231,8 @@ final class SimulatedCluster: ActuatorPort {
         return ClusterView(
             observedAt: clock.now, localNode: "a", dc: "b", quorate: true, maintenanceMode: false,
             transition: model.transition, stonithEnabled: true, stonithAction: "off", symmetric: true,
-            healthStrategy: "progressive", healthBase: 100_000, nodes: nodes, resources: [service], fencePaths: paths,
+            healthStrategy: "progressive", healthBase: 100_000, nodes: nodes, resources: [service],
+            fencePaths: model.fencePaths ?? paths,
             replicated: [], revision: model.revision)
     }
 

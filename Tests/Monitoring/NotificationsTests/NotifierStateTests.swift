@@ -76,6 +76,17 @@ import Testing
         #expect(sizes == [4, 30, 6])
     }
 
+    @Test func aFailedFencingComesWithTheManualSteps() throws {
+        var stage = try Stage()
+        stage.run()
+        stage.status.peer[0].freshness = .absent
+        (stage.status.cluster.nodes[1].online, stage.status.cluster.nodes[1].unclean) = (false, true)
+        stage.status.cluster.nodes[1].lastFencing = FencingRecord(
+            action: "off", succeeded: false, completed: stage.now.wall)
+        let notices = stage.run().flatMap(\.notifications)
+        #expect(notices.map { $0.advice.contains("stonith_admin --confirm b") } == [true, true])
+    }
+
     @Test func theSurvivorReportsItsPeerWithTheLastKnownReason() throws {
         var stage = try Stage()
         (stage.status.peer[0].health, stage.status.peer[0].reason) = (.red, "DIMM 3 failed")
