@@ -116,6 +116,15 @@ def shut_down(node: str) -> None:
     wait_for(f"{node} to be cleanly offline", is_offline, 60, 0.2)
 
 
+def prefer_ring(ring: int) -> None:
+    """Corosync can lose its token, and split the cluster, when its preferred link flaps. Ring 0 has priority 2."""
+    for node in topology.nodes():
+        path = nodes.directory(node) / "disk/etc-corosync/corosync.conf"
+        priority = r"(?<=linknumber: 1\n    knet_link_priority: )\d"
+        path.write_text(re.sub(priority, "3" if ring == 1 else "1", path.read_text()))
+    nodes.enter(living(), ["corosync-cfgtool", "-R"])
+
+
 def move_by_hand(source: str) -> None:
     """The bare move: what a person would type. `clear_move` removes its constraint."""
     nodes.enter(source, ["crm_resource", "--move", "--resource", "svc", "--node", profile.other(source)])

@@ -3,7 +3,7 @@
 import argparse
 from collections.abc import Callable
 
-from . import bmc, network, settings, strips, supplies, topology, ups
+from . import bmc, cluster, network, settings, strips, supplies, topology, ups
 from .shell import LabError, say
 
 
@@ -54,7 +54,9 @@ def plug(arguments: argparse.Namespace) -> None:
 
 
 def link(arguments: argparse.Namespace) -> None:
-    network.set_service_links(chosen(arguments), arguments.state)
+    nodes = chosen(arguments)
+    cluster.prefer_ring(1)
+    network.set_service_links(nodes, arguments.state)
 
 
 def bmc_fault(arguments: argparse.Namespace) -> None:

@@ -123,3 +123,29 @@ def moved_once(drill: Drill, source: str, targets: list[str]) -> None:
     stops, starts = ([line.node for line in read(drill.t0)] for read in (applog.stops, applog.starts))
     if stops != [source] or len(starts) != 1 or starts[0] not in targets:
         raise Violation(f"expected one move from {source} to one of {targets}; stops: {stops}, starts: {starts}")
+
+
+def wait_status(drill: Drill, node: str, *words: str, timeout: float = PATIENCE) -> str:
+    """Waits until `forewarn status` contains all the words, wherever its lines wrap."""
+
+    def shown() -> str:
+        text: str = agent.status_text(node)
+        drill.check(all(word in " ".join(text.split()) for word in words), f"it says: {text}")
+        return text
+
+    text: str = drill.until(f"the status of {node} to contain {words}", shown, timeout, 0.5)
+    say(text)
+    return text
+
+
+def memory_error(drill: Drill, node: str) -> None:
+    drill.inject(f"uncorrectable memory error in the SEL of {node}")
+    bmc.add_sel(node, bmc.UNCORRECTABLE_MEMORY)
+
+
+def not_powered_off(drill: Drill, node: str) -> None:
+    """The node reports that its power-off is blocked, and its peer does not even try."""
+    wait_alarm(drill, node, "power", "off")
+    drill.stays(f"{node} runs", 10, lambda: nodes.running(node))
+    if agent.first(profile.other(node), "decision", drill.t0, step="fence-peer"):
+        raise Violation(f"the peer tried to power {node} off")
