@@ -125,12 +125,13 @@ repetitions:
 	lab/checks/units-check.sh .build/release
 	@$(MAKE) --no-print-directory soak endurance
 
-recovery: test-packages build ## the outage after a crash by phase, 25 partitions with the derived fencing delays, and slow Redfish BMCs
+recovery: test-packages build ## the outage after a crash by phase, 25 partitions with the derived fencing delays, slow Redfish BMCs, a dead link and power loss
 	lab/bench/recovery.py .build/release defaults
 	lab/bench/recovery.py .build/release crash
 	lab/bench/recovery.py .build/release partitions
 	lab/bench/recovery.py .build/release slow-bmc
 	lab/checks/redfish_fencing.py .build/release
+	lab/bench/bench_disasters.py .build/release $(if $(OLDER),--older $(OLDER))
 
 soak: build ## 10,000 polls of a BMC with random errors, and 1,000,000 readings for the daemon: all stays flat
 	lab/checks/soak-bmc.sh

@@ -1,0 +1,158 @@
+#!/usr/bin/python3
+"""Seconds from a fault until the peer serves, with Corosync's default timeouts and the delays that setup writes.
+
+link    a dead service link, against ocf:heartbeat:ethmonitor without Forewarn, and against --older
+power   pulled plugs with outlets as the second fencing level, against a crash
+tuning  a crash after measuring both power-offs and running setup again, against a crash before that
+
+Each measurement gets a new lab. A missed target is printed, and does not change the exit code.
+"""
+
+import argparse
+import contextlib
+import os
+import random
+import statistics
+import sys
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+import recovery  # noqa: E402
+from fwlab import cib, cluster, health, lab, network, profile, settings, strips, supplies  # noqa: E402
+from fwlab import node as nodes  # noqa: E402
+from fwlab.drill import Drill  # noqa: E402
+from fwlab.shell import LabError, say  # noqa: E402
+from fwlab.topology import Topology  # noqa: E402
+from fwlab.workloads import resources  # noqa: E402
+from tests.cluster import stock  # noqa: E402
+
+TIMEOUT: int = 180
+# For each part: the measurement, its baseline, and the target for their ratio.
+RATIOS: dict[str, list[tuple[str, str, float]]] = {
+    "link": [("dead link", "ethmonitor", 0.5), ("dead link", "older build", 0.25)],
+    "power": [("power loss", "crash", 1.5)],
+    "tuning": [("tuned crash", "crash", 0.5)],
+}
+# The agent's default parameters, and the operations that its metadata advises.
+ETHMONITOR: str = f"""<clone id="link-clone"><primitive id="link" class="ocf" provider="heartbeat" type="ethmonitor">
+<instance_attributes id="link-attributes">{cib.pairs("link", {"interface": "eth0"})}</instance_attributes>
+<operations><op id="link-start" name="start" interval="0" timeout="60s"/>
+<op id="link-monitor" name="monitor" interval="10s" timeout="60s"/></operations></primitive></clone>"""
+NEEDS_LINK: str = """<rsc_location id="needs-link" rsc="svc"><rule id="needs-link-rule" score="-INFINITY">
+<expression id="needs-link-up" attribute="ethmonitor-eth0" operation="ne" value="1"/></rule></rsc_location>"""
+
+
+@contextlib.contextmanager
+def pair(build: Path, agents: bool = True, schedules: str = "shipped") -> Iterator[Drill]:
+    drill = Drill("disasters", agents)
+    try:
+        lab.up(build, stock=not agents, quiet=True, schedules=schedules, shape=Topology())
+        drill.client.start()
+        yield drill
+        drill.one_writer()
+    finally:
+        lab.down()
+
+
+def outage(drill: Drill, what: str, fault: Callable[[str], None]) -> float:
+    health.bring_about(drill.product, TIMEOUT)
+    source = drill.active()
+    # A fault comes at any point of a polling period.
+    time.sleep(random.uniform(0, 10))
+    drill.inject(f"{source} {what}")
+    fault(source)
+    return float(drill.served_by(profile.other(source), TIMEOUT) - drill.t0) / 1e9
+
+
+def cut_link(drill: Drill) -> float:
+    return outage(drill, "loses its service link", lambda node: network.set_service_links((node,), "down"))
+
+
+def dead_link(build: Path) -> float:
+    with pair(build) as drill:
+        health.bring_about(True, TIMEOUT)
+        # Unlike a physical port, a veth is watched only if it is named.
+        for node in profile.PAIR:
+            settings.change(node, {"nic": {"service": ["eth0"]}})
+        return cut_link(drill)
+
+
+def ethmonitor(build: Path) -> float:
+    def links_are_up() -> bool:
+        return all(cluster.attribute(node, "ethmonitor-eth0") == "1" for node in profile.PAIR)
+
+    with pair(build, agents=False) as drill:
+        resources.command("cibadmin", "--create", "--scope", "resources", "--xml-text", ETHMONITOR)
+        drill.until("ethmonitor to report both links", links_are_up, TIMEOUT, 0.5)
+        resources.command("cibadmin", "--create", "--scope", "constraints", "--xml-text", NEEDS_LINK)
+        return cut_link(drill)
+
+
+def crash(build: Path, tuned: bool) -> float:
+    """Uses the lab's schedules, to spare the recovery dwell. The agents take no part in crash recovery."""
+    with pair(build, schedules="lab") as drill:
+        recovery.set_up_delays()
+        if tuned:
+            for node in profile.PAIR:
+                recovery.measure_power_off(node)
+            recovery.serve_on(recovery.ACTIVE)
+            say(stock.succeed(drill, recovery.ACTIVE, "setup", "--apply"))
+        what = f"crashes, with a fencing delay of {recovery.delay(recovery.ACTIVE)} s"
+        return outage(drill, what, lambda node: nodes.power(node, "crash"))
+
+
+def power_loss(build: Path) -> float:
+    with pair(build) as drill:
+        strips.start()
+        recovery.set_up_delays()
+        stock.succeed(drill, recovery.ACTIVE, "setup", "--apply", *strips.setup_arguments())
+        what = f"loses power, with a fencing delay of {recovery.delay(recovery.ACTIVE)} s"
+        return outage(drill, what, lambda node: supplies.set_plugs(node, plugged=False))
+
+
+def compare(build: Path, older: Path | None, parts: list[str], runs: int) -> None:
+    measurements: dict[str, Callable[[], float]] = {
+        "dead link": lambda: dead_link(build),
+        "ethmonitor": lambda: ethmonitor(build),
+        "crash": lambda: crash(build, tuned=False),
+        "tuned crash": lambda: crash(build, tuned=True),
+        "power loss": lambda: power_loss(build),
+    }
+    if older:
+        measurements["older build"] = lambda: dead_link(older.absolute())
+    ratios = [ratio for part in parts for ratio in RATIOS[part] if ratio[1] in measurements]
+    seconds: dict[str, list[float]] = {name: [] for ratio in ratios for name in ratio[:2]}
+    for _ in range(runs):
+        for name, values in seconds.items():
+            values.append(measurements[name]())
+            say(f"{name}: {values[-1]:.1f} s at a load of {os.getloadavg()[0]:.1f}")
+    for name, baseline, target in ratios:
+        ours, theirs = statistics.median(seconds[name]), statistics.median(seconds[baseline])
+        verdict = f"target {target} {'met' if ours / theirs <= target else 'MISSED'}"
+        say(f"{name} against {baseline}: {ours / theirs:.2f} ({ours:.1f} and {theirs:.1f} s); {verdict}")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("build", type=Path)
+    parser.add_argument("--only", nargs="+", choices=list(RATIOS), default=list(RATIOS))
+    parser.add_argument("--older", type=Path, metavar="BUILD", help="the programs of release 0.2.0")
+    parser.add_argument("--runs", type=int, default=1, help="compare the medians of this many runs")
+    arguments = parser.parse_args()
+    if arguments.runs < 1:
+        parser.error("--runs takes a positive number")
+    if lab.STATE.exists():
+        raise LabError("the lab is up already; run: lab/lab down")
+    os.environ["FOREWARN_LAB_TIMEOUTS"] = "default"
+    compare(arguments.build.absolute(), arguments.older, arguments.only, arguments.runs)
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except LabError as error:
+        sys.exit(f"bench_disasters: {error}")
