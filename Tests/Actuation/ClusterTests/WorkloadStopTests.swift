@@ -1,4 +1,5 @@
 import HealthModel
+import Synchronization
 import Testing
 
 @testable import Cluster
