@@ -169,7 +169,8 @@ func problems(_ text: String) -> [String] {
                 longestReadingTimeToLive: .seconds(7200), recoveryReadings: 6,
                 moveInterval: .seconds(86400), recoveryDwell: .seconds(420),
                 recoveryDwellLimit: .seconds(540), recovery: .latched, movesPerDay: nil, scoreMargin: 8,
-                environmentPlan: .stay, groups: [], acknowledged: [.noBudget]),
+                environmentPlan: .stay, environmentDelay: .seconds(120), linkDebounce: .seconds(4), groups: [],
+                acknowledged: [.noBudget]),
             cluster: .init(
                 heartbeatInterval: .seconds(3), peerTimeToLive: .seconds(9), watchInterval: .milliseconds(400),
                 vacateDeadline: .seconds(33), callDeadline: .seconds(11), fenceTimeout: .seconds(44),
