@@ -1,3 +1,4 @@
+import AgentConfiguration
 import Cluster
 import LinuxAccess
 import PowerControl
@@ -18,6 +19,7 @@ import Testing
         }
         #expect(try pair.levels() == "fence-node-a outlet-node-a-1+outlet-node-a-2")
         #expect(steps.contains("fence-node-a: set contact_timeout=3"))
+        #expect(try !pair.configuration().contains("pcmk_action_limit"), "parallel actions crash the fencer of 2.1.5")
         #expect(try !"\(steps) \(pair.read().options)".contains("hidden"))
         #expect(try await pair.doctor().results.problems == [])
         #expect(try await pair.rerun { _ in } == [])
@@ -70,6 +72,20 @@ import Testing
         try await cluster.remove("c")
         try await cluster.setUp(on: "a")
         #expect(try !cluster.file.configuration().contains("outlet-node-c"))
+    }
+
+    @Test func flagsReplaceANodesOutletsInTheFile() throws {
+        let text: String =
+            "sbd='watchdog'\nquorum_device='q'\noutlets.agent='fence_wti'\nnodes.a.outlets=['x:1','y:1']\nnodes.b.outlets='x:2'"
+        let file: SavedPair = try SavedPair(document: Array(text.utf8))
+        var request: SetupRequest = try SetupRequest(
+            file: file.path, clusterName: nil, nodes: [], bmcs: [], options: [])
+        try request.add(outlets: ["b=x:3"], agent: nil, options: [], sbd: nil, quorumDevice: nil)
+        #expect(request.outlets.outlets.map(\.plug) == ["1", "1", "3"])
+        #expect(
+            [request.outlets.outlets[0].agent, request.pair.sbd, request.pair.quorumDevice] == [
+                "fence_wti", "watchdog", "q",
+            ])
     }
 
     @Test func badRequestsAreRefused() async throws {

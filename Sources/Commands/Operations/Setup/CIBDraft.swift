@@ -79,6 +79,9 @@ struct CIBDraft {
         steps.append("\(device): set \(name), which every reader of the CIB can see")
     }
 
+    /// Shows the changes since the plan had `count` lines as one.
+    mutating func summarise(after count: Int, as step: String) { steps = steps.prefix(count) + [step] }
+
     /// Stores or removes a value in setup's own property set.
     mutating func note(_ name: String, _ value: String?, step: String? = nil) {
         let pair = value.map { XMLTree("nvpair", ["id": name, "name": name, "value": $0]) }

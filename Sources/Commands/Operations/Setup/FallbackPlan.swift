@@ -96,19 +96,22 @@ struct FallbackPlan {
         _ name: String, type: String, options: [String: String], for node: String, in draft: inout CIBDraft
     ) -> String {
         let id: String = draft.unusedID(name)
+        let start: Int = draft.steps.count
         draft.add(
             XMLTree("primitive", ["id": id, "class": "stonith", "type": type]), toSection: "resources",
             step: "\(id): create a \(type) device")
         draft.apply(ClusterSetting(.parameter(of: id), "pcmk_host_list", node))
-        for (name, value) in options.sorted(by: <) {
-            if name == "community" {
-                draft.add(secret: name, value, to: id)
-            } else {
-                draft.apply(ClusterSetting(.parameter(of: id), name, value))
-            }
+        let plain: [(key: String, value: String)] = options.filter { $0.key != "community" }.sorted(by: <)
+        for (name, value) in plain + [("pcmk_list_action", "monitor")] {
+            draft.apply(ClusterSetting(.parameter(of: id), name, value))
         }
-        // Otherwise it would count as workload for priority-fencing-delay.
-        draft.apply(ClusterSetting(.meta(of: id), "priority", "0"))
+        // With a priority it would count as workload for priority-fencing-delay.
+        for (name, value) in SetupElements.deviceAttributes + [("priority", "0")] {
+            draft.apply(ClusterSetting(.meta(of: id), name, value))
+        }
+        let shown: String = plain.map { "\($0.key)=\($0.value)" }.joined(separator: " ")
+        draft.summarise(after: start, as: "\(id): create a \(type) device with \(shown)")
+        if let community = options["community"] { draft.add(secret: "community", community, to: id) }
         for host in facts.members where !isSymmetric && host != node {
             draft.add(
                 SetupElements.permission(id: draft.unusedID("\(id)-allow-\(host)"), for: id, on: host),

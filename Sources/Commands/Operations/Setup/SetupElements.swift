@@ -2,6 +2,9 @@ internal import Cluster
 
 /// The operations and constraints that setup adds. Undo compares with them to find later edits, so they must stay as released.
 enum SetupElements {
+    /// The meta attributes that keep a fence device monitored.
+    static let deviceAttributes: [(String, String)] = [("allow-unhealthy-nodes", "true"), ("failure-timeout", "300s")]
+
     static func monitor(id: String) -> XMLTree {
         XMLTree("op", ["id": id, "name": "monitor", "interval": "60s", "timeout": "30s"])
     }

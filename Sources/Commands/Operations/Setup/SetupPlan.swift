@@ -156,7 +156,7 @@ struct SetupPlan {
         for device in FenceTask.dedicatedDevices(of: node, in: cib) {
             let id: String = device.id
             guard let primitive = cib.primitives.first(where: { $0["id"] == id }) else { continue }
-            for (name, value) in [("allow-unhealthy-nodes", "true"), ("failure-timeout", "300s")]
+            for (name, value) in SetupElements.deviceAttributes
             where CIBReading.meta(name, of: primitive) == nil {
                 draft.apply(ClusterSetting(.meta(of: id), name, value))
             }
