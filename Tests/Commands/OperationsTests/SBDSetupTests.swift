@@ -33,6 +33,10 @@ import Testing
         )
     }
 
+    @Test func aCommentDoesNotHideTheTimeout() {
+        #expect(SBDSettings("SBD_WATCHDOG_TIMEOUT=15 # slow disk").watchdogTimeout == .seconds(15))
+    }
+
     @Test func theLevelWaitsForEveryNode() async throws {
         let pair: SavedPair = try await .enrolled()
         func rollout(_ proof: String?) throws -> SBDRollout {

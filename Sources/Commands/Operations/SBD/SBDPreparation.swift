@@ -48,7 +48,7 @@ struct SBDPreparation {
             try planWatchdog(fencing, facts: facts)
         } else {
             try await plan(SharedDisk(path: choice, run: host.run), fencing, local: facts.local)
-            if asksPacemaker, facts.hasTwoNodeQuorum, !fencing.reliesOnSBD(facts.local) { requireDisk() }
+            if asksPacemaker, facts.hasTwoNodeQuorum { requireDisk() }
         }
         if !changes.isEmpty || !host.daemon.holdsWatchdog { running = nil }
     }
@@ -106,7 +106,7 @@ struct SBDPreparation {
         changes.merge(["SBD_PACEMAKER": "no", "SBD_SYNC_RESOURCE_STARTUP": "no"]) { $1 }
         notes.append(
             "In a pair without a quorum device, a node that loses the sbd disk must reset itself. A failure of that disk therefore "
-                + "resets both nodes. To avoid that, add --quorum-device HOST.")
+                + "resets both nodes. To avoid that, add a quorum device before you apply this plan.")
     }
 
     private mutating func planWatchdog(_ fencing: FencingConfiguration, facts: SetupPlan.Facts) throws {

@@ -31,12 +31,12 @@ struct SBDSettings {
         watchdogName = name == "watchdog" ? "watchdog0" : String(name)
     }
 
-    /// systemd reads the file, and ignores space around names and values.
+    /// Without quotes, surrounding space and a trailing comment.
     private static func assignment(_ line: Substring) -> (name: String, value: String)? {
         guard let sign = line.firstIndex(of: "=") else { return nil }
         let words: [Substring] = line[sign...].dropFirst().filter { $0 != "\"" && $0 != "'" }.split(
             whereSeparator: \.isWhitespace)
-        return (line[..<sign].filter { !$0.isWhitespace }, words.joined(separator: " "))
+        return (line[..<sign].filter { !$0.isWhitespace }, words.prefix { !$0.hasPrefix("#") }.joined(separator: " "))
     }
 
     /// Replaces or appends assignments, and keeps all other lines.
