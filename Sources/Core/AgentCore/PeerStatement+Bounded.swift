@@ -23,6 +23,9 @@ extension PeerStatement {
             // There is room for two of the three.
             word.why = nextValue == nil ? why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) } : nil
         }
+        if word.scoreWithoutBMC != nil {
+            word.why = why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) }
+        }
         var room = PeerStatement.longestNames - (powerOff?.peer.map { $0.utf8.count + 10 } ?? 0)
         if word.relayed != nil { room -= PeerStatement.longestRelay }
         let names = (cannotFence ?? []).filter { name in

@@ -9,16 +9,22 @@ struct UPSFeeds: Sendable {
         var status: UPSStatus? { if case .status(let status) = self { status } else { nil } }
     }
 
+    /// A self-test, or the start of a generator, must not stop the workload behind a UPS whose runtime is always short.
+    private static let briefOutage: Duration = .seconds(30)
+
     private let minimumRuntime: Duration
+    private var onBatterySince: MonotonicInstant?
     /// Those seen without mains power in the present outage. One that falls silent then is taken to be empty, as upsmon does.
     private var discharging: Set<String> = []
 
     init(minimumRuntime: Duration) { self.minimumRuntime = minimumRuntime }
 
-    mutating func measurements(_ answers: [String: Answer]) -> [Measurement] {
+    mutating func measurements(_ answers: [String: Answer], at now: MonotonicInstant) -> [Measurement] {
         let known: [String: UPSStatus] = answers.compactMapValues(\.status)
         discharging = known.values.contains { $0.source == .mains } ? [] : discharging.union(known.keys)
         let isOnBattery: Bool = discharging.count == answers.count
+        onBatterySince = isOnBattery ? onBatterySince ?? now : nil
+        let minimumRuntime: Duration = onBatterySince?.age(at: now) ?? .zero < Self.briefOutage ? .zero : minimumRuntime
         let isEnding: Bool = known.values.allSatisfy {
             $0.source == .nothing || $0.isLow(minimumRuntime: minimumRuntime)
         }

@@ -28,7 +28,8 @@ package actor UPSSense: Sense {
             return answers
         }
         return SenseResult(
-            readings: feeds.measurements(answers).map { .measurement($0) }, sweep: true, next: interval,
+            readings: feeds.measurements(answers, at: MonotonicClock.now()).map { .measurement($0) }, sweep: true,
+            next: interval,
             nextWithin: interval + Self.deadline)
     }
 

@@ -23,13 +23,13 @@ struct UPSStatus: Sendable {
             }
         }
         flags = Set(variables["ups.status"]?.split(separator: " ") ?? [])
-        // A calibration drains the battery on purpose, and some models add OFF to OL during their self-test.
+        // A calibration drains the battery on purpose, and some models add OFF to OL or OB while they feed the load.
         if flags.contains("OL") || flags.contains("CAL") || flags.contains("BYPASS") && !flags.contains("OB") {
             source = .mains
-        } else if flags.contains("OFF") {
-            source = .nothing
         } else if flags.contains("OB") {
             source = .battery
+        } else if flags.contains("OFF") {
+            source = .nothing
         } else {
             return nil
         }

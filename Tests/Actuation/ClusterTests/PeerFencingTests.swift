@@ -65,13 +65,14 @@ import Testing
         let runner = try runner()
         let unfence = ["stonith_admin", "--unfence", "node-b", "--timeout", "30"]
         runner.answer(unfence, .failed(1), .done)
+        runner.answer(["stonith_admin", "--query", "fence-b", "--timeout", "20"], .done, .failed(1), .done)
         let ledger = FencingLedger(path: directory + "/power-offs.json", budget: 2, boot: "boot", clock: Fixture.clock)
         let starter = PeerStarter(
             runner: runner, reader: Fixture.reader(runner), ledger: ledger, clock: Fixture.clock, timeoutSeconds: 30)
-        #expect(try await starter.powerOn("node-b", nonce: "abc").status == .refused)
         _ = try await fencing(runner).powerOff("node-b", nonce: "abc", reason: "battery.on-battery")
         #expect(try await starter.powerOn("node-b", nonce: "other").status == .refused)
         #expect(try await starter.powerOn("node-b", nonce: "abc").status == .failed)
+        #expect(try await starter.powerOn("node-b", nonce: "abc").status == .unconfirmed, "only a later level answered")
         #expect(try await starter.powerOn("node-b", nonce: "abc").status == .confirmed)
     }
 

@@ -14,6 +14,12 @@ import Testing
         #expect(CheckResult(pair()).state == .ok)
     }
 
+    @Test(arguments: [true, false])
+    func theManualFencingStepsNeedQuorum(quorate: Bool) {
+        let status = pair { ($0.cluster.nodes[1].unclean, $0.cluster.quorate) = (true, quorate) }
+        #expect(Protection(status).reasons.contains { $0.message.contains("stonith_admin --confirm b") } == quorate)
+    }
+
     @Test func eachObstacleEndsProtectionAndIsNamed() {
         func expect(_ summary: String, _ state: CheckResult.State, _ change: (inout StatusDocument) -> Void) {
             #expect(Protection(pair(change)).headline == "NOT PROTECTED: \(summary) (mode: act)")

@@ -13,11 +13,13 @@ import Testing
 
     /// Pacemaker's commands run in one place. Beside it only the password script of the fence agent, the `crm_resource`
     /// of `forewarn bmc enrol` and, in C, the children of `forewarn-probe` are started. `stonith_admin --confirm` declares a
-    /// node safely down without switching it off and must not be spelled anywhere.
+    /// node safely down without switching it off and is spelled only in the advice for operators.
     @Test func onlyTheClusterRunsCommandsAndNothingConfirmsByHand() throws {
         for file in try SourceTree.read("Sources").files {
             let text = file.lines.filter { !$0.drop(while: { $0 == " " }).hasPrefix("//") }.joined(separator: "\n")
-            #expect(!text.contains("--confirm"), "\(file.path)")
+            #expect(
+                !text.contains("--confirm") || file.path.hasSuffix("HealthModel/ManualFencing.swift"), "\(file.path)")
+            #expect(file.target != "Cluster" || !text.contains("ManualFencing"), "\(file.path)")
             #expect(!text.contains("/dev/watchdog"), "\(file.path)")
             if file.target != "Cluster" && file.target != "HealthTestKit" {
                 for word in ["posix_spawn(", "posix_spawnp(", "fork(", "popen(", "system("] {

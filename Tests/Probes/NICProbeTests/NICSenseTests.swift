@@ -347,7 +347,7 @@ import Testing
         kernel.change { $0.links[1].counters[0] = 1000 }
         #expect(await sense.read(.due).next == .seconds(60))
         // After an event everything is looked at soon.
-        #expect(await sense.read(.devices(["eno1"])).next == .seconds(5))
+        #expect(await sense.read(.devices(["eno1"])).next == .seconds(1))
     }
 
     /// What a card reads that is gone from its bus is no count of errors, and none of packets that would hide some.

@@ -57,6 +57,11 @@ package struct ClusterReadiness {
                 detail: isSpare && endangersQuorum ? "losing another node would cost the quorum" : detail,
                 remedy: remedy, commands: [command])
         }
+        // Without quorum nothing is fenced, and a confirmation starts nothing.
+        if node.unclean, !cluster.quorate {
+            return obstacle(
+                "missing", "Power it on and start Pacemaker there, or repair the network.", "corosync-quorumtool -s")
+        }
         if node.unclean {
             return obstacle(
                 "lost and not fenced yet",

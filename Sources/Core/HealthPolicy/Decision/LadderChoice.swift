@@ -19,7 +19,7 @@ package struct LadderChoice: Equatable, Sendable {
     /// The node is about to stop, can corrupt data or has lost its service link, so staying is the greater risk.
     var isUrgent: Bool {
         rung.isEvacuation && consolidatesOn == nil
-            && causes.contains { $0.consequence != .none || $0.isSharedStop || $0.cutsService == true }
+            && causes.contains(where: \.isUrgent)
     }
 
     /// An evacuation for the inlet temperature or the UPS alone.
@@ -42,6 +42,10 @@ package struct LadderChoice: Equatable, Sendable {
                 level: ahead ? .urgent : .evacuate, causes: causes)
         }
     }
+}
+
+extension Finding {
+    var isUrgent: Bool { consequence != .none || isSharedStop || cutsService == true }
 }
 
 extension Assessment {

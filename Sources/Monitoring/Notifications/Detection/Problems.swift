@@ -129,7 +129,8 @@ struct Problems: Sendable {
             advice: node.online
                 ? "Run systemctl status forewarnd forewarn-actuator on \(peer.node)."
                 : "Check its power and console, and run forewarn explain \(peer.node) on \(status.node)."
-                    + (node.unclean ? " If fencing keeps failing: \(ManualFencing.steps(for: peer.node))." : ""),
+                    + (node.unclean && status.cluster.quorate
+                        ? " If fencing keeps failing: \(ManualFencing.steps(for: peer.node))." : ""),
             at: time)
     }
 

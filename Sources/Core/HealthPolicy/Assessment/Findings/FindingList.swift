@@ -50,7 +50,9 @@ struct FindingList {
             if entry.isConfirmed {
                 let isFresh = entry.isFresh(at: now)
                 if finding.scope == .node, finding.severity >= .failing,
-                    finding.latched || (isFresh && freshness.wasEverComplete)
+                    finding.latched
+                        || (isFresh
+                            && (freshness.wasEverComplete || finding.isUrgent && freshness.isCompleteWithoutBMC))
                 {
                     return .red
                 }

@@ -127,7 +127,8 @@ struct Evacuation: Equatable, Sendable {
             choice.rung == .powerOff
             && (context.local.hasEvacuationValue
                 || rung.isEvacuation && (!context.isMarked || context.workload.isEmpty))
-        let wanted: HealthLevel = isEnough ? .evacuate : choice.level
+        let wanted: HealthLevel =
+            isEnough ? .evacuate : ServiceLinkWatch.cannotAwaitDwell(choice, context) ? .urgent : choice.level
         return rung.isEvacuation ? min(order.level, wanted) : wanted
     }
 
@@ -142,13 +143,15 @@ struct Evacuation: Equatable, Sendable {
             names.isEmpty ? "Not marked as evacuated: \(failed)" : "\(names) cannot be moved away now: \(failed)"
         let isDangerous = !choice.dangerous.isEmpty
         let isOnlyRateLimited = gate.closed.allSatisfy { [.moveInterval, .budget].contains($0.question) }
-        let remedy = "; it can corrupt data meanwhile, and forewarn drain \(context.node) does not wait"
+        let risk: String = isDangerous ? "it can corrupt data" : "a service is unreachable"
+        let remedy = "; \(risk) meanwhile, and forewarn drain \(context.node) does not wait"
         // An empty node matters too if its power-off is held up.
         return Proposal.wait(reason).raising(
             .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
             "\(context.node) is unhealthy (\(choice.causes.map(\.label).commaList)) and "
                 + (names.isEmpty ? "is not marked as evacuated: \(failed)" : reason)
-                + (isOnlyRateLimited && isDangerous ? remedy : ""))
+                + (isOnlyRateLimited && (isDangerous || choice.causes.contains { $0.cutsService == true })
+                    ? remedy : ""))
     }
 
     // MARK: - Watching
