@@ -9,25 +9,30 @@ from pathlib import Path
 from fwlab.profile import LAB
 from fwlab.shell import run
 
-from . import guide
-
 CACHE: Path = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "forewarn"
 
 
-def place(kind: str, files: list[Path]) -> Path:
-    """In the cache, for what is made of these files. What was made of others goes."""
-    found = CACHE / f"{kind}-{hashlib.sha256(b''.join(file.read_bytes() for file in files)).hexdigest()[:12]}"
-    for other in set(CACHE.glob(f"{kind}-*")) - {found}:
-        shutil.rmtree(other)
-    return found
+def digest(contents: list[bytes]) -> str:
+    return hashlib.sha256(b"".join(contents)).hexdigest()[:12]
+
+
+def place(kind: str, sources: list[bytes]) -> Path:
+    """The cache folder for what is made from these sources."""
+    return CACHE / f"{kind}-{digest(sources)}"
+
+
+def discard(kind: str) -> None:
+    for folder in CACHE.glob(f"{kind}-*"):
+        shutil.rmtree(folder)
 
 
 def root() -> Path:
     script = LAB / "fwmetal/image.sh"
-    found = place("metal", [script])
+    found = place("metal", [script.read_bytes()])
     if not (found / "root.qcow2").exists():
         # The drives of a pair are what differs from this image.
-        place("pair", [])
+        discard("pair")
+        discard("metal")
         subprocess.run([script, found], check=True)
     return found
 
@@ -51,9 +56,3 @@ def pack(packages: Path, folder: Path, disk: Path) -> None:
     if (packages / "released").exists():
         shutil.copytree(packages / "released", folder / "released", ignore=shutil.ignore_patterns("bin"))
     run(["mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", folder, disk, "512M"])
-
-
-def installed_pair(packages: Path) -> Path:
-    """Where the drives of a pair with these packages are cached."""
-    sources = [LAB / "fwmetal" / name for name in ("guide.py", "profile.py", "workload.py", "guest/records.py")]
-    return place("pair", [*sorted(packages.glob("*.deb")), guide.GUIDE, *sources])

@@ -55,14 +55,10 @@ class Rack:
 
     def keep(self, place):
         """Copies the drives as a loss of mains would leave them. Both servers stand still meanwhile, and go on."""
-        new = place.with_name("new-" + place.name)
-        shutil.rmtree(new, ignore_errors=True)
         self.both(lambda server: server.run("sync"))
         self.both(lambda server: server.monitor("stop"))
-        self.both(lambda server: server.keep(new / server.name))
+        self.both(lambda server: server.keep(place / server.name))
         self.both(lambda server: server.monitor("cont"))
-        shutil.rmtree(place, ignore_errors=True)
-        new.rename(place)
 
     def clear(self):
         for server in self.servers:

@@ -9,6 +9,8 @@ from fwlab.shell import LabError, say
 
 from . import images, profile, secrets, workload
 from .rack import Rack
+from .server import Server
+from .snapshot import Snapshot
 
 # Every command of the last run, and the consoles and journals of its failed drills.
 EVIDENCE: Path = LAB / "run-metal"
@@ -19,11 +21,17 @@ class Stage(enum.Enum):
     PAIR = "both, protected, in mode act, with a service on DRBD"
 
 
+def replace_packages(server: Server) -> None:
+    """Also with another build of the same version, or with an older version."""
+    options = "--reinstall --allow-downgrades -o Dpkg::Options::=--force-confold"
+    server.run(f"mount -o ro /dev/vdb /mnt && apt-get install -y {options} /mnt/*.deb && umount /mnt", 900)
+
+
 class Stages:
     def __init__(self, directory: Path, packages: Path) -> None:
         self.rack = Rack(directory)
         self.image, self.disk = images.root(), directory / "packages.img"
-        self.cached_pair = images.installed_pair(packages)
+        self.snapshot = Snapshot(packages)
         self.current: Stage | None = None
         # Stages whose installation has failed and is not tried again.
         self.unreachable: set[Stage] = set()
@@ -37,8 +45,11 @@ class Stages:
         self.rack.boot(self.image, self.disk, self.rack.servers if stage is Stage.PAIR else [self.rack.a], drives)
 
     def restore_pair(self) -> None:
-        say("== the pair boots as docs/guide/install.md has left it")
-        self.boot(Stage.PAIR, self.cached_pair)
+        say(f"== the pair boots from {self.snapshot.place}; the drill by-the-guide forms it again")
+        self.boot(Stage.PAIR, self.snapshot.place)
+        if self.snapshot.has_other_packages():
+            say("  installing the packages under test")
+            self.rack.both(replace_packages)
         self.wait_protected()
         self.current = Stage.PAIR
 
@@ -48,14 +59,13 @@ class Stages:
         self.rack.protected("act")
 
     def verify(self, stage: Stage, is_new: bool) -> None:
-        """Checks a pair after a drill. A newly installed pair is cached for the other groups."""
+        """Checks a pair after a drill. A new pair is saved first, so that a failed check does not lose it."""
         if stage is Stage.PAIR:
-            self.wait_protected()
-            self.rack.both(secrets.nowhere_else)
             if is_new:
                 self.rack.both(profile.give)
-                self.wait_protected()
-                self.rack.keep(self.cached_pair)
+                self.snapshot.save(self.rack)
+            self.wait_protected()
+            self.rack.both(secrets.nowhere_else)
         self.current = stage
 
     def save_evidence(self, name: str) -> None:

@@ -16,11 +16,11 @@ from fwmetal.drill import Drill
 from fwmetal.stages import EVIDENCE, Stage, Stages
 from fwtest import options, results, selection
 
-from . import install
+from . import forming, install
 
 Work = Callable[[Drill], None]
 # These start on empty servers and create their stage.
-INSTALLERS: tuple[Work, ...] = (install.package, install.pair, install.by_the_guide)
+INSTALLERS: tuple[Work, ...] = (install.package, forming.pair, forming.by_the_guide)
 
 
 def title(work: Work) -> str:
@@ -67,7 +67,7 @@ def perform(
     ready = time.monotonic()
     seconds["pair" if stage is Stage.PAIR else group] += ready - began
     yield lambda body: attempt(item, stages, stage, body)
-    seconds["pair" if work is install.by_the_guide else group] += time.monotonic() - ready
+    seconds["pair" if work is forming.by_the_guide else group] += time.monotonic() - ready
     if item.get_closest_marker("spoils_lab"):
         stages.current = None
 
@@ -75,8 +75,8 @@ def perform(
 def reach(item: pytest.Item, stages: Stages, stage: Stage) -> None:
     if stage in stages.unreachable:
         raise LabError("not tried, because the installation failed")
-    if stage is Stage.SERVER or not stages.cached_pair.exists():
-        attempt(item, stages, stage, install.pair if stage is Stage.PAIR else install.package)
+    if stage is Stage.SERVER or not stages.snapshot.exists():
+        attempt(item, stages, stage, forming.pair if stage is Stage.PAIR else install.package)
         return
     try:
         stages.restore_pair()

@@ -9,7 +9,7 @@ import pytest
 from fwmetal.drill import Drill
 from fwmetal.stages import Stage
 
-from . import daemon, faults, install, notify, release, replica, rights, senses, standalone, upkeep
+from . import daemon, faults, forming, install, notify, release, replica, rights, senses, standalone, upkeep
 
 Work = Callable[[Drill], None]
 Perform = Callable[[Work], None]
@@ -58,7 +58,7 @@ def test_standalone(perform: Perform, work: Work) -> None:
 
 @pytest.mark.stage(Stage.PAIR)
 @drills(
-    install.by_the_guide,
+    forming.by_the_guide,
     rights.privileges,
     rights.passwords,
     daemon.reload,
