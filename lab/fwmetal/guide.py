@@ -46,15 +46,18 @@ def blocks(text):
     return found
 
 
-def follow(rack, steps, without):
+def follow(rack, steps, without, instead):
     """`steps`: by their names, what the prose between the blocks asks a person to do or to wait for.
 
     `without`: the steps that are left out, each with the block before it.
+    `instead`: by the first line of a block, a function that replaces its commands.
     """
     for block in blocks(GUIDE.read_text()):
         if block.then in without:
             continue
-        if block.file:
+        if block.lines[0] in instead:
+            instead[block.lines[0]](rack)
+        elif block.file:
             text = "\n".join(block.lines) + "\n"
             on(rack, block.where, lambda server: server.write(block.file, text, append=block.how == "onto"))
         else:

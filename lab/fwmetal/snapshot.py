@@ -11,6 +11,7 @@ from .rack import Rack
 # What determines the disks, besides the guide's commands. The packages are left out: they are replaced after the boot.
 RECIPE: tuple[str, ...] = (
     "bmc/generate.py",
+    "fwmetal/guest/corosync.conf",
     "fwmetal/guest/records.py",
     "fwmetal/guide.py",
     "fwmetal/image.sh",

@@ -1,20 +1,61 @@
 """From two empty servers to a protected pair, by the install guide. A change here invalidates the cached pair."""
 
 import functools
+import os
 
+from fwlab.profile import LAB
 from fwlab.shell import boottime
 from fwmetal import guide, profile, secrets, workload
 from fwmetal.drill import Drill
+from fwmetal.rack import Rack
+from fwmetal.server import Server
 
-from .install import every_sense, unpack
+from .install import UNITS, every_sense, unpack
+
+# The steps of the guide that measure or test, and that no drill depends on.
+TRIALS: tuple[str, ...] = ("switch-on", "secrets", "checked", "failover", "back")
+
+
+def start_cluster(rack: Rack) -> None:
+    """Replaces Debian's example cluster without pcsd, which costs the emulated processors many minutes."""
+    configuration = (LAB / "fwmetal/guest/corosync.conf").read_text().replace("@TOKEN@", str(profile.TOKEN_MS))
+    key = os.urandom(128).hex()
+
+    def start(server: Server) -> None:
+        server.run("systemctl stop pacemaker corosync && rm -f /var/lib/pacemaker/cib/*", 300)
+        server.write("/etc/corosync/corosync.conf", configuration)
+        server.write("/etc/corosync/authkey", key)
+        server.run("systemctl start pacemaker", 300)
+
+    rack.both(start)
+    rack.online()
 
 
 def pair(drill: Drill) -> None:
-    """For a group that is run alone: the document without its trial crash, which sets nothing up and takes minutes."""
-    by_the_guide(drill, crash=False)
+    """For the groups that do not test installation: the guide without pcs and without its trials.
+
+    The agents are stopped until the service runs, which leaves the processors to Pacemaker.
+    """
+    rack = drill.rack
+
+    def stop_agents() -> None:
+        rack.both(profile.slow_down)
+        rack.both(lambda server: server.run("systemctl stop 'forewarn*'", 300))
+
+    def add_service() -> None:
+        workload.add(rack)
+        drill.serve()
+
+    def start_agents() -> None:
+        rack.both(lambda server: server.run(f"systemctl start {UNITS} forewarn-monitor", 300))
+
+    rack.both(unpack)
+    steps = {"assessed": stop_agents, "protected": add_service, "services": start_agents}
+    steps |= {"act": lambda: workload.in_sync(rack.a)}
+    guide.follow(rack, steps, without=TRIALS, instead={"pcs cluster destroy": start_cluster})
 
 
-def by_the_guide(drill: Drill, crash: bool = True) -> None:
+def by_the_guide(drill: Drill) -> None:
     """Every block of the document, and between them what its prose asks for."""
     rack = drill.rack
 
@@ -48,8 +89,7 @@ def by_the_guide(drill: Drill, crash: bool = True) -> None:
 
     def checked() -> None:
         secrets.nowhere_else(rack.a)
-        if crash:
-            drill.inject("the kernel of node-a crashes")
+        drill.inject("the kernel of node-a crashes")
 
     def failover() -> None:
         drill.fenced(rack.a)
@@ -65,4 +105,4 @@ def by_the_guide(drill: Drill, crash: bool = True) -> None:
     steps = {"assessed": installed, "protected": protected, "checked": checked}
     steps |= {"switch-on": switch_on, "services": services, "failover": failover, "back": back}
     steps |= {"secrets": lambda: secrets.nowhere_else(rack.b), "act": lambda: rack.protected("act")}
-    guide.follow(rack, steps, without=() if crash else ("failover", "back"))
+    guide.follow(rack, steps, without=(), instead={})
