@@ -45,6 +45,22 @@ class Rack:
         """Whether the switch passes the frames of that port on. The carrier stays."""
         run(["ip", "link", "set", server.port(network), *(["master", f"switch{network}"] if carries else ["nomaster"])])
 
+    def share_disk(self) -> str:
+        """Gives both servers one blank disk. Returns its path in them."""
+        file = self.place / "shared"
+        file.write_bytes(bytes(8 << 20))
+        return str(self.both(lambda server: server.add_disk("shared", file))[0])
+
+    def unplug(self, server: Server) -> None:
+        """Ends the server and its BMC. The rule keeps the lab's kernel from refusing packets in the BMC's name."""
+        run(["ip", "rule", "add", "from", server.bmc, "blackhole"])
+        server.take_apart()
+
+    def plug_in(self, server: Server) -> None:
+        """The BMC starts; the server stays off."""
+        run(["ip", "rule", "del", "from", server.bmc, "blackhole"])
+        server.start_bmc()
+
     def boot(self, image, packages, servers, earlier=None):
         """Those servers, new or as `keep` left them, up to the end of their boot."""
         for server in servers:
@@ -63,6 +79,7 @@ class Rack:
     def clear(self):
         for server in self.servers:
             if server.place.exists():
+                run(["ip", "rule", "del", "from", server.bmc, "blackhole"], check=False)
                 server.take_apart()
                 shutil.rmtree(server.place)
 

@@ -11,6 +11,7 @@ import socket
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 from fwlab.profile import INDEX, LAB
 from fwlab.shell import LabError, Recorded, run, start_ticks, wait_for
@@ -46,7 +47,10 @@ class Server:
         lan = self.place / "lan.conf"
         text = re.sub(r"  user [2-9] .*\n", "", lan.read_text())
         lan.write_text(text.replace("  chassis_control", f"  serial kcs {self.bmc} 9002 codec VM\n  chassis_control"))
-        with open(self.place / "bmc.log", "wb") as log:
+        self.start_bmc()
+
+    def start_bmc(self) -> None:
+        with open(self.place / "bmc.log", "ab") as log:
             argv = ["ipmi_sim", "-c", "lan.conf", "-f", "sim.emu", "-s", self.place / "state", "-n"]
             process = subprocess.Popen(
                 argv, cwd=self.place, stdin=subprocess.DEVNULL, stdout=log, stderr=log, restore_signals=False
@@ -249,6 +253,16 @@ class Server:
     def human_monitor(self, line):
         """What QMP has no command for."""
         return self.monitor("human-monitor-command", **{"command-line": line})
+
+    def add_disk(self, name: str, file: Path) -> str:
+        """Plugs in a SCSI disk that other servers may use too, also for later boots. Returns its path in the server."""
+        backend = {"driver": "file", "node-name": name, "filename": str(file), "locking": "off"}
+        device = {"driver": "scsi-hd", "bus": "hba.0", "drive": name, "serial": name}
+        self.monitor("blockdev-add", **backend)
+        self.monitor("device_add", **device)
+        with open(self.place / "machine.argv", "a") as argv:
+            argv.write(f"-blockdev\n{json.dumps(backend)}\n-device\n{json.dumps(device)}\n")
+        return str(wait_for(f"the disk {name}", lambda: self.run(f"ls /dev/disk/by-id/scsi-*_{name}"), 120, 2))
 
     def link(self, network, up):
         self.monitor("set_link", name=f"nic{network}", up=up)

@@ -7,7 +7,7 @@ from pathlib import Path
 from fwlab.profile import LAB
 from fwlab.shell import LabError, say
 
-from . import images, profile, secrets, workload
+from . import extras, images, profile, secrets, workload
 from .rack import Rack
 from .server import Server
 from .snapshot import Snapshot
@@ -23,8 +23,9 @@ class Stage(enum.Enum):
 
 def replace_packages(server: Server) -> None:
     """Also with another build of the same version, or with an older version."""
-    options = "--reinstall --allow-downgrades -o Dpkg::Options::=--force-confold"
-    server.run(f"mount -o ro /dev/vdb /mnt && apt-get install -y {options} /mnt/*.deb && umount /mnt", 900)
+    # The installation starts them again.
+    server.run("systemctl stop 'forewarn*'", 300)
+    server.run("mount -o ro /dev/vdb /mnt && dpkg --install --force-confold /mnt/*.deb && umount /mnt", 900)
 
 
 class Stages:
@@ -35,6 +36,7 @@ class Stages:
         self.current: Stage | None = None
         # Stages whose installation has failed and is not tried again.
         self.unreachable: set[Stage] = set()
+        extras.add_to(directory / "packages")
         images.pack(packages, directory / "packages", self.disk)
         self.rack.wire()
 
@@ -45,7 +47,7 @@ class Stages:
         self.rack.boot(self.image, self.disk, self.rack.servers if stage is Stage.PAIR else [self.rack.a], drives)
 
     def restore_pair(self) -> None:
-        say(f"== the pair boots from {self.snapshot.place}; the drill by-the-guide forms it again")
+        say(f"== the pair boots from {self.snapshot.place}; delete that folder to form it again")
         self.boot(Stage.PAIR, self.snapshot.place)
         if self.snapshot.has_other_packages():
             say("  installing the packages under test")

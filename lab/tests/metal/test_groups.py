@@ -9,7 +9,7 @@ import pytest
 from fwmetal.drill import Drill
 from fwmetal.stages import Stage
 
-from . import daemon, faults, forming, install, notify, release, replica, rights, senses, standalone, upkeep
+from . import daemon, faults, forming, install, notify, power, release, replica, rights, senses, standalone, upkeep
 
 Work = Callable[[Drill], None]
 Perform = Callable[[Work], None]
@@ -92,6 +92,12 @@ def test_faults(perform: Perform, work: Work) -> None:
 @pytest.mark.stage(Stage.PAIR)
 @drills(replica.gate, replica.freeze, spoiling(replica.sbd))
 def test_replica(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.PAIR)
+@drills(power.ups_probe, spoiling(power.sbd_power_loss))
+def test_power(perform: Perform, work: Work) -> None:
     perform(work)
 
 

@@ -1,0 +1,35 @@
+"""Debian packages that single drills need. They stay out of the image, which the smoke test has to build."""
+
+import shutil
+from pathlib import Path
+
+from fwlab.shell import run
+
+from . import images
+from .server import Server
+
+# Without the cloud libraries on which the other fence agents depend.
+FENCE_SBD: tuple[str, ...] = ("fence-agents", "python3-pexpect", "python3-ptyprocess")
+NUT: tuple[str, ...] = ("nut-server", "nut-client", "libupsclient6")
+FOLDER: Path = images.place("extras", [name.encode() for name in FENCE_SBD + NUT])
+
+
+def download() -> None:
+    if FOLDER.exists():
+        return
+    images.discard("extras")
+    new = images.CACHE / "extras-new"
+    new.mkdir(parents=True)
+    run(["env", "-C", new, "apt-get", "download", *FENCE_SBD, *NUT], 300)
+    new.rename(FOLDER)
+
+
+def add_to(package_folder: Path) -> None:
+    if FOLDER.exists():
+        shutil.copytree(FOLDER, package_folder / "extras")
+
+
+def unpack(server: Server, names: tuple[str, ...]) -> None:
+    """Only the files: no user is added and no service starts."""
+    steps = [f"dpkg-deb --fsys-tarfile /mnt/extras/{name}_* | tar -x --keep-directory-symlink -C /" for name in names]
+    server.run(" && ".join(["mount -o ro /dev/vdb /mnt", *steps, "umount /mnt"]), 300)
