@@ -47,10 +47,12 @@ NEEDS_LINK: str = """<rsc_location id="needs-link" rsc="svc"><rule id="needs-lin
 
 
 @contextlib.contextmanager
-def pair(build: Path, agents: bool = True, schedules: str = "shipped") -> Iterator[Drill]:
+def pair(
+    build: Path, agents: bool = True, schedules: str = "shipped", placement: str = "preferences"
+) -> Iterator[Drill]:
     drill = Drill("disasters", agents)
     try:
-        lab.up(build, stock=not agents, quiet=True, schedules=schedules, shape=Topology())
+        lab.up(build, stock=not agents, quiet=True, schedules=schedules, shape=Topology(placement=placement))
         drill.client.start()
         yield drill
         drill.one_writer()
@@ -72,8 +74,8 @@ def cut_link(drill: Drill) -> float:
     return outage(drill, "loses its service link", lambda node: network.set_service_links((node,), "down"))
 
 
-def dead_link(build: Path) -> float:
-    with pair(build) as drill:
+def dead_link(build: Path, placement: str = "preferences") -> float:
+    with pair(build, placement=placement) as drill:
         health.bring_about(True, TIMEOUT)
         # Unlike a physical port, a veth is watched only if it is named.
         for node in profile.PAIR:
@@ -123,7 +125,7 @@ def compare(build: Path, older: Path | None, parts: list[str], runs: int) -> Non
         "power loss": lambda: power_loss(build),
     }
     if older:
-        measurements["older build"] = lambda: dead_link(older.absolute())
+        measurements["older build"] = lambda: dead_link(older.absolute(), "node-health")
     ratios = [ratio for part in parts for ratio in RATIOS[part] if ratio[1] in measurements]
     seconds: dict[str, list[float]] = {name: [] for ratio in ratios for name in ratio[:2]}
     for _ in range(runs):
