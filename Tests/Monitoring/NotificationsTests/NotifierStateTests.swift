@@ -78,6 +78,7 @@ import Testing
 
     @Test func aFailedFencingComesWithTheManualSteps() throws {
         var stage = try Stage()
+        stage.status.cluster.quorate = true
         stage.run()
         stage.status.peer[0].freshness = .absent
         (stage.status.cluster.nodes[1].online, stage.status.cluster.nodes[1].unclean) = (false, true)
