@@ -156,7 +156,7 @@ test-upgrade: deb ## against release 0.1.0: a mixed pair in the lab, and the upg
 	lab/checks/mixed_pair.py deb/released/bin $(BUILD)/release
 	lab/metal deb release
 
-metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults on them (all by default)
+metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults|power on them (all by default)
 	lab/metal deb $(DRILLS)
 
 chaos: build ## MINUTES=30 of random faults on the pair by SEED=n: one writer, and back after each
