@@ -225,9 +225,9 @@ struct CommandSession {
         }
         let ended: [String] = lifted + faults.map(\.id).filter { !(lifted + remaining).contains($0) }
         let message: String =
-            (ended.isEmpty ? "Nothing was latched" : "Cleared: \(names(ended))")
-            + (remaining.isEmpty
-                ? "" : "; still faulty, not cleared: \(names(remaining))")
+            remaining.isEmpty
+            ? (ended.isEmpty ? "Nothing was latched" : "Cleared: \(names(ended))")
+            : "still faulty, not cleared: \(names(remaining))" + (ended.isEmpty ? "" : ". Cleared: \(names(ended))")
         let detail: JSONValue = [
             "lifted": .array(lifted.map(JSONValue.string)), "remaining": .array(remaining.map(JSONValue.string)),
             "owner": .string(owner),

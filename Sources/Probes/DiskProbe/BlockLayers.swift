@@ -48,25 +48,33 @@ package struct BlockLayers: Sendable {
         }
         for (device, backing) in replication where nodes[device] != nil { nodes[backing]?.above.insert(device) }
         attachEnds(tree: tree, names: names)
+        for array in arrays where !array.mirrors.isEmpty {
+            nodes[array.name]?.redundancy = nil
+            add(array.mirrors, below: array.name, takesMounts: false)
+        }
         for volume in volumes { add(volume, tree: tree) }
     }
 
     private mutating func add(_ volume: Volume, tree: KernelTree) {
         nodes[volume.layer, default: Node(kind: .array, label: volume.layer)].kind = .array
-        for group in volume.groups {
-            var node: Node = nodes[group.name] ?? Node(kind: .array, label: group.name, above: [volume.layer])
-            (node.redundancy, node.members) = (group.redundancy, group.devices)
-            for device in group.devices.keys {
-                nodes[device]?.above.remove(volume.layer)
-                nodes[device]?.above.insert(group.name)
-                // The mount table names a member, but the file system lies on the group.
-                node.ends.formUnion(volume.manager == .btrfs ? nodes[device]?.ends ?? [] : [])
-                if volume.manager == .btrfs { nodes[device]?.ends = [] }
-            }
-            nodes[group.name] = node
-        }
+        add(volume.groups, below: volume.layer, takesMounts: volume.manager == .btrfs)
         if volume.manager == .zfs {
             nodes[volume.layer]?.ends = ZFSPools.dependants(of: volume, among: mounts.mounts, tree)
+        }
+    }
+
+    private mutating func add(_ groups: [Volume.Group], below layer: String, takesMounts: Bool) {
+        for group in groups {
+            var node: Node = nodes[group.name] ?? Node(kind: .array, label: group.name, above: [layer])
+            (node.redundancy, node.members) = (group.redundancy, group.devices)
+            for device in group.devices.keys {
+                nodes[device]?.above.remove(layer)
+                nodes[device]?.above.insert(group.name)
+                // The mount table names a member, but the file system lies on the group.
+                node.ends.formUnion(takesMounts ? nodes[device]?.ends ?? [] : [])
+                if takesMounts { nodes[device]?.ends = [] }
+            }
+            nodes[group.name] = node
         }
     }
 

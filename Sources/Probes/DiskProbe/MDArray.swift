@@ -11,6 +11,8 @@ package struct MDArray: Hashable, Sendable {
         package var states: Set<String>
         /// Its block device is gone, which MD notices only at the next write.
         package var isGone: Bool
+        /// Its position in the array; nil for a spare, and for a member that MD has removed.
+        var slot: Int?
     }
 
     /// "md0".
@@ -61,7 +63,8 @@ package struct MDArray: Hashable, Sendable {
             let words = tree.word("\(place)/\(entry)/state")?.split(separator: ",") ?? []
             let member = String(entry.dropFirst(4))
             return Member(
-                name: member, states: Set(words.map(String.init)), isGone: !tree.exists("/sys/class/block/\(member)"))
+                name: member, states: Set(words.map(String.init)), isGone: !tree.exists("/sys/class/block/\(member)"),
+                slot: tree.number("\(place)/\(entry)/slot"))
         }
     }
 
@@ -94,6 +97,27 @@ package struct MDArray: Hashable, Sendable {
 
     /// md.rst "layout" of raid10: near copies in the low byte, far (or offset) copies in the next.
     private var copies: Int { max(1, layout & 0xFF) * max(1, layout >> 8 & 0xFF) }
+
+    /// RAID 10 in the default layout, "near", mirrors adjacent slots. Empty for any other array.
+    var mirrors: [Volume.Group] {
+        guard level == "raid10", layout >> 8 & 0xFF <= 1, disks > copies, disks.isMultiple(of: copies),
+            action != "reshape",
+            !isBroken, members.contains(where: { $0.slot != nil })
+        else { return [] }
+        func group(_ label: String, _ index: Int?, size: Int, needed: Int) -> Volume.Group {
+            let devices: [String: Bool] = members.filter { $0.slot.map { $0 / copies } == index }.reduce(into: [:]) {
+                $0[$1.name] = $1.states.contains("in_sync") && !$1.states.contains("faulty") && !$1.isGone
+            }
+            return Volume.Group(
+                name: "\(name) \(label)",
+                redundancy: Redundancy(
+                    members: max(size, devices.count), working: devices.count(where: \.value), needed: needed),
+                devices: devices)
+        }
+        return (0..<disks / copies).map { group("mirror-\($0)", $0, size: copies, needed: 1) } + [
+            group("spares", nil, size: 1, needed: 0)
+        ]
+    }
 
     /// The kernel serves nothing from it any more, or could not start it.
     private var isBroken: Bool { state == "broken" || state == "inactive" }

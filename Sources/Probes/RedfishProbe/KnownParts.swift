@@ -1,11 +1,14 @@
+internal import FoundationEssentials
 internal import HealthModel
+internal import LinuxAccess
+internal import ProbeRuntime
 
 /// The parts of earlier passes, so that neither a renumbered nor an unread part looks pulled.
 ///
 /// A part keeps the URI at which it was first seen as its ID. Using its serial number as the ID would leave a vanished
 /// part behind after every replacement.
 struct KnownParts {
-    private struct Entry {
+    private struct Entry: Codable, Equatable {
         let component: Component
         let address: String
         let durableName: String?
@@ -15,10 +18,20 @@ struct KnownParts {
 
     private static let limit: Int = 4096
 
+    private let path: String?
     private var entries: [Entry] = []
+
+    /// - Parameter directory: keeps the parts across a restart of the probe, which the daemon outlives.
+    init(directory: String?) {
+        path = directory.map { "\($0)/parts.json" }
+        guard let path, let bytes: [UInt8] = try? PrivateFile.read(path, limit: 8 << 20) else { return }
+        entries = (try? JSONDecoder().decode([Entry].self, from: Data(bytes))) ?? []
+    }
 
     /// The parts under their lasting IDs, followed by the known parts that this walk could not read.
     mutating func measurements(of parts: [StoragePart], in walk: StorageWalk) -> [Measurement] {
+        let before: [Entry] = entries
+        defer { if entries != before { save() } }
         var taken: Set<String> = Set(entries.map(\.component.id))
         let ids: [String?] = claimIDs(for: parts)
         for index in entries.indices where !Self.isUnread(entries[index], in: walk) { entries[index].isPresent = false }
@@ -41,6 +54,14 @@ struct KnownParts {
         }
         entries = entries.suffix(Self.limit)
         return read + unread
+    }
+
+    private func save() {
+        do {
+            if let path { try PrivateFile.replace(path, with: Array(try JSONEncoder().encode(entries))) }
+        } catch {
+            StandardError.log("\(error) After a restart, renumbered parts may be reported as missing.")
+        }
     }
 
     /// Removes the entries that match: unchanged parts first, then renumbered ones, then replaced ones.

@@ -14,17 +14,18 @@ package final class RedfishSense: Sense {
     private let system: String?
     private let interval: Duration
     private let deadline: Duration
-    private let known: Mutex<KnownParts> = Mutex(KnownParts())
+    private let known: Mutex<KnownParts>
     private let nextStart: Mutex<Int> = Mutex(0)
 
     /// Without `pin` and `caFile`, the system's authorities verify the BMC.
     package init(
         host: String, port: UInt16, username: String, passwordFile: String, pin: String?, caFile: String?,
-        system: String?, interval: Duration, deadline: Duration
+        system: String?, interval: Duration, deadline: Duration, stateDirectory: String? = nil
     ) throws {
         service = RedfishService(
             host: host, port: port, username: username, password: try SecretFile.read(passwordFile),
             trust: pin.map(TLSTrust.pinnedKey) ?? caFile.map(TLSTrust.caFile) ?? .system)
+        known = Mutex(KnownParts(directory: stateDirectory))
         self.system = system
         self.interval = interval
         self.deadline = deadline

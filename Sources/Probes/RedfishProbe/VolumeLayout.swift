@@ -17,7 +17,10 @@ enum VolumeLayout {
         // A pulled drive may no longer be listed. A mere warning does not show that: a predicted failure causes one too.
         let lacksMember: Bool =
             volume.measurement.says(.arrayDegraded) && !active.contains { resources[$0].map(isCritical) == true }
-        return RAIDGroup(level: level, active: active, lost: max(members.count - active.count, lacksMember ? 1 : 0))
+        // Redfish does not say which span a drive is in, so only the losses that every layout survives count as safe.
+        let worstCase: String? = ["RAID10": "RAID5", "RAID50": "RAID5", "RAID60": "RAID6"][level]
+        return RAIDGroup(
+            level: worstCase ?? level, active: active, lost: max(members.count - active.count, lacksMember ? 1 : 0))
     }
 
     static func predictsFailureInUse(_ drive: JSONValue) -> Bool {

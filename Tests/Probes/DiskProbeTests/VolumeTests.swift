@@ -194,6 +194,20 @@ import Testing
         #expect(await server.health() == health, "\(server.evidence)")
     }
 
+    @Test(arguments: [("sdc", NodeHealth.yellow), ("sda", .yellow), ("sdb", .red)])
+    func mdRAID10IsCountedByPairs(failing: String, health: NodeHealth) async throws {
+        let server = try StorageServer()
+        let members = ["sda1": "faulty", "sdb1": "in_sync", "sdc1": "in_sync", "sdd1": "in_sync"]
+        try server.files.array("md0", level: "raid10", disks: 4, degraded: 1, members: members)
+        for (slot, member) in members.keys.sorted().enumerated() {
+            try server.files.put("/sys/block/md0/md/dev-\(member)/slot", slot == 0 ? "none\n" : "\(slot)\n")
+            try server.files.stack("md0", on: member)
+        }
+        try server.mount(("9:0", "/", "ext4 /dev/md0"))
+        try server.failSMART("serial-\(failing)")
+        #expect(await server.health() == health, "\(server.evidence)")
+    }
+
     private struct Hung: IsolatedReader {
         let release: AsyncStream<Void>
 

@@ -30,8 +30,14 @@ import Testing
             return
                 "\(bay == drives.count ? "Array: B" : "")\nphysicaldrive 1I:1:\(bay)\nStatus: \(status)\nDrive Type: Data Drive\n"
         }
+        let groups = (level == "10" ? [[0, 2], [1, 3]] : []).enumerated().map { number, bays in
+            "Mirror Group \(number + 1):\n"
+                + bays.map {
+                    "physicaldrive 1I:1:\($0) (port 1I:box 1:bay \($0), SAS HDD, 1 TB, \(drives[$0] == "x" ? "Failed" : "OK"))\n"
+                }.joined()
+        }
         return "Smart Array P420 in Slot 2\nController Status: OK\nArray: A\nLogical Drive: 1\n"
-            + "Fault Tolerance: \(level)\nStatus: Interim Recovery Mode\n\(blocks.joined())"
+            + "Fault Tolerance: \(level)\nStatus: Interim Recovery Mode\n\(groups.joined())\(blocks.joined())"
     }
 
     private func arcconf(_ level: String, _ drives: [Character]) -> String {
@@ -63,8 +69,7 @@ import Testing
             for case .measurement(let part) in result.readings where part.says(.raidLastCopyFailing) {
                 slots += part.component.id.suffix(1)
             }
-            // ssacli does not name mirror partners.
-            let expected = isLast && (name, level) != ("ssacli", "10") ? "0" : ""
+            let expected = isLast ? "0" : ""
             #expect(result.outcome == .complete && slots == expected, "\(name)")
         }
     }

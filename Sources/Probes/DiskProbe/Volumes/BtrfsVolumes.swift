@@ -41,15 +41,15 @@ struct BtrfsVolumes {
     ]
 
     private var baseline: WriteErrorBaseline
-    /// The members with errors, by "UUID/ID", and the layer of their file system.
-    private(set) var suspects: [String: String] = [:]
+    /// The layer of each member's file system, by "UUID/ID".
+    private(set) var layers: [String: String] = [:]
 
     init(baseline: WriteErrorBaseline) {
         self.baseline = baseline
     }
 
     mutating func volumes(in tree: KernelTree, names: [String: String]) -> [Volume] {
-        suspects = [:]
+        layers = [:]
         var found: [Volume] = []
         for uuid in tree.names(Self.root) where tree.exists("\(Self.root)/\(uuid)/devinfo") {
             let label: String? = tree.word("\(Self.root)/\(uuid)/label").map { "btrfs \($0)" }
@@ -84,8 +84,8 @@ struct BtrfsVolumes {
             member.lostWrites = baseline.growth(of: key, to: member.errors("write", "flush"))
             members.append(member)
             volume.errors = (volume.errors ?? 0) + member.errors("")
+            layers[key] = volume.layer
             guard member.errors("") > 0 else { continue }
-            suspects[key] = volume.layer
             let summary: String = member.counts.filter { $0.value > 0 }.map { "\($0.name) \($0.value)" }.joined(
                 separator: ", ")
             volume.notes.append(

@@ -53,6 +53,7 @@ struct StorageStack: Sendable {
     private let btrfsNames: BackgroundRead<[String: String]>
     private let ports: BackgroundRead<[FibreChannel.Port]>
     private var btrfs: BtrfsVolumes
+    private var namedMembers: Set<String> = []
     private var lastCopies: LastCopyErrors = LastCopyErrors()
     private var fibreChannel: FibreChannel = FibreChannel()
 
@@ -90,7 +91,7 @@ struct StorageStack: Sendable {
         await ports.finish()
     }
 
-    private func refresh(_ mapped: MappedVolumes, _ fileSystems: [Volume]) {
+    private mutating func refresh(_ mapped: MappedVolumes, _ fileSystems: [Volume]) {
         if ZFSPools.imported(in: tree).isEmpty {
             pools.forget()
         } else {
@@ -106,9 +107,13 @@ struct StorageStack: Sendable {
         } else {
             ports.read(FibreChannel.PortRead(root: tree.root), by: isolation)
         }
-        guard !btrfs.suspects.isEmpty else { return btrfsNames.forget() }
+        // Ahead of a fault too, so that its first report names the drive.
+        let members: Set<String> = Set(fileSystems.flatMap(\.groups).flatMap(\.devices.keys) + btrfs.layers.keys)
+        defer { namedMembers = members }
+        guard !btrfs.layers.isEmpty else { return btrfsNames.forget() }
+        guard members != namedMembers || fileSystems.contains(where: { $0.errors ?? 0 > 0 }) else { return }
         let layers: BlockLayers = BlockLayers(tree: tree, volumes: fileSystems)
-        let points: [String: [String]] = btrfs.suspects.mapValues {
+        let points: [String: [String]] = btrfs.layers.mapValues {
             layers.carried(by: [$0]).filter { $0.kind == .mount }.prefix(4).map(\.name)
         }
         btrfsNames.read(BtrfsVolumes.NameRead(members: points), by: isolation)

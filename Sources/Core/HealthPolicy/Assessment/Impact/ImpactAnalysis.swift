@@ -40,7 +40,7 @@ struct ImpactAnalysis {
         }
         let gone = measurements.byProbe.values.flatMap { $0.records.filter { $0.missed > 0 } }
         let need = DeviceNeed(
-            uses: usesAfterLinkLoss(failing), failing: failing, mounts: mounts,
+            uses: withoutStalledBonds(usesAfterLinkLoss(failing), findings), failing: failing, mounts: mounts,
             gone: Set(gone.map { ComponentKey($0.component) }))
         var result = findings
         for index in result.indices where result[index].finding.consequence != .corruptsData {
@@ -81,6 +81,23 @@ struct ImpactAnalysis {
         var result: [ComponentKey: DeviceUse] = uses
         for (key, isDown) in failing where hasLostLink && isDown && uses[key]?.attachment == .shared {
             result[key]?.attachment = nil
+        }
+        return result
+    }
+
+    /// A bond keeps sending over an active member that hangs with its carrier up, so the other members do not help.
+    private func withoutStalledBonds(_ uses: [ComponentKey: DeviceUse], _ findings: [JudgedFinding]) -> [ComponentKey:
+        DeviceUse]
+    {
+        var result: [ComponentKey: DeviceUse] = uses
+        for key in findings.filter({ $0.finding.rule == IncidentRules.keepsHanging }).compactMap(\.key) {
+            let isActive: Bool = measurements.records(of: key).contains {
+                !$0.isDown && $0.identity["bond-role"] == "active"
+            }
+            guard isActive, uses[key]?.carries.contains(where: { [.service, .bridge].contains($0.kind) }) == true else {
+                continue
+            }
+            result[key]?.carries.removeAll { $0.kind == .bond }
         }
         return result
     }

@@ -48,7 +48,9 @@ extension MeasurementView {
         case .condition(let condition): return [measurement.message ?? condition.words]
         case .measured(let name): return quantity(name).map { ["\($0.words)"] } ?? []
         case .atLeast(let name, let limit):
-            return quantity(name).map { ["\($0.words) (limit \(Evidence.number(limit)))"] } ?? []
+            return quantity(name).map {
+                [limit == 1 && $0.unit == .count ? $0.words : "\($0.words) (limit \(Evidence.number(limit)))"]
+            } ?? []
         case .below(let name, let limit):
             return quantity(name).map { ["\($0.words) (below \(Evidence.number(limit)))"] } ?? []
         case .beyond(let name, let limit):
@@ -71,7 +73,8 @@ extension MeasurementView {
 extension Quantity {
     /// "pending sectors 12", "temperature 61 celsius".
     fileprivate var words: String {
-        let name = name == .input ? "reads" : name.rawValue.replacingHyphens()
+        let name =
+            name == .input ? "reads" : name == .kernelIOErrors ? "kernel I/O errors" : name.rawValue.replacingHyphens()
         let number = Evidence.number(value)
         return unit == .count || unit == .none ? "\(name) \(number)" : "\(name) \(number) \(unit.rawValue)"
     }
