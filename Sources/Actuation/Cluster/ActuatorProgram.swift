@@ -84,7 +84,9 @@ package struct ActuatorProgram: Sendable {
         simulator = PlacementSimulator(runner: runner, now: clock.now)
         let tools = SubprocessRunner(directory: "/usr/bin", home: settings.stateDirectory)
         let survey = HostSurvey(libvirt: Libvirt(runner: tools), files: HostFiles(runner: tools))
-        guests = GuestWatch(pacemaker: runner, survey: survey, clock: clock)
+        guests = GuestWatch(
+            pacemaker: runner, survey: survey, clock: clock,
+            abort: AbortSignal(besideSocket: settings.socketPath, logger: logger))
         service = ActuatorService(
             runner: runner, clock: clock, ledger: ledger, fenceTimeoutSeconds: settings.fenceTimeoutSeconds,
             logger: logger, guests: guests)

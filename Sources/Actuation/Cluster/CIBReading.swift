@@ -48,7 +48,7 @@ package struct CIBReading: Sendable {
         }
     }
 
-    var isSymmetric: Bool { PacemakerBoolean.holds(options["symmetric-cluster"] ?? "true") }
+    package var isSymmetric: Bool { PacemakerBoolean.holds(options["symmetric-cluster"] ?? "true") }
 
     package func level(of node: String) -> AttributeReading {
         AttributeReading(value: transientAttributes(of: node)[placement.levelAttribute])
@@ -70,6 +70,12 @@ package struct CIBReading: Sendable {
 
     /// The node is flagged for a fault that can corrupt data.
     package func isMarked(_ node: String) -> Bool { permanentLevel(of: node).isMark }
+
+    /// A cluster keeps its schema through upgrades of Pacemaker, and the role was renamed in schema 3.7.
+    package var promotedRole: String {
+        let version: [Int] = (stored["validate-with"] ?? "").split { !$0.isNumber }.compactMap { Int($0) }
+        return !version.isEmpty && version.lexicographicallyPrecedes([3, 7]) ? "Master" : "Promoted"
+    }
 
     var health: HealthOptions { HealthOptions(options: options) }
 

@@ -13,13 +13,18 @@ struct ProgramRunner {
         }
     }
 
+    /// The lines of the standard output.
+    func lines(_ command: [String]) async throws(OperationsError) -> [String] {
+        String(decoding: try await succeed(command), as: UTF8.self).split(separator: "\n").map(String.init)
+    }
+
     /// - Returns: the standard output.
     @discardableResult
     func succeed(_ command: [String], input: [UInt8]? = nil) async throws(OperationsError) -> [UInt8] {
         let outcome: CommandResult = await result(command, input)
         guard outcome.succeeded else {
             throw OperationsError(
-                "\(command.prefix(4).joined(separator: " ")) failed (\(outcome.complaint)). Correct this and run setup again."
+                "\(command.prefix(4).joined(separator: " ")) failed (\(outcome.complaint)). Correct this and run the command again."
             )
         }
         return outcome.output

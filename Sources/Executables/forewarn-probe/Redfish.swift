@@ -1,5 +1,6 @@
 internal import AgentConfiguration
 internal import ArgumentParser
+internal import LinuxAccess
 internal import ProbeRuntime
 internal import RedfishProbe
 
@@ -20,7 +21,8 @@ struct Redfish: AsyncParsableCommand {
                 let sense: RedfishSense = try RedfishSense(
                     host: bmc.address, port: bmc.port, username: bmc.username, passwordFile: bmc.passwordFile,
                     pin: bmc.pin, caFile: bmc.caFile, system: bmc.system, interval: bmc.schedule.interval,
-                    deadline: bmc.schedule.deadline)
+                    deadline: bmc.schedule.deadline,
+                    stateDirectory: options.once ? nil : Environment.value("STATE_DIRECTORY"))
                 return [SenseRunner(sense, limits: sense.limits)]
             } catch {
                 StandardError.log("\(error)")

@@ -28,10 +28,12 @@ struct Forewarn: AsyncParsableCommand {
                 subcommands: [
                     Drain.self, Undrain.self, Leave.self, Rejoin.self, Recover.self, Hold.self, Unhold.self, Clear.self,
                     Ack.self, Mute.self, Unmute.self,
-                    SelfTest.self,
+                    SelfTest.self, AbortMigration.self,
                 ]),
             CommandGroup(name: "Review", subcommands: [Explain.self, Report.self, Verdict.self, Replay.self]),
-            CommandGroup(name: "Setup", subcommands: [Setup.self, Doctor.self, BMC.self, TestFence.self, Notify.self]),
+            CommandGroup(
+                name: "Setup",
+                subcommands: [Setup.self, Protect.self, Doctor.self, BMC.self, TestFence.self, Notify.self]),
         ])
 
     @Option(help: "The daemon's socket.", completion: .file())

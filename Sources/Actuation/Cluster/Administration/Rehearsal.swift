@@ -47,6 +47,17 @@ package struct Rehearsal: PlacementChange, Sendable {
         fenced = actions.filter { $0["task"] != nil && $0["task"] != "Shutdown" }.compactMap { $0["node"] }
     }
 
+    /// The CIB once Pacemaker has carried out everything that is pending. It stays in memory, since it may hold passwords.
+    package static func settled(_ cib: XMLTree, runner: any CommandRunner) async throws -> XMLTree {
+        let file: MemoryFile = try MemoryFile(content: [])
+        defer { withExtendedLifetime(file) {} }
+        let path: String = "/proc/\(KernelFile.linkTarget("/proc/self") ?? "")/fd/\(file.raw)"
+        try await runner.succeed(
+            PacemakerCommand(
+                .crmSimulate, ["--xml-pipe", "--quiet", "--simulate", "--save-output", path], input: cib.document))
+        return try XMLTree(parsing: KernelFile.read(path, limit: XMLTree.sizeLimit))
+    }
+
     private static func failing(_ node: String, in element: XMLTree) -> XMLTree {
         var changed: XMLTree = element
         if element.name == "node_state", element["uname"] == node { changed["in_ccm"] = "false" }

@@ -34,6 +34,15 @@ struct DomainDefinition {
         return found.compactMap { kind, name in name.map { GuestNeed(kind: kind, name: $0) } }
     }
 
+    var writableDisks: [XMLTree] {
+        devices.filter {
+            $0.name == "disk" && $0.child("source") != nil && $0.child("readonly") == nil
+                && $0.child("shareable") == nil
+        }
+    }
+
+    var hasVirtiofs: Bool { devices.contains { $0.name == "filesystem" && $0.child("driver")?["type"] == "virtiofs" } }
+
     /// USB and mediated devices, failover teams and VFIO variant drivers can migrate.
     private var obstacle: String? {
         for device in devices where device.child("teaming") == nil && device.child("driver")?["model"] == nil {

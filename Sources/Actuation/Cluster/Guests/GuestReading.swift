@@ -15,6 +15,12 @@ struct Guest: Sendable {
     /// The migration copies its disks.
     var copiesStorage: Bool = false
     var priority: Int = 0
+    /// libvirt is told to migrate it although its disks do not look shared.
+    var ignoresLocalImages: Bool = false
+    /// The libvirt URI of a migration's target, with %n for the node.
+    var remoteURI: String = ""
+    /// Added to the first label of the target's name.
+    var networkSuffix: String = ""
 
     var id: String { view.resource }
     var migrates: Bool { view.migrationTimeout != nil }
@@ -58,6 +64,14 @@ struct GuestReading {
         guest.priority = HealthOptions.score(
             inherited("priority", from: "meta_attributes") ?? rules.value(of: "priority", in: section("rsc_defaults"))
                 ?? "0")
+        guest.ignoresLocalImages = guest.copiesStorage || inherited("migrate_options")?.contains("--unsafe") == true
+        let (transport, user): (String, String) = (
+            inherited("migration_transport") ?? "", inherited("migration_user") ?? ""
+        )
+        guest.remoteURI =
+            inherited("remoteuri")
+            ?? "qemu\(transport.isEmpty ? "" : "+")\(transport)://\(user)\(user.isEmpty ? "" : "@")%n/system"
+        if inherited("remoteuri") == nil { guest.networkSuffix = inherited("migration_network_suffix") ?? "" }
         let allowed =
             inherited("allow-migrate", from: "meta_attributes")
             ?? rules.value(of: "allow-migrate", in: section("rsc_defaults"))

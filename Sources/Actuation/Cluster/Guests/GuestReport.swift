@@ -17,11 +17,15 @@ struct GuestInventory: Codable, Equatable, Sendable {
     static let attribute: String = "forewarn-guests"
 
     struct Domain: Codable, Equatable, Sendable {
+        static let blockJob: String = "a running block job (see virsh blockjob)"
+
         var memoryMiB: Int
         var hugePages: Bool?
         var needs: [String] = []
         /// A device or setting that rules out live migration.
         var obstacle: String?
+        /// A writable image on a local file system, which libvirt migrates only with further options.
+        var localImage: String?
     }
 
     /// The active domains, by name.
@@ -58,8 +62,8 @@ struct GuestReport: Sendable {
 }
 
 /// 48 bits of FNV-1a. Unlike `Hasher`, it is the same in every process.
-enum ShortDigest {
-    static func of(_ text: String) -> String {
+package enum ShortDigest {
+    package static func of(_ text: String) -> String {
         let hash: UInt64 = text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         return String((hash ^ hash >> 48) & 0xFFFF_FFFF_FFFF, radix: 36)
     }

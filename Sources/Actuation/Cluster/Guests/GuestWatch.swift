@@ -8,10 +8,12 @@ package actor GuestWatch {
     private var survey: HostSurvey
     private var exchange: ReportExchange
     private var layout: GuestLayout?
+    private var abort: AbortSignal?
     private let wakeUps: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) =
         AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
 
-    init(pacemaker: any CommandRunner, survey: HostSurvey, clock: ActuatorClock) {
+    init(pacemaker: any CommandRunner, survey: HostSurvey, clock: ActuatorClock, abort: AbortSignal? = nil) {
+        self.abort = abort
         self.clock = clock
         self.survey = survey
         exchange = ReportExchange(runner: pacemaker)
@@ -30,6 +32,8 @@ package actor GuestWatch {
     /// Takes the guests of a new observation and returns them with their readiness.
     func observe(_ layout: GuestLayout?) -> [GuestView]? {
         self.layout = layout
+        let own: [Guest] = layout?.guests.filter { $0.source == layout?.view.localNode } ?? []
+        abort?.update(failed: Set(own.filter { $0.view.failedMigration != nil }.map(\.id)))
         if layout != nil { wakeUps.continuation.yield() }
         return guests
     }

@@ -5,6 +5,8 @@ internal import LinuxAccess
 struct HostFiles: Sendable {
     private static let deadline: Duration = .seconds(3)
 
+    private static let localTypes: Set<Substring> = ["ext2/ext3", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlayfs"]
+
     let runner: any CommandRunner
     /// The prefix of /proc, /sys and /run.
     var root: String = ""
@@ -25,6 +27,18 @@ struct HostFiles: Sendable {
             found[path] = false
         }
         return found
+    }
+
+    /// Those that are certainly on a file system which only one host can mount.
+    func local(among paths: [String]) async -> Set<String> {
+        guard !paths.isEmpty else { return [] }
+        let result: CommandResult = await runner.run(
+            PacemakerCommand(.stat, ["--file-system", "--printf=%T %n\\0", "--"] + paths, deadline: Self.deadline))
+        return Set(
+            result.output.split(separator: 0).compactMap { entry in
+                let parts: [Substring] = String(decoding: entry, as: UTF8.self).split(separator: " ", maxSplits: 1)
+                return parts.count == 2 && Self.localTypes.contains(parts[0]) ? String(parts[1]) : nil
+            })
     }
 
     /// Path to domain name, for the definition files that are readable.

@@ -58,7 +58,7 @@ struct HostSurvey: Sendable {
         return GuestReport(status: status, inventory: inventory)
     }
 
-    private mutating func readCapabilities() async {
+    mutating func readCapabilities() async {
         guard let capabilities = await libvirt.capabilities() else { return }
         let guests = capabilities.children("guest")
         offered[.hypervisor] = Set(guests.flatMap { $0.descendants("domain") }.compactMap { $0["type"] })
@@ -80,6 +80,8 @@ struct HostSurvey: Sendable {
     /// permission hides from the actuator is therefore never reported as missing on a target.
     private mutating func take(_ definitions: [XMLTree], configs: [String: String]) async {
         var domains: [String: (summary: GuestInventory.Domain, needs: [GuestNeed])] = [:]
+        let obstacles: MigrationObstacles = await MigrationObstacles(
+            of: definitions.map(DomainDefinition.init), libvirt: libvirt, files: files)
         for xml in definitions {
             guard let name = xml.child("name")?.text else { continue }
             let definition = DomainDefinition(xml: xml)
@@ -93,7 +95,7 @@ struct HostSurvey: Sendable {
             {
                 needs.append(need)
             }
-            domains[name] = (definition.summary, needs)
+            domains[name] = (obstacles.summary(of: definition), needs)
         }
         let met = await missing(of: Set(domains.values.flatMap(\.needs))).filter(\.value.isEmpty)
         inventory.needs = met.keys.reduce(into: [:]) { $0[$1.key] = $1 }
@@ -105,7 +107,7 @@ struct HostSurvey: Sendable {
     }
 
     /// What this host lacks of each need, "" for nothing. A need that cannot be checked has no entry.
-    private func missing(of needs: Set<GuestNeed>) async -> [GuestNeed: String] {
+    func missing(of needs: Set<GuestNeed>) async -> [GuestNeed: String] {
         let kinds = Set(needs.map(\.kind))
         var present = offered
         if kinds.contains(.link) { present[.link] = files.links }

@@ -18,6 +18,27 @@ struct Libvirt: Sendable {
         ids.isEmpty ? [] : try await documents([ids.map { "dumpxml \($0)" }.joined(separator: "; ")])
     }
 
+    func domainsWithSnapshots() async -> Set<String>? {
+        try? await Set(lines(["list", "--all", "--with-snapshot", "--name"]))
+    }
+
+    /// The ids of the domains with a copy, commit, pull or backup in progress.
+    /// - Parameter disks: the targets, such as "vda", by domain id.
+    func domainsWithBlockJobs(_ disks: [Int: [String]]) async -> Set<Int> {
+        let commands: [String] = disks.flatMap { id, targets in
+            targets.filter { $0.allSatisfy(\.isLetter) }.map { "blockjob \(id) \($0) --raw; echo ' of \(id)\n'" }
+        }
+        guard !commands.isEmpty, let output: [UInt8] = try? await run([commands.joined(separator: "; ")], input: nil)
+        else { return [] }
+        let words: [Substring] = String(decoding: output, as: UTF8.self).split(whereSeparator: \.isWhitespace)
+        return Set(words.indices.dropFirst(2).filter { words[$0 - 2].hasPrefix("end=") }.compactMap { Int(words[$0]) })
+    }
+
+    func isOlder(than version: [Int]) async -> Bool {
+        let line: String? = try? await lines(["version"]).first { $0.hasPrefix("Using library") }
+        return line?.split { !$0.isNumber }.compactMap { Int($0) }.lexicographicallyPrecedes(version) ?? false
+    }
+
     func capabilities() async -> XMLTree? { try? await documents(["capabilities"]).first }
 
     /// - Parameter list: `net-list` or `pool-list`.

@@ -128,7 +128,10 @@ struct TargetCheck {
                 "a migration of \(guest.id) is still running; wait for it, or end it with "
                     + "`virsh domjobabort \(word)` on \(source)")
         }
-        if guest.migrates, let obstacle = domain.obstacle {
+        // A migration that copies the disks is itself a block job.
+        if guest.migrates, let obstacle = domain.obstacle,
+            !guest.copiesStorage || obstacle != GuestInventory.Domain.blockJob
+        {
             return .notReady(
                 "\(guest.id) cannot live-migrate because it has \(Printable.clean(obstacle)); remove that, ban the "
                     + "guest from \(target), or, only if it can start there, let it restart: "
@@ -140,6 +143,12 @@ struct TargetCheck {
                 applies(need, to: guest), !layout.brings(need, for: guest, to: target)
             else { continue }
             return .notReady("\(target) \(Self.lack(of: need.kind, Printable.clean(missing)))")
+        }
+        if guest.migrates, !guest.ignoresLocalImages, let image = domain.localImage {
+            return .notReady(
+                "\(guest.id) cannot live-migrate because \(Printable.clean(image)) is on a local file system; move it to shared storage, or, "
+                    + "if the cluster moves that file system, let the guest restart: `crm_resource --resource \(guest.id) --meta --set-parameter allow-migrate --parameter-value false`"
+            )
         }
         if let shortage = memoryShortage(for: arriving.union([name]), hugePages: domain.hugePages) {
             return .notReady(shortage)
@@ -171,7 +180,7 @@ struct TargetCheck {
             + "guests of \(source) need together; free memory there, or stop a guest or ban it from \(target)"
     }
 
-    private static func lack(of kind: GuestNeed.Kind, _ name: String) -> String {
+    static func lack(of kind: GuestNeed.Kind, _ name: String) -> String {
         switch kind {
         case .hypervisor: "cannot run \(name) domains; run `virt-host-validate qemu` there"
         case .machine: "lacks the machine type \(name); install the same QEMU version on both nodes"

@@ -84,7 +84,7 @@ package struct PreferenceConstraints {
         let tests: [Preference.Condition] =
             [Preference.Condition(attribute: "#uname", operation: "eq", value: preference.node)] + preference.conditions
         var rule: XMLTree = XMLTree("rule", ["id": "\(id)-rule", "score": "\(preference.score)"])
-        if preference.isForPromotion { rule["role"] = promotedRole }
+        if preference.isForPromotion { rule["role"] = cib.promotedRole }
         rule.children = tests.enumerated().map { index, test in
             var expression: XMLTree = XMLTree(
                 "expression", ["id": "\(id)-if\(index)", "attribute": test.attribute, "operation": test.operation])
@@ -92,11 +92,5 @@ package struct PreferenceConstraints {
             return expression
         }
         return XMLTree("rsc_location", ["id": id, "rsc-pattern": pattern], [rule])
-    }
-
-    /// A cluster keeps its schema through upgrades of Pacemaker, and the role was renamed in schema 3.7.
-    private var promotedRole: String {
-        let version: [Int] = (cib.stored["validate-with"] ?? "").split { !$0.isNumber }.compactMap { Int($0) }
-        return !version.isEmpty && version.lexicographicallyPrecedes([3, 7]) ? "Master" : "Promoted"
     }
 }

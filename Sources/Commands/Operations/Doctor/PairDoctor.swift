@@ -90,7 +90,10 @@ package struct PairDoctor {
             row.check == "second-level" && row.isGood
                 && fallbacks.contains { $0.status == .fail && [$0.subject, ""].contains(row.subject) }
         }
-        found += fallbacks
+        found += await fallbacks + DRBDCheck().diagnoses(cib)
+        let patience: Duration = (try? Configuration.load(path: configurationPath))?.cluster.callDeadline ?? .zero
+        found += await MigrationLoginCheck.diagnoses(
+            cib, from: local, runner: node.runner, deadline: max(patience * 3, .seconds(30)))
         // The daemon raises the alarms about cluster options too, and misses the agent of an absent node.
         let reported: [Diagnosis] = await agent().filter { row in
             !found.contains {

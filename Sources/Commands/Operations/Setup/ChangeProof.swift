@@ -17,9 +17,9 @@ struct ChangeProof {
 
     /// - Returns: the cluster with the new configuration.
     @discardableResult
-    func requireNoDisruption() async throws -> ClusterView {
+    func requireNoDisruption(starting added: [String] = []) async throws -> ClusterView {
         let result = try await Rehearsal(.nothing, on: new, runner: runner)
-        let all = effects(of: result)
+        let all = effects(of: result).filter { effect in !added.contains { effect == "start \($0)" } }
         let pending = all.isEmpty ? [] : effects(of: try await Rehearsal(.nothing, on: old, runner: runner))
         let caused = all.filter { !pending.contains($0) }
         guard caused.isEmpty else {

@@ -1,0 +1,114 @@
+internal import Cluster
+internal import HealthModel
+internal import LinuxAccess
+
+/// Whether this node's DRBD resources keep every acknowledged write through a failover.
+struct DRBDCheck {
+    var run: ProgramRunner = ProgramRunner(result: { await LocalNode().run($0, input: $1, deadline: .seconds(60)) })
+
+    func diagnoses(_ cib: CIBReading) async -> [Diagnosis] {
+        guard run.isInstalled("drbdadm") else { return [] }
+        let managed: [[String: String]] = cib.primitives.filter { $0["type"] == "drbd" }.map(CIBReading.parameters)
+        var found: [Diagnosis] = []
+        for (file, resources) in Dictionary(grouping: managed, by: { $0["drbdconf"] }) {
+            do {
+                let configuration: DRBDConfiguration = try await DRBDConfiguration(run, file: file)
+                for name in resources.compactMap({ $0["drbd_resource"] }) where configuration.names.contains(name) {
+                    found += await diagnoses(of: name, in: configuration)
+                }
+            } catch {
+                found.append(
+                    Diagnosis(
+                        .warn, "drbd-protocol", "", "DRBD's configuration cannot be checked: \(error)",
+                        run: ["drbdadm dump"]))
+            }
+        }
+        return found
+    }
+
+    func diagnoses(of name: String, in configuration: DRBDConfiguration) async -> [Diagnosis] {
+        let edit: [String] = ["editor /etc/drbd.d/*.res   # on every node, then: drbdadm adjust \(name.shellWord)"]
+        // The kernel may not have the files' settings yet.
+        let active: [[Substring]] = ((try? await run.lines(["drbdsetup", "show", "--show-defaults", name])) ?? []).map {
+            $0.split { $0.isWhitespace || $0 == ";" }
+        }
+        func values(_ option: String, default standard: String) -> [String] {
+            [configuration.option(option, of: name) ?? standard]
+                + active.filter { $0.count > 1 && $0[0] == option }.map { String($0[1]) }
+        }
+        var found: [Diagnosis] = []
+        if let weak: String = values("protocol", default: "C").first(where: { $0.uppercased() != "C" }) {
+            found.append(
+                Diagnosis(
+                    .fail, "drbd-protocol", name,
+                    "DRBD resource \(name) uses protocol \(weak), so a failover can lose acknowledged writes. Set protocol C.",
+                    affects: .crashRecovery, run: edit))
+        } else {
+            found.append(Diagnosis(.ok, "drbd-protocol", name, "DRBD resource \(name) uses protocol C."))
+        }
+        let (status, text): (Diagnosis.Status, String) = fencing(
+            of: name, policies: values("fencing", default: "dont-care"), in: configuration)
+        found.append(
+            Diagnosis(
+                status, "drbd-fencing", name, "DRBD resource \(name) \(text)", affects: .crashRecovery,
+                run: status == .ok ? [] : edit))
+        return await found + splitBrain(of: name, minors: configuration.minors(of: name))
+    }
+
+    private func fencing(of name: String, policies: [String], in configuration: DRBDConfiguration) -> (
+        Diagnosis.Status, String
+    ) {
+        func option(_ option: String) -> String? { configuration.option(option, of: name) }
+        let risk: String = "so the cluster can promote a stale copy after the replication link has failed."
+        guard option("quorum") ?? "off" == "off" else { return (.ok, "uses DRBD's quorum.") }
+        guard !policies.contains("dont-care"), let handler: String = option("fence-peer") else {
+            return (
+                .fail,
+                "has no fencing, \(risk) Set fencing resource-and-stonith, with the handlers crm-fence-peer.sh and crm-unfence-peer.sh from /usr/lib/drbd (.9.sh for DRBD 9)."
+            )
+        }
+        let program: String = String(handler.prefix { !$0.isWhitespace && $0 != ";" })
+        guard !program.hasPrefix("/") || FileName.exists(program) else {
+            return (.fail, "has a fence-peer handler that does not exist (\(program)), \(risk)")
+        }
+        if option("allow-two-primaries") == "yes", policies.contains("resource-only") {
+            return (
+                .warn,
+                "allows two primaries, which both keep writing when the link fails. Set fencing resource-and-stonith."
+            )
+        }
+        guard option("unfence-peer") != nil || option("after-resync-target")?.contains("unfence") == true else {
+            return (
+                .warn,
+                "has no unfence handler, so failover stays blocked after a resynchronisation. Add crm-unfence-peer.sh as after-resync-target (DRBD 9: crm-unfence-peer.9.sh as unfence-peer)."
+            )
+        }
+        return (.ok, "fences a stale copy.")
+    }
+
+    /// One side of a split brain may keep waiting for a connection, and only the kernel log names the cause.
+    private func splitBrain(of name: String, minors: [Int]) async -> [Diagnosis] {
+        let state: String = ((try? await run.lines(["drbdsetup", "status", name])) ?? []).joined(separator: " ")
+        guard state.contains("connection:") else { return [] }
+        let last: String? = try? await run.lines(["dmesg"]).last { line in
+            minors.contains { line.contains("drbd\($0):") || line.contains("drbd\($0) ") }
+                && (line.contains("Split-Brain") || line.contains("drbd_sync_handshake"))
+        }
+        let isSplit: Bool = last?.contains("unresolved") == true
+        guard isSplit || state.contains("StandAlone") else { return [] }
+        let word: String = name.shellWord
+        let repair: [String] = [
+            "drbdadm disconnect \(word); drbdadm secondary \(word) && drbdadm connect --discard-my-data \(word)   # only on the node whose changes you give up",
+            "drbdadm adjust \(word)   # on the other node",
+        ]
+        return [
+            Diagnosis(
+                .fail, "drbd-split-brain", name,
+                "DRBD resource \(name) "
+                    + (isSplit
+                        ? "has a split brain: both copies were changed, and nothing is replicated. Choose the copy to keep."
+                        : "is StandAlone, as after a split brain, and will not reconnect by itself."),
+                run: isSplit ? repair : ["drbdadm adjust \(word)"])
+        ]
+    }
+}

@@ -1,0 +1,30 @@
+/// Steps that are shown first and carried out after a confirmation. After an interruption, a new plan has the rest.
+struct GuestPlan {
+    var notes: [String] = []
+    /// What the simulation showed.
+    var proof: String?
+    var next: String?
+    private var lines: [String] = []
+    private var actions: [() async throws -> Void] = []
+
+    mutating func add(_ descriptions: [String], action: @escaping () async throws -> Void) {
+        lines += descriptions
+        actions.append(action)
+    }
+
+    func offer(on console: Console, applies: Bool) async throws {
+        console.list("Plan:", lines)
+        for note in notes { console.say(note, label: "Note: ") }
+        if lines.isEmpty {
+            console.say("Nothing to change.")
+        } else {
+            if let proof { console.say(proof, label: "Simulated: ") }
+            guard applies || console.confirms("Apply this plan?") else {
+                return console.say("The plan was not applied. Add --apply to apply it.")
+            }
+            for action in actions { try await action() }
+            console.say("Applied.")
+        }
+        if let next { console.say(next, label: "Next: ") }
+    }
+}

@@ -1,0 +1,219 @@
+internal import Cluster
+internal import HealthModel
+internal import LinuxAccess
+
+/// Plans one node's run of `forewarn protect vm`. The last node to be prepared adds the guest to the cluster: without the
+/// definition, Pacemaker could not see the guest on a node.
+struct GuestProtection {
+    let request: GuestRequest
+    let cib: CIBReading
+    let local: String
+
+    private var name: String { request.name }
+    private var files: GuestFiles { GuestFiles(name: name) }
+    private var cluster: ClusterAccess { LocalNode().cluster }
+
+    func plan() async throws -> GuestPlan {
+        let stored: GuestRecord? = GuestRecord.all(in: cib).first { $0.name == name }
+        guard let existing: XMLTree = cib.primitives.first(where: manages) else {
+            // A complete record without its resource is left from a guest that was deleted by hand.
+            return try await adoption(continuing: stored?.awaited.isEmpty == true ? nil : stored)
+        }
+        guard let stored, stored.awaited.isEmpty, CIBReading.parameters(of: existing)["config"] == files.definition
+        else {
+            throw OperationsError(
+                "The cluster already has the resource \(existing["id"] ?? "") for \(name). "
+                    + (stored == nil
+                        ? "Check it with forewarn doctor." : "To finish an interrupted undo, run it again."))
+        }
+        return try await repair(stored)
+    }
+
+    private func manages(_ primitive: XMLTree) -> Bool {
+        let file: String = CIBReading.parameters(of: primitive)["config"] ?? ""
+        return primitive["type"] == "VirtualDomain"
+            && (primitive["id"] == request.resource || file.hasSuffix("/\(name).xml")
+                || GuestFiles.domainName(in: file) == name)
+    }
+
+    private func adoption(continuing stored: GuestRecord?) async throws -> GuestPlan {
+        let nodes: [String] =
+            request.nodes.isEmpty ? stored?.nodes ?? cib.memberNames : request.nodes.removingDuplicates
+        try requireCluster(nodes)
+        try files.requireOwn()
+        let transport: String = request.transport ?? stored?.transport ?? "ssh"
+        let survey: GuestSurvey = try await GuestSurvey(of: name, on: nodes, from: local, transport: transport)
+        let candidates: [String] = [survey.host, stored?.origin, local].compactMap(\.self) + nodes
+        guard let origin: String = candidates.first(where: { survey.domains[$0] != nil }),
+            let domain = survey.domains[origin]
+        else {
+            throw OperationsError("No node has a libvirt domain named \(name). See virsh list --all.")
+        }
+        let definition: DomainText = try await survey.hypervisor(on: origin).definition(of: name)
+        var record: GuestRecord =
+            stored
+            ?? GuestRecord(name: name, resource: request.resource, origin: origin, nodes: nodes, transport: transport)
+        let isCurrent: Bool =
+            (record.origin, Set(record.nodes), record.transport, record.digest) == (
+                origin, Set(nodes), transport, definition.digest
+            )
+        guard record.drbd == nil || record.origin == origin && Set(record.nodes) == Set(nodes) else {
+            throw OperationsError(
+                "The import of \(name) began on \(record.origin) for \(record.nodes.listed). Continue it there, or run it there with --undo."
+            )
+        }
+        var plan: GuestPlan = GuestPlan()
+        var isRedefined: Bool = false
+        if local == origin {
+            (record.origin, record.nodes, record.transport, record.digest) = (
+                origin, nodes, transport, definition.digest
+            )
+            isRedefined = try await GuestOrigin(request: request, cib: cib, domain: domain, definition: definition)
+                .prepare(&record, plan: &plan)
+            if !isCurrent { record.prepared = [] }
+        } else {
+            guard isCurrent, record.prepared.contains(origin),
+                record.drbd == nil ? request.devices.isEmpty : !domain.isRunning
+            else {
+                throw OperationsError("\(name) is on \(origin). Run this command there first, then here.")
+            }
+            try await preparePeer(record, definition, plan: &plan)
+        }
+        record.prepared = (record.prepared + [local]).removingDuplicates
+        let resources: GuestResources = GuestResources(record: record, cib: cib)
+        try await GuestProof(resources: resources, runner: cluster.runner).require()
+        plan.proof =
+            "\(name) \(domain.isRunning ? "keeps running" : "starts") on \(origin), nothing else moves or restarts, and it fails over after a crash."
+        files.addShutdownOrder(to: &plan)
+        if try record != stored || !files.holds(definition) {
+            plan.add(["\(files.definition): write the guest's definition"]) {
+                let final: DomainText = isRedefined ? try await Hypervisor().definition(of: name) : definition
+                try files.write(final)
+                record.digest = final.digest
+                if !record.awaited.isEmpty { try await record.store(in: cluster) }
+            }
+        }
+        guard record.awaited.isEmpty else {
+            plan.next =
+                "run \(request.command)\(String(repeating: " --drbd DEVICE", count: record.drbd?.volumes.count ?? 0)) on \(record.awaited.listed). The guest is not protected until then."
+            return plan
+        }
+        addHandover(resources, survey, definition, to: &plan)
+        return plan
+    }
+
+    private func requireCluster(_ nodes: [String]) throws(OperationsError) {
+        guard nodes.count > 1, nodes.contains(local), nodes.allSatisfy(cib.memberNames.contains) else {
+            throw OperationsError(
+                "A guest needs this node and at least one other. Choose with --node from \(cib.memberNames.listed).")
+        }
+        if let absent: String = nodes.first(where: { !cib.onlineMembers.contains($0) }) {
+            throw OperationsError("\(absent) is not online. Bring it back first.")
+        }
+        guard PacemakerBoolean.holds(FencingOption.enabled.value(in: cib.options) ?? "true") else {
+            throw OperationsError(
+                "Fencing is disabled, so the guest could run twice on the same disk. Run forewarn setup first.")
+        }
+        guard !PacemakerBoolean.holds(cib.options["maintenance-mode"]) else {
+            throw OperationsError("The cluster is in maintenance mode. End that first.")
+        }
+    }
+
+    private func preparePeer(_ record: GuestRecord, _ definition: DomainText, plan: inout GuestPlan) async throws {
+        try await record.storage.requireSame(as: record.origin, run: ProgramRunner())
+        let lacks: [String] = await DomainCheck(definition.xml).lacks(includingStorage: record.storage.allowsMigration)
+        guard lacks.isEmpty else { throw OperationsError(lacks.map { "\(local) \($0)." }.joined(separator: " ")) }
+        guard let layout: DRBDLayout = record.drbd else { return }
+        let replica: DRBDReplica = DRBDReplica(name: name)
+        try await replica.addCreation(of: layout, on: replica.devices(request.devices), node: local, to: &plan)
+    }
+
+    private func addHandover(
+        _ resources: GuestResources, _ survey: GuestSurvey, _ definition: DomainText, to plan: inout GuestPlan
+    ) {
+        plan.add(resources.steps) {
+            // The record of an earlier resource of this name would stand in for the probe that finds the guest.
+            guard
+                try await !cluster.read().tree.descendants("lrm_resource").contains(where: {
+                    $0["id"] == request.resource
+                })
+            else {
+                throw OperationsError(
+                    "Pacemaker remembers an earlier resource \(request.resource). Run crm_resource --refresh --resource \(request.resource), then this command again."
+                )
+            }
+            try await cluster.change(from: cib, to: resources.added())
+        }
+        for node in survey.defining { survey.addUndefining(on: node, definition, to: &plan) }
+        plan.add([]) { try await finishStart(resources) }
+        plan.next =
+            "forewarn doctor."
+            + (resources.record.drbd == nil
+                ? "" : " The guest is protected once the first synchronisation ends (drbdadm status).")
+    }
+
+    private func finishStart(_ resources: GuestResources) async throws {
+        var isStarted: Bool = false
+        // The cluster can be idle between DRBD's start and its first promotion score.
+        for pause in [1, 5, 15, 30] where !isStarted {
+            try await Task.sleep(for: .seconds(pause))
+            _ = await LocalNode().run(["crm_resource", "--wait", "--timeout=300s"], deadline: .seconds(330))
+            isStarted = try await Rehearsal(.nothing, on: cluster.read(), runner: cluster.runner).before.contains {
+                $0.resource == request.resource && $0.node != nil
+            }
+        }
+        let current: CIBReading = try await cluster.read()
+        try await cluster.change(from: current, to: resources.withoutFirstStart(current.stored))
+        guard isStarted else {
+            throw OperationsError(
+                "\(name) is in the cluster, but has not started. See crm_mon -1rf, or run \(request.command) --undo.")
+        }
+    }
+
+    /// After an interruption, on a reinstalled node, or for a replaced drive. What the operator has tuned stays.
+    private func repair(_ record: GuestRecord) async throws -> GuestPlan {
+        var plan: GuestPlan = GuestPlan()
+        let nodes: [String] = (record.nodes + [local]).removingDuplicates.filter(cib.onlineMembers.contains)
+        let survey: GuestSurvey = try await GuestSurvey(
+            of: name, on: nodes, from: local, transport: request.transport ?? record.transport)
+        if !FileName.exists(files.definition) {
+            guard let host: String = survey.host else {
+                throw OperationsError("\(name) is not running. Copy \(files.definition) from another node.")
+            }
+            try await record.storage.requireSame(as: host, run: ProgramRunner())
+            let definition: DomainText = try await survey.hypervisor(on: host).definition(of: name)
+            plan.add(["\(files.definition): write the definition that runs on \(host)"]) { try files.write(definition) }
+        }
+        files.addShutdownOrder(to: &plan)
+        let replica: DRBDReplica = DRBDReplica(name: name)
+        if let layout = record.drbd, record.nodes.contains(local),
+            !request.devices.isEmpty || !FileName.exists(replica.file)
+        {
+            try await replica.addCreation(of: layout, on: replica.devices(request.devices), node: local, to: &plan)
+            plan.add([]) {
+                // A resource that Pacemaker has started without its disk attaches the new one.
+                if await replica.run.result(["drbdsetup", "status", name], nil).succeeded {
+                    try await replica.run.succeed(["drbdadm", "adjust", name])
+                }
+            }
+        } else if !request.devices.isEmpty {
+            throw OperationsError(
+                "\(name) is protected already, on storage that this command did not create. Run it without --drbd.")
+        }
+        for node in survey.defining {
+            let definition: DomainText = try await survey.hypervisor(on: node).definition(of: name)
+            if try files.holds(definition) {
+                survey.addUndefining(on: node, definition, to: &plan)
+            } else {
+                plan.notes.append(
+                    "libvirt on \(node) has another definition of \(name), which the cluster ignores. Make changes in \(files.definition) on every node, and run virsh undefine --keep-nvram there."
+                )
+            }
+        }
+        let resources: GuestResources = GuestResources(record: record, cib: cib)
+        if resources.withoutFirstStart(cib.stored) != cib.stored {
+            plan.add(["\(resources.firstStart): remove"]) { try await finishStart(resources) }
+        }
+        return plan
+    }
+}

@@ -1,0 +1,55 @@
+internal import Cluster
+internal import FoundationEssentials
+
+/// What the runs of `forewarn protect vm` on the different nodes share. It is stored in the CIB.
+struct GuestRecord: Codable, Equatable {
+    private static let setID: String = "forewarn-protect"
+
+    let name: String
+    let resource: String
+    /// The node that had the guest.
+    var origin: String
+    var nodes: [String]
+    var transport: String
+    var hadAutostart: Bool = false
+    var storage: GuestStorage = GuestStorage()
+    var drbd: DRBDLayout?
+    /// Of the definition that the prepared nodes have.
+    var digest: String = ""
+    var prepared: [String] = []
+
+    var awaited: [String] { nodes.filter { !prepared.contains($0) } }
+    private var key: String { "\(Self.setID)-\(resource)" }
+
+    static func all(in cib: CIBReading) -> [GuestRecord] {
+        cib.options.filter { $0.key.hasPrefix(setID + "-") }.values.compactMap { text in
+            Data(base64Encoded: text).flatMap { try? JSONDecoder().decode(GuestRecord.self, from: $0) }
+        }
+    }
+
+    func written(to cib: XMLTree) throws -> XMLTree {
+        var json: Data = try JSONEncoder().encode(self)
+        // Base64's padding character would confuse crmsh.
+        while !json.count.isMultiple(of: 3) { json.append(UInt8(ascii: " ")) }
+        return replaced(
+            in: cib, by: [XMLTree("nvpair", ["id": key, "name": key, "value": json.base64EncodedString()])])
+    }
+
+    func removed(from cib: XMLTree) -> XMLTree { replaced(in: cib, by: []) }
+
+    func store(in cluster: ClusterAccess) async throws {
+        let cib: CIBReading = try await cluster.read()
+        try await cluster.change(from: cib, to: written(to: cib.stored))
+    }
+
+    private func replaced(in cib: XMLTree, by own: [XMLTree]) -> XMLTree {
+        var tree: XMLTree = cib
+        tree.edit(["configuration", "crm_config"]) { section in
+            let pairs: [XMLTree] =
+                (section.children.first { $0["id"] == Self.setID }?.children.filter { $0["name"] != key } ?? []) + own
+            section.children.removeAll { $0["id"] == Self.setID }
+            if !pairs.isEmpty { section.children.append(XMLTree("cluster_property_set", ["id": Self.setID], pairs)) }
+        }
+        return tree
+    }
+}

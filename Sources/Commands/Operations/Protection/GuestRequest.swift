@@ -1,0 +1,57 @@
+internal import AgentAPI
+internal import Cluster
+internal import HealthModel
+internal import LinuxAccess
+
+/// The command line of `forewarn protect vm`.
+package struct GuestRequest {
+    package var name: String
+    package var devices: [String] = []
+    /// "NODE=ADDRESS".
+    package var addresses: [String] = []
+    package var nodes: [String] = []
+    package var transport: String?
+
+    package init(name: String) { self.name = name }
+
+    /// An XML id cannot start with a digit.
+    var resource: String { name.first?.isLetter == true ? name : "vm-\(name)" }
+    var command: String { "forewarn protect vm \(name)" }
+
+    /// - Returns: the exit code.
+    package func run(undoes: Bool, applies: Bool) async -> Int32 {
+        let (console, node): (Console, LocalNode) = (Console(), LocalNode())
+        do {
+            try validate()
+            try LocalNode.requireRoot(for: "protect")
+            try ProgramRunner().require("virsh", from: "libvirt-clients")
+            guard let cib: CIBReading = try await node.readCIB() else {
+                throw OperationsError("Pacemaker is not running on this node. Start it, or run forewarn setup.")
+            }
+            let local: String = try await node.cluster.localName()
+            let plan: GuestPlan =
+                undoes
+                ? try await GuestRelease(request: self, cib: cib, local: local).plan()
+                : try await GuestProtection(request: self, cib: cib, local: local).plan()
+            try await plan.offer(on: console, applies: applies)
+            return console.output.end(0, program: "forewarn")
+        } catch {
+            StandardStream.error.line("forewarn: \(error)".withoutControls)
+            return 1
+        }
+    }
+
+    func validate() throws(OperationsError) {
+        guard PlainWord.holds(name, limit: 64), !name.contains(where: "@+".contains), name.contains(where: \.isLetter),
+            !name.hasPrefix("-"), !name.hasPrefix("."), name != "all"
+        else {
+            throw OperationsError(
+                "\(String(name.prefix(80)).debugDescription) cannot name a cluster resource. Give the domain's name: at most 64 letters, digits and . _ - (virsh domrename changes it)."
+            )
+        }
+        guard [nil, "ssh", "tls", "tcp"].contains(transport) else {
+            throw OperationsError("--transport takes ssh, tls or tcp.")
+        }
+        guard addresses.isEmpty || !devices.isEmpty else { throw OperationsError("--drbd-address needs --drbd.") }
+    }
+}

@@ -1,0 +1,39 @@
+internal import Cluster
+internal import HealthModel
+internal import LinuxAccess
+
+/// Where a domain is defined and where it runs. Asking the other nodes also proves the login that migration needs.
+struct GuestSurvey {
+    let name: String
+    private let local: String
+    private let transport: String
+    private(set) var domains: [String: Hypervisor.Domain] = [:]
+
+    init(of name: String, on nodes: [String], from local: String, transport: String) async throws {
+        (self.name, self.local, self.transport) = (name, local, transport)
+        for node in nodes { domains[node] = try await hypervisor(on: node).domain(name) }
+        let hosts: [String] = nodes.filter { domains[$0]?.isRunning == true }
+        guard hosts.count < 2 else {
+            throw OperationsError(
+                "\(name) is running on \(hosts.listed). Wait for its migration to end, or stop all but one.")
+        }
+        guard Set(domains.values.map { $0.fields["UUID"] }).count < 2 else {
+            throw OperationsError(
+                "\(domains.keys.sorted().listed) have different guests named \(name). Rename one with virsh domrename.")
+        }
+    }
+
+    var host: String? { domains.first(where: \.value.isRunning)?.key }
+    var defining: [String] { domains.filter(\.value.isDefined).keys.sorted() }
+
+    func hypervisor(on node: String) -> Hypervisor {
+        node == local ? Hypervisor() : Hypervisor(remote: "qemu+\(transport)://\(node)/system")
+    }
+
+    func addUndefining(on node: String, _ definition: DomainText, to plan: inout GuestPlan) {
+        plan.add(["\(node): undefine \(name) in libvirt, so that neither autostart nor virsh start runs a second copy"])
+        {
+            try await hypervisor(on: node).undefine(name, definition)
+        }
+    }
+}
