@@ -54,6 +54,12 @@ def replace(section: str, text: str) -> None:
     nodes.enter(A, ["cibadmin", "--replace", "--scope", section, "--xml-pipe"], text_input=text)
 
 
+def restore(original: dict[str, str]) -> None:
+    replace("constraints", "<constraints/>")
+    for section in reversed(SECTIONS):
+        replace(section, original[section])
+
+
 def ipmilan(node: str) -> str:
     name = f"ipmi-{node[-1]}"
     options = {"ipaddr": profile.BMCS[node], "login": profile.FENCE_USER, "passwd": profile.FENCE_PASSWORD}
@@ -83,6 +89,4 @@ def stock_cluster(devices: str) -> Iterator[dict[str, str]]:
         cluster.wait_settled()
         yield configuration()
     finally:
-        replace("constraints", "<constraints/>")
-        for section in reversed(SECTIONS):
-            replace(section, original[section])
+        restore(original)

@@ -3,14 +3,14 @@
 import re
 
 import pytest
-from fwlab import cluster, playbook, profile
+from fwlab import cluster, pcsd, playbook, profile
 from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.shell import say
 from fwlab.workloads import hypervisor, vm
 from fwlab.workloads.resources import PATIENCE
 
-from .stock import configuration, stock_cluster
+from .stock import configuration, restore, stock_cluster
 
 COMMAND = 'echo "it\'s $(hostname)" >>/var/log/patches; test ! -e /run/lab/patch-fails'
 
@@ -74,34 +74,54 @@ def test_rolling(drill: Drill) -> None:
         drill.check(not left, f"{node} still has {left}")
 
 
-@pytest.mark.seconds(70)
-@pytest.mark.slow
-@pytest.mark.spoils_lab
-def test_ansible_setup(drill: Drill) -> None:
-    """install.yml gives a cluster its fencing without logging a password, and a second run changes nothing."""
+def install(drill: Drill, tags: str, is_new: bool) -> list[str]:
+    """Runs install.yml, and returns the number of changes on each node."""
+    text = f'[bmc]\nusername = "{profile.FENCE_USER}"\n'
+    for node in profile.PAIR:
+        text += f'[nodes.{node}]\nbmc.ip = "{profile.BMCS[node]}"\n'
+        if is_new:
+            text += f'addresses = ["10.61.0.{profile.INDEX[node]}", "10.62.0.{profile.INDEX[node]}"]\n'
     pair = profile.RUN / "pair.toml"
-    tables = "".join(f'[nodes.{node}]\nbmc.ip = "{profile.BMCS[node]}"\n' for node in profile.PAIR)
-    pair.write_text(f'[bmc]\nusername = "{profile.FENCE_USER}"\n{tables}')
+    pair.write_text(text)
     variables = {
         "forewarn_pair": str(pair),
         "forewarn_bmc_passwords": dict.fromkeys(profile.PAIR, profile.FENCE_PASSWORD),
         # The lab's nodes have no firmware UUID.
         "forewarn_setup_options": ["--unproven"],
     }
+    if is_new:
+        variables["forewarn_hacluster_password"] = pcsd.PASSWORD
+    done = playbook.play("install.yml", profile.PAIR, variables, f"--tags={tags}", "--diff", "-vvv")
+    drill.check(done.returncode == 0, f"the playbook failed: {done.stdout[-4000:]}{done.stderr}")
+    for password in (profile.FENCE_PASSWORD, pcsd.PASSWORD):
+        drill.check(password not in done.stdout + done.stderr, f"Ansible printed the password {password}")
+    return re.findall(r" changed=(\d+) ", done.stdout)
 
-    def install(tags: str) -> list[str]:
-        done = playbook.play("install.yml", profile.PAIR, variables, f"--tags={tags}", "--diff", "-vvv")
-        drill.check(done.returncode == 0, f"the playbook failed: {done.stdout[-4000:]}{done.stderr}")
-        drill.check(profile.FENCE_PASSWORD not in done.stdout + done.stderr, "Ansible printed the BMC password")
-        return re.findall(r" changed=(\d+) ", done.stdout)
 
+def install_twice(drill: Drill, is_new: bool) -> None:
+    install(drill, "setup,doctor", is_new)
+    configured = configuration()
+    drill.check(configured["resources"].count('type="fence_forewarn"') == 2, "a fence device is missing")
+    for node in profile.PAIR:
+        own = nodes.directory(node) / f"disk/etc-forewarn/bmc-{node}.password"
+        drill.check(not own.exists(), f"{node} has the password of its own BMC")
+    changes = install(drill, "setup", is_new)
+    drill.check(changes == ["0", "0"] and configuration() == configured, "a second run made changes")
+
+
+@pytest.mark.seconds(180)
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+def test_ansible_setup(drill: Drill) -> None:
+    """install.yml adds fencing to a cluster, then creates one. It logs no password, and a rerun changes nothing."""
     with stock_cluster(""):
         drill.inject("install.yml runs on a cluster without fencing")
-        install("setup,doctor")
-        configured = configuration()
-        drill.check(configured["resources"].count('type="fence_forewarn"') == 2, "a fence device is missing")
-        for node in profile.PAIR:
-            own = nodes.directory(node) / f"disk/etc-forewarn/bmc-{node}.password"
-            drill.check(not own.exists(), f"{node} has the password of its own BMC")
-        drill.check(install("setup") == ["0", "0"] and configuration() == configured, "a second run made changes")
+        install_twice(drill, is_new=False)
         drill.no_move()
+
+    original = configuration()
+    drill.inject("install.yml runs on servers without a cluster")
+    pcsd.replace_cluster()
+    install_twice(drill, is_new=True)
+    drill.check(cluster.view().online == set(profile.PAIR), "the new cluster lacks a node")
+    restore(original)
