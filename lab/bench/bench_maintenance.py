@@ -2,6 +2,8 @@
 """Measures `forewarn leave`, `rejoin` and `recover` on a new lab, against virsh migrate and pg_basebackup."""
 
 import argparse
+import heapq
+import itertools
 import statistics
 import sys
 import time
@@ -35,7 +37,10 @@ def maintenance_gap(machine: vm.Machine) -> int:
     began = boottime()
     timed(node, "leave")
     timed(node, "rejoin")
-    machine.wait_on(profile.other(node))
+    arrived = machine.wait_on(profile.other(node))
+    times = [entry.at for entry in list(machine.client.acknowledged) if entry.at > began]
+    for gap, end in heapq.nlargest(2, ((late - early, late) for early, late in itertools.pairwise(times))):
+        say(f"  a gap of {gap / 1e6:.0f} ms ended {(end - arrived) / 1e9:+.1f} s from the guest's arrival")
     return machine.client.gap_ms(began)
 
 
