@@ -36,6 +36,12 @@ def shape(item: pytest.Item) -> str:
     return "-".join(map(str, marker.kwargs.values())) if marker else ""
 
 
+def rank(group: list[pytest.Item]) -> tuple[bool, int]:
+    """Short drills that spoil their lab go last, where it often need not be rebuilt."""
+    total = sum(map(seconds, group))
+    return total <= 60 and bool(group[-1].get_closest_marker("spoils_lab")), -total
+
+
 def longest_first(items: list[pytest.Item]) -> None:
     """xdist hands out groups in this order, so the labs finish at about the same time."""
     groups: dict[str, list[pytest.Item]] = {}
@@ -44,7 +50,7 @@ def longest_first(items: list[pytest.Item]) -> None:
             item.add_marker(pytest.mark.xdist_group("other-topologies"))
         marker = item.get_closest_marker("xdist_group")
         groups.setdefault(marker.args[0] if marker else item.nodeid, []).append(item)
-    items[:] = [item for group in sorted(groups.values(), key=lambda each: -sum(map(seconds, each))) for item in group]
+    items[:] = [item for group in sorted(groups.values(), key=rank) for item in group]
 
 
 @pytest.hookimpl(tryfirst=True)

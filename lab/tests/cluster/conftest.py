@@ -24,8 +24,9 @@ CONTROLLER: pytest.StashKey[Controller] = pytest.StashKey()
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if marker := metafunc.definition.get_closest_marker("variants"):
         variants = [
-            pytest.param(name, marks=[pytest.mark.variant, pytest.mark.topology(**VARIANTS[name])])
-            for name in marker.args
+            pytest.param(name, marks=[pytest.mark.variant, pytest.mark.topology(**VARIANTS[name]), *marks])
+            for names, marks in ((marker.args, []), (marker.kwargs.get("slow", ()), [pytest.mark.slow]))
+            for name in names
         ]
         metafunc.parametrize("topology", ["default", *variants], indirect=True)
 

@@ -17,6 +17,7 @@ LONG_ROUNDS = 100
 
 
 @pytest.mark.seconds(25)
+@pytest.mark.slow
 def test_both_sick(drill):
     """At most one move, and the service never stays down. Offsets are random; the seed is printed."""
     seed = time.time_ns() % 1_000_000
@@ -65,6 +66,7 @@ def once(drill, source):
 
 
 @pytest.mark.seconds(30)
+@pytest.mark.slow
 def test_both_dangerous(drill):
     """Both nodes get a memory error within the same 50 ms: neither has the other switched off, and the service goes on.
 

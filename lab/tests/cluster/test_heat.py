@@ -9,7 +9,7 @@ from .steps import evacuate_by_heat
 
 
 @pytest.mark.seconds(35)
-@pytest.mark.variants("node-health")
+@pytest.mark.variants(slow=("node-health",))
 def test_heat(drill):
     """Non-critical: yellow, nothing moves. Critical: red, the service moves and new resources stay away."""
     source = drill.active()
@@ -45,6 +45,7 @@ def test_heat(drill):
 
 
 @pytest.mark.seconds(35)
+@pytest.mark.slow
 def test_recovery(drill):
     """Back to nominal: a target again only after the dwell; nothing moves back by itself."""
     source, target = evacuate_by_heat(drill)

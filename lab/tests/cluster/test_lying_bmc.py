@@ -7,6 +7,7 @@ from fwlab import agent, bmc, cluster, profile, topology
 
 
 @pytest.mark.seconds(30)
+@pytest.mark.slow
 def test_lying_bmc(drill):
     """Unknown or suspect, and no move."""
     source = drill.active()

@@ -16,6 +16,7 @@ CONFIGURATION = """<configuration>
 
 
 @pytest.mark.seconds(35)
+@pytest.mark.slow
 def test_pinned(drill: Drill) -> None:
     """The service moves and the pinned resource keeps running, until an operator accepts that it stops."""
     source = drill.active()

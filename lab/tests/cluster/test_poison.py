@@ -24,7 +24,7 @@ def strike(drill):
 
 
 @pytest.mark.seconds(30)
-@pytest.mark.variants("redfish", "quorum-device", "node-health")
+@pytest.mark.variants("redfish", "node-health", slow=("quorum-device",))
 def test_poison(drill):
     """Vacated, then powered off at the peer's request; the chassis reads off."""
     source, target = strike(drill)
@@ -51,6 +51,7 @@ def test_poison(drill):
 
 
 @pytest.mark.seconds(40)
+@pytest.mark.slow
 def test_interrupted_off(drill):
     """The peer's actuator is killed while the power-off is under way: whatever became known, the node's standby is
     lifted once the cluster shows it off, and the order is given once."""
@@ -131,6 +132,7 @@ def test_fenced_twice(drill):
 
 
 @pytest.mark.seconds(50)
+@pytest.mark.slow
 def test_return(drill):
     """Powered on again: nothing moves to it before it is cleared, yet it runs the service when the peer dies."""
     source, target = strike(drill)

@@ -7,13 +7,24 @@ import time
 import pytest
 from fwlab import agent, applog, bmc, cluster, profile, topology
 from fwlab import node as nodes
+from fwlab.drill import Drill
 from fwlab.profile import CRITICAL
 from fwlab.shell import boottime, say
 
 from .steps import heartbeats
 
 
+@pytest.mark.seconds(25)
+def test_killed_agent(drill: Drill) -> None:
+    """The part of silent-agent that no scenario can show: the death of a real process changes nothing."""
+    active = drill.active()
+    for process in ("forewarnd", "forewarn-actuator"):
+        silence(drill, active, process, signal.SIGKILL)
+    lose_attrd(drill, active)
+
+
 @pytest.mark.seconds(175)
+@pytest.mark.slow
 def test_silent_agent(drill):
     """No change in the cluster; the peer calls it unknown and does not move towards it; attributes come back."""
     for name in profile.PAIR:

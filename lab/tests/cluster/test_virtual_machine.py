@@ -66,6 +66,7 @@ def test_vm_drain(drill: Drill) -> None:
 
 @pytest.mark.seconds(120)
 @pytest.mark.xdist_group("heavy")
+@pytest.mark.slow
 def test_vm_crash(drill: Drill) -> None:
     """The guest's node crashes, first at rest and then in the middle of a migration."""
     with vm.running(drill.active()) as machine:
