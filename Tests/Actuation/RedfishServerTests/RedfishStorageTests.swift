@@ -11,17 +11,17 @@ import Testing
     private struct Node {
         static let base = "/redfish/v1/Systems/1/Storage"
         let bmc: RedfishServer
-        let sense: RedfishSense
+        var sense: RedfishSense
         let clock = ManualClock()
         var assessor = Assessor(
             configuration: AssessorConfiguration(requiredProbes: ["redfish"], readingTimeToLive: .seconds(600)))
 
-        init(_ bmc: RedfishServer, deadline: Duration = .seconds(60)) throws {
+        init(_ bmc: RedfishServer, deadline: Duration = .seconds(60), remembers: Bool = false) throws {
             self.bmc = bmc
             sense = try RedfishSense(
                 host: "127.0.0.1", port: bmc.port, username: "fence", passwordFile: bmc.files.root + "/password",
                 pin: bmc.pin, caFile: nil, system: "/redfish/v1/Systems/1", interval: .seconds(300),
-                deadline: deadline)
+                deadline: deadline, stateDirectory: remembers ? bmc.files.root : nil)
         }
 
         /// A change is an HTTP status, or members that replace those of the healthy resource.
@@ -116,6 +116,28 @@ import Testing
                     "read.part-vanished", "read.garbled",
                 ])
             #expect(try await node.show(["/R/1": #""SerialNumber": "DISK-02""#], raid: "X") == (.green, []))
+        }
+    }
+
+    @Test func renumberedPartsSurviveARestartOfTheProbe() async throws {
+        try await RedfishServer.with { bmc in
+            var node = try Node(bmc, remembers: true)
+            #expect(try await node.show([:]) == (.green, []))
+            node.sense = try Node(bmc, remembers: true).sense
+            #expect(try await node.show([:], raid: "X") == (.green, []))
+        }
+    }
+
+    @Test(arguments: [("RAID10", NodeHealth.red), ("RAID50", .red), ("RAID60", .yellow)])
+    func aSpannedVolumeIsRatedByItsWorstLayout(level: String, health: NodeHealth) async throws {
+        try await RedfishServer.with { bmc in
+            var node = try Node(bmc)
+            let drives =
+                #""Drives": [\#(["/R/0", "/R/1", "/N/0"].map { #"{"@odata.id": "\#(Node.base)\#($0)"}"# }.joined(separator: ","))]"#
+            let volume = Self.health("Warning") + #", "RAIDType": "\#(level)", "Links": {\#(drives)}"#
+            #expect(
+                try await node.show(["/R": drives, "/R/0": Self.predicted, "/R/1": Self.critical, "/R/V/0": volume]).0
+                    == health)
         }
     }
 

@@ -11,7 +11,9 @@ package struct DomainCheck {
 
     /// Completes "it has …".
     package func obstacle() async -> String? {
-        await MigrationObstacles(of: [domain], libvirt: libvirt, files: files).summary(of: domain).obstacle
+        let summary: GuestInventory.Domain = await MigrationObstacles(of: [domain], libvirt: libvirt, files: files)
+            .summary(of: domain)
+        return summary.obstacle ?? summary.storageObstacle
     }
 
     /// Sentences about this host without their subject. Block devices are not checked.

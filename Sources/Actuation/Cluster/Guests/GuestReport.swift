@@ -24,6 +24,8 @@ struct GuestInventory: Codable, Equatable, Sendable {
         var needs: [String] = []
         /// A device or setting that rules out live migration.
         var obstacle: String?
+        /// A snapshot, share or block job that does the same.
+        var storageObstacle: String?
         /// A writable image on a local file system, which libvirt migrates only with further options.
         var localImage: String?
     }

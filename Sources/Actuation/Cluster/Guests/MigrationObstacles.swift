@@ -22,11 +22,11 @@ struct MigrationObstacles {
         var summary: GuestInventory.Domain = domain.summary
         summary.localImage = Self.images(of: domain).first(where: localImages.contains)
         if snapshots.contains(domain.xml.child("name")?.text ?? "") {
-            summary.obstacle = "a snapshot (see virsh snapshot-list)"
+            summary.storageObstacle = "a snapshot (see virsh snapshot-list)"
         } else if refusesVirtiofs, domain.hasVirtiofs {
-            summary.obstacle = "a virtiofs share"
+            summary.storageObstacle = "a virtiofs share"
         } else if jobs.contains(Int(domain.xml["id"] ?? "") ?? -1) {
-            summary.obstacle = summary.obstacle ?? GuestInventory.Domain.blockJob
+            summary.storageObstacle = GuestInventory.Domain.blockJob
         }
         return summary
     }

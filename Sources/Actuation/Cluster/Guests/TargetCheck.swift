@@ -128,10 +128,14 @@ struct TargetCheck {
                 "a migration of \(guest.id) is still running; wait for it, or end it with "
                     + "`virsh domjobabort \(word)` on \(source)")
         }
+        // Pacemaker restarts a guest whose file system has to move, whatever its allow-migrate.
+        let restarts: Bool =
+            !guest.migrates
+            || domain.localImage.map { layout.brings(GuestNeed(kind: .file, name: $0), for: guest, to: target) } == true
         // A migration that copies the disks is itself a block job.
-        if guest.migrates, let obstacle = domain.obstacle,
-            !guest.copiesStorage || obstacle != GuestInventory.Domain.blockJob
-        {
+        let isExcused: Bool =
+            restarts || guest.copiesStorage && domain.storageObstacle == GuestInventory.Domain.blockJob
+        if guest.migrates, let obstacle = domain.obstacle ?? (isExcused ? nil : domain.storageObstacle) {
             return .notReady(
                 "\(guest.id) cannot live-migrate because it has \(Printable.clean(obstacle)); remove that, ban the "
                     + "guest from \(target), or, only if it can start there, let it restart: "
@@ -144,10 +148,9 @@ struct TargetCheck {
             else { continue }
             return .notReady("\(target) \(Self.lack(of: need.kind, Printable.clean(missing)))")
         }
-        if guest.migrates, !guest.ignoresLocalImages, let image = domain.localImage {
+        if !restarts, !guest.ignoresLocalImages, let image = domain.localImage {
             return .notReady(
-                "\(guest.id) cannot live-migrate because \(Printable.clean(image)) is on a local file system; move it to shared storage, or, "
-                    + "if the cluster moves that file system, let the guest restart: `crm_resource --resource \(guest.id) --meta --set-parameter allow-migrate --parameter-value false`"
+                "\(guest.id) cannot live-migrate because \(Printable.clean(image)) is on a local file system; move it to shared storage"
             )
         }
         if let shortage = memoryShortage(for: arriving.union([name]), hugePages: domain.hugePages) {

@@ -76,7 +76,7 @@ package struct NodeMaintenance {
                 MaintenanceCheck.pendingReturn(of: name, in: $0)
             }
             try services.forget()
-            console.say("\(name) is back in service, and no replica is behind.")
+            console.say("No replica on \(name) is behind.")
             return 0
         }
     }

@@ -2,6 +2,7 @@ internal import AgentAPI
 internal import Cluster
 internal import HealthModel
 internal import LinuxAccess
+internal import TerminalText
 
 /// The command line of `forewarn protect vm`.
 package struct GuestRequest {

@@ -3,6 +3,7 @@ internal import Cluster
 internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
+internal import TerminalText
 
 /// `forewarn abort-migration`: ends the copies that go on after Pacemaker has given up on them. It takes no input, so
 /// whoever starts its service gains nothing else.
