@@ -19,11 +19,15 @@ package struct ActuatorProgram: Sendable {
         package var callDeadline: Duration
         /// Whole seconds that the fencer may take.
         package var fenceTimeoutSeconds: Int
+        /// Above a second, it slows the guest checks in proportion.
+        package var watchInterval: Duration
 
         package init(
             pacemakerDirectory: String, socketPath: String, agentUser: String, stateDirectory: String,
-            powerOffsPerDay: Int = 2, callDeadline: Duration, fenceTimeoutSeconds: Int
+            powerOffsPerDay: Int = 2, callDeadline: Duration, fenceTimeoutSeconds: Int,
+            watchInterval: Duration = .seconds(1)
         ) {
+            self.watchInterval = watchInterval
             self.pacemakerDirectory = pacemakerDirectory
             self.socketPath = socketPath
             self.agentUser = agentUser
@@ -83,7 +87,9 @@ package struct ActuatorProgram: Sendable {
         reader = ClusterReader(runner: runner, now: clock.now)
         simulator = PlacementSimulator(runner: runner, now: clock.now)
         let tools = SubprocessRunner(directory: "/usr/bin", home: settings.stateDirectory)
-        let survey = HostSurvey(libvirt: Libvirt(runner: tools), files: HostFiles(runner: tools))
+        let survey = HostSurvey(
+            libvirt: Libvirt(runner: tools), files: HostFiles(runner: tools),
+            slowdown: max(1, settings.watchInterval / .seconds(1)))
         guests = GuestWatch(
             pacemaker: runner, survey: survey, clock: clock,
             abort: AbortSignal(besideSocket: settings.socketPath, logger: logger))

@@ -61,7 +61,8 @@ struct ActuatorCommand: AsyncParsableCommand {
             socketPath: configuration.paths.actuatorSocket, agentUser: configuration.access.agentUser,
             stateDirectory: stateDirectory, powerOffsPerDay: powerOffsPerDay,
             callDeadline: configuration.cluster.callDeadline,
-            fenceTimeoutSeconds: Int(configuration.cluster.fenceTimeout.components.seconds))
+            fenceTimeoutSeconds: Int(configuration.cluster.fenceTimeout.components.seconds),
+            watchInterval: configuration.cluster.watchInterval)
     }
 }
 

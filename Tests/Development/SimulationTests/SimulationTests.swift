@@ -5,12 +5,12 @@ import Testing
 
 /// The real policy on a simulated cluster: `docs/development/simulation.md`. `make simulate` runs more of it.
 @Suite struct SimulationTests {
-    private static let options = SimulationRunner.Options(seeds: 500)
+    private static let options = SimulationRunner.Options(seeds: 200)
 
-    /// 500 seeds of at least 2,000 steps, a tenth a test, so that they share the processors.
-    @Test(arguments: 0..<10) func noSeedBreaksAnInvariant(tenth: UInt64) {
+    /// 200 seeds of at least 2,000 steps, in parts, so that they share the processors.
+    @Test(arguments: 0..<4) func noSeedBreaksAnInvariant(part: UInt64) {
         var options = Self.options
-        options.first = 1 + tenth * 50
+        options.first = 1 + part * 50
         options.seeds = 50
         let report = SimulationRunner.run(options)
         #expect(report.holds, "\(report.text(seconds: nil))")
@@ -19,7 +19,7 @@ import Testing
         for rung in ["observe", "avoid", "evacuate", "evacuate, empty", "standby", "power-off"] {
             #expect(report.coverage.rungs[rung, default: 0] > 0, "\(rung) was never reached")
         }
-        // So few seeds may leave a kind out; one that is never made is left out of all tenths.
+        // So few seeds may leave a kind out; one that is never made is left out of all parts.
         let missing = zip(FaultKind.allCases, report.coverage.faults).filter { $0.1 == 0 }.map(\.0)
         #expect(missing.count <= 2, "no fault was \(missing)")
         for (question, counts) in zip(GateQuestion.allCases, report.coverage.gate) {

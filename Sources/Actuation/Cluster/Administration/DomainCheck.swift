@@ -6,7 +6,10 @@ package struct DomainCheck {
 
     package init(_ xml: XMLTree) {
         let tools: SubprocessRunner = SubprocessRunner(directory: "/usr/bin", home: "/")
-        (domain, libvirt, files) = (DomainDefinition(xml: xml), Libvirt(runner: tools), HostFiles(runner: tools))
+        (domain, libvirt, files) = (
+            DomainDefinition(xml: xml), Libvirt(runner: tools, deadline: .seconds(120)),
+            HostFiles(runner: tools, deadline: .seconds(30))
+        )
     }
 
     /// Completes "it has …".

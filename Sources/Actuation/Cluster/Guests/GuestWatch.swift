@@ -16,7 +16,7 @@ package actor GuestWatch {
         self.abort = abort
         self.clock = clock
         self.survey = survey
-        exchange = ReportExchange(runner: pacemaker)
+        exchange = ReportExchange(runner: pacemaker, slowdown: survey.slowdown)
     }
 
     /// Runs until cancelled. Without guests it is suspended.
@@ -24,7 +24,7 @@ package actor GuestWatch {
         for await _ in wakeUps.stream {
             while layout?.guests.contains(where: \.isQEMU) == true, !Task.isCancelled {
                 await round()
-                await clock.pause(Self.interval)
+                await clock.pause(Self.interval * survey.slowdown)
             }
         }
     }

@@ -3,19 +3,18 @@ internal import LinuxAccess
 /// What the actuator can see of this host's files, devices, links and memory from inside its sandbox.
 /// Guests' files may be on a hung network mount, so only child processes with a deadline touch them.
 struct HostFiles: Sendable {
-    private static let deadline: Duration = .seconds(3)
-
     private static let localTypes: Set<Substring> = ["ext2/ext3", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlayfs"]
 
     let runner: any CommandRunner
     /// The prefix of /proc, /sys and /run.
     var root: String = ""
+    var deadline: Duration = .seconds(3)
 
     /// Whether each path exists. A path that cannot be examined has no entry.
     func existence(of paths: [String]) async -> [String: Bool] {
         guard !paths.isEmpty else { return [:] }
         let result = await runner.run(
-            PacemakerCommand(.stat, ["--dereference", "--printf=%n\\0", "--"] + paths, deadline: Self.deadline))
+            PacemakerCommand(.stat, ["--dereference", "--printf=%n\\0", "--"] + paths, deadline: deadline))
         guard case .exited = result.ending else { return [:] }
         var found: [String: Bool] = [:]
         for path in result.output.split(separator: 0) { found[String(decoding: path, as: UTF8.self)] = true }
@@ -33,7 +32,7 @@ struct HostFiles: Sendable {
     func local(among paths: [String]) async -> Set<String> {
         guard !paths.isEmpty else { return [] }
         let result: CommandResult = await runner.run(
-            PacemakerCommand(.stat, ["--file-system", "--printf=%T %n\\0", "--"] + paths, deadline: Self.deadline))
+            PacemakerCommand(.stat, ["--file-system", "--printf=%T %n\\0", "--"] + paths, deadline: deadline))
         return Set(
             result.output.split(separator: 0).compactMap { entry in
                 let parts: [Substring] = String(decoding: entry, as: UTF8.self).split(separator: " ", maxSplits: 1)
@@ -45,7 +44,7 @@ struct HostFiles: Sendable {
     func domainNames(in paths: [String]) async -> [String: String] {
         guard !paths.isEmpty else { return [:] }
         let result = await runner.run(
-            PacemakerCommand(.grep, ["-sHZo", "-m1", "<name>[^<]*", "--"] + paths, deadline: Self.deadline))
+            PacemakerCommand(.grep, ["-sHZo", "-m1", "<name>[^<]*", "--"] + paths, deadline: deadline))
         return String(decoding: result.output, as: UTF8.self).split(separator: "\n").reduce(into: [:]) { names, line in
             let parts = line.split(separator: "\0")
             if parts.count == 2 { names[String(parts[0])] = String(parts[1].trimmingPrefix("<name>")) }

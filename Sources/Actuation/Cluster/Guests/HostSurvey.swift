@@ -8,8 +8,11 @@ struct HostSurvey: Sendable {
     /// Keeps its last known domains while libvirt does not answer.
     var inventory: GuestInventory = GuestInventory()
 
-    private let libvirt: Libvirt
-    private let files: HostFiles
+    /// The factor for every interval and deadline of the guest checks.
+    let slowdown: Double
+
+    private var libvirt: Libvirt
+    private var files: HostFiles
     private var domainsRead: (at: MonotonicInstant, active: [Int: String], configs: [String: String])?
     private var needsCheckedAt: MonotonicInstant?
     /// Hypervisor types, machine types and CPU features.
@@ -17,9 +20,10 @@ struct HostSurvey: Sendable {
     private var architecture: XMLTree?
     private var models: [String: Set<String>] = [:]
 
-    init(libvirt: Libvirt, files: HostFiles) {
-        self.libvirt = libvirt
-        self.files = files
+    init(libvirt: Libvirt, files: HostFiles, slowdown: Double = 1) {
+        (self.libvirt, self.files, self.slowdown) = (libvirt, files, slowdown)
+        self.libvirt.deadline = libvirt.deadline * slowdown
+        self.files.deadline = files.deadline * slowdown
     }
 
     /// - Parameters:
@@ -38,7 +42,7 @@ struct HostSurvey: Sendable {
             (domainsRead, needsCheckedAt) = (nil, nil)
             return GuestReport(status: status, inventory: inventory)
         }
-        let isDue = domainsRead.map { $0.at.age(at: now) >= Self.domainInterval } ?? true
+        let isDue = domainsRead.map { $0.at.age(at: now) >= Self.domainInterval * slowdown } ?? true
         if isDue || domainsRead?.active != active || domainsRead?.configs != configs,
             let definitions = try? await libvirt.definitions(of: active.keys.sorted())
         {
@@ -48,7 +52,7 @@ struct HostSurvey: Sendable {
             await take(definitions, configs: configs)
             domainsRead = (now, active, configs)
         }
-        if needsCheckedAt.map({ $0.age(at: now) >= Self.needInterval }) ?? true
+        if needsCheckedAt.map({ $0.age(at: now) >= Self.needInterval * slowdown }) ?? true
             || Set(asked.map(\.key)) != Set(inventory.missing.keys)
         {
             let found = await missing(of: asked)

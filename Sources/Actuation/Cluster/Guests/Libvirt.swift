@@ -1,9 +1,8 @@
 /// Queries the local libvirt through its read-only socket.
 struct Libvirt: Sendable {
-    static let deadline: Duration = .seconds(5)
-
     let runner: any CommandRunner
     var uri: String = "qemu:///system"
+    var deadline: Duration = .seconds(5)
 
     /// Id to name.
     func activeDomains() async throws(LibvirtFailure) -> [Int: String] {
@@ -69,12 +68,12 @@ struct Libvirt: Sendable {
     private func run(_ arguments: [String], input: [UInt8]?) async throws(LibvirtFailure) -> [UInt8] {
         let result = await runner.run(
             PacemakerCommand(
-                .virsh, ["--readonly", "--quiet", "--connect", uri] + arguments, input: input, deadline: Self.deadline))
+                .virsh, ["--readonly", "--quiet", "--connect", uri] + arguments, input: input, deadline: deadline))
         switch result.ending {
         case .exited(code: 0):
             return result.output
         case .timedOut, .abandoned:
-            throw LibvirtFailure(isDown: true, text: "no answer within \(Self.deadline.components.seconds) s")
+            throw LibvirtFailure(isDown: true, text: "no answer within \(deadline.components.seconds) s")
         case .exited:
             let lines = String(decoding: result.errorOutput, as: UTF8.self).split(separator: "\n")
             let text = lines.last?.trimmingPrefix("error: ") ?? "virsh failed"

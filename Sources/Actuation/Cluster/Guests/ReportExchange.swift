@@ -17,12 +17,15 @@ struct ReportExchange: Sendable {
         var digest: String?
     }
 
+    private let slowdown: Double
     private let runner: any CommandRunner
     private var entries: [String: Entry] = [:]
     private var readAt: MonotonicInstant?
     private var writtenAt: MonotonicInstant?
 
-    init(runner: any CommandRunner) {
+    init(runner: any CommandRunner, slowdown: Double) {
+        self.slowdown = slowdown
+
         self.runner = runner
     }
 
@@ -30,7 +33,7 @@ struct ReportExchange: Sendable {
     func reports(at now: MonotonicInstant) -> [String: GuestReport]? {
         guard readAt != nil else { return nil }
         return entries.mapValues { entry in
-            let isRecent = entry.writtenAfter.map { $0.age(at: now) < Self.timeToLive } ?? false
+            let isRecent = entry.writtenAfter.map { $0.age(at: now) < Self.timeToLive * slowdown } ?? false
             return GuestReport(
                 status: entry.status ?? HypervisorStatus(), inventory: entry.inventory,
                 isCurrent: isRecent && entry.status != nil)
@@ -67,7 +70,7 @@ struct ReportExchange: Sendable {
         status.stamp = .random(in: 0 ... .max)
         let isChanged = entries[node]?.digest != status.inventory
         if isChanged { try await write(inventory, to: GuestInventory.attribute) }
-        let isDue = writtenAt.map { $0.age(at: now) >= Self.heartbeat } ?? true
+        let isDue = writtenAt.map { $0.age(at: now) >= Self.heartbeat * slowdown } ?? true
         guard isChanged || isDue || entries[node]?.status?.failure != status.failure else { return }
         try await write(Self.encode(status), to: HypervisorStatus.attribute)
         writtenAt = now

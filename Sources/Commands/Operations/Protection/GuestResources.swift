@@ -76,7 +76,7 @@ struct GuestResources {
             if name.hasPrefix("migrate") { element["on-fail"] = "block" }
             return element
         }
-        operations.append(operation("monitor", of: id, timeout: 60, interval: 30))
+        operations.append(operation("monitor", of: id, timeout: 120, interval: 30))
         return XMLTree(
             "primitive", ["id": id, "class": "ocf", "provider": "heartbeat", "type": "VirtualDomain"],
             [
