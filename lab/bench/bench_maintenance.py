@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Measures `forewarn leave`, `rejoin` and `recover` on a new lab, against virsh migrate and pg_basebackup."""
+"""Measures `forewarn protect`, `leave`, `rejoin` and `recover` on a lab, against virsh migrate and pg_basebackup."""
 
 import argparse
 import heapq
@@ -59,6 +59,16 @@ def guest(rounds: int) -> None:
     say(f"gap / median gap of virsh migrate: median {median:.2f}, worst {worst:.2f} (target: each at most 1.2)")
 
 
+def protect(rounds: int) -> None:
+    host = cluster.active()
+    with vm.outside_cluster(host) as machine:
+        for _, option in itertools.product(range(rounds), ("--transport=tcp", "--undo")):
+            for node in (host, profile.other(host)):
+                timed(node, "protect", "vm", vm.NAME, option, "--apply")
+            resources.wait_idle()
+        machine.check_uninterrupted(host)
+
+
 def fill(node: str) -> None:
     """Grows the database to 1 GB, in steps smaller than wal_keep_size."""
     postgresql.sql(node, "CREATE TABLE ballast (content text)")
@@ -107,7 +117,7 @@ def recovery(rounds: int) -> None:
 
 
 def main() -> None:
-    parts = {"guest": guest, "database": database, "recovery": recovery}
+    parts = {"protect": protect, "guest": guest, "database": database, "recovery": recovery}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=Path, help="the directory with Forewarn's programs")
     parser.add_argument("--only", choices=parts, action="append", help="repeatable; the default is all parts")

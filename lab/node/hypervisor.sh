@@ -3,6 +3,7 @@
 #   libvirtd  configures and starts libvirtd; it takes no password, and only the lab's own network reaches it
 #   replica   exports an empty replica of the guest's disk
 #   mirror    exports the disk that a guest on this node uses: a write returns when every living replica has it
+#   watcher   starts the stand-in for forewarn-abort-migration.path
 set -euo pipefail
 verb=$1 index=$2
 mkdir -p /var/log/libvirt
@@ -49,8 +50,11 @@ mirror)
         "json:{\"driver\": \"quorum\", \"vote-threshold\": 1, \"read-pattern\": \"fifo\",
         \"children\": [$(replica_of "$index"), $(replica_of $((3 - index)))]}"
     ;;
+watcher)
+    setsid --fork "${0%/*}/abort-watcher" </dev/null >>/var/log/forewarn/abort-migration.log 2>&1
+    ;;
 *)
-    echo "hypervisor.sh: $verb is not one of libvirtd, replica, mirror" >&2
+    echo "hypervisor.sh: $verb is not one of libvirtd, replica, mirror, watcher" >&2
     exit 2
     ;;
 esac

@@ -26,6 +26,20 @@ def virsh(node: str, *words: str) -> str:
     return str(nodes.enter(node, argv, timeout=PATIENCE).stdout).strip()
 
 
+def definition(node: str, name: str) -> pathlib.Path:
+    """The file that the cluster starts a guest from."""
+    return pathlib.Path(nodes.directory(node), f"disk/etc-libvirt/{name}.xml")
+
+
+def define(node: str, domain: str) -> None:
+    nodes.enter(node, ["tee", "/run/lab/domain.xml"], text_input=domain)
+    virsh(node, "define", "/run/lab/domain.xml")
+
+
+def domains(node: str, selection: str) -> list[str]:
+    return virsh(node, "list", "--all", "--name", selection).split()
+
+
 def start(node: str, part: str) -> None:
     nodes.enter(node, [profile.LAB / "node/hypervisor.sh", part, profile.INDEX[node]], timeout=PATIENCE)
 
@@ -64,11 +78,12 @@ def boot(node: str) -> None:
     """Starts what a virtualization host starts at boot."""
     plug_in(node)
     start(node, "libvirtd")
+    start(node, "watcher")
 
 
 @contextlib.contextmanager
-def running(domain: str, is_mirrored: bool) -> Iterator[None]:
-    """Both nodes can run the domain with this XML definition. The mirror starts empty."""
+def running(domain: str | None, is_mirrored: bool) -> Iterator[None]:
+    """Both nodes can run guests, and have `domain` as the definition of vm1. The mirror starts empty."""
     guest = profile.RUN / "guest"
     if not (guest / "initrd").exists():
         run([profile.LAB / "guest/build.sh", guest], timeout=900)
@@ -76,7 +91,8 @@ def running(domain: str, is_mirrored: bool) -> Iterator[None]:
     try:
         for node in profile.PAIR:
             shutil.copytree(guest, images(node), dirs_exist_ok=True)
-            (nodes.directory(node) / "disk/etc-libvirt/vm1.xml").write_text(domain)
+            if domain:
+                definition(node, "vm1").write_text(domain)
             boot(node)
             if is_mirrored:
                 start(node, "replica")
@@ -88,8 +104,10 @@ def running(domain: str, is_mirrored: bool) -> Iterator[None]:
         yield
     finally:
         for node in profile.PAIR:
-            for process in ("libvirtd", "qemu-system-x86_64", "qemu-nbd"):
+            for process in ("libvirtd", "qemu-system-x86_64", "qemu-nbd", "abort-watcher"):
                 kill(node, process)
+            for name in ("vm1", "vm2"):
+                definition(node, name).unlink(missing_ok=True)
             if nodes.running(node):
                 set_tcp(node, earlier[node])
 
@@ -101,6 +119,40 @@ def without_bridge(node: str) -> Iterator[None]:
         yield
     finally:
         add_bridge(node)
+
+
+@contextlib.contextmanager
+def without_login(node: str) -> Iterator[None]:
+    """The node cannot connect to libvirt on other nodes."""
+    rule = ["ipproto", "tcp", "dport", "16509", "prohibit"]
+    nodes.enter(node, ["ip", "rule", "add", *rule])
+    try:
+        yield
+    finally:
+        nodes.enter(node, ["ip", "rule", "delete", *rule])
+
+
+@contextlib.contextmanager
+def with_snapshot(node: str, name: str) -> Iterator[None]:
+    """A snapshot of the memory alone, because the guest's raw disk cannot hold one."""
+    memory = "/var/lib/libvirt/images/memory"
+    virsh(node, "snapshot-create-as", name, "monday", "--live", "--memspec", memory, "--diskspec", "vda,snapshot=no")
+    try:
+        yield
+    finally:
+        virsh(node, "snapshot-delete", name, "monday", "--metadata")
+        nodes.enter(node, ["rm", memory])
+
+
+@contextlib.contextmanager
+def with_block_job(node: str, name: str) -> Iterator[None]:
+    copy = "/var/lib/libvirt/images/copy"
+    virsh(node, "blockcopy", name, "vda", copy, "--format", "raw", "--bandwidth", "1")
+    try:
+        yield
+    finally:
+        virsh(node, "blockjob", name, "vda", "--abort")
+        nodes.enter(node, ["rm", copy])
 
 
 @contextlib.contextmanager

@@ -111,14 +111,36 @@ class Machine:
             self.check_replica(node)
 
 
+def domain_xml(replacements: dict[str, str]) -> str:
+    text: str = (profile.LAB / "guest/domain.xml").read_text()
+    for old, new in replacements.items():
+        text = text.replace(old, new)
+    return text
+
+
+@contextlib.contextmanager
+def outside_cluster(node: str) -> Iterator[Machine]:
+    """The guest serves its client from the shared disk. Only libvirt on `node` knows it."""
+    machine = Machine(is_shared=True)
+    with (
+        shared_disk.exported(),
+        hypervisor.running(None, is_mirrored=False),
+        in_background(machine.watch),
+        in_background(machine.client.run),
+    ):
+        hypervisor.define(node, domain_xml(shared_disk.DOMAIN))
+        hypervisor.virsh(node, "start", NAME)
+        machine.client.wait_served()
+        wait_for(f"the guest to execute on {node}", lambda: machine.hosts, PATIENCE)
+        yield machine
+
+
 @contextlib.contextmanager
 def running(
     node: str, resource: dict[str, str] | None = None, domain: dict[str, str] | None = None, is_shared: bool = False
 ) -> Iterator[Machine]:
     """The guest serves its client from `node`. `resource` and `domain` replace text in the two definitions."""
-    definition = (profile.LAB / "guest/domain.xml").read_text()
-    for old, new in ((shared_disk.DOMAIN if is_shared else {}) | (domain or {})).items():
-        definition = definition.replace(old, new)
+    definition = domain_xml((shared_disk.DOMAIN if is_shared else {}) | (domain or {}))
     # Weaker than the stickiness, so it decides the first start only.
     first = f'<constraints><rsc_location id="vm1-first" rsc="{NAME}" node="{node}" score="100"/></constraints>'
     settings = LAB_SETTINGS | {"<constraints/>": first} | (resource or {})

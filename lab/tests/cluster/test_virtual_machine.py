@@ -15,6 +15,7 @@ from .steps import alarms, crash_and_fence, drain, overheat, wait_alarm, wait_pl
 MIGRATION_FAILED = f"live migration of {vm.NAME} failed"
 # From a failed migration to its first retry.
 RETRY_SECONDS = 10
+ABORT_SECONDS: int = 30
 # A Dummy clone stands for a cluster file system below the guest.
 ON_STORAGE = {
     "</resources>": """<clone id="storage-clone">
@@ -131,7 +132,7 @@ def test_vm_partial(drill: Drill) -> None:
     add_bridge = ["ip", "link", "add", "dmz", "up", "type", "bridge"]
     with vm.running(source) as machine:
         for node in profile.PAIR:
-            (nodes.directory(node) / "disk/etc-libvirt/vm2.xml").write_text(SECOND_DOMAIN)
+            hypervisor.definition(node, "vm2").write_text(SECOND_DOMAIN)
             nodes.enter(node, ["ip", "link", "delete", "dmz"], check=False)
         nodes.enter(source, add_bridge)
         with resources.configured(second):
@@ -186,7 +187,7 @@ def test_vm_storage(drill: Drill) -> None:
         drill.check("forewarn-drain" not in constraints, f"the drain left its ban behind: {constraints}")
 
 
-@pytest.mark.seconds(145)
+@pytest.mark.seconds(175)
 @pytest.mark.xdist_group("heavy")
 @pytest.mark.slow
 def test_vm_bad_input(drill: Drill) -> None:
@@ -219,17 +220,38 @@ def test_vm_bad_input(drill: Drill) -> None:
 
 
 def outlives_timeout(drill: Drill, machine: vm.Machine, source: str, target: str) -> None:
-    """Pacemaker's timeout does not end virsh. The first migration is aborted as advised; its retry finishes late."""
+    """Pacemaker's timeout does not end virsh. Forewarn's unit aborts the second of three migrations.
+
+    Without that unit, the first is aborted as the alarm advises, and the third finishes late.
+    """
+    hypervisor.kill(source, "abort-watcher")
     abort = printed_command(drill, wait_alarm(drill, source, MIGRATION_FAILED, "domjobabort"), "virsh")
     drill.stays("no retry while memory is being copied", RETRY_SECONDS + 5, lambda: cluster.view().failures, 0.5)
     machine.check_uninterrupted(source)
     drill.inject(abort)
     nodes.enter(source, ["sh", "-c", abort])
-    drill.until("the retry", lambda: not cluster.view().failures, PATIENCE, 0.5)
-    drill.until("the retry to time out", lambda: cluster.view().failures, PATIENCE, 0.5)
+
+    drill.inject("the unit that aborts migrations is started")
+    hypervisor.start(source, "watcher")
+    retry_times_out(drill, machine)
+    drill.inject("the migration is past its deadline")
+    drill.until("the abort", lambda: not hypervisor.domains(target, "--transient"), ABORT_SECONDS, 0.5)
+    drill.mark("aborted")
+    log = nodes.directory(source) / "disk/log/forewarn/abort-migration.log"
+    drill.until("the unit's report", lambda: f"Aborted the overdue migration of {vm.NAME}" in log.read_text(), 10)
+    machine.check_uninterrupted(source)
+
+    hypervisor.kill(source, "abort-watcher")
+    retry_times_out(drill, machine)
     drill.inject("the bandwidth limit is lifted")
     machine.throttle(False)
     migrated(drill, machine, source, target)
+
+
+def retry_times_out(drill: Drill, machine: vm.Machine) -> None:
+    drill.until("the retry", lambda: not cluster.view().failures, PATIENCE, 0.5)
+    machine.wait_migrating()
+    drill.until("the retry to time out", lambda: cluster.view().failures, PATIENCE, 0.5)
 
 
 def printed_command(drill: Drill, alarm: str, program: str) -> str:
