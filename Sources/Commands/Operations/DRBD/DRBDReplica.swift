@@ -25,6 +25,16 @@ struct DRBDReplica {
         return try await DRBDConfiguration(run)
     }
 
+    /// A copy that is left from an earlier resource of this name would count as up to date.
+    func requireNoData() async throws {
+        guard FileName.exists(file), let states: [String] = try? await run.lines(["drbdadm", "dstate", name]),
+            states.contains(where: {
+                $0.hasPrefix("UpToDate") || $0.hasPrefix("Consistent") || $0.hasPrefix("Outdated")
+            })
+        else { return }
+        throw OperationsError("\(file) exists, and its device holds data. Remove that DRBD resource first.")
+    }
+
     /// Writes the resource file, and creates the metadata on each device that has none.
     func addCreation(of layout: DRBDLayout, on devices: [BackingDevice], node: String, to plan: inout GuestPlan)
         async throws

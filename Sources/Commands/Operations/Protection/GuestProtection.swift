@@ -125,6 +125,7 @@ struct GuestProtection {
         guard lacks.isEmpty else { throw OperationsError(lacks.map { "\(local) \($0)." }.joined(separator: " ")) }
         guard let layout: DRBDLayout = record.drbd else { return }
         let replica: DRBDReplica = DRBDReplica(name: name)
+        try await replica.requireNoData()
         try await replica.addCreation(of: layout, on: replica.devices(request.devices), node: local, to: &plan)
     }
 
