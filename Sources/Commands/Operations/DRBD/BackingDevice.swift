@@ -10,6 +10,7 @@ struct BackingDevice {
     /// A name that survives a reboot, where the device has one.
     let path: String
     let number: UInt
+    private let given: String
     private let run: ProgramRunner
 
     init(_ given: String, run: ProgramRunner) async throws {
@@ -29,7 +30,7 @@ struct BackingDevice {
         path =
             links.first { $0.hasPrefix("/dev/disk/by-id/") } ?? links.first { $0.hasPrefix("/dev/disk/by-path/") }
             ?? given
-        (number, self.run) = (UInt(status.st_rdev), run)
+        (number, self.given, self.run) = (UInt(status.st_rdev), given, run)
     }
 
     func signatures() async throws -> [String] {
@@ -42,14 +43,14 @@ struct BackingDevice {
         guard found.isEmpty else { throw holdsData(found.listed) }
         let descriptor: Int32 = open(path, O_RDONLY | O_EXCL | O_CLOEXEC)
         guard descriptor >= 0 else {
-            throw OperationsError("\(path) is in use. See lsblk, and choose an empty device.")
+            throw OperationsError("\(given) is in use. See lsblk, and choose an empty device.")
         }
         defer { close(descriptor) }
         let size: Int = lseek(descriptor, 0, SEEK_END)
         // The metadata grows with the device.
         guard size - (size - needed) / 32768 >= needed else {
             throw OperationsError(
-                "\(path) is too small: it has \(size >> 20) MiB, and the disk with DRBD's metadata needs \(needed >> 20 + 1) MiB."
+                "\(given) is too small: it has \(size >> 20) MiB, and the disk with DRBD's metadata needs \(needed >> 20 + 1) MiB."
             )
         }
         let count: Int = (size + Self.block - 1) / Self.block
@@ -59,7 +60,7 @@ struct BackingDevice {
             stride(from: 0, to: count, by: max(1, count / 1024))
         ).sorted() {
             guard pread(descriptor, &buffer, Self.block, index * Self.block) > 0 else {
-                throw OperationsError("\(path) cannot be read. See dmesg, and choose another device.")
+                throw OperationsError("\(given) cannot be read. See dmesg, and choose another device.")
             }
             guard memcmp(buffer, zeros, Self.block) == 0 else {
                 throw holdsData("at \((index * Self.block) >> 20) MiB")
@@ -71,7 +72,7 @@ struct BackingDevice {
 
     private func holdsData(_ sign: String) -> OperationsError {
         OperationsError(
-            "\(path) holds data (\(sign)). Choose an empty device, or, if you do not need that data, erase it with blkdiscard --zeroout --force."
+            "\(given) holds data (\(sign)). Choose an empty device, or, if you do not need that data, erase it with blkdiscard --zeroout --force."
         )
     }
 }
