@@ -81,7 +81,7 @@
           ansible.builtin.shell:
             cmd: >-
               forewarn leave --reason={{ forewarn_reason | default('maintenance') | quote }} {{ rolling_timeout }}
-              </dev/null
+              {{ '--ignore-guests' if forewarn_ignore_guests | default(false) | bool else '' }} </dev/null
 
         - name: Run the command
           ansible.builtin.shell:

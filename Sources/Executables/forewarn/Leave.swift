@@ -20,13 +20,14 @@ extension Forewarn {
             help: ArgumentHelp("Raise a reminder if still out after this time.", valueName: "duration"))
         var duration: String?
         @Option(help: ArgumentHelp("Fail if the drain takes longer.", valueName: "duration")) var timeout: String?
+        @Flag(help: "Leave although libvirt guests outside the cluster are running.") var ignoreGuests: Bool = false
 
         func run() async throws {
             var request: OperatorRequest = OperatorRequest(
                 node: OperatorRequest.thisNode, reason: reason, duration: duration)
             request.timeout = timeout
             if let defect: String = request.defect { throw ValidationError(defect) }
-            throw ExitCode(await NodeMaintenance(socket: parent.socket).leave(request))
+            throw ExitCode(await NodeMaintenance(socket: parent.socket).leave(request, ignoresGuests: ignoreGuests))
         }
     }
 }

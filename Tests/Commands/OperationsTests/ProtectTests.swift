@@ -98,6 +98,24 @@ import Testing
             })
     }
 
+    @Test func runningGuestsAreComparedWithTheCluster() async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        func guests() async throws -> LocalGuests {
+            try await LocalGuests(pair.read(), on: Hypervisor(remote: "test:///default"))
+        }
+        #expect(try await guests().unmanaged == ["test"])
+        try await pair.shell(
+            #"""
+            virsh -c test:///default dumpxml test >vm.xml
+            add resources '<primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"/>'
+            crm_resource -r vm -p config -v $PWD/vm.xml
+            """#)
+        #expect(try await guests().unmanaged == [])
+        #expect(try await guests().diagnoses() == [])
+        try await pair.shell("sed -i '/<interface/,/interface>/d' vm.xml")
+        #expect(try await guests().diagnoses().problems == ["warn guest-definition test"])
+    }
+
     @Test(arguments: ["", "a b", "../x", "-x", "12", "a;b", "bür", String(repeating: "a", count: 65)])
     func aNameThatIsNoPlainWordIsRefused(name: String) {
         #expect(throws: OperationsError.self) { try GuestRequest(name: name).validate() }

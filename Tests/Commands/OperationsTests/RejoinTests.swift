@@ -26,6 +26,22 @@ import Testing
             primary: PrimaryHistory(systemID: "7", timeline: 3, history: history, oldestSegment: oldest))
     }
 
+    @Test(arguments: [("0/0", false), ("0/4000100", true), ("0/5000100", false)])
+    func aStandbyCanFallBehindThePrimarysLog(replayed: String, isBehind: Bool) throws {
+        let text = """
+            Database system identifier: 7
+            Latest checkpoint location: 0/2000060
+            Latest checkpoint's REDO location: 0/2000028
+            Latest checkpoint's TimeLineID: 1
+            Minimum recovery ending location: \(replayed)
+            Bytes per WAL segment: 16777216
+            """
+        let standby = try #require(ControlData(text))
+        #expect(
+            PrimaryHistory(systemID: "7", timeline: 1, oldestSegment: "0000000000000005").hasOutrun(standby) == isBehind
+        )
+    }
+
     @Test func onlyAShutdownThatThePrimaryReceivedRejoinsDirectly() throws {
         #expect(try method(oldest: "0000000100000003") == .direct)
         #expect(try method(checkpoint: "1/30000A0") == .rewind)

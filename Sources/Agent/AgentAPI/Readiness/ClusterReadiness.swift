@@ -87,7 +87,10 @@ package struct ClusterReadiness {
             return obstacle(
                 "drained",
                 detail: "\(node.standbyReason ?? "maintenance"), by \(StandbyMark.displayName(ofOwner: owner))",
-                "Run forewarn undrain \(name) when the work is done.", "forewarn undrain \(word)", isPlanned: true)
+                node.online
+                    ? "Run forewarn undrain \(name) when the work is done."
+                    : "Run forewarn rejoin on \(name) when the work is done.",
+                node.online ? "forewarn undrain \(word)" : "forewarn rejoin   # on \(word)", isPlanned: true)
         }
         if !node.online {
             return obstacle(

@@ -18,7 +18,7 @@ struct BackingDevice {
         guard given.hasPrefix("/"), Self.isPlain(given), stat(given, &status) == 0, status.st_mode & S_IFMT == S_IFBLK
         else {
             throw OperationsError(
-                "\(given) is not a block device on this node. Give an empty disk, partition or logical volume; see lsblk."
+                "\(given) is not a block device on this node. Give an empty partition or logical volume; see lsblk."
             )
         }
         var links: [String] = []
@@ -35,6 +35,16 @@ struct BackingDevice {
 
     func signatures() async throws -> [String] {
         try await run.lines(["wipefs", "--no-act", "--noheadings", "--output", "TYPE", path]).removingDuplicates
+    }
+
+    /// The host would find the guest's partitions on it and activate their volumes, which keeps DRBD from starting.
+    func requireNoWholeDisk() async throws {
+        let type: String = try await run.lines(["lsblk", path, "--nodeps", "--raw", "--noheadings", "--output", "TYPE"])
+            .joined()
+        guard ["disk", "mpath"].contains(type) || type.hasPrefix("raid") else { return }
+        throw OperationsError(
+            "\(given) is a whole disk, so this host would use the guest's partitions as its own. Create a partition or logical volume on it, and give that."
+        )
     }
 
     /// Reads 16 MiB at each end, and a thousand samples between them.

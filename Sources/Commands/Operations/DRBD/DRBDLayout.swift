@@ -14,6 +14,8 @@ struct DRBDLayout: Codable, Equatable {
         var backingBytes: Int { bytes + bytes / 32768 + (1 << 20) }
     }
 
+    static let fenceHandler: String = "/usr/share/forewarn/pacemaker/drbd-fence-peer"
+
     let port: Int
     let addresses: [String: String]
     let volumes: [Volume]
@@ -58,7 +60,8 @@ struct DRBDLayout: Codable, Equatable {
         return inet_pton(address.contains(":") ? AF_INET6 : AF_INET, address, &parsed) == 1
     }
 
-    /// The split-brain policies discard only a copy without changes.
+    /// The split-brain policies discard only a copy without changes. Under a busy guest, the default c-min-rate lets a
+    /// resynchronisation fall to 250 KiB/s.
     func file(name: String, devices: [String], isVersion9: Bool) -> String {
         let fencing: String = "\n    fencing resource-and-stonith;"
         let unfence: String = "\"/usr/lib/drbd/crm-unfence-peer\(isVersion9 ? ".9" : "").sh\";"
@@ -80,10 +83,11 @@ struct DRBDLayout: Codable, Equatable {
                 ping-timeout 30;\(isVersion9 ? fencing : "")
               }
               disk {
+                c-min-rate 20M;
                 on-io-error detach;\(isVersion9 ? "" : fencing)
               }
               handlers {
-                fence-peer "/usr/share/forewarn/pacemaker/drbd-fence-peer \(name)";
+                fence-peer "\(Self.fenceHandler) \(name)";
                 unfence-peer \(unfence)\(isVersion9 ? "" : "\n    after-resync-target " + unfence)
               }
             \((disks + hosts).joined(separator: "\n"))

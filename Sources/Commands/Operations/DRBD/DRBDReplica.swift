@@ -49,6 +49,7 @@ struct DRBDReplica {
             let isOwn: Bool = old?.contains("minor \(layout.volumes[index].minor); disk \"\(device.path)\";") == true
             if isOwn, try await device.signatures().contains("drbd") { continue }
             try await device.requireEmpty(bytes: layout.volumes[index].backingBytes)
+            try await device.requireNoWholeDisk()
             blank.append(index)
         }
         guard !blank.isEmpty else { return }
@@ -99,6 +100,10 @@ struct DRBDReplica {
     private func requireRoom(for layout: DRBDLayout, on node: String, isNew: Bool) async throws {
         let existing: DRBDConfiguration = try await configuration()
         guard isNew else { return }
+        guard FileName.exists(DRBDLayout.fenceHandler) else {
+            throw OperationsError(
+                "\(DRBDLayout.fenceHandler) is missing. Install the package forewarn-fence on every node.")
+        }
         guard !existing.names.contains(name), !existing.ports.contains(layout.port),
             !layout.volumes.contains(where: { existing.minors.contains($0.minor) })
         else {

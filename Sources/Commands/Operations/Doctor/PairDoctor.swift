@@ -91,6 +91,9 @@ package struct PairDoctor {
                 && fallbacks.contains { $0.status == .fail && [$0.subject, ""].contains(row.subject) }
         }
         found += await fallbacks + DRBDCheck().diagnoses(cib)
+        if cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }) {
+            found += await LocalGuests(cib).diagnoses()
+        }
         let patience: Duration = (try? Configuration.load(path: configurationPath))?.cluster.callDeadline ?? .zero
         found += await MigrationLoginCheck.diagnoses(
             cib, from: local, runner: node.runner, deadline: max(patience * 3, .seconds(30)))

@@ -4,6 +4,9 @@ internal import HealthModel
 /// Makes each former PostgreSQL primary on this node a standby. The resource agent's lock is removed last, so Pacemaker never
 /// starts a half-finished copy.
 struct DatabaseRejoin {
+    static let advice: String =
+        "If a PostgreSQL standby stays disconnected, drain its node and run forewarn rejoin --rebuild there."
+
     let local: String
     let console: Console
     let discardsData: Bool
@@ -22,6 +25,8 @@ struct DatabaseRejoin {
                 // The primary holds the lock too.
                 if !rebuilds, !(await instance.isStopped()) { continue }
                 try await rejoin(instance)
+            } else if await isTooFarBehind(instance) {
+                try await rejoin(instance)
             }
             let cib: CIBReading = try await node.cluster.read()
             guard
@@ -36,6 +41,14 @@ struct DatabaseRejoin {
                     "crm_resource --cleanup failed (\(cleanup.complaint)). Run forewarn rejoin again.")
             }
         }
+    }
+
+    /// A standby that was away for long would start, and then never catch up.
+    private func isTooFarBehind(_ instance: PostgresInstance) async -> Bool {
+        guard await instance.isStopped(), let data: ControlData = await instance.controlData(),
+            let primary: PrimaryHistory = try? await instance.primary()
+        else { return false }
+        return primary.hasOutrun(data)
     }
 
     private func rejoin(_ instance: PostgresInstance) async throws {

@@ -20,9 +20,10 @@ package struct NodeMaintenance {
     }
 
     /// - Returns: the exit code.
-    package func leave(_ request: OperatorRequest) async -> Int32 {
+    package func leave(_ request: OperatorRequest, ignoresGuests: Bool) async -> Int32 {
         await exclusively("leave") {
-            if try await node.readCIB() != nil {
+            if let cib: CIBReading = try await node.readCIB() {
+                if !ignoresGuests { try await requireOnlyClusterGuests(cib) }
                 let code: Int32 = await Command.run(socket: socket, format: .text) {
                     try await OperatorSession(request, $0).drain(rollsBack: false, goal: .leaving)
                 }
@@ -72,13 +73,22 @@ package struct NodeMaintenance {
                 return status.health == .unknown ? "the health of \(name) is unknown" : nil
             }
             if case let code = try await undrain(name), code != 0 { return code }
-            try await watch.wait(timeout, remedy: "Run forewarn rejoin again to keep waiting.") {
+            try await watch.wait(timeout, remedy: "Run forewarn rejoin again to keep waiting. \(DatabaseRejoin.advice)")
+            {
                 MaintenanceCheck.pendingReturn(of: name, in: $0)
             }
             try services.forget()
             console.say("No replica on \(name) is behind.")
             return 0
         }
+    }
+
+    private func requireOnlyClusterGuests(_ cib: CIBReading) async throws {
+        let guests: [String] = await LocalGuests(cib).unmanaged
+        guard !guests.isEmpty else { return }
+        throw OperationsError(
+            "These guests run here outside the cluster, so a drain does not move them: \(guests.listed). Shut them down or protect them. If they use no cluster storage, you can add --ignore-guests."
+        )
     }
 
     /// A cluster that is still probing the node can invalidate the simulation that an undrain starts with.

@@ -120,7 +120,8 @@ package struct NodeRecovery {
                 ? nil : "\(name) has not reported its health"
         }
         var steps: [String] = []
-        try await watch.wait(timeout, remedy: "Run the command again to keep waiting.") { status in
+        try await watch.wait(timeout, remedy: "Run the command again to keep waiting. \(DatabaseRejoin.advice)") {
+            status in
             let cib: CIBReading = try await node.cluster.read()
             let databases: [String] = PostgresInstance.all(in: cib).map(\.id)
             let failed: [String] = cib.primitives.filter { $0["class"] != "stonith" }.compactMap { $0["id"] }

@@ -9,6 +9,8 @@ struct ControlData {
     /// As a primary. Its checkpoint is then the last thing that it wrote.
     let isShutDown: Bool
     let canBeRewound: Bool
+    /// How far it has replayed at least; nil unless it was a standby.
+    let replayed: UInt64?
 
     init?(_ text: String) {
         func field(_ name: String) -> Substring? {
@@ -23,6 +25,9 @@ struct ControlData {
         (systemID, self.timeline, self.checkpoint, self.redo, segmentSize) = (
             String(id), timeline, checkpoint, redo, size
         )
+        replayed = field("Minimum recovery ending location").flatMap(Self.position).flatMap {
+            $0 > 0 ? max($0, checkpoint) : nil
+        }
         isShutDown = field("Database cluster state") == "shut down"
         canBeRewound = field("wal_log_hints setting") == "on" || field("Data page checksum version") ?? "0" != "0"
     }
@@ -50,6 +55,10 @@ struct PrimaryHistory {
         .flatMap { ControlData.position($0[1]) }
     }
 
+    func hasOutrun(_ standby: ControlData) -> Bool {
+        standby.replayed.map { !hasLog(from: $0, segmentSize: standby.segmentSize) } == true
+    }
+
     func hasLog(from position: UInt64, segmentSize: UInt64) -> Bool {
         guard let oldest: UInt64 = oldestSegment.flatMap({ UInt64($0, radix: 16) }) else { return true }
         return (oldest >> 32, oldest & 0xFFFF_FFFF) <= (position >> 32, (position & 0xFFFF_FFFF) / segmentSize)
@@ -61,6 +70,9 @@ enum RejoinMethod: Equatable {
     case direct
     case rewind
     case baseBackup(because: String)
+
+    private static let withoutLog: RejoinMethod = .baseBackup(
+        because: "the primary no longer has the WAL that it needs (see wal_keep_size)")
 
     /// - Parameter local: nil if the data directory is unusable.
     /// - Throws: if this node's data may be the copy to keep.
@@ -78,12 +90,14 @@ enum RejoinMethod: Equatable {
             )
         }
         guard let fork: UInt64 = primary.end(of: local.timeline) else {
-            self = .baseBackup(because: "the primary's history does not show where the two copies parted")
+            self =
+                primary.hasOutrun(local)
+                ? .withoutLog : .baseBackup(because: "the primary's history does not show where the two copies parted")
             return
         }
         let isComplete: Bool = local.isShutDown && local.checkpoint < fork
         if !primary.hasLog(from: isComplete ? fork : min(fork, local.redo), segmentSize: local.segmentSize) {
-            self = .baseBackup(because: "the primary no longer has the WAL that it needs (see wal_keep_size)")
+            self = .withoutLog
         } else if isComplete {
             self = .direct
         } else {

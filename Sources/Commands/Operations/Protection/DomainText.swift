@@ -30,6 +30,11 @@ struct DomainText {
         xml.descendants("tpm").compactMap { $0.child("backend") }.filter { $0["type"] == "emulator" }
     }
 
+    /// What hot-plugging changes: "the disks vda, vdb and 1 network interface(s)".
+    var deviceSummary: String {
+        "the disks \(writableDisks.map(\.target).sorted().joined(separator: ", ")) and \(xml.child("devices")?.children("interface").count ?? 0) network interface(s)"
+    }
+
     var writableDisks: [Disk] {
         (xml.child("devices")?.children("disk") ?? []).compactMap { disk in
             guard disk.child("readonly") == nil, let source = disk.child("source"),

@@ -26,7 +26,12 @@ struct GuestOrigin {
                 }
             }
         } else {
-            imports = try await replicate(disks, &record, plan: &plan)
+            try requireImportable(record)
+            imports = disks.compactMap(\.path) != record.drbd?.volumes.map(\.device)
+            if imports {
+                try await GuestReplication(request: request, cib: cib).add(
+                    disks, of: definition, to: &record, plan: &plan)
+            }
         }
         try await requireMovable(migrates: record.storage.allowsMigration)
         if let provider = record.storage.providers.first(where: \.isExclusive) {
@@ -61,9 +66,10 @@ struct GuestOrigin {
     private func requireMovable(migrates: Bool) async throws {
         let current: DomainText =
             domain.isRunning ? try await Hypervisor().definition(of: name, isLive: true) : definition
-        guard current.writableDisks == definition.writableDisks else {
+        guard current.writableDisks == definition.writableDisks, current.deviceSummary == definition.deviceSummary
+        else {
             throw OperationsError(
-                "\(name) runs with other disks than it would start with. Compare virsh domblklist \(name) with and without --inactive, and correct that."
+                "\(name) runs with other disks or network interfaces than it would start with. Compare virsh dumpxml \(name) with and without --inactive, and correct that."
             )
         }
         guard domain.fields["Managed save"] != "yes" else {
@@ -94,10 +100,7 @@ struct GuestOrigin {
         }
     }
 
-    /// - Returns: false if the disks are imported already.
-    private func replicate(_ disks: [DomainText.Disk], _ record: inout GuestRecord, plan: inout GuestPlan) async throws
-        -> Bool
-    {
+    private func requireImportable(_ record: GuestRecord) throws {
         guard record.nodes.count == 2 else {
             throw OperationsError("--drbd replicates between two nodes. Name them with --node.")
         }
@@ -106,35 +109,5 @@ struct GuestOrigin {
                 "\(name) is running, and its disks can only be moved to DRBD while it is shut off. Run: virsh shutdown \(name)"
             )
         }
-        if disks.compactMap(\.path) == record.drbd?.volumes.map(\.device) { return false }
-        let (replica, node): (DRBDReplica, LocalNode) = (DRBDReplica(name: name), LocalNode())
-        let devices: [BackingDevice] = try await replica.devices(request.devices)
-        let images: ImageImport = try await ImageImport(of: name, disks: disks, to: devices)
-        // Only an import that was interrupted may write over a DRBD device.
-        let resumes: Bool = record.drbd != nil && record.prepared.isEmpty
-        guard resumes || !FileName.exists(replica.file) else {
-            throw OperationsError(
-                "\(replica.file) exists, and its device may hold newer data than the guest's image. Remove that DRBD resource first, or run \(request.command) --undo."
-            )
-        }
-        let addresses: [String: String] = try await DRBDLayout.addresses(
-            of: record.nodes, given: request.addresses, corosync: node.corosync, run: replica.run)
-        if !resumes {
-            for (device, bytes) in zip(devices, images.sizes) {
-                try await device.requireEmpty(bytes: DRBDLayout.Volume(minor: 0, bytes: bytes).backingBytes)
-            }
-        }
-        let existing: DRBDConfiguration = try await replica.configuration()
-        let planned: [DRBDLayout] = GuestRecord.all(in: cib).compactMap(\.drbd)
-        let layout: DRBDLayout =
-            record.drbd
-            ?? DRBDLayout(
-                sizes: images.sizes, addresses: addresses, usedPorts: existing.ports + planned.map(\.port),
-                usedMinors: existing.minors + planned.flatMap(\.volumes).map(\.minor))
-        (record.drbd, record.prepared) = (layout, [])
-        plan.add([]) { [record] in try await record.store(in: node.cluster) }
-        try await replica.addCreation(of: layout, on: devices, node: record.origin, to: &plan)
-        try images.add(to: &plan, layout: layout, definition: definition)
-        return true
     }
 }

@@ -75,7 +75,9 @@ struct GuestProtection {
             guard isCurrent, record.prepared.contains(origin),
                 record.drbd == nil ? request.devices.isEmpty : !domain.isRunning
             else {
-                throw OperationsError("\(name) is on \(origin). Run this command there first, then here.")
+                throw OperationsError(
+                    "\(name) is on \(origin). Run this command there first, then here; also after a change of the guest or the options."
+                )
             }
             try await preparePeer(record, definition, plan: &plan)
         }

@@ -27,7 +27,9 @@ package struct GuestRequest {
             try LocalNode.requireRoot(for: "protect")
             try ProgramRunner().require("virsh", from: "libvirt-clients")
             guard let cib: CIBReading = try await node.readCIB() else {
-                throw OperationsError("Pacemaker is not running on this node. Start it, or run forewarn setup.")
+                throw OperationsError(
+                    "Pacemaker is not running on this node. Run systemctl start pacemaker; a drained node stays drained. Without a cluster, run forewarn setup."
+                )
             }
             let local: String = try await node.cluster.localName()
             let plan: GuestPlan =

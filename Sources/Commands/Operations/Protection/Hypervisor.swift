@@ -17,6 +17,8 @@ struct Hypervisor: Sendable {
 
     init() {}
 
+    init(deadline: Duration) { self.deadline = deadline }
+
     /// - Parameter remote: a libvirt URI. Pacemaker has no terminal, so SSH must not ask for anything.
     init(remote: String) {
         uri = remote + (remote.contains("ssh:") ? (remote.contains("?") ? "&" : "?") + "no_tty=1" : "")
