@@ -98,6 +98,8 @@ package struct NodeRecovery {
             throw OperationsError(
                 "\(bmc) did not power \(name) on (\(result.complaint)). Run forewarn test-fence \(name).")
         }
+        // The device has failed if the BMC was unplugged for the repair.
+        _ = await node.run(["crm_resource", "--cleanup", "--resource", bmc])
         console.say("\(name) is powered on through \(bmc).")
     }
 
