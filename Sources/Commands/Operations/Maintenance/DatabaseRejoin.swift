@@ -102,6 +102,17 @@ struct DatabaseRejoin {
         }
     }
 
+    private static func withoutPrimary(of id: String, in view: ClusterView) -> String {
+        let latest: String? = view.nodes.first {
+            $0.name != view.localNode && $0.attributes["\(id)-data-status"] == "LATEST"
+        }?.name
+        let advice: String =
+            latest.map { "\($0) was the last one and may have newer data: run forewarn recover \($0)." }
+            ?? "\(view.localNode) may have the only current data; see crm_mon -1Af."
+        return
+            "No other node is the primary of \(id), so nothing was changed. \(advice) forewarn undrain starts this node's other services."
+    }
+
     private func primaryNode(of instance: PostgresInstance) async throws -> String {
         guard await instance.isStopped() else {
             throw OperationsError(
@@ -113,9 +124,7 @@ struct DatabaseRejoin {
             $0.id == instance.id && ["Promoted", "Master"].contains($0.role) && !$0.failed
         }.flatMap(\.nodes)
         guard view.quorate, primaries.count == 1, primaries[0] != local else {
-            throw OperationsError(
-                "No other node is the primary of \(instance.id), so \(local) may have the only current data, and nothing was changed. See crm_mon -1Af."
-            )
+            throw OperationsError(Self.withoutPrimary(of: instance.id, in: view))
         }
         return primaries[0]
     }

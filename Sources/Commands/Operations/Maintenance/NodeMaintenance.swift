@@ -54,7 +54,9 @@ package struct NodeMaintenance {
             try await watch.wait(min(limit, .seconds(60)), remedy: "Run systemctl start forewarnd.") { _ in nil }
             _ = try await watch.statusOfCluster()
             if try await node.readCIB() == nil || services.hasLeft { try await services.start() }
-            let name: String = try await watch.wait(limit, remedy: "See corosync-quorumtool -s and crm_mon -1.") {
+            let name: String = try await watch.wait(
+                limit, remedy: "See corosync-quorumtool -s. If another node is down, run forewarn recover for it."
+            ) {
                 status in
                 let isOnline: Bool = status.cluster.nodes.contains {
                     $0.name == status.node && $0.online && !$0.unclean
