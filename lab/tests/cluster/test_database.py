@@ -105,6 +105,34 @@ def test_pg_rejoin(drill: Drill) -> None:
         client.check_rows(second)
 
 
+@pytest.mark.seconds(120)
+@pytest.mark.xdist_group("heavy")
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+def test_pg_away(drill: Drill) -> None:
+    """A standby is away for longer than the primary keeps its log. Later the primary crashes while it is drained."""
+    primary = drill.active()
+    standby = profile.other(primary)
+    with postgresql.running(primary) as client:
+        wait_plan(drill, standby, 0, "Dry run")
+        drill.inject(f"{standby} leaves")
+        expect(drill, standby, "leave", 0)
+        sql(primary, "ALTER SYSTEM SET wal_keep_size = 0")
+        sql(primary, "SELECT pg_reload_conf()")
+        for _ in range(3):
+            sql(primary, "SELECT pg_switch_wal()")
+            sql(primary, "CHECKPOINT")
+        expect(drill, standby, "rejoin --timeout 60s", 1, "no longer has the WAL", "--discard-data")
+        sql(primary, "ALTER SYSTEM RESET wal_keep_size")
+        sql(primary, "SELECT pg_reload_conf()")
+        rejoined(drill, client, standby, "base backup", "--discard-data")
+
+        wait_plan(drill, standby, 0, "Dry run")
+        drain(drill, standby)
+        crash_and_fence(drill, primary, standby)
+        expect(drill, standby, "rejoin --rebuild --discard-data", 1, "newer data", f"forewarn recover {primary}")
+
+
 def lag_agent_refuses(drill: Drill, node: str, parameter: str, value: str) -> None:
     environment = ["env", "OCF_RESKEY_resource=pg", f"OCF_RESKEY_{parameter}={value}"]
     done = nodes.enter(node, [*environment, "/usr/lib/ocf/resource.d/forewarn/pgsql-lag", "start"], check=False)
