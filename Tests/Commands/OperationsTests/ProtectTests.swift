@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct ProtectTests {
     static let layout = DRBDLayout(
-        sizes: [1 << 30, 1000], addresses: ["node-a": "192.0.2.1", "node-b": "192.0.2.2"], usedPorts: [7800],
+        sizes: [1 << 30, 1000], addresses: ["node-a": "127.0.0.1", "node-b": "127.0.0.2"], usedPorts: [7800],
         usedMinors: [101])
     private let plain = GuestRecord(
         name: "web", resource: "web", origin: "node-a", nodes: ["node-a", "node-b"], transport: "ssh")
