@@ -65,7 +65,9 @@ package struct NodeRecovery {
         } else {
             console.say("\(name) is \(member.online ? "online" : "offline"). Pacemaker remembers no fencing of it.")
         }
-        if let cause: String = await FencingCause.find(of: name, run: node), member.lastFencing != nil {
+        if let record: FencingRecord = member.lastFencing,
+            let cause: String = await FencingCause.find(of: name, completed: record.completed, run: node)
+        {
             console.say(cause, label: "Pacemaker's log: ")
         }
         console.list("What this node knows of it:", PeerExplainText.lines(known))
@@ -130,7 +132,7 @@ package struct NodeRecovery {
                 .filter { cib.transientAttributes(of: name)["fail-count-\($0)#start_0"] != nil }
             steps = failed.map {
                 databases.contains($0)
-                    ? "\(rejoin): its database \($0) has to become the standby."
+                    ? "\(rejoin): its database \($0) has to become the standby, if another node is the primary."
                     : "\($0) did not start on \(name). See crm_mon -1rf."
             }
             if let peer: PeerDocument = status.peer.first(where: { $0.node == name }),
