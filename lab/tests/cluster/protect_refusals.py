@@ -85,7 +85,7 @@ def check_guests(drill: Drill, host: str) -> None:
     with guest(host, "vm2", LOCAL_DISK):
         refused(drill, host, "vm2", IMAGE, "--drbd")
     with guest(host, "vm2", HOST_DEVICE):
-        refused(drill, host, "vm2", "passed-through PCI device")
+        refused(drill, host, "vm2", "passed-through device")
     with guest(host, "vm2", is_running=True), guest(peer, "vm2", is_running=True):
         refused(drill, host, "vm2", host, peer)
     with guest(host, "vip"):
