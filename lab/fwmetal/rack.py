@@ -7,6 +7,7 @@ import xml.etree.ElementTree
 from fwlab.profile import PAIR
 from fwlab.shell import LabError, run, wait_for
 
+from .sectors import Ledger
 from .server import CLUSTER, MANAGEMENT, NETWORKS, Server
 
 SERVICES = ("forewarnd", "forewarn-actuator", *(f"forewarn-probe@{name}" for name in ("bmc", "disk", "host", "kernel")))
@@ -29,6 +30,7 @@ class Rack:
     def __init__(self, place):
         self.place = place
         self.servers = self.a, self.b = [Server(name, place / name) for name in PAIR]
+        self.ledger: Ledger | None = None
 
     def wire(self):
         orders = ["link set lo up"]
@@ -77,6 +79,9 @@ class Rack:
         self.both(lambda server: server.monitor("cont"))
 
     def clear(self):
+        if self.ledger:
+            self.ledger.close()
+            self.ledger = None
         for server in self.servers:
             if server.place.exists():
                 run(["ip", "rule", "del", "from", server.bmc, "blackhole"], check=False)

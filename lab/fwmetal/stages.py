@@ -7,7 +7,7 @@ from pathlib import Path
 from fwlab.profile import LAB
 from fwlab.shell import LabError, say, wait_for
 
-from . import extras, images, profile, secrets, workload, zfs
+from . import extras, images, libvirt, nested, profile, secrets, workload, zfs
 from .rack import PATIENCE, Rack
 from .server import Server
 from .snapshot import Snapshot
@@ -27,6 +27,7 @@ DIAGNOSTICS: tuple[str, ...] = (
 class Stage(enum.Enum):
     SERVER = "node-a alone, with the packages and without a cluster"
     PAIR = "both, protected, in mode act, with a service on DRBD"
+    GUEST = "the pair with a virtual machine on DRBD instead of that service"
 
 
 def replace_packages(server: Server) -> None:
@@ -55,6 +56,7 @@ class Stages:
         self.unreachable: set[Stage] = set()
         extras.add_to(directory / "packages")
         zfs.add_to(directory / "packages")
+        libvirt.add_to(directory / "packages")
         images.pack(packages, directory / "packages", self.disk)
         self.rack.wire()
 
@@ -64,28 +66,33 @@ class Stages:
         self.rack.clear()
         self.rack.boot(self.image, self.disk, self.rack.servers if stage is Stage.PAIR else [self.rack.a], drives)
 
-    def restore_pair(self) -> None:
+    def restore_pair(self, settle: bool) -> None:
+        """`settle`: wait for the service and its protection."""
         say(f"== the pair boots from {self.snapshot.place}; delete that folder to form it again")
         self.boot(Stage.PAIR, self.snapshot.place)
         if self.snapshot.has_other_packages():
             say("  installing the packages under test")
             self.rack.both(replace_packages)
-        self.wait_protected()
+        if settle:
+            self.wait_protected(Stage.PAIR)
         self.current = Stage.PAIR
 
-    def wait_protected(self) -> None:
+    def wait_protected(self, stage: Stage) -> None:
         self.rack.online()
-        workload.in_sync(self.rack.a)
+        if stage is Stage.GUEST:
+            nested.wait_replicated(self.rack.a)
+        else:
+            workload.in_sync(self.rack.a)
         self.rack.both(acknowledge_crashes)
         self.rack.protected("act")
 
     def verify(self, stage: Stage, is_new: bool) -> None:
         """Checks a pair after a drill. A new pair is saved first, so that a failed check does not lose it."""
-        if stage is Stage.PAIR:
+        if stage is not Stage.SERVER:
             if is_new:
                 self.rack.both(profile.give)
                 self.snapshot.save(self.rack)
-            self.wait_protected()
+            self.wait_protected(stage)
             self.rack.both(secrets.nowhere_else)
         self.current = stage
 

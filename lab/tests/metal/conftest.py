@@ -16,7 +16,7 @@ from fwmetal.drill import Drill
 from fwmetal.stages import EVIDENCE, Stage, Stages
 from fwtest import options, results, selection
 
-from . import forming, install
+from . import forming, install, vm_drbd
 
 Work = Callable[[Drill], None]
 # These start on empty servers and create their stage.
@@ -62,24 +62,30 @@ def perform(
     stage: Stage = item.get_closest_marker("stage").args[0]
     group = selection.name(item).partition(":")[0]
     began = time.monotonic()
-    if work not in INSTALLERS and stages.current is not stage:
-        reach(item, stages, stage)
+    needed = Stage.PAIR if work is vm_drbd.protect else stage
+    if work not in INSTALLERS and stages.current is not needed:
+        reach(item, stages, needed, settle=stage is Stage.PAIR)
     ready = time.monotonic()
-    seconds["pair" if stage is Stage.PAIR else group] += ready - began
+    seconds["pair" if needed is Stage.PAIR else group] += ready - began
     yield lambda body: attempt(item, stages, stage, body)
     seconds["pair" if work is forming.by_the_guide else group] += time.monotonic() - ready
     if item.get_closest_marker("spoils_lab"):
         stages.current = None
 
 
-def reach(item: pytest.Item, stages: Stages, stage: Stage) -> None:
+def reach(item: pytest.Item, stages: Stages, stage: Stage, settle: bool) -> None:
     if stage in stages.unreachable:
         raise LabError("not tried, because the installation failed")
+    if stage is Stage.GUEST:
+        if stages.current is not Stage.PAIR:
+            reach(item, stages, Stage.PAIR, settle=False)
+        attempt(item, stages, stage, vm_drbd.protect)
+        return
     if stage is Stage.SERVER or not stages.snapshot.exists():
         attempt(item, stages, stage, forming.pair if stage is Stage.PAIR else install.package)
         return
     try:
-        stages.restore_pair()
+        stages.restore_pair(settle)
     except Exception:
         stages.unreachable.add(stage)
         stages.save_evidence("lab")
@@ -101,7 +107,7 @@ def attempt(item: pytest.Item, stages: Stages, stage: Stage, work: Work) -> None
         results.fail(drill, error)
         drill.notes.append(evidence.crowding(ticks, evidence.processor_ticks()))
         stages.current = None
-        if work in INSTALLERS:
+        if work in (*INSTALLERS, vm_drbd.protect):
             stages.unreachable.add(stage)
         results.publish(item, drill)
         stages.save_evidence(drill.name)

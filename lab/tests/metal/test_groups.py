@@ -24,6 +24,7 @@ from . import (
     standalone,
     storage,
     upkeep,
+    vm_drbd,
 )
 
 Work = Callable[[Drill], None]
@@ -127,6 +128,12 @@ def test_replica(perform: Perform, work: Work) -> None:
 @pytest.mark.stage(Stage.PAIR)
 @drills(power.ups_probe, power.bmc_reset, spoiling(power.sbd_power_loss))
 def test_power(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.GUEST)
+@drills(vm_drbd.protect, vm_drbd.live_migration, vm_drbd.host_crash, vm_drbd.stale_copy)
+def test_vm_drbd(perform: Perform, work: Work) -> None:
     perform(work)
 
 

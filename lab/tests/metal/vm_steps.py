@@ -1,0 +1,71 @@
+"""Steps and checks that the drills of the vm-drbd group share."""
+
+import base64
+import contextlib
+import struct
+from collections.abc import Iterator
+
+from fwmetal import nested, secrets
+from fwmetal.drill import Drill
+from fwmetal.server import REPLICATION, Server
+
+DISK: str = "/dev/nvme0n1"
+# DRBD's backing device in the guide.
+DEVICE: str = f"{DISK}p1"
+SPARE: str = f"{DISK}p2"
+PARTITION_SECTORS: int = 40960
+# A start or migration of the guest, with the DRBD transitions before it.
+MOVE_SECONDS: int = 600
+
+
+def partition(server: Server) -> None:
+    """Creates DEVICE and SPARE. The servers have no fdisk."""
+    entries = b"".join(struct.pack("<4xB3xII", 0x83, index * PARTITION_SECTORS, PARTITION_SECTORS) for index in (1, 2))
+    table = (bytes(446) + entries).ljust(510, b"\0") + b"\x55\xaa"
+    server.run(f"base64 -d >{DISK}", typed=base64.b64encode(table).decode())
+    server.run(f"udevadm settle && blockdev --rereadpt {DISK} && udevadm settle && test -b {SPARE}")
+
+
+def roles(drill: Drill) -> tuple[Server, Server]:
+    """The server on which the guest writes, and the idle one."""
+    active = drill.rack.named(drill.rack.ledger.next_write(None, MOVE_SECONDS).node)
+    return active, drill.rack.other(active)
+
+
+def writes_on(drill: Drill, server: Server) -> None:
+    drill.mark(f"the guest writes on {server.name}", drill.rack.ledger.next_write(server, MOVE_SECONDS).at)
+
+
+def intact(drill: Drill, active: Server, restarts: int = 0) -> None:
+    """Once the pair has settled, the guest runs on `active`, and both disks hold every acknowledged write."""
+    ledger = drill.rack.ledger
+    nested.wait_replicated(active)
+    active.run("crm_resource --wait --timeout 300s", 360)
+    ledger.next_write(active, 60)
+    boots = len({write.boot for write in ledger.since(drill.began)})
+    drill.check(boots == restarts + 1, f"the guest restarted {boots - 1} times instead of {restarts}")
+    count = min(drill.rack.both(lambda server: ledger.verify(server, DEVICE)))
+    drill.gap_ms = ledger.gap_ms(drill.began)
+    drill.note(f"both disks hold all {count} acknowledged writes; the longest gap was {drill.gap_ms} ms")
+
+
+def crash(drill: Drill, server: Server) -> None:
+    secrets.nowhere_else(server)
+    # Only the root file system, which holds the lab's recent changes.
+    server.run("sync --file-system /")
+    drill.inject(f"the kernel of {server.name} crashes")
+    server.begin("echo c >/proc/sysrq-trigger")
+    drill.fenced(server)
+
+
+@contextlib.contextmanager
+def link_cut(drill: Drill, active: Server) -> Iterator[None]:
+    """Enters once the guest writes without its peer."""
+    drill.inject("the replication link is cut")
+    drill.rack.connect(active, REPLICATION, False)
+    try:
+        nested.wait_drbd(active, "ds:UpToDate/Outdated")
+        writes_on(drill, active)
+        yield
+    finally:
+        drill.rack.connect(active, REPLICATION, True)
