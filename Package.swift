@@ -13,7 +13,6 @@ let strict: [SwiftSetting] = [
 ]
 let strictC: [CSetting] = [.treatAllWarnings(as: .error)]
 
-let numerics: Package.Dependency = .package(url: "https://github.com/apple/swift-numerics", from: "1.1.1")
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 
 let package = Package(
@@ -34,7 +33,7 @@ let package = Package(
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
-        numerics,
+        .package(url: "https://github.com/apple/swift-numerics", from: "1.1.1"),
         .package(url: "https://github.com/LebJe/TOMLKit", .upToNextMinor(from: "0.6.0")),
     ],
     targets: [
@@ -42,7 +41,6 @@ let package = Package(
         .systemLibrary(
             name: "CIPMIMonitoring", pkgConfig: "libipmimonitoring", providers: [.apt(["libipmimonitoring-dev"])]),
         .systemLibrary(name: "CUdev", pkgConfig: "libudev", providers: [.apt(["libudev-dev"])]),
-        .systemLibrary(name: "CSensors", providers: [.apt(["libsensors-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(name: "CXML", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
         .target(name: "CFreeIPMIRead", cSettings: strictC, linkerSettings: [.linkedLibrary("freeipmi")]),
@@ -50,6 +48,8 @@ let package = Package(
         .target(name: "CArchive", cSettings: strictC),
         .target(name: "CCurl", cSettings: strictC),
         .target(name: "CLinuxHardware", cSettings: strictC),
+        .target(name: "CPacemaker", cSettings: strictC),
+        .target(name: "CSensors", cSettings: strictC),
 
         // Pure: no I/O and no clock.
         .target(name: "HealthModel", swiftSettings: strict),
@@ -86,7 +86,8 @@ let package = Package(
         .target(
             name: "Cluster",
             dependencies: [
-                "HealthModel", "LinuxAccess", "CXML", .product(name: "Subprocess", package: "swift-subprocess"),
+                "HealthModel", "LinuxAccess", "CPacemaker", "CXML",
+                .product(name: "Subprocess", package: "swift-subprocess"),
                 .product(name: "SystemPackage", package: "swift-system"),
                 .product(name: "Logging", package: "swift-log"),
             ],
@@ -396,16 +397,13 @@ if let names: String = Context.environment["FOREWARN_TARGETS"], !names.isEmpty {
     package.products.removeAll { !wanted.contains($0.name) }
 }
 
-// `make fuzz` only (lab/fuzz): the fuzzers and what they need, so that no ordinary build knows of them.
+// `make fuzz` only (lab/fuzz): no ordinary build knows of the fuzzers.
 if Context.environment["FOREWARN_FUZZ"] != nil {
     let decoders = [
         "Assessing", "BMCProbe", "DeviceEvents", "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "History",
         "KernelProbe", "LinuxAccess", "NICProbe", "ProbeRuntime", "ReportFormats", "SystemProbe", "TerminalText",
+        "Operations", "RAIDProbe", "UPSProbe",
     ]
-    let libraries = ["CArchive", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CUdev", "TerminalText"]
-    package.products = []
-    package.dependencies = [numerics]
-    package.targets.removeAll { !(decoders + libraries).contains($0.name) }
     package.targets.append(
         .target(name: "Fuzzing", dependencies: decoders.map { .byName(name: $0) }, swiftSettings: strict))
 }

@@ -81,9 +81,12 @@ package struct ActuatorProgram: Sendable {
         ledger = FencingLedger(
             path: settings.stateDirectory + "/power-offs.json", budget: settings.powerOffsPerDay, boot: boot,
             clock: clock)
-        let runner = SubprocessRunner(
+        let commands: SubprocessRunner = SubprocessRunner(
             directory: settings.pacemakerDirectory, home: settings.stateDirectory,
             callDeadline: settings.callDeadline)
+        // Commands in another directory may belong to another Pacemaker than the system's library.
+        let runner: any CommandRunner =
+            settings.pacemakerDirectory == "/usr/sbin" ? DirectRunner(commands: commands) : commands
         reader = ClusterReader(runner: runner, now: clock.now)
         simulator = PlacementSimulator(runner: runner, now: clock.now)
         let tools = SubprocessRunner(directory: "/usr/bin", home: settings.stateDirectory)

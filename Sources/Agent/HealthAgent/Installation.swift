@@ -28,6 +28,12 @@ package struct Installation: Sendable {
     /// What is wrong now, and until when: two halves of a sentence. Costs two system calls.
     var flaw: (what: String, until: String)? {
         if FileName.exists(mark) {
+            guard PackageManager.host == .apt else {
+                return (
+                    "Incomplete upgrade: rpm has not finished with the package forewarn",
+                    "the package is installed again (\(PackageManager.host.installForewarn))"
+                )
+            }
             // dpkg(1) configures nothing that it has not unpacked to the end.
             return (
                 "Incomplete upgrade: dpkg has not finished with the package forewarn",
@@ -44,7 +50,7 @@ package struct Installation: Sendable {
         return missingGroup.map {
             (
                 "The group \($0) does not exist",
-                "it is created and forewarnd is restarted (dpkg-reconfigure forewarn)"
+                "it is created and forewarnd is restarted (\(PackageManager.host.reconfigureForewarn))"
             )
         }
     }

@@ -4,7 +4,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
-#include <sys/pidfd.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 static int clinux_prepare(
@@ -48,4 +48,5 @@ int clinux_spawn(
 
 int clinux_pipe(int *ends) { return pipe2(ends, O_CLOEXEC); }
 
-int clinux_process_descriptor(int32_t process) { return pidfd_open(process, 0); }
+/* glibc has a wrapper only since 2.36. */
+int clinux_process_descriptor(int32_t process) { return (int)syscall(SYS_pidfd_open, process, 0); }

@@ -19,7 +19,8 @@ final class CurlHandle {
 
     init() throws(TransferError) {
         guard let handle = ccurl_open() else {
-            throw TransferError(.configuration, "libcurl.so.4 cannot be loaded; install the package libcurl4")
+            throw TransferError(
+                .configuration, "libcurl.so.4 cannot be loaded; run \(PackageManager.host.install("libcurl4"))")
         }
         self.handle = handle
         message = .allocate(capacity: Int(CURL_ERROR_SIZE))

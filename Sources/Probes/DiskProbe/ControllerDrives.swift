@@ -95,7 +95,7 @@ struct ControllerDrives {
         guard let smartctl else {
             scan.trouble = Trouble(
                 condition: .refused,
-                sentence: "smartctl is not installed; run `apt-get install smartmontools` and"
+                sentence: "smartctl is not installed; run `\(PackageManager.host.install("smartmontools"))` and"
                     + " `systemctl restart forewarn-probe@disk`.")
             return scan
         }

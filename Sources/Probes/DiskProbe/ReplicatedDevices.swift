@@ -19,7 +19,7 @@ struct ReplicatedDevices {
             return [
                 ReplicatedDevices.unread(
                     .refused,
-                    "The kernel has DRBD, and drbdsetup is not installed; run `apt-get install drbd-utils` and "
+                    "The kernel has DRBD, and drbdsetup is not installed; run `\(PackageManager.host.install("drbd-utils"))` and "
                         + "`systemctl restart forewarn-probe@disk`.")
             ]
         }

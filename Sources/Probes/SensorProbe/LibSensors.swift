@@ -30,7 +30,7 @@ final class LibSensors: ChipLibrary {
 
     deinit {
         guard isOwner else { return }
-        if isRunning { sensors_cleanup() }
+        if isRunning { csensors_cleanup() }
         LibSensors.isOwned.withLock { $0 = false }
     }
 
@@ -43,6 +43,11 @@ final class LibSensors: ChipLibrary {
         guard isOwner else {
             return ChipScan(failure: "libsensors is in use by another reader in this process; run only one of them.")
         }
+        guard csensors_load() else {
+            let command: String = PackageManager.host.install("libsensors5")
+            return ChipScan(
+                failure: "libsensors is not installed; run `\(command)` and `systemctl restart forewarn-probe@host`.")
+        }
         stop()
         var scan = ChipScan()
         let code = start(&scan.problems)
@@ -51,7 +56,7 @@ final class LibSensors: ChipLibrary {
             return scan
         }
         var number: Int32 = 0
-        while let chip = sensors_get_detected_chips(nil, &number), chips.count < LibSensors.limit {
+        while let chip = csensors_get_detected_chips(nil, &number), chips.count < LibSensors.limit {
             chips.append(chip)
         }
         let names = ChipNames.unique(chips.map(LibSensors.description))
@@ -66,7 +71,7 @@ final class LibSensors: ChipLibrary {
     func value(_ subfeature: ChipSubfeature) -> Result<Double, ChipReadError> {
         guard isRunning, chips.indices.contains(subfeature.chip) else { return .failure(.gone) }
         var value = 0.0
-        let code = sensors_get_value(chips[subfeature.chip], subfeature.number, &value)
+        let code = csensors_get_value(chips[subfeature.chip], subfeature.number, &value)
         guard code != 0 else { return .success(value) }
         return .failure(ChipReadError(libraryCode: -code, path: subfeature.path))
     }
@@ -93,7 +98,7 @@ final class LibSensors: ChipLibrary {
 
     private func stop() {
         chips = []
-        if isRunning { sensors_cleanup() }
+        if isRunning { csensors_cleanup() }
         isRunning = false
     }
 
@@ -106,12 +111,12 @@ final class LibSensors: ChipLibrary {
         let device = String(directory.split(separator: "/").last ?? "")
         var found: [ChipFeature] = []
         var number: Int32 = 0
-        while let feature = sensors_get_features(chip, &number), found.count < LibSensors.limit {
+        while let feature = csensors_get_features(chip, &number), found.count < LibSensors.limit {
             guard let named = feature.pointee.name,
                 let parsed = HwmonFeature.parse(String(cString: named) + "_")
             else { continue }
             var entry = ChipFeature(chip: name, device: device, kind: parsed.kind, index: parsed.index)
-            if let label = sensors_get_label(chip, feature) {
+            if let label = csensors_get_label(chip, feature) {
                 let text = Printable.clean(String(cString: label), limit: 64)
                 // Without a label the library gives the feature's own name.
                 if text != "\(parsed.kind.rawValue)\(parsed.index)", !text.isEmpty { entry.label = text }
@@ -121,7 +126,7 @@ final class LibSensors: ChipLibrary {
                 entry.driverLabel = KernelFile.line("\(directory)/temp\(parsed.index)_label")
             }
             var subnumber: Int32 = 0
-            while let subfeature = sensors_get_all_subfeatures(chip, feature, &subnumber) {
+            while let subfeature = csensors_get_all_subfeatures(chip, feature, &subnumber) {
                 guard subfeature.pointee.flags & UInt32(SENSORS_MODE_R) != 0, let named = subfeature.pointee.name
                 else { continue }
                 let file = String(cString: named)
@@ -137,7 +142,7 @@ final class LibSensors: ChipLibrary {
 
     private static func description(of chip: UnsafePointer<sensors_chip_name>) -> ChipNames.Entry {
         var buffer = [CChar](repeating: 0, count: 256)
-        let count = sensors_snprintf_chip_name(&buffer, buffer.count, chip)
+        let count = csensors_snprintf_chip_name(&buffer, buffer.count, chip)
         let path = chip.pointee.path.map { String(cString: $0) } ?? ""
         let prefix = chip.pointee.prefix.map { String(cString: $0) } ?? "chip"
         let bytes = buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }
@@ -148,7 +153,7 @@ final class LibSensors: ChipLibrary {
     }
 
     static func text(of code: Int32) -> String {
-        sensors_strerror(code).map { String(cString: $0) } ?? "error \(code)"
+        csensors_strerror(code).map { String(cString: $0) } ?? "error \(code)"
     }
 }
 

@@ -5,7 +5,7 @@ import Testing
 @Suite struct ImportTests {
     static let system: Set<String> = [
         "CFreeIPMI", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CSensors", "CSQLite", "CUdev",
-        "CXML", "CArchive", "CCurl",
+        "CXML", "CArchive", "CCurl", "CPacemaker",
     ]
 
     static let actuation: Set<String> = ["ActuatorClient", "Cluster", "PowerControl", "CFreeIPMI", "Operations"]

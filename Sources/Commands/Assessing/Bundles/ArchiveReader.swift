@@ -1,4 +1,5 @@
 internal import CArchive
+internal import LinuxAccess
 internal import ReportFormats
 
 /// Reads an archive or a compressed file member by member. Nothing is written to disk.
@@ -77,7 +78,8 @@ final class ArchiveReader {
     private func checked(_ call: (OpaquePointer) -> Int) throws -> Int {
         guard let handle else {
             throw ForeignFormatError(
-                "\(name) needs libarchive.so.13: install libarchive13, or unpack the file yourself.")
+                "\(name) needs libarchive.so.13: run \(PackageManager.host.install("libarchive13")), or unpack the file yourself."
+            )
         }
         let result = call(handle)
         if let inputError { throw inputError }

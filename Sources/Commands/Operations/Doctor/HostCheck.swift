@@ -89,7 +89,7 @@ enum HostCheck {
                 Diagnosis(
                     .warn, "version", "",
                     "The versions differ (\(list(versions))), so the nodes may rate the same fault differently.",
-                    run: ["apt install ./forewarn_*.deb ./forewarn-fence_*.deb   # on the older node"]))
+                    run: ["\(PackageManager.host.installForewarn)   # on the older node"]))
         }
         if modes.values.contains(where: { $0 != "act" }) {
             found.append(
