@@ -157,6 +157,9 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         install(build / name, layer / ("usr/bin" if name == "forewarn" else "usr/sbin") / name)
         for library in root_only_libraries(build / name):
             install(library, layer / "usr/sbin" / library.name)
+    for library in build.glob("libforewarn-*.so") if binaries else ():
+        (layer / "usr/lib/forewarn").mkdir(exist_ok=True)
+        install(library, layer / "usr/lib/forewarn" / library.name)
     agent = (profile.LAB / "app" / "ocf" / "lab" / "app").read_text()
     agent = agent.replace("@LOG@", str(profile.RUN / "app.log"))
     agent = agent.replace("@SERVER@", str(profile.LAB / "app" / "server.py"))
@@ -209,7 +212,7 @@ def cluster_files(disk, cib):
 
 def libraries(binary):
     """(what ldd says, path or None) of everything that a binary loads."""
-    for line in run(["ldd", binary], check=False).stdout.splitlines():
+    for line in run(["env", f"LD_LIBRARY_PATH={binary.parent}", "ldd", binary], check=False).stdout.splitlines():
         library = line.partition("=>")[2].split("(")[0].strip()
         yield line.strip(), pathlib.Path(library) if library.startswith("/") else None
 
