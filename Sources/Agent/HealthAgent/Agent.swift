@@ -142,7 +142,9 @@ package struct Agent: Sendable {
             bytes > 0
             ? HistoryInbox(assessor: assessing) { historySignal.fire() } : nil
         func connection() -> ClusterActuator {
-            ClusterActuator(socket: socket, fenceTimeout: configuration.cluster.fenceTimeout)
+            ClusterActuator(
+                socket: socket, fenceTimeout: configuration.cluster.fenceTimeout,
+                callDeadline: configuration.cluster.callDeadline)
         }
         let file: RecordsFile = RecordsFile(directory: directory)
         var (records, damage): (NodeRecords, String?) = await file.load()

@@ -6,19 +6,21 @@ package import HealthModel
 package struct ClusterActuator: ActuatorPort, FencingTestPort {
     private let client: ActuatorClient
     private let fenceDeadline: Duration
+    private let readDeadline: Duration
 
     /// - Parameter fenceTimeout: what the actuator gives the fencer; its own readings before and after come on top.
-    package init(socket: String, fenceTimeout: Duration) {
+    package init(socket: String, fenceTimeout: Duration, callDeadline: Duration) {
+        readDeadline = max(callDeadline * 2, .seconds(20))
         client = ActuatorClient(path: socket)
         fenceDeadline = fenceTimeout + .seconds(120)
     }
 
     package func observe() async throws(RequestFailure) -> ClusterView {
-        do { return try await client.observe() } catch { throw RequestFailure(error) }
+        do { return try await client.observe(within: readDeadline) } catch { throw RequestFailure(error) }
     }
 
     package func revision() async throws(RequestFailure) -> String {
-        do { return try await client.revision() } catch { throw RequestFailure(error) }
+        do { return try await client.revision(within: readDeadline) } catch { throw RequestFailure(error) }
     }
 
     /// With little patience: the next heartbeat waits for it.

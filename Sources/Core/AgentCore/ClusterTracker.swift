@@ -172,7 +172,11 @@ struct ActuatorWait: Sendable {
     let since: MonotonicInstant
 
     func text(at now: MonotonicInstant) -> String {
-        "forewarn-actuator was asked \(task) and has not answered for \(since.age(at: now).components.seconds) s. It or Pacemaker is slow or hung. "
+        guard since.age(at: now) >= .seconds(1) else {
+            return "forewarnd is busy, and has just asked forewarn-actuator \(task)"
+        }
+        return
+            "forewarn-actuator was asked \(task) and has not answered for \(since.age(at: now).components.seconds) s. It or Pacemaker is slow or hung. "
             + "Check systemctl status forewarn-actuator pacemaker"
     }
 }
