@@ -148,6 +148,7 @@ extension ClusterView {
         let found: [ReadinessCheck] =
             FencingFaults(cib: cib, fencing: fencing).all + OrderingFaults(cib: cib, graph: graph).all
             + ServiceFaults(cib: cib, graph: graph, view: self).all
+            + HostFault.published(in: cib, online: nodes.filter(\.online).map(\.name))
         faults = found.isEmpty ? nil : found
     }
 }

@@ -46,7 +46,10 @@ package final class OperatorSession {
         case leaving
     }
 
-    package func drain(rollsBack: Bool, goal: DrainGoal = .empty) async throws(APIError) -> CommandOutcome {
+    /// - Parameter otherGuests: the risk from guests outside the cluster on a node, given its name and whether it is this one.
+    package func drain(
+        rollsBack: Bool, goal: DrainGoal = .empty, otherGuests: (String, Bool) async -> String? = { _, _ in nil }
+    ) async throws(APIError) -> CommandOutcome {
         let before: StatusDocument = try await command.client.status()
         if node == OperatorRequest.thisNode { request.node = before.node }
         guard !isDryRun, before.standalone != true else { return finish(try await send("/v1/drain")) }
@@ -79,6 +82,7 @@ package final class OperatorSession {
         } else if request.duration != nil, wasInStandby {
             progress("--for was not applied, because \(node) was already drained")
         }
+        if risk == nil { risk = await otherGuests(node, node == before.node) }
         done.elapsedMilliseconds = elapsed
         switch command.format {
         case .json: command.print(json: DrainResult(line: done, isSafe: risk == nil))

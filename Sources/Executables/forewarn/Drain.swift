@@ -1,5 +1,6 @@
 internal import AgentAPI
 internal import ArgumentParser
+internal import Operations
 
 extension Forewarn {
     struct Drain: AsyncParsableCommand {
@@ -48,7 +49,9 @@ extension Forewarn {
             request.skipChecks = skipCheck.isEmpty ? nil : skipCheck
             request.timeout = timeout
             try await options.send(request, listsChecks: verbose) {
-                try await $0.drain(rollsBack: rollbackOnFailure, goal: requireSafe ? .safe : .empty)
+                try await $0.drain(
+                    rollsBack: rollbackOnFailure, goal: requireSafe ? .safe : .empty, otherGuests: RemainingGuests.risk
+                )
             }
         }
     }

@@ -28,7 +28,7 @@ struct Forewarn: AsyncParsableCommand {
                 subcommands: [
                     Drain.self, Undrain.self, Leave.self, Rejoin.self, Recover.self, Hold.self, Unhold.self, Clear.self,
                     Ack.self, Mute.self, Unmute.self,
-                    SelfTest.self, AbortMigration.self,
+                    SelfTest.self, CheckHost.self, AbortMigration.self,
                 ]),
             CommandGroup(name: "Review", subcommands: [Explain.self, Report.self, Verdict.self, Replay.self]),
             CommandGroup(

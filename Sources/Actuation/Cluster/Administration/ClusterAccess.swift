@@ -25,6 +25,14 @@ package struct ClusterAccess: Sendable {
         }
     }
 
+    /// The running domains that a node's actuator last reported. It reports only while the cluster has guests.
+    package func domains(on node: String) async throws(ClusterError) -> [String] {
+        var exchange: ReportExchange = ReportExchange(runner: runner, slowdown: 1)
+        let now: MonotonicInstant = MonotonicClock.now()
+        try await exchange.read(at: now)
+        return exchange.reports(at: now)?[node]?.inventory.domains.keys.sorted() ?? []
+    }
+
     package func quorumDeviceVotes() async -> Bool { await QuorumDevice.votes(runner) == true }
 
     /// Has this node's fencer test every device that can fence `node`.

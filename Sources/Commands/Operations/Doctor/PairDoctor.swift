@@ -90,13 +90,11 @@ package struct PairDoctor {
             row.check == "second-level" && row.isGood
                 && fallbacks.contains { $0.status == .fail && [$0.subject, ""].contains(row.subject) }
         }
-        found += await fallbacks + DRBDCheck().diagnoses(cib)
+        found += fallbacks + GuestResources.leftovers(in: cib)
         if cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }) {
             found += await LocalGuests(cib).diagnoses()
         }
-        let patience: Duration = (try? Configuration.load(path: configurationPath))?.cluster.callDeadline ?? .zero
-        found += await MigrationLoginCheck.diagnoses(
-            cib, from: local, runner: node.runner, deadline: max(patience * 3, .seconds(30)))
+        found += await HostAudit(configurationPath: configurationPath).diagnoses(cib, of: local)
         // The daemon raises the alarms about cluster options too, and misses the agent of an absent node.
         let reported: [Diagnosis] = await agent().filter { row in
             !found.contains {
@@ -104,7 +102,9 @@ package struct PairDoctor {
             }
         }
         if let file = node.corosync { found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file) }
-        return found + reported + HostCheck.agreement(statements, path: configurationPath)
+        // What check-host published about this node has just been checked again.
+        return (found + reported).filter { !HostFault.isPublished(check: $0.check, subject: $0.subject, by: local) }
+            + HostCheck.agreement(statements, path: configurationPath)
     }
 
     private func checkFallbacks(_ fencing: FencingConfiguration, from local: String) async -> [Diagnosis] {

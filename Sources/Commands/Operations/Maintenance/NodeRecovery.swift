@@ -37,6 +37,7 @@ package struct NodeRecovery {
                 return 0
             }
             if !member.online { try await powerOn() }
+            try await restartFenceDevices()
             let remaining: [String] = try await follow(member)
             for step in remaining { console.say(step, label: "To do: ") }
             console.say(Protection(try await watch.client.status()).headline)
@@ -100,9 +101,17 @@ package struct NodeRecovery {
             throw OperationsError(
                 "\(bmc) did not power \(name) on (\(result.complaint)). Run forewarn test-fence \(name).")
         }
-        // The device has failed if the BMC was unplugged for the repair.
-        _ = await node.run(["crm_resource", "--cleanup", "--resource", bmc])
         console.say("\(name) is powered on through \(bmc).")
+    }
+
+    /// They have failed if the node was unplugged for the repair, and Pacemaker does not retry a failed start.
+    private func restartFenceDevices() async throws {
+        let cib: CIBReading = try await node.cluster.read()
+        let attributes: [String] = cib.memberNames.flatMap { cib.transientAttributes(of: $0).keys }
+        for id in Set(FencingConfiguration(cib).usableLevels(for: name).joined().map(\.id))
+        where attributes.contains(where: { $0.hasPrefix("fail-count-\(id)#") }) {
+            _ = await node.run(["crm_resource", "--cleanup", "--resource", id])
+        }
     }
 
     /// - Returns: what the operator has to do.
@@ -123,6 +132,8 @@ package struct NodeRecovery {
             status.peer.contains { $0.node == name && $0.freshness == .fresh && $0.health != .unknown }
                 ? nil : "\(name) has not reported its health"
         }
+        // A start that was already under way may have failed since.
+        try await restartFenceDevices()
         var steps: [String] = []
         try await watch.wait(timeout, remedy: "Run the command again to keep waiting. \(DatabaseRejoin.advice)") {
             status in

@@ -34,8 +34,11 @@ struct GuestFiles {
 
     func holds(_ domain: DomainText) throws -> Bool { try Self.text(definition) == Self.mark + domain.text }
 
+    /// nil without the file. An editor may have changed its line ends, or added an XML declaration.
+    private func isOwn() throws -> Bool? { try Self.text(definition)?.contains(Self.mark.dropLast()) }
+
     func requireOwn() throws {
-        guard try Self.text(definition)?.hasPrefix(Self.mark) == false else { return }
+        guard try isOwn() == false else { return }
         throw OperationsError(
             "\(definition) exists and was not written by this command. Move it away, and run the command again.")
     }
@@ -57,7 +60,7 @@ struct GuestFiles {
     }
 
     func addRemoval(to plan: inout GuestPlan) throws {
-        if try Self.text(definition)?.hasPrefix(Self.mark) == true {
+        if try isOwn() == true {
             plan.add(["\(definition): delete"]) { try FileName.remove(definition) }
         }
         guard FileName.exists(dropIn) else { return }

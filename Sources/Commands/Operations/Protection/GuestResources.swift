@@ -1,4 +1,5 @@
 internal import Cluster
+internal import HealthModel
 
 /// The resources and constraints of a protected guest.
 struct GuestResources {
@@ -52,6 +53,17 @@ struct GuestResources {
         var tree: XMLTree = cib
         tree.edit(["configuration", "constraints"]) { $0.children.removeAll { $0["id"] == firstStart } }
         return tree
+    }
+
+    /// An interrupted `protect vm` leaves `firstStart` behind, which ties the guest to its node.
+    static func leftovers(in cib: CIBReading) -> [Diagnosis] {
+        (cib.stored.element(at: ["configuration", "constraints"])?.children ?? []).compactMap { constraint in
+            guard let guest: String = constraint["rsc"], constraint["id"] == "\(guest)-first-start" else { return nil }
+            return Diagnosis(
+                .warn, "guest-definition", guest,
+                "forewarn protect vm has not finished, so the constraint \(guest)-first-start still ties \(guest) to its first node.",
+                run: ["forewarn protect vm NAME   # with the name of that guest"])
+        }
     }
 
     private static func ids(in element: XMLTree) -> [String] {

@@ -18,8 +18,12 @@ package enum MigrationAbort {
         }
         do {
             try LocalNode.requireRoot(for: "abort-migration")
+            guard let cib: CIBReading = try await LocalNode().readCIB() else {
+                console.say("Pacemaker does not run here.")
+                return console.output.end(0, program: "forewarn")
+            }
             let failures: [GuestMigrations.Failure] = try await GuestMigrations(
-                from: cluster.localName(), in: cluster.read(), runner: cluster.runner
+                from: cluster.localName(), in: cib, runner: cluster.runner
             ).failures
             for failure in failures {
                 do { console.say(try await abort(failure)) } catch { report(error) }

@@ -1,0 +1,59 @@
+internal import HealthModel
+
+/// A fault that only root on one node can find. `forewarn check-host` publishes these as a transient node attribute.
+package struct HostFault: Equatable, Sendable {
+    package static let attribute: String = "forewarn-host-faults"
+
+    /// The IDs of doctor's checks.
+    private enum Kind: String {
+        case login = "migration-login"
+        case asynchronous = "drbd-protocol"
+        case definition = "guest-definition"
+        case unfenced = "drbd-fencing"
+    }
+
+    private let kind: Kind
+    /// The target of the login, the guest or the DRBD resource.
+    private let subject: String
+
+    /// nil for a check that is not published.
+    package init?(check: String, subject: String) {
+        guard let kind: Kind = Kind(rawValue: check), PlainWord.holds(subject, limit: 255) else { return nil }
+        (self.kind, self.subject) = (kind, subject)
+    }
+
+    /// The attribute's value.
+    package static func text(of faults: [HostFault]) -> String {
+        Set(faults.map { "\($0.kind.rawValue):\($0.subject)" }).sorted().joined(separator: " ")
+    }
+
+    package static func isPublished(check: String, subject: String, by node: String) -> Bool {
+        Kind(rawValue: check) != nil && subject.hasPrefix("\(node)/")
+    }
+
+    static func published(in cib: CIBReading, online nodes: [String]) -> [ReadinessCheck] {
+        nodes.flatMap { node in
+            (cib.transientAttributes(of: node)[attribute] ?? "").split(separator: " ").compactMap { word in
+                let parts: [String] = word.split(separator: ":", maxSplits: 1).map(String.init)
+                guard parts.count == 2, let fault: HostFault = HostFault(check: parts[0], subject: parts[1]),
+                    fault.kind != .login || nodes.contains(fault.subject)
+                else { return nil }
+                return fault.check(on: node)
+            }
+        }
+    }
+
+    private func check(on node: String) -> ReadinessCheck {
+        let summary: String =
+            switch kind {
+            case .login: "\(node) cannot log in to libvirt on \(subject) to migrate guests"
+            case .asynchronous: "DRBD resource \(subject) on \(node) can lose acknowledged writes"
+            case .definition: "the definition of \(subject) on \(node) is invalid"
+            case .unfenced: "DRBD resource \(subject) on \(node) has no working fencing"
+            }
+        return ReadinessCheck(
+            kind.rawValue, subject: "\(node)/\(subject)", affects: kind == .login ? .evacuation : .crashRecovery,
+            summary,
+            remedy: "Run forewarn doctor on \(node), and forewarn check-host there after the repair.")
+    }
+}

@@ -1,0 +1,18 @@
+internal import AgentAPI
+internal import ArgumentParser
+internal import Operations
+
+struct CheckHost: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        abstract: "Checks this node's migration logins and DRBD settings.",
+        discussion: """
+            Status on every node then shows the faults. forewarn-check-host.timer runs this every five minutes.
+
+            EXAMPLES:
+              forewarn check-host
+            """)
+
+    @Option(help: "The configuration file.", completion: .file()) var config: String = "/etc/forewarn/forewarn.toml"
+
+    func run() async throws { throw ExitCode(await HostAudit(configurationPath: config).run()) }
+}
