@@ -49,8 +49,8 @@ def pack(packages: Path, folder: Path, disk: Path) -> None:
         later = "9" + version[1:]
         control = tree / "DEBIAN/control"
         control.write_text(control.read_text().replace(version, later))
-        for daemon in tree.glob("usr/sbin/forewarnd"):
-            daemon.write_bytes(daemon.read_bytes().replace(f"{version}\0".encode(), f"{later}\0".encode()))
+        for binary in (*tree.glob("usr/sbin/forewarnd"), *tree.glob("usr/lib/forewarn/libforewarn-*.so")):
+            binary.write_bytes(binary.read_bytes().replace(f"{version}\0".encode(), f"{later}\0".encode()))
         run(["dpkg-deb", "-Zzstd", "-z1", "--build", tree, folder / "next"], 120)
         shutil.rmtree(tree)
     if (packages / "released").exists():
