@@ -5,11 +5,13 @@ SHELL := /bin/bash
 # What is built needs the packages that are installed before it.
 .NOTPARALLEL:
 .PHONY: help packages build programs deb check test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate latency footprint fuzz model oracle \
-	lint format clean release recovery demo test-packages test-debian13 test-upgrade
+	lint format clean release recovery demo test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check
 
 # One optimised build serves tests, drills and packages. `make release` has its own, without this machine's paths.
 BUILD := .build
 BUILD_FLAGS := -c release -debug-info-format none --scratch-path $(BUILD)
+# What the packages install, and the demo runs.
+PRODUCTS := forewarn,forewarnd,forewarn-actuator,forewarn-monitor,forewarn-probe,fence_forewarn
 # Huge pages for malloc save the compiler many page faults.
 SWIFT_BUILD := GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432 swift build
 # Of `make fuzz`, for each target.
@@ -48,14 +50,21 @@ packages: ## install the Debian packages that are missing (as root)
 test-packages:
 	@lab/tools/install-packages tests
 
-demo: build ## a pair in the lab with its status page: an evacuation, a notification, a fencing; KEEP=1 leaves it running
+demo: packages programs ## a pair in the lab with its status page: an evacuation, a notification, a fencing; KEEP=1 leaves it running
 	lab/demo $(if $(KEEP),--keep)
 
-build: packages programs ## release build into .build
-
-programs:
+build: packages ## release build into .build, with the development tools
 	@echo "== release build"
-	$(SWIFT_BUILD) $(BUILD_FLAGS) $(if $(REPRODUCIBLE),-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn -Xcc -ffile-prefix-map=$(CURDIR)=/forewarn)
+	$(SWIFT_BUILD) $(BUILD_FLAGS)
+
+# Package.swift drops the other targets. The compiler's arguments stay the same, so this shares its objects with `build` and `test`.
+programs:
+	@echo "== release build of the installed programs"
+	FOREWARN_TARGETS=$(PRODUCTS) $(SWIFT_BUILD) $(BUILD_FLAGS) $(if $(REPRODUCIBLE),-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=/forewarn -Xcc -ffile-prefix-map=$(CURDIR)=/forewarn)
+
+# The programs as the packages have them, with their shared libraries.
+installed: packages programs
+	debian/link-programs $(BUILD)/release $(BUILD)/installed
 
 deb: ## Debian packages into deb/ (as root: installs what that needs)
 	@lab/tools/install-packages packaging
@@ -67,10 +76,20 @@ deb: ## Debian packages into deb/ (as root: installs what that needs)
 	cp Package.resolved deb/
 	@echo "== lintian"
 	lintian --fail-on error,warning deb/*.deb
+	lab/checks/symbol_versions.py deb/*.deb
 	@ls -l deb/*.deb
+
+rpm: deb ## RPM packages with the same files, into rpm/packages/
+	@lab/tools/install-packages rpm
+	rpm/build deb rpm/packages
+	rpmlint --strict --config rpm/rpmlint.toml rpm/packages/*.rpm
+	@ls -l rpm/packages/*.rpm
 
 release: ## as deb, from a separate build that gives the same bytes on every machine
 	@REPRODUCIBLE=1 $(MAKE) --no-print-directory deb
+
+release-check: ## every suite that has not yet passed for this version; PARTS='a b' runs those again, LIST=1 shows the results
+	@lab/tools/release_check.py $(if $(LIST),--list) $(PARTS)
 
 check: test-packages ## debug build, unit tests and scenarios, no lab; FILTER=regex picks tests, TARGETS=ATests,BTests what is built
 	FOREWARN_TARGETS='$(TARGETS)' $(SWIFT_BUILD) --build-tests $(CHECK_FLAGS)
@@ -104,6 +123,9 @@ test: test-packages ## everything that must hold: tests, lint, the short drills 
 program-checks:
 	@$(MAKE) --no-print-directory lint
 	lab/tools/check_docs.py $(BUILD)/release
+	@echo "== libraries of other distributions"
+	lab/checks/symbol_versions.py $(BUILD)/release/{$(PRODUCTS)}
+	@if lab/tools/possible "the libsensors check"; then lab/checks/libsensors-check $(BUILD)/release/forewarn-probe; else [ $$? -eq 2 ]; fi
 	@echo "== fence agent under Pacemaker's own fencer"
 	@if lab/tools/possible "the fencer check"; then lab/checks/fencer-check.sh $(BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
 	@echo "== a simulated BMC starts again while its chassis is busy"
@@ -150,10 +172,17 @@ test-metal: deb ## the packages on an emulated server: Debian's kernel, systemd 
 test-debian13: deb ## the packages in a Debian 13 root: the core drills on Pacemaker 3
 	lab/tools/debian13 deb
 
-test-upgrade: deb ## against release 0.1.0: a mixed pair in the lab, and the upgrade of the packages on an emulated server
+test-rpm: rpm ## the RPM packages installed, upgraded and removed in a temporary root
+	lab/checks/rpm-check deb rpm/packages
+
+test-el9: deb ## the drills heat and crash with the packaged programs on EL9's C library (needs micromamba)
+	@lab/tools/install-packages el9
+	lab/checks/el9.py deb
+
+test-upgrade: deb ## against releases 0.1.0 and 0.2.0: a mixed pair in the lab, and the upgrade of the packages on an emulated server
 	@lab/tools/install-packages
 	lab/tools/released-packages deb/released
-	lab/checks/mixed_pair.py deb/released/bin $(BUILD)/release
+	for old in deb/released/*/bin; do lab/checks/mixed_pair.py $$old $(BUILD)/release; done
 	lab/metal deb release
 
 metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults|power|storage on them (all by default)
@@ -192,8 +221,8 @@ simulate: build ## the policy on a simulated cluster with faults, SEEDS=1000: co
 latency: build ## from a lost carrier, and from a removed disk, to the finding in the daemon
 	@if lab/tools/possible "the latency measurement"; then $(WITH_LAB) lab/lab latency --build .build/release; else [ $$? -eq 2 ]; fi
 
-footprint: build ## CPU and memory of an idle node at the shipped schedules, beside other people's daemons
-	@if lab/tools/possible "the footprint measurement"; then $(WITH_LAB) lab/lab footprint --build .build/release; else [ $$? -eq 2 ]; fi
+footprint: installed ## CPU and memory of an idle node at the shipped schedules, beside other people's daemons
+	@if lab/tools/possible "the footprint measurement"; then $(WITH_LAB) lab/lab footprint --build $(BUILD)/installed; else [ $$? -eq 2 ]; fi
 
 fuzz: packages ## fuzz every decoder, each for SECONDS=60 (the findings: .build-fuzz/artifacts)
 	lab/fuzz $(SECONDS)
@@ -216,4 +245,4 @@ format: ## format the Swift sources
 
 clean: ## remove the lab and everything that was built
 	lab/lab down
-	rm -rf .build .build-check .build-deb .build-fuzz lab/run lab/run-* lab/report.json lab/report.xml
+	rm -rf .build .build-check .build-deb .build-fuzz rpm/packages lab/run lab/run-* lab/report.json lab/report.xml
