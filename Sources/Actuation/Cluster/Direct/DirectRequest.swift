@@ -62,6 +62,7 @@ enum DirectRequest: Equatable, Sendable {
                 guard let host: String = node["attr_host"] else { return nil }
                 values.append(XMLTree("attribute", ["name": name, "host": host, "value": node["attr_value"] ?? ""]))
             }
+            values.append(XMLTree("status", ["code": "0"]))
             return CommandResult(.exited(code: 0), output: XMLTree("pacemaker-result", [:], values).document)
         case .setPrivate:
             // CRM_EX_INDETERMINATE: attrd acknowledges an update before it applies it.

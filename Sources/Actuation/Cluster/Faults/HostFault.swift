@@ -48,7 +48,7 @@ package struct HostFault: Equatable, Sendable {
             switch kind {
             case .login: "\(node) cannot log in to libvirt on \(subject) to migrate guests"
             case .asynchronous: "DRBD resource \(subject) on \(node) can lose acknowledged writes"
-            case .definition: "the definition of \(subject) on \(node) is invalid"
+            case .definition: "the definition of \(subject) on \(node) is invalid or missing"
             case .unfenced: "DRBD resource \(subject) on \(node) has no working fencing"
             }
         return ReadinessCheck(

@@ -30,7 +30,7 @@ package struct HostAudit {
 
     func diagnoses(_ cib: CIBReading, of local: String) async -> [Diagnosis] {
         let patience: Duration = (try? Configuration.load(path: configurationPath))?.cluster.callDeadline ?? .zero
-        return await DRBDCheck().diagnoses(cib) + LocalGuests.brokenDefinitions(in: cib)
+        return await DRBDCheck().diagnoses(cib) + DefinitionCheck.diagnoses(cib, of: local)
             + MigrationLoginCheck.diagnoses(
                 cib, from: local, runner: node.runner, deadline: max(patience * 3, .seconds(30)))
     }

@@ -43,20 +43,6 @@ struct LocalGuests {
         ]
     }
 
-    /// A running guest does not need its definition, so a typing error would show only after a crash.
-    static func brokenDefinitions(in cib: CIBReading) -> [Diagnosis] {
-        cib.primitives.filter { $0["type"] == "VirtualDomain" }.compactMap { guest in
-            guard let id: String = guest["id"], let file: String = CIBReading.parameters(of: guest)["config"],
-                (try? TextFile.read(file)) != nil, GuestFiles.domainName(in: file) == nil
-            else { return nil }
-            return Diagnosis(
-                .fail, "guest-definition", id,
-                "\(file) is not a valid domain definition, so \(id) cannot start on this node.",
-                affects: .crashRecovery,
-                run: ["xmllint --noout \(file.shellWord)   # or copy the file from another node"])
-        }
-    }
-
     static func definitionFiles(in cib: CIBReading) -> [String: String] {
         cib.primitives.filter { $0["type"] == "VirtualDomain" }.compactMap { CIBReading.parameters(of: $0)["config"] }
             .reduce(into: [:]) { files, path in
