@@ -21,10 +21,10 @@ mount --bind /run/lab/boot_id /proc/sys/kernel/random/boot_id || { echo "no boot
 layer() { mount -t overlay -o "lowerdir=$run/layer$1:$1" overlay "$1" || { echo "no overlay on $1"; exit 1; }; }
 disk() { mount --bind "$disk/$1" "$2" || { echo "no disk on $2"; exit 1; }; }
 layer /etc
-[ ! -d "$run/layer/usr/lib/forewarn" ] || layer /usr/lib
 layer /usr/bin
 layer /usr/sbin
-layer /usr/lib/ocf/resource.d
+# Not both: where / is an overlay itself, the kernel allows only one more.
+if [ -d "$run/layer/usr/lib/forewarn" ]; then layer /usr/lib; else layer /usr/lib/ocf/resource.d; fi
 layer /var/lib
 disk pacemaker /var/lib/pacemaker
 disk corosync /var/lib/corosync
