@@ -242,6 +242,10 @@ def judge(rows, seconds):
         say(f"  forewarn: {value:.2f} {what}; the limit is {limit}")
         if value >= limit:
             misses.append(f"{value:.2f} {what}; the limit is {limit}")
+    exporters = total(rows["prometheus-node-exporter"] + rows["prometheus-ipmi-exporter"])
+    theirs = (exporters["own CPU s/min"] + exporters["children CPU s/min"]) / 60 * 100
+    say(f"  the two exporters: {theirs:.2f} percent of a core, {exporters['PSS MB']:.1f} MB PSS")
+    say(f"  ratios: CPU {core / theirs:.2f} (target 1), PSS {sums['PSS MB'] / exporters['PSS MB']:.2f} (target 1.5)")
     document = {"seconds": seconds, "core_percent": round(core, 3), "groups": rows, "misses": misses}
     REPORT.write_text(json.dumps(document, indent=2) + "\n")
     for miss in misses:
