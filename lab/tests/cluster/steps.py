@@ -151,6 +151,15 @@ def wait_status(drill: Drill, node: str, *words: str, timeout: float = PATIENCE)
     return text
 
 
+def wait_protected(drill: Drill) -> None:
+    def is_protected() -> bool:
+        for text in map(agent.status_text, topology.nodes()):
+            drill.check(text.startswith("PROTECTED"), f"one says: {text}")
+        return True
+
+    drill.until("every node to say PROTECTED", is_protected, PATIENCE, 1)
+
+
 def memory_error(drill: Drill, node: str) -> None:
     drill.inject(f"uncorrectable memory error in the SEL of {node}")
     bmc.add_sel(node, bmc.UNCORRECTABLE_MEMORY)

@@ -1,11 +1,11 @@
 """`forewarn recover` powers a fenced node on, and leaves its faults to the operator."""
 
 import pytest
-from fwlab import agent, bmc, cluster, health, profile
+from fwlab import agent, bmc, cluster, health, profile, supplies
 from fwlab.drill import Drill
 from fwlab.workloads.resources import PATIENCE
 
-from .steps import crash_and_fence, expect, memory_error, standby_lifted, unfenced, wait_plan
+from .steps import crash_and_fence, expect, memory_error, standby_lifted, unfenced, wait_plan, wait_protected
 
 
 @pytest.mark.seconds(80)
@@ -47,3 +47,36 @@ def test_recover(drill: Drill) -> None:
     expect(drill, node, "rejoin", 1, "unhealthy")
     drill.check(any(finding.get("latched") for finding in agent.status(node).findings), "the fault was cleared")
     drill.no_move()
+
+
+@pytest.mark.seconds(120)
+@pytest.mark.slow
+@pytest.mark.never_retried
+def test_recover_unplugged(drill: Drill) -> None:
+    """The fence device fails while its node is unplugged. `recover` restarts it, whoever powers the node on."""
+    peer = drill.active()
+    node = profile.other(peer)
+    device = f"fence-{node[-1]}"
+    recover = f"recover {node} --timeout {PATIENCE}s"
+
+    def has_failed() -> bool:
+        return cluster.attribute(peer, f"fail-count-{device}#start_0", peer) is not None
+
+    for is_manual in (False, True):
+        crash_and_fence(drill, node, peer)
+        drill.inject(f"{node} and its BMC are unplugged")
+        supplies.set_plugs(node, False)
+        drill.until(f"the start of {device} to fail", has_failed, PATIENCE, 1)
+        if not is_manual:
+            expect(drill, peer, recover, 1, f"the BMC of {node} does not answer", "power cords")
+        drill.inject(f"{node} is plugged in{' and powered on by hand' if is_manual else ''}")
+        supplies.set_plugs(node, True)
+        if is_manual:
+            bmc.set_power(node, "on")
+            drill.until(f"{node} to report", lambda: agent.status(peer).peer_health == "green", PATIENCE, 1)
+        drill.check(has_failed(), f"the failure of {device} expired by itself")
+        expect(drill, peer, recover, 0, "is online" if is_manual else "powered on")
+        drill.check(not has_failed(), f"recover did not clear the failure of {device}")
+        cluster.wait_settled(PATIENCE)
+        wait_protected(drill)
+    drill.no_move(drill.began)

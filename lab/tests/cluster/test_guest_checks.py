@@ -1,0 +1,115 @@
+"""What `drain`, `check-host` and `doctor` report about the guests of a pair. The guests have no operating system."""
+
+import json
+
+import pytest
+from fwlab import agent, profile
+from fwlab.drill import Drill
+from fwlab.workloads import hypervisor, resources, vm
+from fwlab.workloads.resources import PATIENCE
+
+from .protect_refusals import DOMAIN, guest
+from .steps import expect, wait_plan, wait_protected, wait_status
+
+PROTECT: str = f"protect vm {vm.NAME} --transport tcp --apply"
+
+
+@pytest.mark.seconds(70)
+@pytest.mark.xdist_group("heavy")
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+def test_guest_checks(drill: Drill) -> None:
+    """A broken login or definition, a leftover constraint and a guest outside the cluster are named until repaired."""
+    host = drill.active()
+    peer = profile.other(host)
+    with hypervisor.running(None, is_mirrored=False):
+        protect_blank_guest(drill, host)
+        broken_login(drill, host)
+        broken_definition(drill, peer)
+        leftover_constraint(drill, host)
+        guest_outside(drill, host)
+        undo_after_editing(drill, peer)
+
+
+def protect_blank_guest(drill: Drill, host: str) -> None:
+    hypervisor.define(host, DOMAIN.format(name=vm.NAME, devices="").replace("2</uuid>", "1</uuid>"))
+    for node in (host, profile.other(host)):
+        expect(drill, node, PROTECT, 0)
+    wait_protected(drill)
+
+
+def complaints(node: str, phrase: str) -> list[str]:
+    """The status of each of doctor's rows that is not ok and contains the phrase."""
+    report = json.loads(agent.command(node, "doctor", "-o", "json", timeout=PATIENCE).stdout)
+    return [row["status"] for row in report["results"] if row["status"] != "ok" and phrase in json.dumps(row)]
+
+
+def named_everywhere(drill: Drill, check: str, summary: str) -> None:
+    for node in profile.PAIR:
+        drill.check(not wait_status(drill, node, summary).startswith("PROTECTED"), f"{node} still says PROTECTED")
+        found = complaints(node, check)
+        drill.check(found == ["fail"], f"doctor on {node} lists {check} as {found}")
+
+
+def broken_login(drill: Drill, host: str) -> None:
+    peer = profile.other(host)
+    drill.inject(f"{host} cannot log in to its peer's libvirt")
+    with hypervisor.without_login(host):
+        expect(drill, host, "check-host", 0, f"No guest can migrate from {host} to {peer}")
+        named_everywhere(drill, "migration-login", f"{host} cannot log in to libvirt on {peer}")
+    expect(drill, host, "check-host", 0, "No fault")
+    wait_protected(drill)
+    drill.no_move()
+
+
+def broken_definition(drill: Drill, node: str) -> None:
+    path = hypervisor.definition(node, vm.NAME)
+    original = path.read_text()
+    drill.inject(f"the guest's definition on {node} has a typing error")
+    path.write_text(original.replace("</memory>", "<memory>"))
+    expect(drill, node, "check-host", 0, f"/etc/libvirt/{vm.NAME}.xml")
+    named_everywhere(drill, "guest-definition", f"the definition of {vm.NAME} on {node} is invalid")
+    path.write_text(original)
+    expect(drill, node, "check-host", 0, "No fault")
+    wait_protected(drill)
+
+
+def leftover_constraint(drill: Drill, host: str) -> None:
+    name = f"{vm.NAME}-first-start"
+    drill.inject(f"the constraint {name} is left behind")
+    constraint = f'<rsc_location id="{name}" rsc="{vm.NAME}" node="{host}" score="INFINITY"/>'
+    resources.command("cibadmin", "--create", "--scope", "constraints", "--xml-text", constraint)
+    found = complaints(host, f"has not finished, so the constraint {name}")
+    drill.check(found == ["warn"], f"doctor lists {name} as {found}")
+    expect(drill, host, PROTECT, 0, f"{name}: remove")
+    drill.until(f"doctor to omit {name}", lambda: not complaints(host, name), PATIENCE, 2)
+
+
+def guest_outside(drill: Drill, host: str) -> None:
+    peer = profile.other(host)
+    strict = f"drain {host} --require-safe"
+    unsafe = f"NOT SAFE to power off {host}: it still runs guests outside the cluster: vm2."
+    drill.inject(f"vm2 runs on {host} outside the cluster")
+    with guest(host, "vm2", is_running=True):
+        wait_plan(drill, host, 0, vm.NAME, "live migration")
+        for node in (peer, host):
+            expect(drill, node, strict, 1, unsafe)
+            expect(drill, node, f"drain {host}", 0, unsafe)
+        drill.check(resources.instances(vm.NAME) == {peer: "Started"}, "the cluster's guest has not moved")
+    drill.inject("vm2 is off")
+    drill.check("NOT SAFE" not in expect(drill, host, strict, 0, "SAFE"), "NOT SAFE ended with 0")
+    # The peer learns of it with the node's next report.
+    done = drill.until("SAFE from the peer", lambda: agent.command(peer, *strict.split(), check=True), PATIENCE, 1)
+    drill.check(done.stdout.splitlines()[-1].startswith("SAFE"), f"the peer says: {done.stdout}")
+    drill.mark("SAFE from the peer")
+
+
+def undo_after_editing(drill: Drill, host: str) -> None:
+    drill.inject("an editor adds a byte-order mark, an XML declaration and CRLF to the definitions")
+    for node in (host, profile.other(host)):
+        path = hypervisor.definition(node, vm.NAME)
+        path.write_text('<?xml version="1.0"?>\n' + path.read_text(), encoding="utf-8-sig", newline="\r\n")
+        expect(drill, node, "check-host", 0, "No fault")
+        expect(drill, node, f"protect vm {vm.NAME} --undo --apply", 0)
+        drill.check(not path.exists(), f"{node} keeps the cluster's definition")
+    drill.check(hypervisor.domains(host, "--state-running") == [vm.NAME], "the undo stopped the guest")
