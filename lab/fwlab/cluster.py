@@ -26,9 +26,14 @@ class View:
     failures: list
 
 
+def has_left(node: str) -> bool:
+    """Pacemaker is disabled there, as after `forewarn leave`."""
+    return not (nodes.directory(node) / "disk/cache/enabled-units/pacemaker").exists()
+
+
 def living():
-    """A node to ask; LabError when all are off."""
-    for name in topology.nodes():
+    """A node to ask, if possible one that has not left the cluster; LabError when all are off."""
+    for name in sorted(topology.nodes(), key=has_left):
         if nodes.running(name):
             return name
     raise LabError("all nodes are off")
