@@ -25,6 +25,7 @@ from . import (
     storage,
     upkeep,
     vm_drbd,
+    vm_repair,
 )
 
 Work = Callable[[Drill], None]
@@ -134,6 +135,19 @@ def test_power(perform: Perform, work: Work) -> None:
 @pytest.mark.stage(Stage.GUEST)
 @drills(vm_drbd.protect, vm_drbd.live_migration, vm_drbd.host_crash, vm_drbd.stale_copy)
 def test_vm_drbd(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.GUEST)
+@drills(
+    vm_drbd.protect,
+    vm_repair.host_faults,
+    vm_repair.replace_disk,
+    vm_repair.overdue_migration,
+    vm_repair.split_brain,
+    spoiling(vm_repair.undo),
+)
+def test_vm_repair(perform: Perform, work: Work) -> None:
     perform(work)
 
 

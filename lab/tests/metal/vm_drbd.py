@@ -17,6 +17,8 @@ MEMORY_LIMIT_KB: int = 60_000
 HEARTBEAT: str = 'heartbeat_interval = "30s"\npeer_time_to_live = "2m"\n'
 # A monitor that times out on a busy emulator would stop the guest.
 MONITOR: str = '<op id="vm1-monitor-interval-30s" interval="120s" timeout="300s"/>'
+# Its SSH login keeps both emulated processors busy for up to a minute.
+TIMER: str = "forewarn-check-host.timer"
 CHECKS: set[str] = {"drbd-protocol", "drbd-fencing", "migration-login"}
 
 
@@ -42,6 +44,7 @@ def start_agents(server: Server) -> None:
     text = server.run(f"cat {profile.FILE}") + "\n"
     server.write(profile.FILE, text.replace(profile.senses(), "").replace("[cluster]\n", f"[cluster]\n{HEARTBEAT}"))
     server.run(f"systemctl start {UNITS} forewarn-monitor", 300)
+    server.run(f"systemctl is-active {TIMER} && systemctl mask --now --no-reload {TIMER}")
 
 
 def exchange_keys(rack: Rack) -> None:

@@ -1,4 +1,4 @@
-"""Steps and checks that the drills of the vm-drbd group share."""
+"""Steps and checks that the groups vm-drbd and vm-repair share."""
 
 import base64
 import contextlib
@@ -13,6 +13,7 @@ DISK: str = "/dev/nvme0n1"
 # DRBD's backing device in the guide.
 DEVICE: str = f"{DISK}p1"
 SPARE: str = f"{DISK}p2"
+REPLICA: str = "/dev/drbd100"
 PARTITION_SECTORS: int = 40960
 # A start or migration of the guest, with the DRBD transitions before it.
 MOVE_SECONDS: int = 600
@@ -69,3 +70,25 @@ def link_cut(drill: Drill, active: Server) -> Iterator[None]:
         yield
     finally:
         drill.rack.connect(active, REPLICATION, True)
+
+
+@contextlib.contextmanager
+def migration_throttled(server: Server) -> Iterator[None]:
+    """Limits libvirt's migration ports to 1 kB/s. At libvirt's lowest limit, this guest would move in a second."""
+    server.run("tc qdisc add dev eth0 root handle 1: htb && tc class add dev eth0 parent 1: classid 1:1 htb rate 8kbit")
+    server.run("tc filter add dev eth0 parent 1: protocol ip u32 match ip dport 49152 0xffc0 flowid 1:1")
+    try:
+        yield
+    finally:
+        server.run("tc qdisc del dev eth0 root")
+
+
+def swap_disk(drill: Drill, server: Server) -> None:
+    """Shuts the server down, and boots it with a blank DISK that has another serial number."""
+    secrets.nowhere_else(server)
+    server.begin("systemctl poweroff")
+    drill.wait(f"{server.name} to shut down", lambda: not server.is_on())
+    disk, arguments = server.place / "nvme", server.place / "machine.argv"
+    disk.write_bytes(bytes(disk.stat().st_size))
+    arguments.write_text(arguments.read_text().replace("serial=NVME", "serial=NVME0"))
+    drill.switch_on(server)
