@@ -48,11 +48,13 @@ import Testing
         #expect(try await problems(kernel: ["show": "net {\n  protocol    \tA;\n}"]) == ["fail drbd-protocol web"])
         let log = "block drbd100: Split-Brain detected but unresolved, dropping connection!\n"
         for (status, log, count) in [
-            ("connection:StandAlone", "", 1), ("connection:Connecting", log, 1), ("role:Primary", log, 0),
+            ("connection:StandAlone", "", 1), ("connection:Connecting", log, 1), ("connection:Connected", log, 0),
             ("connection:Connecting", log + "block drbd100: drbd_sync_handshake:", 0),
         ] {
             #expect(
-                try await problems(kernel: ["status": "peer \(status)", "dmesg": log])
+                try await problems(kernel: [
+                    "events2": "exists connection name:vm1 peer-node-id:0 \(status) role:Unknown", "dmesg": log,
+                ])
                     == Array(repeating: "fail drbd-split-brain web", count: count))
         }
     }

@@ -88,8 +88,10 @@ struct DRBDCheck {
 
     /// One side of a split brain may keep waiting for a connection, and only the kernel log names the cause.
     private func splitBrain(of name: String, minors: [Int]) async -> [Diagnosis] {
-        let state: String = ((try? await run.lines(["drbdsetup", "status", name])) ?? []).joined(separator: " ")
-        guard state.contains("connection:") else { return [] }
+        // In DRBD 8.4, `drbdsetup status` omits a connection that is StandAlone.
+        let state: String = ((try? await run.lines(["drbdsetup", "events2", "--now", name])) ?? []).joined(
+            separator: " ")
+        guard state.replacing("connection:Connected", with: "").contains("connection:") else { return [] }
         let last: String? = try? await run.lines(["dmesg"]).last { line in
             minors.contains { line.contains("drbd\($0):") || line.contains("drbd\($0) ") }
                 && (line.contains("Split-Brain") || line.contains("drbd_sync_handshake"))
