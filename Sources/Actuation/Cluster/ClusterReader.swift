@@ -9,6 +9,7 @@ package actor ClusterReader {
     private let wall: @Sendable () -> Date
     private let hasQuorumDevice: @Sendable () -> Bool
     private let guests: GuestWatch?
+    private var unprobed: UnprobedGuests = UnprobedGuests()
     private var localNode: (name: String, askedAt: MonotonicInstant)?
     /// For so long the name stands: the one of before may be that of the other node now.
     private static let nameTimeToLive = Duration.seconds(60)
@@ -61,6 +62,7 @@ package actor ClusterReader {
             hasQuorumDevice: hasDevice)
         view.transition = await transition(of: monitor.dc, since: observedAt)
         view.quorumDeviceVotes = await deviceVotes
+        unprobed.restore(in: &view, from: cib)
         let layout = GuestLayout(cib: cib, view: view)
         view.guests = await guests?.observe(layout) ?? layout?.guests.map(\.view)
         let suffix = GuestWatch.revisionSuffix(of: view.guests)
