@@ -172,8 +172,8 @@ struct ActuatorWait: Sendable {
     let since: MonotonicInstant
 
     func text(at now: MonotonicInstant) -> String {
-        guard since.age(at: now) >= .seconds(1) else {
-            return "forewarnd is busy, and has just asked forewarn-actuator \(task)"
+        guard since.age(at: now) >= .seconds(5) else {
+            return "forewarn-actuator is busy"
         }
         return
             "forewarn-actuator was asked \(task) and has not answered for \(since.age(at: now).components.seconds) s. It or Pacemaker is slow or hung. "
