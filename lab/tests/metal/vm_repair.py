@@ -101,8 +101,11 @@ def split_brain(drill: Drill) -> None:
         idle.run("crm_resource --wait --timeout 300s", 360)
         set_fencing(idle, "resource-and-stonith")
     drill.wait("the split brain", lambda: any("StandAlone" in each.run("cat /proc/drbd") for each in (active, idle)))
-    for report in drill.rack.both(lambda server: server.attempt("forewarn doctor", 300)[1]):
-        drill.check(report.startswith("NOT READY"), f"doctor accepts a split brain: {report}")
+    reports = drill.rack.both(lambda server: " ".join(server.attempt("forewarn doctor", 300)[1].split()))
+    named = [text for text in reports if "FAIL drbd-split-brain: DRBD resource vm1 has a split brain" in text]
+    # The node that notices first may disconnect before the other has compared the copies.
+    drill.check(named, f"doctor does not name the split brain: {reports}")
+    drill.note(f"doctor names the split brain on {len(named)} of 2 nodes")
     vm_guide.follow(drill.rack, "Resolve a split brain", active)
     steps.intact(drill, active)
 
