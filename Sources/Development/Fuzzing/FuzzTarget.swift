@@ -11,7 +11,15 @@ struct FuzzTarget: Sendable {
         self.decode = decode
     }
 
-    static let all: [FuzzTarget] = drives + formats + management + kernel + reports + histories
+    init(_ name: String, texts: [String], decode: @escaping @Sendable (String) -> Void) {
+        self.init(name, seeds: texts.map { Array($0.utf8) }) { decode(String(decoding: $0, as: UTF8.self)) }
+    }
+
+    static let all: [FuzzTarget] = Array(
+        [
+            drives, formats, management, kernel, reports, histories, ClusterTargets.all, SettingsTargets.all,
+            ToolTargets.all,
+        ].joined())
 }
 
 /// Cuts an input into parts, each after two bytes of length; the last one takes the rest.
