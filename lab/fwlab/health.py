@@ -1,5 +1,6 @@
 """The verified healthy state from which every drill starts and which it leaves."""
 
+import contextlib
 import signal
 import time
 
@@ -51,7 +52,15 @@ def revive(name):
         network.set_service_links((name,), "up")
         return
     bmc.set_power(name, "off")
+    await_fencing()
     bmc.set_power(name, "on")
+
+
+def await_fencing() -> None:
+    """Pacemaker may fence a powered-off DC once more, which would end its next boot. An order can also stay pending."""
+    running = [name for name in topology.nodes() if nodes.running(name)]
+    with contextlib.suppress(LabError):
+        wait_for("pending fencing to end", lambda: not any(map(cluster.fencing_pending, running)), 20, 0.2)
 
 
 def forget(held: str | None = None) -> None:
