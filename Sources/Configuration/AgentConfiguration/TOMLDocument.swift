@@ -5,6 +5,11 @@ import TOMLKit
 /// places of values come from `SourceMap`.
 enum TOMLDocument {
     static func parse(_ text: String) -> Result<[String: ConfigurationValue], ConfigurationProblem> {
+        var typos: FatalTypos = FatalTypos(in: text, parse: read)
+        return typos.first().map { .failure($0) } ?? read(text)
+    }
+
+    private static func read(_ text: String) -> Result<[String: ConfigurationValue], ConfigurationProblem> {
         do {
             return .success(convert(try TOMLTable(string: text)))
         } catch let error as TOMLParseError {
