@@ -51,6 +51,9 @@ def view(ask=None):
     for element in tree.findall("./nodes/node"):
         name = element.get("name")
         found.health[name] = element.get("health")
+        # crm_mon shows a joining node as online, although it may still have the configuration of its last shutdown.
+        if element.get("pending") == "true":
+            element.set("online", "false")
         for flag, members in (("online", found.online), ("standby", found.standby), ("unclean", found.unclean)):
             if element.get(flag) == "true":
                 members.add(name)
