@@ -103,14 +103,15 @@ import Testing
         func guests() async throws -> LocalGuests {
             try await LocalGuests(pair.read(), on: Hypervisor(remote: "test:///default"))
         }
-        #expect(try await guests().unmanaged == ["test"])
+        func unmanaged() async throws -> [String] { try await LocalGuests.unmanaged(among: ["test"], in: pair.read()) }
+        #expect(try await unmanaged() == ["test"])
         try await pair.shell(
             #"""
             virsh -c test:///default dumpxml test >vm.xml
             add resources '<primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"/>'
             crm_resource -r vm -p config -v $PWD/vm.xml
             """#)
-        #expect(try await guests().unmanaged == [])
+        #expect(try await unmanaged() == [])
         #expect(try await guests().diagnoses() == [])
         try await pair.shell("sed -i '/<interface/,/interface>/d' vm.xml")
         #expect(try await guests().diagnoses().problems == ["warn guest-definition test"])

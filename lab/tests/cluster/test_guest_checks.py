@@ -4,6 +4,7 @@ import json
 
 import pytest
 from fwlab import agent, profile
+from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.workloads import hypervisor, resources, vm
 from fwlab.workloads.resources import PATIENCE
@@ -11,6 +12,7 @@ from fwlab.workloads.resources import PATIENCE
 from .protect_refusals import DOMAIN, guest
 from .steps import expect, wait_plan, wait_protected, wait_status
 
+OPERATOR: str = "setpriv --reuid 65534 --regid 65534 --groups forewarn-read,forewarn-admin"
 PROTECT: str = f"protect vm {vm.NAME} --transport tcp --apply"
 
 
@@ -23,12 +25,29 @@ def test_guest_checks(drill: Drill) -> None:
     host = drill.active()
     peer = profile.other(host)
     with hypervisor.running(None, is_mirrored=False):
+        unseen_guest(drill, host)
         protect_blank_guest(drill, host)
         broken_login(drill, host)
         broken_definition(drill, peer)
         leftover_constraint(drill, host)
         guest_outside(drill, host)
         undo_after_editing(drill, peer)
+
+
+def unseen_guest(drill: Drill, host: str) -> None:
+    """The cluster has no guest yet, so the nodes exchange no reports. Then libvirt stops, and the guest runs on."""
+    peer = profile.other(host)
+    strict = f"drain {peer} --require-safe"
+    with guest(peer, "vm2", is_running=True):
+        expect(drill, host, strict, 1, "NOT SAFE", f"Run forewarn drain on {peer}")
+        hypervisor.kill(peer, "libvirtd")
+        expect(drill, peer, strict, 1, "NOT SAFE", "vm2")
+        expect(drill, peer, "leave", 1, "outside the cluster", "vm2")
+        hypervisor.start(peer, "libvirtd")
+    hypervisor.kill(peer, "libvirtd")
+    expect(drill, peer, strict, 0, "SAFE")
+    hypervisor.start(peer, "libvirtd")
+    expect(drill, peer, "undrain", 0)
 
 
 def protect_blank_guest(drill: Drill, host: str) -> None:
@@ -100,6 +119,9 @@ def guest_outside(drill: Drill, host: str) -> None:
         for node in (peer, host):
             expect(drill, node, strict, 1, unsafe)
             expect(drill, node, f"drain {host}", 0, unsafe)
+        for node in (peer, host):
+            done = nodes.enter(node, f"{OPERATOR} forewarn {strict}".split(), timeout=PATIENCE, check=False)
+            drill.check(done.returncode == 1 and "NOT SAFE" in done.stdout, f"an operator on {node} gets: {done}")
         drill.check(resources.instances(vm.NAME) == {peer: "Started"}, "the cluster's guest has not moved")
     drill.inject("vm2 is off")
     drill.check("NOT SAFE" not in expect(drill, host, strict, 0, "SAFE"), "NOT SAFE ended with 0")

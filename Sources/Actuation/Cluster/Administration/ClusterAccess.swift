@@ -25,12 +25,18 @@ package struct ClusterAccess: Sendable {
         }
     }
 
-    /// The running domains that a node's actuator last reported. It reports only while the cluster has guests.
-    package func domains(on node: String) async throws(ClusterError) -> [String] {
+    /// The running domains in the next report of a node's actuator, which reports only while the cluster has guests.
+    /// nil if no report comes, or if that node's libvirt does not answer.
+    package func domains(on node: String) async throws -> [String]? {
         var exchange: ReportExchange = ReportExchange(runner: runner, slowdown: 1)
-        let now: MonotonicInstant = MonotonicClock.now()
-        try await exchange.read(at: now)
-        return exchange.reports(at: now)?[node]?.inventory.domains.keys.sorted() ?? []
+        let start: MonotonicInstant = MonotonicClock.now()
+        while case let now = MonotonicClock.now(), start.age(at: now) < ReportExchange.timeToLive {
+            try await exchange.read(at: now)
+            guard let report: GuestReport = exchange.reports(at: now)?[node] else { return nil }
+            if report.isCurrent { return report.status.failure == nil ? report.inventory.domains.keys.sorted() : nil }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        return nil
     }
 
     package func quorumDeviceVotes() async -> Bool { await QuorumDevice.votes(runner) == true }

@@ -86,7 +86,12 @@ package struct NodeMaintenance {
     }
 
     private func requireOnlyClusterGuests(_ cib: CIBReading) async throws {
-        let guests: [String] = await LocalGuests(cib).unmanaged
+        guard let running: [String] = await RemainingGuests.runningHere() else {
+            throw OperationsError(
+                "libvirt does not answer, so guests outside the cluster may run here. Restart it, or add --ignore-guests."
+            )
+        }
+        let guests: [String] = LocalGuests.unmanaged(among: running, in: cib)
         guard !guests.isEmpty else { return }
         throw OperationsError(
             "These guests run here outside the cluster, so a drain does not move them: \(guests.listed). Shut them down or protect them. If they use no cluster storage, you can add --ignore-guests."

@@ -1,32 +1,45 @@
 internal import Cluster
+internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
 
 /// The libvirt guests that a drain leaves running, because the cluster does not manage them.
 package enum RemainingGuests {
+    /// libvirt keeps NAME.xml here for each running guest.
+    private static let statusFolder: String = "/run/libvirt/qemu"
+    private static var hasLibvirt: Bool { FileName.exists("/run/libvirt") }
+
     /// Why the drained node must not be powered off; nil if it may.
     package static func risk(on name: String, isLocal: Bool) async -> String? {
-        guard let guests: [String] = await names(on: name, isLocal: isLocal) else {
-            return "libvirt does not answer, so guests may still run there"
+        guard let guests: [String] = await (isLocal ? runningHere() : unmanaged(on: name)) else {
+            return isLocal
+                ? "libvirt does not answer, so guests may still run there"
+                : "its guests outside the cluster cannot be checked from here. Run forewarn drain on \(name)"
         }
         return guests.isEmpty ? nil : "it still runs guests outside the cluster: \(guests.joined(separator: ", "))"
     }
 
-    private static func names(on name: String, isLocal: Bool) async -> [String]? {
-        guard FileName.exists("/run/libvirt") else { return [] }
-        let node: LocalNode = LocalNode()
-        if isLocal {
-            // A read-only connection also works for an operator who is not root.
-            let list: [String] = ["virsh", "--readonly", "--connect", "qemu:///system", "list", "--name"]
-            let result: CommandResult = await node.run(list, deadline: .seconds(60))
-            guard result.ending != .timedOut else { return nil }
-            return result.output.split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
-                .sorted()
+    /// nil if unknown.
+    static func runningHere() async -> [String]? {
+        guard hasLibvirt else { return [] }
+        // A read-only connection also works for an operator who is not root.
+        let list: [String] = ["virsh", "--readonly", "--connect", "qemu:///system", "list", "--name"]
+        let result: CommandResult = await LocalNode().run(list, deadline: .seconds(60))
+        if result.succeeded {
+            return String(decoding: result.output, as: UTF8.self).split(separator: "\n").map(String.init).sorted()
         }
-        guard let cib: CIBReading = try? await node.cluster.read() else { return [] }
+        // Guests keep running while libvirt is stopped or hangs.
+        guard FileName.exists(statusFolder) else { return [] }
+        return try? FileManager.default.contentsOfDirectory(atPath: statusFolder).filter { $0.hasSuffix(".xml") }
+            .map { String($0.dropLast(".xml".count)) }.sorted()
+    }
+
+    private static func unmanaged(on name: String) async -> [String]? {
+        let cluster: ClusterAccess = LocalNode().cluster
+        guard let cib: CIBReading = try? await cluster.read(),
+            cib.primitives.contains(where: { $0["type"] == "VirtualDomain" })
+        else { return hasLibvirt ? nil : [] }
         // The report may still list the guests that have just left.
-        let managed: [String: String] = LocalGuests.definitionFiles(in: cib)
-        guard !managed.isEmpty, let running: [String] = try? await node.cluster.domains(on: name) else { return [] }
-        return running.filter { managed[$0] == nil }
+        return try? await cluster.domains(on: name).map { LocalGuests.unmanaged(among: $0, in: cib) }
     }
 }

@@ -18,9 +18,6 @@ struct LocalGuests {
         ).map(String.init)
     }
 
-    /// A drain does not move them.
-    var unmanaged: [String] { running.filter { files[$0] == nil }.sorted() }
-
     /// A device that was attached to the running guest survives migrations, but not a crash.
     func diagnoses() async -> [Diagnosis] {
         var found: [Diagnosis] = []
@@ -41,6 +38,12 @@ struct LocalGuests {
                 .warn, "guest-definition", name, "\(name) runs with \(current), but would restart with \(stored).",
                 run: ["editor \(file.shellWord)   # on every node"])
         ]
+    }
+
+    /// A drain does not move them.
+    static func unmanaged(among running: [String], in cib: CIBReading) -> [String] {
+        let files: [String: String] = definitionFiles(in: cib)
+        return running.filter { files[$0] == nil }
     }
 
     static func definitionFiles(in cib: CIBReading) -> [String: String] {
