@@ -49,6 +49,7 @@ let package = Package(
         .target(name: "CCurl", cSettings: strictC),
         .target(name: "CLinuxHardware", cSettings: strictC),
         .target(name: "CPacemaker", cSettings: strictC),
+        .target(name: "CServiceMemory", cSettings: strictC),
         .target(name: "CSensors", cSettings: strictC),
 
         // Pure: no I/O and no clock.
@@ -214,8 +215,10 @@ let package = Package(
 
         // Executables: no logic.
         .executableTarget(
-            name: "forewarn-monitor", dependencies: ["MonitorService", argumentParser], swiftSettings: strict),
-        .executableTarget(name: "forewarnd", dependencies: ["HealthAgent", argumentParser], swiftSettings: strict),
+            name: "forewarn-monitor", dependencies: ["CServiceMemory", "MonitorService", argumentParser],
+            swiftSettings: strict),
+        .executableTarget(
+            name: "forewarnd", dependencies: ["CServiceMemory", "HealthAgent", argumentParser], swiftSettings: strict),
         .executableTarget(
             name: "forewarn",
             dependencies: [
@@ -226,7 +229,7 @@ let package = Package(
             name: "forewarn-probe",
             dependencies: [
                 "AgentConfiguration", "BMCProbe", "DeviceEvents", "DiskProbe", "KernelProbe", "LinuxAccess",
-                "MemoryProbe",
+                "CServiceMemory", "MemoryProbe",
                 "NICProbe", "ProbeRuntime", "RAIDProbe", "RedfishProbe", "SensorProbe", "SystemProbe", "UPSProbe",
                 argumentParser,
             ],
@@ -234,7 +237,8 @@ let package = Package(
         .executableTarget(
             name: "forewarn-measure", dependencies: ["Measuring", "Simulation", argumentParser], swiftSettings: strict),
         .executableTarget(
-            name: "forewarn-actuator", dependencies: ["Cluster", "AgentConfiguration", argumentParser],
+            name: "forewarn-actuator",
+            dependencies: ["CServiceMemory", "Cluster", "AgentConfiguration", argumentParser],
             swiftSettings: strict),
         .executableTarget(name: "fence_forewarn", dependencies: ["PowerControl"], swiftSettings: strict),
 
@@ -402,7 +406,7 @@ if Context.environment["FOREWARN_FUZZ"] != nil {
     let decoders = [
         "Assessing", "BMCProbe", "DeviceEvents", "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "History",
         "KernelProbe", "LinuxAccess", "NICProbe", "ProbeRuntime", "ReportFormats", "SystemProbe", "TerminalText",
-        "Operations", "RAIDProbe", "UPSProbe",
+        "Operations", "RAIDProbe", "RedfishProbe", "UPSProbe",
     ]
     package.targets.append(
         .target(name: "Fuzzing", dependencies: decoders.map { .byName(name: $0) }, swiftSettings: strict))

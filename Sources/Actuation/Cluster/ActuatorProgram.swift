@@ -64,7 +64,6 @@ package struct ActuatorProgram: Sendable {
             ActuatorProgram.complain(error)
         }
         ProcessSignals.ignoreBrokenPipe()
-        ProcessMemory.useOneArena()
         self.settings = settings
         logger = Logger(label: ActuatorProgram.label, factory: { StreamLogHandler.standardError(label: $0) })
         let boot: String
@@ -120,7 +119,6 @@ package struct ActuatorProgram: Sendable {
         // Now, and not only when a power-off is refused because of it.
         if let trouble = await ledger.trouble() { logger.error("\(trouble)") }
         notifier.ready()
-        ProcessMemory.leaveStartCode()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await server.run(on: listener) }
             group.addTask { await guests.run() }

@@ -23,8 +23,6 @@ int clinux_accept(int descriptor) { return accept4(descriptor, NULL, NULL, SOCK_
 
 int clinux_memory_file(const char *name) { return memfd_create(name, MFD_CLOEXEC); }
 
-int clinux_use_one_arena(void) { return mallopt(M_ARENA_MAX, 1); }
-
 void clinux_return_free_memory(void) { (void)malloc_trim(0); }
 
 int clinux_peer_credentials(int descriptor, uint32_t *user, uint32_t *group, int32_t *process) {

@@ -14,7 +14,6 @@
 #include "clinux_network.h"
 #include "kernel_clock.h"
 #include "priority_watch.h"
-#include "program_code.h"
 #include "spawn_child.h"
 #include "storage.h"
 #include "wait.h"
@@ -37,8 +36,7 @@ int clinux_accept(int descriptor);
 /* memfd_create(2), _GNU_SOURCE: a file that is only in memory, close-on-exec. */
 int clinux_memory_file(const char *name);
 
-/* mallopt(3) and malloc_trim(3): malloc.h is not part of Swift's Glibc module. */
-int clinux_use_one_arena(void);
+/* malloc_trim(3): malloc.h is not part of Swift's Glibc module. */
 void clinux_return_free_memory(void);
 
 /* struct ucred of SO_PEERCRED (unix(7)), _GNU_SOURCE. */

@@ -1,0 +1,1 @@
+/* There is nothing to call: a program gets these memory settings by depending on this target. */
