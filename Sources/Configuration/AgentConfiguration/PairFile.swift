@@ -30,7 +30,10 @@ package struct PairFile: Equatable, Sendable {
     package init() {}
 
     package init(path: String) throws {
-        let bytes = try TextFile.read(path, limit: 64 << 10)
+        try self.init(TextFile.read(path, limit: 64 << 10), path: path)
+    }
+
+    init(_ bytes: [UInt8], path: String) throws {
         guard !bytes.contains(0) else { throw Problem(description: "\(path) is not UTF-8 text. Save it as UTF-8.") }
         switch TOMLDocument.parse(String(decoding: bytes, as: UTF8.self)) {
         case .failure(let problem): throw ConfigurationError(file: path, problems: [problem])

@@ -22,6 +22,11 @@ enum SettingsTargets {
             _ = (DurationText.parse($0), PastTime.parse($0, now: 0), ReportText.seconds($0), Endpoint($0))
             _ = (LinkSelector($0), ControllerDrive($0), PartGroup($0), BMCPin($0), SystemUUID($0))
         },
+        FuzzTarget(
+            "pair-file", texts: ["sbd = 'a'\n[nodes.a]\naddresses = [\"a\"]\nbmc = { ip = \"b\", ipport = 1 }\n"]
+        ) {
+            _ = try? PairFile(Array($0.utf8), path: "fuzz")
+        },
         FuzzTarget("fence-input", seeds: [Array("action=off\nip=\"bmc\"\n# a\npower_timeout=20\n".utf8)]) {
             $0.withUnsafeBytes { _ = (FenceInput(standardInput: $0), OpenSessionRequest.status(in: $0)) }
         },

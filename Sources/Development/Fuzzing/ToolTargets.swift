@@ -2,6 +2,7 @@ internal import HealthModel
 internal import ReportFormats
 
 @testable import RAIDProbe
+@testable import RedfishProbe
 @testable import UPSProbe
 
 /// The output of vendor tools that only the probes read.
@@ -17,8 +18,22 @@ enum ToolTargets {
             _ = (SSACLILayout.groups(in: document), StorcliLayout.groups(in: document))
             _ = ArcconfLayout.groups(in: document, parts: [])
         },
+        FuzzTarget("redfish-storage", seeds: [Array(storage.utf8)]) {
+            var subsystem: StorageSubsystem = StorageSubsystem(link: "/s")
+            for resource in (try? JSONValue($0))?.array ?? [] {
+                subsystem.resources[resource["@odata.id"]?.string ?? ""] = resource
+            }
+            _ = StoragePart.merged(subsystem.parts)
+        },
     ]
 
+    private static let storage: String = """
+        [{"@odata.id":"/s","@odata.type":"#Storage.v1.Storage","Drives":[{"@odata.id":"/s/d"}]},
+        {"@odata.id":"/s/d","@odata.type":"#Drive.v1.Drive","SerialNumber":"ABC123","FailurePredicted":true,
+        "PredictedMediaLifeLeftPercent":5,"Status":{"State":"Enabled","Health":"Critical"}},
+        {"@odata.id":"/s/v","@odata.type":"#Volume.v1.Volume","RAIDType":"RAID1",
+        "Links":{"Drives":[{"@odata.id":"/s/d"}]},"Status":{"State":"Enabled","Health":"Warning"}}]
+        """
     private static let layouts: [String] = [
         "Smart Array P420 in Slot 0\n   Array: A\n      Logical Drive: 1\n         Fault Tolerance: 1+0\n"
             + "      physicaldrive 1I:1:1\n         Status: Failed\n",
