@@ -15,6 +15,7 @@ from .steps import alarms, crash_and_fence, drain, overheat, wait_alarm, wait_pl
 MIGRATION_FAILED = f"live migration of {vm.NAME} failed"
 # From a failed migration to its first retry.
 RETRY_SECONDS = 10
+THIRD_RETRY_SECONDS = 300
 ABORT_SECONDS: int = 30
 # A Dummy clone stands for a cluster file system below the guest.
 ON_STORAGE = {
@@ -187,7 +188,7 @@ def test_vm_storage(drill: Drill) -> None:
         drill.check("forewarn-drain" not in constraints, f"the drain left its ban behind: {constraints}")
 
 
-@pytest.mark.seconds(175)
+@pytest.mark.seconds(500)
 @pytest.mark.xdist_group("heavy")
 @pytest.mark.slow
 def test_vm_bad_input(drill: Drill) -> None:
@@ -245,6 +246,7 @@ def outlives_timeout(drill: Drill, machine: vm.Machine, source: str, target: str
     retry_times_out(drill, machine)
     drill.inject("the bandwidth limit is lifted")
     machine.throttle(False)
+    drill.until("the third retry", lambda: not cluster.view().failures, THIRD_RETRY_SECONDS + PATIENCE, 3)
     migrated(drill, machine, source, target)
 
 
