@@ -4,7 +4,7 @@ import contextlib
 import enum
 from pathlib import Path
 
-from fwlab.profile import LAB
+from fwlab.profile import RUN
 from fwlab.shell import LabError, say, wait_for
 
 from . import extras, images, libvirt, nested, profile, secrets, workload, zfs
@@ -13,7 +13,7 @@ from .server import Server
 from .snapshot import Snapshot
 
 # Every command of the last run, and the consoles and journals of its failed drills.
-EVIDENCE: Path = LAB / "run-metal"
+EVIDENCE: Path = RUN.with_name(f"{RUN.name}-metal")
 CRASHES: str = "boot.unclean-restarts"
 DIAGNOSTICS: tuple[str, ...] = (
     "forewarn explain; crm_mon -1Af; journalctl -n 3000 -o short-monotonic",

@@ -76,7 +76,7 @@ def bmc_hang(drill):
     drill.inject("the BMC is back")
     drill.wait("the BMC to be read again", lambda: active.senses().get("bmc") == "fresh", 50)
     drill.mark("read again")
-    # Its fence device has failed meanwhile; docs/guide/maintenance.md, "A new password for a BMC".
+    # Its fence device has failed meanwhile; docs/guide/maintenance.md, "Change a BMC password".
     active.run(f"crm_resource --cleanup --resource fence-{active.name}")
     drill.nothing_moved(active)
 

@@ -71,7 +71,7 @@ def sbd(drill):
     disk = server.run(f"echo /dev/disk/by-id/scsi-*SAS1{server.number}")
     server.install("sbd")
     server.run(f"sbd -d {disk} -1 20 -4 40 create")
-    # docs/guide/maintenance.md, "sbd", says why it is not to ask Pacemaker.
+    # docs/guide/sbd.md says why it is not to ask Pacemaker.
     server.write("/etc/default/sbd", f"SBD_DEVICE={disk}\nSBD_PACEMAKER=no\nSBD_SYNC_RESOURCE_STARTUP=no\n")
     server.run("systemctl stop pacemaker corosync && systemctl enable --no-reload sbd", 300)
     # sbd first asks the kernel for a reset, by SysRq and then by reboot(2). Without both, only the watchdog is left.

@@ -73,12 +73,18 @@ def replace_disk(drill: Drill) -> None:
 def overdue_migration(drill: Drill) -> None:
     active, idle = steps.roles(drill)
     set_migration_timeout(active, SHORT_MIGRATION_SECONDS)
+    # The first attempt fails, as it does while libvirt restarts.
+    override = "/run/systemd/system/forewarn-abort-migration.service.d"
+    fails_once = r'[Service]\nExecStartPre=+sh -c "! mkdir /run/abort-failed"\n'
+    active.run(f"mkdir -p {override} && printf '{fails_once}' >{override}/once.conf && systemctl daemon-reload")
     with steps.migration_throttled(active):
         drill.inject(f"{active.name} gets hot, and its migration is too slow")
         active.sensor(1, 93)
         journal = "journalctl -f -n all -o cat -u forewarn-abort-migration"
         drill.note(active.run(f"grep -m 1 'Aborted the overdue migration of vm1' <(exec timeout 400 {journal})", 430))
         drill.mark("aborted")
+        log = active.run("journalctl -o cat -u forewarn-abort-migration")
+        drill.check("restart counter is at 1" in log, f"systemd did not repeat the abort: {log}")
         drill.rack.ledger.next_write(active, 30)
     set_migration_timeout(active, 1200)
     steps.writes_on(drill, idle)
