@@ -125,6 +125,7 @@ program-checks:
 	lab/tools/check_docs.py $(BUILD)/release
 	@echo "== libraries of other distributions"
 	lab/checks/symbol_versions.py $(BUILD)/release/{$(PRODUCTS)}
+	lab/checks/pacemaker-library-check
 	@if lab/tools/possible "the libsensors check"; then lab/checks/libsensors-check $(BUILD)/release/forewarn-probe; else [ $$? -eq 2 ]; fi
 	@echo "== fence agent under Pacemaker's own fencer"
 	@if lab/tools/possible "the fencer check"; then lab/checks/fencer-check.sh $(BUILD)/release/fence_forewarn; else [ $$? -eq 2 ]; fi
@@ -134,8 +135,8 @@ program-checks:
 	@if lab/tools/possible "the profile check"; then lab/bmc/repair_drill.py $(BUILD)/release & repair=$$!; \
 		lab/bmc/check_profiles.py $(BUILD)/release || { wait; exit 1; }; wait $$repair; else [ $$? -eq 2 ]; fi
 
-drill: test-packages build ## release build, each drill once, with the paired numbers
-	@if lab/tools/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers drill; else [ $$? -eq 2 ]; fi
+drill: test-packages installed ## release build, each drill once, with the paired numbers
+	@if lab/tools/possible; then $(WITH_LAB) lab/lab all --build $(BUILD)/installed --numbers drill; else [ $$? -eq 2 ]; fi
 
 drill-long: test-packages build ## as drill, with the repetitions: both-sick 20 times, idle 10 minutes, crash pairs, BMC in band, units, soaks, endurance
 	@if lab/tools/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers long; else [ $$? -eq 2 ]; fi
@@ -182,14 +183,14 @@ test-el9: deb ## the drills heat and crash with the packaged programs on EL9's C
 test-upgrade: deb ## against releases 0.1.0 and 0.2.0: a mixed pair in the lab, and the upgrade of the packages on an emulated server
 	@lab/tools/install-packages
 	lab/tools/released-packages deb/released
-	for old in deb/released/*/bin; do lab/checks/mixed_pair.py $$old $(BUILD)/release; done
+	for old in deb/released/*/bin; do lab/checks/mixed_pair.py $$old $(BUILD)/installed; done
 	lab/metal deb release
 
 metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults|power|storage on them (all by default)
 	lab/metal deb $(DRILLS)
 
-chaos: build ## MINUTES=30 of random faults on the pair by SEED=n: one writer, and back after each
-	@if lab/tools/possible chaos; then $(WITH_LAB) lab/lab chaos --build .build/release --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)); else [ $$? -eq 2 ]; fi
+chaos: installed ## MINUTES=30 of random faults on the pair by SEED=n: one writer, and back after each
+	@if lab/tools/possible chaos; then $(WITH_LAB) lab/lab chaos --build $(BUILD)/installed --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)); else [ $$? -eq 2 ]; fi
 
 judge: build ## the rules against the labelled files of DATA=DIR: confusion matrix and every disagreement
 	$(MEASURE) judge --data "$(DATA)"

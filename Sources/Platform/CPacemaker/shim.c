@@ -1,9 +1,11 @@
+#define _GNU_SOURCE
 #include "CPacemaker.h"
 
 #include <dlfcn.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 /* Public in Pacemaker 2 and 3, with the same signatures. The XML functions come from the libxml2 that Pacemaker links. */
 #define FUNCTIONS(X) \
@@ -26,16 +28,26 @@ static struct { FUNCTIONS(DECLARE) } library;
 
 enum { crm_ipc_client_response = 0x200 };
 
+/* Of the file that now has the library's name; 0 if there is none. */
+static ino_t installed_inode(void *handle) {
+    Dl_info found;
+    struct stat file;
+    return dladdr(dlsym(handle, "crm_ipc_connect"), &found) && stat(found.dli_fname, &file) == 0 ? file.st_ino : 0;
+}
+
 static bool load(void) {
     static void *handle;
-    static bool is_loaded;
-    if (handle != NULL) return is_loaded;
+    static ino_t inode;
+    /* An upgrade can change the daemons' message format under the same library name. */
+    if (handle != NULL) return inode != 0 && inode == installed_inode(handle);
     handle = dlopen("libcrmcommon.so.68", RTLD_LAZY | RTLD_LOCAL);
     if (handle == NULL) handle = dlopen("libcrmcommon.so.34", RTLD_LAZY | RTLD_LOCAL);
     if (handle == NULL) return false;
+    /* This marks the IPC of 3.0.1, whose crm_ipc_send crashes if no reply arrives. */
+    if (dlsym(handle, "pcmk__ipc_msg_append") != NULL) return false;
 #define RESOLVE(result, name, ...) if ((library.name = dlsym(handle, #name)) == NULL) return false;
     FUNCTIONS(RESOLVE)
-    return is_loaded = true;
+    return (inode = installed_inode(handle)) != 0;
 }
 
 void *cpacemaker_connect(const char *daemon) {
