@@ -31,7 +31,8 @@ package struct Installation: Sendable {
             guard PackageManager.host == .apt else {
                 return (
                     "Incomplete upgrade: rpm has not finished with the package forewarn",
-                    "the package is installed again (\(PackageManager.host.installForewarn))"
+                    "the package is installed again (\(PackageManager.host.installForewarn) or, if that does nothing, "
+                        + "\(PackageManager.host.reconfigureForewarn))"
                 )
             }
             // dpkg(1) configures nothing that it has not unpacked to the end.
