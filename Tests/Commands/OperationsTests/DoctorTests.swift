@@ -21,6 +21,7 @@ import Testing
     static let repairable: [(String, String)] = [
         ("fail cluster-option node-health-base", "node_health; crm_attribute -n node-health-base -v 80000"),
         ("fail cluster-option stonith-enabled", "crm_attribute -n stonith-enabled -v false"),
+        ("fail acl ", "crm_attribute -n enable-acl -v true"),
         ("fail cluster ", "crm_attribute -n maintenance-mode -v true"),
         ("fail node node-b", "crm_attribute -N node-b -n standby -v on"),
         ("fail crash node-a", "crm_resource --ban -r svc -N node-b"),

@@ -103,15 +103,14 @@ import Testing
         func guests() async throws -> LocalGuests {
             try await LocalGuests(pair.read(), on: Hypervisor(remote: "test:///default"))
         }
-        func unmanaged() async throws -> [String] { try await LocalGuests.unmanaged(among: ["test"], in: pair.read()) }
-        #expect(try await unmanaged() == ["test"])
+        #expect(try LocalGuests.unmanaged(among: ["test"], in: pair.read()) == ["test"])
         try await pair.shell(
             #"""
             virsh -c test:///default dumpxml test >vm.xml
             add resources '<primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"/>'
             crm_resource -r vm -p config -v $PWD/vm.xml
             """#)
-        #expect(try await unmanaged() == [])
+        #expect(try LocalGuests.unmanaged(among: ["test"], in: pair.read()) == [])
         #expect(try await guests().diagnoses() == [])
         try await pair.shell("sed -i '/<interface/,/interface>/d' vm.xml")
         #expect(try await guests().diagnoses().problems == ["warn guest-definition test"])

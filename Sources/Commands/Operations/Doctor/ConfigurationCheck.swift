@@ -7,6 +7,7 @@ struct ConfigurationCheck {
 
     func diagnoses() -> [Diagnosis] {
         leftovers + (cib.placement == .nodeHealth ? negativeScores + stickiness : []) + startupFencing
+            + AccessCheck(cib: cib).diagnoses()
     }
 
     private var startupFencing: [Diagnosis] {

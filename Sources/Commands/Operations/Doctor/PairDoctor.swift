@@ -101,7 +101,10 @@ package struct PairDoctor {
                 !$0.isGood && ($0.check == row.check || cib.isLarge && $0.check == "node") && $0.subject == row.subject
             }
         }
-        if let file = node.corosync { found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file) }
+        if let file = node.corosync {
+            found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file)
+            found += PreferredRingCheck(cib: cib, corosync: file).diagnoses()
+        }
         // What check-host published about this node has just been checked again.
         return (found + reported).filter { !HostFault.isPublished(check: $0.check, subject: $0.subject, by: local) }
             + HostCheck.agreement(statements, path: configurationPath)
