@@ -37,13 +37,14 @@ def warning(drill, rule, component="", member="", innocent=None):
     server = drill.rack.a
 
     def matching():
-        return [each for each in server.findings() if each["rule"] == rule and component in each["component"]]
+        # A pool's state is reported at once, and its failed member when zpool has answered.
+        named = [each for each in server.findings() if member in "; ".join(each["evidence"])]
+        return [each for each in named if each["rule"] == rule and component in each["component"]]
 
-    found = drill.wait(f"{rule} on {component or member}", matching, PATIENCE)[0]
+    found = drill.wait(f"{rule} that names {component} {member}", matching, PATIENCE)[0]
     evidence = "; ".join(found["evidence"])
     drill.mark(f"{rule} on {found['component']}")
     drill.note(evidence)
-    drill.check(member in evidence, f"{member} is not named")
     drill.check(innocent is None or innocent not in evidence, f"{innocent} works, but is named")
     drill.check(found["severity"] == "degraded", f"{found['id']} is {found['severity']}")
     drill.check(server.status()["health"] == "yellow", "the node is not yellow")
