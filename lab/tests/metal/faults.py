@@ -2,6 +2,7 @@
 
 import time
 
+from fwlab.shell import wait_for
 from fwmetal.profile import HEARTBEAT_SECONDS
 
 SECONDS = 60
@@ -42,8 +43,10 @@ def memory_pressure(drill):
     drill.note(f"the kernel has killed {kills} times")
     drill.check(kills > 0, "memory was never out")
     drill.finding(active, "memory-use.oom-kills")
-    # That stands for ten minutes, and a new daemon counts anew.
+    # It lasts for ten minutes, also across a restart.
     active.run("systemctl restart forewarnd")
+    drill.finding(active, "memory-use.oom-kills")
+    wait_for("the finding to end", lambda: active.status()["health"] == "green", 720, 15)
 
 
 def blocked_disk(drill):
