@@ -41,7 +41,7 @@ package actor UPSSense: Sense {
         return switch end {
         case .exited(code: 0, let output):
             UPSStatus(output).map { .status($0) } ?? .failure("upsc \(device) shows neither OL nor OB in ups.status.")
-        case .notStarted: .failure("/bin/upsc cannot be started; install nut-client.")
+        case .notStarted: .failure("/bin/upsc cannot be started; install nut-client (nut on SUSE).")
         case .silent: .failure("upsc \(device) got no answer from the NUT server.")
         case .exited, .signalled, .overlong: .failure("upsc \(device) failed: \(complaint)")
         }
