@@ -107,7 +107,7 @@ extension Checker {
         require(!facts.loaded.contains(node), "I1", "\(agent.name) asks for its power-off with workload", world)
         let side = world.sides[node]
         require(
-            side.cib.standby[node]?.mark?.owner == DecisionEngine.markOwner || !facts.standby.contains(node), "I6",
+            !facts.foreignStandby.contains(node), "I6",
             "\(agent.name) asks for its power-off in somebody else's standby", world)
         require(
             side.cib.permanent[node] == .integer(RungValue.permanentDangerous)

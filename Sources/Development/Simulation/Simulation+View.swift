@@ -15,6 +15,8 @@ struct ClusterFacts {
     var loaded: NodeSet
     var statements: [ClusterSide.StatementText]
     var evacuated: NodeSet = NodeSet()
+    /// Nodes in a standby that is not their own agent's.
+    var foreignStandby: NodeSet = NodeSet()
 }
 
 extension Simulation {
@@ -32,7 +34,10 @@ extension Simulation {
             let online = side.members.contains(other)
             if online, !side.unclean.contains(other) { facts.online.insert(other) }
             if side.attributes[other].health.level?.isEvacuation == true { facts.evacuated.insert(other) }
-            if side.cib.standby[other] != nil { facts.standby.insert(other) }
+            if let standby = side.cib.standby[other] {
+                facts.standby.insert(other)
+                if standby.mark?.owner != DecisionEngine.markOwner { facts.foreignStandby.insert(other) }
+            }
             nodes.append(
                 NodeView(
                     name: name(other), id: name(other), online: online, unclean: side.unclean.contains(other),
