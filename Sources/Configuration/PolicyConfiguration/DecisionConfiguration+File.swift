@@ -15,5 +15,6 @@ extension DecisionConfiguration {
             environmentPlan: policy.environmentPlan == .consolidate ? .consolidate : .stay,
             consolidateAfter: policy.environmentDelay)
         upsServers = configuration.senses.ups?.servers
+        allowForReadings(validFor: policy.readingTimeToLive)
     }
 }

@@ -10,6 +10,7 @@ extension Simulation {
         var decision = scenario.profile.decision
         var assessing = AssessorConfiguration()
         if scenario.hasUPS { assessing.resumeCharge = 50 }
+        decision.allowForReadings(validFor: assessing.readingTimeToLive)
         mutation?.configure(&decision, &assessing)
         var stored: StoredState = disks[node].map { .loaded(mutation?.remembered($0) ?? $0) } ?? .none
         if checker.stateWasLost(node), mutation != .forgetsThatItForgets {

@@ -52,10 +52,11 @@ import Testing
         #expect(report.coverage.rungs["evacuate", default: 0] > 0)
     }
 
-    /// Found by `make simulate`: docs/development/simulation.md says what each showed.
+    /// Found by `make simulate`.
     @Test(
         arguments: [
-            998, 1072, 2045, 2737, 4328, 7488, 17794, 26040, 26635, 40689, 40861, 43135, 46749, 48860, 50210, 60415,
+            510, 793, 998, 1072, 2045, 2737, 4328, 7488, 17794, 26040, 26635, 40689, 40861, 43135, 46749, 48860, 50210,
+            60415,
             62027, 64120, 81823, 83429, 92475, 94215, 96305,
         ] as [UInt64]) func aSeedThatOnceFailedHolds(seed: UInt64)
     {

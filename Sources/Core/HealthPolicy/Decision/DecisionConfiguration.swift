@@ -28,6 +28,8 @@ package struct DecisionConfiguration: Codable, Equatable, Sendable {
     package var consolidateAfter: Duration
     /// The hosts of the NUT servers that this node reads; nil without a UPS.
     package var upsServers: [String]?
+    /// How long a reading stays valid; nil unless that is longer than `peerTimeToLive`.
+    private var longerReadingTimeToLive: Duration?
 
     package init(
         scoreMargin: Int = 10, moveInterval: Duration = .seconds(1800), recoveryDwell: Duration = .seconds(600),
@@ -51,6 +53,13 @@ package struct DecisionConfiguration: Codable, Equatable, Sendable {
         self.vacateDeadline = vacateDeadline
         self.intentSettle = intentSettle
     }
+
+    package mutating func allowForReadings(validFor timeToLive: Duration) {
+        longerReadingTimeToLive = timeToLive > peerTimeToLive ? timeToLive : nil
+    }
+
+    /// How long a peer may still look unaffected by a shared cause, because its status or its reading is older than the cause.
+    var sharedCauseDelay: Duration { longerReadingTimeToLive ?? peerTimeToLive }
 }
 
 extension DecisionConfiguration {

@@ -31,7 +31,7 @@ package struct DecisionEngine: Equatable, Sendable {
 
     package mutating func step(_ input: DecisionInput) -> Decision {
         observe(input)
-        let oneSided = environment.evacuation(for: input.assessment, after: configuration.peerTimeToLive)
+        let oneSided = environment.evacuation(for: input.assessment, configuration)
         if oneSided != nil { evacuation.causePersists() }
         let ownChoice = oneSided?.choice ?? LadderChoice.wanted(by: input.assessment)
         let context = context(input)
@@ -326,8 +326,7 @@ package struct DecisionEngine: Equatable, Sendable {
     /// Where this node's workload would go now.
     package func targets(_ input: DecisionInput, _ view: ClusterView) -> TargetSelection {
         let available: GateKeeper = gateKeeper(input, view, source: view.localNode)
-        let oneSided: LadderChoice? = environment.evacuation(
-            for: input.assessment, after: configuration.peerTimeToLive)?.choice
+        let oneSided: LadderChoice? = environment.evacuation(for: input.assessment, configuration)?.choice
         guard let choice = oneSided ?? .wanted(by: input.assessment), choice.rung.isEvacuation else {
             return TargetSelection(available)
         }

@@ -124,13 +124,13 @@ extension GateKeeper {
             own.findings(of: cause).map { $0.firstSeen.age(at: now) }.max()
         }
         let young = SharedCause.allCases.filter { cause in
-            !said.contains(cause) && age(of: cause).map { $0 < configuration.peerTimeToLive } == true
+            !said.contains(cause) && age(of: cause).map { $0 < configuration.sharedCauseDelay } == true
         }
         let awaited = explaining(said + young).filter(young.contains)
         if !awaited.isEmpty {
             return GateAnswer(
                 .notEnvironment, .unknown,
-                "\(words(awaited)), and the peer has \(configuration.peerTimeToLive.wholeMilliseconds / 1000) s to report the same",
+                "\(words(awaited)), and the peer has \(configuration.sharedCauseDelay.wholeMilliseconds / 1000) s to report the same",
                 ageMilliseconds: awaited.compactMap(age).max()?.wholeMilliseconds)
         }
         if let age = cooledFor, age < SharedCause.coolingDown, !areTargetsUnaffected,

@@ -73,9 +73,10 @@ struct SharedEnvironment: Equatable, Sendable {
     }
 
     /// The evacuation that is due because only this node's environment is critical.
-    func evacuation(for own: Assessment, after delay: Duration) -> (choice: LadderChoice, source: OneSidedEnvironment)?
-    {
-        oneSided.flatMap { source in source.choice(own, after: delay).map { ($0, source) } }
+    func evacuation(
+        for own: Assessment, _ configuration: DecisionConfiguration
+    ) -> (choice: LadderChoice, source: OneSidedEnvironment)? {
+        oneSided.flatMap { source in source.choice(own, configuration).map { ($0, source) } }
     }
 
     static func describe(_ own: Assessment, plan: EnvironmentPlan, in statement: inout PeerStatement) {
