@@ -83,6 +83,8 @@ def set_up_sbd(drill, disk):
         server.run("systemctl restart corosync pacemaker", 600)
         rack.online()
         workload.in_sync(server)
+        # The restart has moved the service, and setup refuses a cluster that is still starting it.
+        server.run("crm_resource --wait", 600)
         drill.note(server.run(command, 600))
 
 
