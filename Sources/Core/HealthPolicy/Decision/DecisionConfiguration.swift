@@ -59,7 +59,10 @@ package struct DecisionConfiguration: Codable, Equatable, Sendable {
     }
 
     /// How long a peer may still look unaffected by a shared cause, because its status or its reading is older than the cause.
-    var sharedCauseDelay: Duration { longerReadingTimeToLive ?? peerTimeToLive }
+    /// A nearly empty UPS cannot wait for an old reading to expire.
+    func sharedCauseDelay(critical causes: [SharedCause]) -> Duration {
+        causes.contains(.mains) ? peerTimeToLive : longerReadingTimeToLive ?? peerTimeToLive
+    }
 }
 
 extension DecisionConfiguration {

@@ -123,14 +123,15 @@ extension GateKeeper {
             // Also what is only suspected: it is a reading behind the finding that it explains.
             own.findings(of: cause).map { $0.firstSeen.age(at: now) }.max()
         }
+        let delay: Duration = configuration.sharedCauseDelay(critical: own.criticalCauses)
         let young = SharedCause.allCases.filter { cause in
-            !said.contains(cause) && age(of: cause).map { $0 < configuration.sharedCauseDelay } == true
+            !said.contains(cause) && age(of: cause).map { $0 < delay } == true
         }
         let awaited = explaining(said + young).filter(young.contains)
         if !awaited.isEmpty {
             return GateAnswer(
                 .notEnvironment, .unknown,
-                "\(words(awaited)), and the peer has \(configuration.sharedCauseDelay.wholeMilliseconds / 1000) s to report the same",
+                "\(words(awaited)), and the peer has \(delay.wholeMilliseconds / 1000) s to report the same",
                 ageMilliseconds: awaited.compactMap(age).max()?.wholeMilliseconds)
         }
         if let age = cooledFor, age < SharedCause.coolingDown, !areTargetsUnaffected,

@@ -22,8 +22,7 @@ struct OneSidedEnvironment: Equatable, Sendable {
     /// The evacuation that a yellow node is due for. The nodes read their sensors at different moments, so a shared fault
     /// looks one-sided as it begins and as it ends: an own reading must still show it after a delay.
     func choice(_ own: Assessment, _ configuration: DecisionConfiguration) -> LadderChoice? {
-        // A nearly empty UPS cannot wait, and the peer has had the whole discharge to notice the power cut.
-        let delay: Duration = causes.contains(.mains) ? configuration.peerTimeToLive : configuration.sharedCauseDelay
+        let delay: Duration = configuration.sharedCauseDelay(critical: causes)
         let findings: [Finding] = own.findings.filter { $0.criticalCause.map(causes.contains) == true }
         guard own.health == .yellow, findings.contains(where: { $0.lastSeen >= since.advanced(by: delay) }) else {
             return nil
