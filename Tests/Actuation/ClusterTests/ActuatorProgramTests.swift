@@ -1,5 +1,6 @@
 import Cluster
 import FoundationEssentials
+import HealthTestKit
 import LinuxAccess
 import Testing
 
@@ -16,6 +17,7 @@ import Testing
         let script = directory + "/crm_node"
         try Data("#!/bin/sh\necho node-a\n".utf8).write(to: URL(filePath: script))
         try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: script)
+        ScriptFile.waitUntilRunnable(script)
         let runner = SubprocessRunner(directory: directory, home: directory)
         let result = await runner.run(PacemakerCommand(.crmNode, ["--name"]))
         #expect(result.ending == .exited(code: 0) && String(decoding: result.output, as: UTF8.self) == "node-a\n")

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import HealthModel
+import HealthTestKit
 import LinuxAccess
 import Synchronization
 import Testing
@@ -49,6 +50,7 @@ final class FileCluster: CommandRunner {
         // The runner starts known program names only, and passes no environment.
         try write("cibadmin", "#!/bin/sh\ncd \(directory)\nCIB_file=cib.xml exec \"$@\"\n")
         try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: directory + "/cibadmin")
+        ScriptFile.waitUntilRunnable(directory + "/cibadmin")
         try await settle("--node-up a --node-down b")
         try await settle("--node-up b")
     }

@@ -13,6 +13,7 @@ import Testing
         fputs("#!/bin/sh\n" + body + "\n", file)
         fclose(file)
         chmod(path, mode)
+        ScriptFile.waitUntilRunnable(path)
         return try await AgentProcess.run(
             AgentProcess.agent,
             input: """

@@ -147,6 +147,7 @@ import Testing
                 fputs("#!/bin/sh\n" + body + "\n", file)
                 fclose(file)
                 chmod(path, 0o700)
+                ScriptFile.waitUntilRunnable(path)
                 return try await AgentProcess.run(
                     AgentProcess.agent, input: options + "login_timeout=1\npassword_script=\(path)\n")
             }

@@ -135,6 +135,7 @@ import Testing
                 file)
             fclose(file)
             chmod(path, 0o700)
+            ScriptFile.waitUntilRunnable(path)
             let agent = try AgentProcess(
                 AgentProcess.agent,
                 input: """

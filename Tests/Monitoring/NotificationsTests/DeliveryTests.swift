@@ -3,6 +3,7 @@ import AgentConfiguration
 import FoundationEssentials
 import Glibc
 import HealthModel
+import HealthTestKit
 import LinuxAccess
 import Testing
 
@@ -43,6 +44,7 @@ private struct Receiver {
         let path = "\(directory)/\(UUID().uuidString)"
         try PrivateFile.replace(path, with: Array(content.utf8))
         try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: path)
+        ScriptFile.waitUntilRunnable(path)
         return path
     }
 }

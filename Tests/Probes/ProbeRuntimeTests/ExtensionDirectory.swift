@@ -1,4 +1,5 @@
 import Glibc
+import HealthTestKit
 import LinuxAccess
 import Testing
 
@@ -33,6 +34,7 @@ final class ExtensionDirectory {
         try #require(write(raw, bytes, bytes.count) == bytes.count)
         try #require(fchmod(raw, mode) == 0)
         close(raw)
+        ScriptFile.waitUntilRunnable(file)
         return file
     }
 

@@ -15,6 +15,7 @@ struct StandInTool {
         chmod(tree.root, 0o755)
         try tree.write("#!/bin/sh\n. \(tree.root)/body\n", to: "program")
         chmod("\(tree.root)/program", 0o755)
+        ScriptFile.waitUntilRunnable("\(tree.root)/program")
         try tree.link(name, to: "program")
     }
 
