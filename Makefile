@@ -3,7 +3,9 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 # What is built needs the packages that are installed before it.
+ifndef SIDE_BY_SIDE
 .NOTPARALLEL:
+endif
 .PHONY: help packages build programs deb check test test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate latency footprint fuzz model oracle \
 	lint format clean release recovery demo test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check
 
@@ -27,9 +29,9 @@ COMPUTING := ^(AgentConfiguration|Architecture|Assessing|DriveData|HealthModel|H
 # These block their threads on BMCs and child processes, with the same effect.
 BLOCKING := ^(Operations|PowerControl|RedfishServer)Tests
 # Each run takes a few minutes; one that hangs is ended, and says where.
-RUN_TESTS := lab/tools/swift-test 1200 --skip-build $(BUILD_FLAGS)
+RUN_TESTS := lab/tools/swift-test 1200 $(BUILD)/release
 CHECK_FLAGS := -debug-info-format none --scratch-path .build-check
-RUN_CHECKS := FOREWARN_TARGETS='$(TARGETS)' lab/tools/swift-test 1200 --skip-build $(CHECK_FLAGS) $(FEW_AT_A_TIME)
+RUN_CHECKS := FOREWARN_TARGETS='$(TARGETS)' lab/tools/swift-test 1200 .build-check/debug $(FEW_AT_A_TIME)
 # Labelled files and time series of real machines, for judge and backtest.
 DATA ?= ../shared/data
 MEASURE := .build/release/forewarn-measure
@@ -107,21 +109,33 @@ test: test-packages ## everything that must hold: tests, lint, the short drills 
 	$(SWIFT_BUILD) --build-tests $(BUILD_FLAGS)
 	@echo "== unit tests"
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(COMPUTING)'
+	@echo "== the other tests and lint, side by side; each part prints its output when it ends"
+	@$(MAKE) --no-print-directory --jobs --output-sync=recurse SIDE_BY_SIDE=1 policy-tests background-lint fencing-tests program-checks
+	@echo "== drills and chaos"
+	@if lab/tools/possible; then lab/lab all --short --labs $(LABS) --build $(BUILD)/release; else [ $$? -eq 2 ]; fi
+
+# Parts of `make test`. The first two only compute, and get the processor time that the others spend waiting.
+.PHONY: policy-tests background-lint process-tests fencing-tests program-checks
+
+policy-tests:
+	@echo "== the policy on simulated clusters, and the golden scenarios"
+	nice -n 19 lab/tools/swift-test 2400 $(BUILD)/release $(FEW_AT_A_TIME) --filter '^(Simulation|Scenario)Tests'
+
+background-lint:
+	@nice -n 19 $(MAKE) --no-print-directory lint
+
+process-tests:
 	@echo "== unit tests with processes, sockets and BMCs"
 	@skip='$(COMPUTING)|$(BLOCKING)|^(Simulation|Scenario)Tests'; if lab/tools/possible "what starts a BMC"; then :; \
 		elif [ $$? -eq 2 ]; then skip="$$skip|^BMCProbeTests"; else exit 1; fi; \
 	MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --skip "$$skip"
+
+# These two start after process-tests, which has the shortest deadlines.
+fencing-tests: process-tests
 	@echo "== fencing, setup and doctor"
 	@if lab/tools/possible "what starts a BMC"; then MALLOC_PERTURB_=165 $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '$(BLOCKING)'; else [ $$? -eq 2 ]; fi
-	@echo "== the policy on simulated clusters and the golden scenarios, beside checks that mostly wait"
-	nice $(RUN_TESTS) $(FEW_AT_A_TIME) --filter '^(Simulation|Scenario)Tests' & policy=$$!; \
-		$(MAKE) --no-print-directory program-checks || { wait; exit 1; }; wait $$policy
-	@echo "== drills and chaos"
-	@if lab/tools/possible; then lab/lab all --short --labs $(LABS) --build $(BUILD)/release; else [ $$? -eq 2 ]; fi
 
-.PHONY: program-checks
-program-checks:
-	@$(MAKE) --no-print-directory lint
+program-checks: process-tests
 	lab/tools/check_docs.py $(BUILD)/release
 	@echo "== libraries of other distributions"
 	lab/checks/symbol_versions.py $(BUILD)/release/{$(PRODUCTS)}

@@ -370,7 +370,8 @@ let package = Package(
 )
 
 // What is tested is optimised as it ships. The tests themselves are not: that takes minutes and saves seconds.
-for target in package.targets where target.type == .test {
+// The scenarios are the exception, because they spend minutes in their own model of a cluster.
+for target in package.targets where target.type == .test && target.name != "ScenarioTests" {
     target.swiftSettings = strict + [.unsafeFlags(["-Onone"])]
 }
 

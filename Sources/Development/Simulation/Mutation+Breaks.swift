@@ -35,8 +35,13 @@ extension Mutation {
     package var firstSeed: UInt64 {
         switch self {
         case .forgetsThatItForgets: 96
-        case .ignoresPeerSilence, .forgetsMovesAtRestart: 19
-        case .fencesBeforeVacated, .readsGarbageAsHealthy: 15
+        case .standsAsideBlindly: 57
+        case .forgetsHoldAtRestart: 38
+        case .drainsWithoutGate: 24
+        case .ignoresPeerSilence, .ignoresPeerHold: 21
+        case .forgetsMovesAtRestart, .fencesBeforeVacated: 20
+        case .readsGarbageAsHealthy: 16
+        case .forgetsLatchAtRestart: 12
         default: 1
         }
     }
