@@ -3,6 +3,7 @@ internal import Operations
 
 struct AbortMigration: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "abort-migration",
         abstract: "Aborts live migrations that are past their timeout.",
         discussion: """
             The guests keep running on this node. forewarn-abort-migration.service runs this when a migration fails.

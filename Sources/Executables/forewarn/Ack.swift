@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Ack: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "ack",
             abstract: "Accepts a component's error counts, and warns when they grow.",
             discussion: """
                 A failing part cannot be acknowledged.

@@ -5,6 +5,7 @@ internal import Assessing
 extension Forewarn {
     struct Assess: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "assess",
             abstract: "Evaluates saved hardware reports, logs and sosreports.",
             discussion: """
                 Needs no daemon or cluster. Exit codes: 0 healthy, 1 warning, 2 failing, 3 unknown, 64 usage \

@@ -40,6 +40,7 @@ extension Forewarn {
 
         struct Enrol: AsyncParsableCommand {
             static let configuration = CommandConfiguration(
+                commandName: "enrol",
                 abstract: "Stores the BMC's identity and TLS key in its fence device.", aliases: ["enroll"])
             @OptionGroup var choice: Choice
             @Flag(help: "Accept a new board or TLS key.") var replace = false
@@ -55,6 +56,7 @@ extension Forewarn {
 
         struct Doctor: AsyncParsableCommand {
             static let configuration = CommandConfiguration(
+                commandName: "doctor",
                 abstract: "Diagnoses the BMC login, and checks fencing delays and fallbacks.")
             @OptionGroup var choice: Choice
             @Flag(help: "Continue after two rejected logins. May lock the account.") var riskLockout = false

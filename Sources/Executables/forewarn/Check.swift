@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Check: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "check",
             abstract: "Runs as a Nagios or Icinga plugin.",
             discussion: """
                 Exit codes: 0 OK, 1 WARNING (degraded hardware, a warning alarm, planned maintenance), 2 CRITICAL \

@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Clear: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "clear",
             abstract: "Resets this node's latched findings after a repair.",
             discussion: """
                 Also forgets removed parts. A finding that still reads bad is kept, and the exit code is 1.

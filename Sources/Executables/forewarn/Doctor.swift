@@ -5,6 +5,7 @@ internal import Operations
 extension Forewarn {
     struct Doctor: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "doctor",
             abstract: "Checks whether failover would work right now.",
             discussion: """
                 Simulates the crash and the evacuation of each node, tests fencing and checks the configuration. It \

@@ -5,6 +5,7 @@ internal import Operations
 extension Forewarn {
     struct Drain: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "drain",
             abstract: "Moves all services off a node for maintenance.",
             discussion: """
                 The node stays empty until undrain, also across reboots. The last line says whether it is safe to \

@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Events: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "events",
             abstract: "Shows past and open faults, and the BMC's event log (SEL).",
             discussion: """
                 EXAMPLES:

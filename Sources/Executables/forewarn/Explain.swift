@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Explain: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "explain",
             abstract: "Explains why services moved, or did not.",
             discussion: """
                 Shows the findings, the safety checks, and what would change the decision.

@@ -2,6 +2,8 @@ internal import AgentAPI
 internal import ArgumentParser
 
 /// The command's words; what they do is in `AgentAPI`, `Assessing`, `Replay` and `Operations`.
+///
+/// Give each subcommand a `commandName`. Deriving the names from the types costs a quarter of every start.
 @main
 struct Forewarn: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

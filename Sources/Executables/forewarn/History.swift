@@ -4,6 +4,7 @@ internal import SensorHistory
 extension Forewarn {
     struct History: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "history",
             abstract: "Plots or exports up to a year of sensor readings.",
             discussion: """
                 EXAMPLES:

@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Hold: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "hold",
             abstract: "Suspends automatic moves to and from this node.",
             discussion: """
                 Pacemaker still fences a node that crashes.
@@ -29,6 +30,7 @@ extension Forewarn {
 
     struct Unhold: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "unhold",
             abstract: "Ends a hold.",
             discussion: """
                 EXAMPLES:

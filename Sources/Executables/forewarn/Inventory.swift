@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Inventory: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "inventory",
             abstract: "Lists this node's parts with serial numbers and firmware.",
             discussion: """
                 EXAMPLES:

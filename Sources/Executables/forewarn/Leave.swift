@@ -5,6 +5,7 @@ internal import Operations
 extension Forewarn {
     struct Leave: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "leave",
             abstract: "Drains this node and takes it out of the cluster.",
             discussion: """
                 It stays out across reboots, and is not fenced if it hangs. forewarn rejoin brings it back.

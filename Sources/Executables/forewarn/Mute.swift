@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Mute: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "mute",
             abstract: "Suspends this node's notifications for a time.",
             discussion: """
                 Monitoring, failover and heartbeats continue. Whatever is still wrong afterwards is sent then.
@@ -26,6 +27,7 @@ extension Forewarn {
 
     struct Unmute: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "unmute",
             abstract: "Ends a mute early.",
             discussion: """
                 EXAMPLES:

@@ -3,6 +3,7 @@ internal import Operations
 
 struct Protect: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "protect",
         abstract: "Puts a workload under the cluster.",
         discussion: """
             EXAMPLES:

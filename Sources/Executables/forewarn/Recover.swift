@@ -4,6 +4,7 @@ internal import Operations
 extension Forewarn {
     struct Recover: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "recover",
             abstract: "Powers a fenced node on and follows its return.",
             discussion: """
                 Run it on another node. It shows why the node is off and lists what remains to be done, in which case it \

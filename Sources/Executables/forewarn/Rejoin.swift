@@ -4,6 +4,7 @@ internal import Operations
 extension Forewarn {
     struct Rejoin: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "rejoin",
             abstract: "Brings this node, and its PostgreSQL, back into service.",
             discussion: """
                 Starts the cluster services, makes a former PostgreSQL primary the standby, waits for the node's health, \

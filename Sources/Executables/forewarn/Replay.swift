@@ -5,6 +5,7 @@ internal import Replay
 extension Forewarn {
     struct Replay: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "replay",
             abstract: "Tests a configuration against recorded decisions.",
             discussion: """
                 Prints each decision that would differ, and changes nothing. Exit codes: 0 no difference, 1 \

@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Report: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "report",
             abstract: "Lists evacuations, including those that shadow mode only recorded.",
             discussion: """
                 EXAMPLES:
@@ -23,6 +24,7 @@ extension Forewarn {
 
     struct Verdict: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "verdict",
             abstract: "Marks a report entry as a true or false alarm.",
             discussion: """
                 A rule with at least four verdicts, most of them false, stops causing evacuations on this node.

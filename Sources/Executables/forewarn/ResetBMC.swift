@@ -4,6 +4,7 @@ internal import Operations
 extension Forewarn.BMC {
     struct Reset: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "reset",
             abstract: "Restarts this server's BMC and waits until it answers.",
             discussion: "The server keeps running, but cannot be fenced through its BMC meanwhile.")
 

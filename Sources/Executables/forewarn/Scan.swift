@@ -6,6 +6,7 @@ internal import Operations
 extension Forewarn {
     struct Scan: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "scan",
             abstract: "Checks this machine's hardware once, without a daemon.",
             discussion: """
                 Needs no configuration or cluster. Drives and the BMC need root. Event log entries count until \

@@ -4,6 +4,7 @@ internal import Operations
 extension Forewarn {
     struct SelfTest: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "self-test",
             abstract: "Runs SMART self-tests, one drive at a time.",
             discussion: """
                 It needs root and smartctl, and gives way to a rebuild or a move. The disk probe reports a failed test. \

@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Sensors: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "sensors",
             abstract: "Lists this node's current readings and thresholds.",
             discussion: """
                 The readings come from the daemon; no hardware is queried.

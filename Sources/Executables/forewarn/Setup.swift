@@ -4,6 +4,7 @@ internal import Operations
 extension Forewarn {
     struct Setup: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "setup",
             abstract: "Configures or creates a cluster of 2 to 16 nodes.",
             discussion: """
                 Run it as root on each node in turn, and again after adding or removing a node. \

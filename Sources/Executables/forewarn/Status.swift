@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Status: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "status",
             abstract: "Shows whether the pair is protected, and what needs attention.",
             discussion: """
                 Exits with 0 whenever the state is known, even if it is bad; use forewarn check for monitoring. \

@@ -4,6 +4,7 @@ internal import ArgumentParser
 extension Forewarn {
     struct Undrain: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "undrain",
             abstract: "Returns a drained node to service.",
             discussion: """
                 Services move back only if the cluster's constraints require it.
