@@ -35,7 +35,11 @@ package struct Measurement: Codable, Hashable, Sendable {
 
     /// The place of a quantity in `quantities`. By index, because a closure would be handed a copy of each.
     package func place(of name: QuantityName) -> Int? {
-        for index in quantities.indices where quantities[index].name == name { return index }
+        // Most names differ in length, which is much cheaper to compare than their text.
+        let length: Int = name.rawValue.utf8.count
+        for index in quantities.indices where quantities[index].name.rawValue.utf8.count == length {
+            if quantities[index].name == name { return index }
+        }
         return nil
     }
 

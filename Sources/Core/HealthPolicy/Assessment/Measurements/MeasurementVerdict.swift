@@ -12,15 +12,18 @@ struct MeasurementVerdict {
         _ view: MeasurementView, rows: [MeasurementRule], watching tracks: TrackSet = TrackSet(),
         of repertoire: Repertoire? = nil
     ) {
-        for row in rows {
-            let truth = view.truth(of: row.condition)
+        // By index: copying a row retains all of its strings, and most rows do not hold.
+        for index in rows.indices {
+            let condition: MeasurementCondition = rows[index].condition
+            let truth = view.truth(of: condition)
             if truth == .yes {
+                let row: MeasurementRule = rows[index]
                 let notes: [String] = row.citesNotes ? Array(view.measurement.notes.prefix(3)) : []
                 let details: [String] = notes.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
-                bad.append((row, ([view.evidence(for: row.condition)] + details).joined(separator: ". ")))
+                bad.append((row, ([view.evidence(for: condition)] + details).joined(separator: ". ")))
             } else if !tracks.tracks.isEmpty {
-                let isOver = truth == .unmeasured && repertoire?.rulesOut(row.condition, in: view) == true
-                others.append((row.rule.id, isOver ? .no : truth))
+                let isOver = truth == .unmeasured && repertoire?.rulesOut(condition, in: view) == true
+                others.append((rows[index].rule.id, isOver ? .no : truth))
             }
         }
     }
