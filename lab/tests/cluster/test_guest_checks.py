@@ -44,6 +44,8 @@ def unseen_guest(drill: Drill, host: str) -> None:
         expect(drill, peer, strict, 1, "NOT SAFE", "vm2")
         expect(drill, peer, "leave", 1, "outside the cluster", "vm2")
         hypervisor.start(peer, "libvirtd")
+        # A query waits until libvirt has reconnected to the guest. `virsh destroy` does not, and then reports an error.
+        hypervisor.virsh(peer, "dommemstat", "vm2")
     hypervisor.kill(peer, "libvirtd")
     expect(drill, peer, strict, 0, "SAFE")
     hypervisor.start(peer, "libvirtd")
