@@ -65,11 +65,14 @@ class Rack:
 
     def boot(self, image, packages, servers, earlier=None):
         """Those servers, new or as `keep` left them, up to the end of their boot."""
+        processors: int = PROCESSORS // len(servers)
         for server in servers:
-            server.assemble(image, packages, PROCESSORS // len(servers), earlier and earlier / server.name)
+            server.assemble(image, packages, processors, earlier and earlier / server.name)
             server.power(True)
         for server in servers:
             server.wait_ready()
+            if processors > 1:
+                server.disable_cpu_quotas()
 
     def keep(self, place):
         """Copies the drives as a loss of mains would leave them. Both servers stand still meanwhile, and go on."""

@@ -148,6 +148,15 @@ class Server:
             said = (self.place / "machine.log").read_text()[-300:].strip() or "nothing"
             raise LabError(f"{self.name} has lost its power while it booted; QEMU says {said}")
 
+    def disable_cpu_quotas(self) -> None:
+        """For services that are installed later.
+
+        The kernel patches its scheduler for the first quota and after the last. If a second processor runs that code
+        meanwhile, QEMU 7.2 can keep the temporary breakpoint, and both processors spin for ever.
+        """
+        self.run("mkdir -p /etc/systemd/system/service.d")
+        self.write("/etc/systemd/system/service.d/99-metal.conf", "[Service]\nCPUQuota=\n")
+
     # Inside
 
     def attempt(self, command, patience=120, typed=""):

@@ -89,6 +89,9 @@ def privileges(drill):
     server.write(EXTENSION, NO_READINGS)
     server.run("systemctl restart forewarn-probe@extensions")
     drill.wait("the extension's report", lambda: any("nothing" in sense for sense in server.senses()))
+    if not drill.rack.b.is_on():
+        quota = server.unit("forewarn-probe@extensions", "CPUQuotaPerSecUSec")
+        drill.check(quota == "infinity", f"a CPU quota of {quota} can freeze this server; see disable_cpu_quotas")
     pss = dirty = huge = 0
     for service, (user, others, capabilities) in RIGHTS.items():
         found = facts(server, service)
