@@ -79,6 +79,8 @@ typedef Node {
     bit svc;
     /* In the CIB: the transient value, the permanent one (-60000 or not), the standby. */
     unsigned value : 2;
+    /* The value is the urgent one, below that of a peer in its dwell. */
+    bit below;
     bit marked;
     /* Also in the CIB: location preferences that keep the service off this node. Never set with NODE_HEALTH. */
     bit shunned;
@@ -132,7 +134,7 @@ unsigned wishes : 3;
 #define EFFECTIVE(m) ((node[m].value == EVACUATE) || (node[m].value == NOTHING && node[m].marked))
 /* EFFECTIVE is what the agents read. AVOIDED is what Pacemaker goes by. */
 #ifdef NODE_HEALTH
-#define AVOIDED(m) EFFECTIVE(m)
+#define AVOIDED(m) (EFFECTIVE(m) && (node[m].below || !node[1 - (m)].below))
 #else
 #define AVOIDED(m) node[m].shunned
 #endif
@@ -178,7 +180,9 @@ inline look() {
 
 /* GateKeeper: what must be so before the workload leaves; a node without workload needs no target. */
 #define CLUSTER_GATE (my.sees && my.quorate && !busy && FRESH)
-#define TARGET_GATE (peer.standby == NOBODY && SAYS(peer.saidHealth == GREEN) && !SAYS(peer.saidEvacuated) && !EFFECTIVE(o))
+/* Any fault may be urgent, and then does not wait for the dwell of a green peer. */
+#define TARGET_GATE (peer.standby == NOBODY && SAYS(peer.saidHealth == GREEN) && \
+    ((!SAYS(peer.saidEvacuated) && !EFFECTIVE(o)) || (!peer.marked && !peer.below)))
 #ifdef ABSENT_IS_NO_RIVAL
 #undef TARGET_GATE
 #define TARGET_GATE (peer.standby == NOBODY && (!peer.said || (peer.saidHealth == GREEN && !peer.saidEvacuated)) && !EFFECTIVE(o))
@@ -206,7 +210,7 @@ inline unsaid(m) {
 /* The kernel of node m is gone, and with it everything that was not on disk. */
 inline gone(m, how) {
     node[m].up = how; node[m].svc = false; node[m].sees = false; node[m].quorate = false; node[m].clean = false;
-    node[m].value = NOTHING; unsaid(m); node[m].alive = false; node[m].doing = IDLE; node[m].announced = false;
+    node[m].value = NOTHING; node[m].below = false; unsaid(m); node[m].alive = false; node[m].doing = IDLE; node[m].announced = false;
     node[m].news = false; node[m].oldNews = false; node[m].proved = false; node[m].firstLook = true;
     /* A statement of a new boot proves nothing before it has grown. */
     node[1 - m].news = false; node[1 - m].oldNews = false; node[1 - m].proved = false; node[1 - m].firstLook = true;
@@ -280,7 +284,7 @@ proctype Agent(byte n) {
 
     /* Evacuation: gate, announcement, read-back, gate again, publication. */
     :: d_step { my.alive && my.doing == IDLE && !my.announced && (my.health == RED || my.health == DANGER) &&
-        (my.value != EVACUATE || (my.svc && !AVOIDED(n))) && GATE -> look();
+        (my.value != EVACUATE || (my.svc && (!AVOIDED(n) || (EFFECTIVE(o) && !my.below)))) && GATE -> look();
         if
         :: GATE -> ON_FRESH_WORDS; /* I2 */
             my.doing = ANNOUNCE
@@ -314,6 +318,10 @@ proctype Agent(byte n) {
     :: d_step { my.doing == PUBLISH && WRITABLE ->
         /* One at a time: the move that the other's publication brought about is over. */
         assert(!(peer.settling && (busy || DUE(o)))); /* ONE-AT-A-TIME */
+        my.below = my.below || (my.svc && EFFECTIVE(o) && !peer.marked);
+#ifdef NEVER_INTO_A_DWELL
+        assert(!my.below); /* REACHED */
+#endif
 #ifdef NODE_HEALTH
         my.value = EVACUATE; my.doing = IDLE;
 #else
@@ -331,6 +339,9 @@ proctype Agent(byte n) {
     :: d_step { my.alive && my.doing == IDLE && WRITABLE && !busy && my.value == EVACUATE && !my.shunned && !my.svc && !DUE(o) ->
         my.shunned = true }
 #endif
+    /* Recovery.endUrgency, if nothing moves by it. */
+    :: d_step { my.alive && my.doing == IDLE && WRITABLE && !busy && my.below && my.health == GREEN && !my.svc &&
+        !(peer.svc && peer.below) -> my.below = false }
     :: d_step { my.doing == WITHDRAW -> my.announced = false; my.doing = IDLE }
     /* Started again on a value of an earlier life. */
     :: d_step { my.alive && my.doing == IDLE && my.value == EVACUATE && !my.held -> my.held = true }
@@ -342,7 +353,7 @@ proctype Agent(byte n) {
     /* It serves and may have the only good copy: -500, if nothing moves by it, whatever its health. Rung and mark stay. */
     :: d_step { my.alive && my.doing == IDLE && my.svc && my.standby == NOBODY && my.value != MILD &&
         (my.health != GREEN || my.held || my.marked) && my.quorate && !busy && !DUE(n) -> my.doing = GIVE_WAY }
-    :: d_step { my.doing == GIVE_WAY && WRITABLE -> my.value = MILD; my.shunned = false; my.announced = false; my.doing = IDLE;
+    :: d_step { my.doing == GIVE_WAY && WRITABLE -> my.value = MILD; my.below = false; my.shunned = false; my.announced = false; my.doing = IDLE;
         my.settling = my.settling && busy }
 #endif
 
@@ -477,7 +488,7 @@ proctype Agent(byte n) {
     :: d_step { my.alive && my.doing == IDLE && !my.announced && my.health == GREEN && !my.dying && my.sees && my.quorate &&
         !busy && (my.value != MILD || my.held) && (!my.marked || my.mayLift) && !(peer.svc && AVOIDED(o) && AVOIDED(n)) ->
         my.doing = IMPROVE }
-    :: d_step { my.doing == IMPROVE && WRITABLE -> my.value = MILD; my.held = false; my.doing = IDLE }
+    :: d_step { my.doing == IMPROVE && WRITABLE -> my.value = MILD; my.below = false; my.held = false; my.doing = IDLE }
     :: d_step { my.alive && my.doing == IDLE && my.health == GREEN && my.value == MILD && my.marked && my.mayLift &&
         WRITABLE -> my.marked = false; my.mayLift = false }
     od
@@ -550,7 +561,7 @@ proctype World(byte n) {
         fi }
     :: d_step { my.up == UP && !my.alive && my.doing == IDLE && !DUE(n) -> my.alive = true; my.announced = false;
         my.firstLook = true; my.proved = false; my.news = peer.said; my.oldNews = false }
-    :: d_step { FAULT && my.up == UP && (my.said || my.value != NOTHING) -> faults++; unsaid(n); my.value = NOTHING;
+    :: d_step { FAULT && my.up == UP && (my.said || my.value != NOTHING) -> faults++; unsaid(n); my.value = NOTHING; my.below = false;
         my.settling = my.settling && busy }
     /* The time to live has passed since the agent last spoke. */
     :: d_step { FAULT && !my.silent -> faults++; my.silent = true;
@@ -563,7 +574,8 @@ proctype World(byte n) {
 
     /* forewarn drain and undrain; standby by other means; forewarn clear. */
     :: d_step { wishes < WISHES && my.wish == 0 && my.up == UP && my.sees && peer.alive && my.standby == NOBODY &&
-        peer.standby == NOBODY && peer.health != RED && peer.health != UNKNOWN && !EFFECTIVE(o) && !busy ->
+        peer.standby == NOBODY && peer.health != RED && peer.health != UNKNOWN &&
+        (!EFFECTIVE(o) || (peer.health == GREEN && !peer.marked)) && !busy ->
         wishes++; my.wish = DRAIN }
     :: d_step { my.wish == DRAIN && WRITABLE ->
         if

@@ -64,6 +64,8 @@ struct CommandSession {
     private var moved: [DrainMove] = []
     /// The confirmed faults before a clear, which also ends those of missing parts.
     private var faults: [Finding] = []
+    /// Before a clear.
+    private var wasEvacuated: Bool = false
 
     init(
         _ verb: OperatorVerb, _ request: OperatorRequest, owner: String, localNode: String, time: AgentTime,
@@ -111,6 +113,7 @@ struct CommandSession {
             faults = machine.assessor.assess(at: time.now()).findings.filter {
                 $0.confidence == .confirmed && $0.severity > .advisory
             }
+            wasEvacuated = machine.engine.state.held.isEvacuation
             return submit(.clear)
         case .ack: return submit(.acknowledge(component: Printable.clean(request.component ?? "")))
         case .verdict:
@@ -189,7 +192,7 @@ struct CommandSession {
         case .holdLifted(nil): return done(.ok, "No hold is set; nothing to do")
         case .acknowledged(.accepted(let component, let values)): return acknowledged(component, values)
         case .cleared(.refused(let reason)), .acknowledged(.refused(let reason)): return done(.refused, reason)
-        case .cleared(.cleared(let lifted, let remaining)): return cleared(lifted, remaining: remaining)
+        case .cleared(.cleared(let lifted, let remaining)): return cleared(lifted, remaining: remaining, machine)
         case .judged(nil):
             return done(.refused, "The ledger of \(node) has no entry \(request.node); see forewarn report")
         case .judged(let entry?):
@@ -219,15 +222,21 @@ struct CommandSession {
         ]
     }
 
-    private mutating func cleared(_ lifted: [String], remaining: [String]) -> [Step] {
+    private mutating func cleared(_ lifted: [String], remaining: [String], _ machine: AgentStateMachine) -> [Step] {
         func names(_ ids: [String]) -> String {
             ids.map { id in faults.first { $0.id == id }?.label ?? Finding.label(ofID: id) }.joined(separator: ", ")
         }
         let ended: [String] = lifted + faults.map(\.id).filter { !(lifted + remaining).contains($0) }
-        let message: String =
+        var message: String =
             remaining.isEmpty
             ? (ended.isEmpty ? "Nothing was latched" : "Cleared: \(names(ended))")
             : "still faulty, not cleared: \(names(remaining))" + (ended.isEmpty ? "" : ". Cleared: \(names(ended))")
+        let assessment: Assessment = machine.assessor.assess(at: time.now())
+        if wasEvacuated, assessment.health != .unknown,
+            !assessment.findings.contains(where: { $0.confidence == .confirmed && $0.severity >= .failing })
+        {
+            message += ". The recovery dwell of \(node) has ended"
+        }
         let detail: JSONValue = [
             "lifted": .array(lifted.map(JSONValue.string)), "remaining": .array(remaining.map(JSONValue.string)),
             "owner": .string(owner),

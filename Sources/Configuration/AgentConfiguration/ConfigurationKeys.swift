@@ -121,10 +121,10 @@ enum PolicyKeys {
         "policy", "recovery_readings", 3, 1...20, "Consecutive good readings that end a finding.")
     static let moveInterval = Key<Duration>.duration(
         "policy", "move_interval", .seconds(1800), .seconds(1)...(.seconds(604_800)),
-        "Minimum time between planned moves.")
+        "Minimum time between planned moves, unless the fault is urgent.")
     static let recoveryDwell = Key<Duration>.duration(
         "policy", "recovery_dwell", .seconds(600), .seconds(1)...(.seconds(604_800)),
-        "Healthy time before a node is a target again. Further evacuations within seven days multiply it by 3, 6, 12 and 36."
+        "Healthy time before a node is a target for a fault that is not urgent. Further evacuations within seven days multiply it by 3, 6, 12 and 36."
     )
     static let recoveryDwellLimit = Key<Duration>.duration(
         "policy", "recovery_dwell_limit", .seconds(21_600), .seconds(1)...(.seconds(604_800)),
@@ -133,7 +133,8 @@ enum PolicyKeys {
         "policy", "recovery", .dwell,
         "With \"latched\", only `forewarn clear NODE` ends an evacuation.")
     static let movesPerDay = Key<Int?>.limit(
-        "policy", "moves_per_day", 2, 1...24, "Maximum planned moves in 24 hours, for every two nodes.")
+        "policy", "moves_per_day", 2, 1...24,
+        "Maximum planned moves in 24 hours, for every two nodes. Urgent faults get three more.")
     static let scoreMargin = Key<Int>.integer(
         "policy", "score_margin", 10, 0...100,
         "Points by which the peer must be better. A peer that is not red counts as at least 60.")

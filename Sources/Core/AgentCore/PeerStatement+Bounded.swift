@@ -11,6 +11,9 @@ extension PeerStatement {
     /// What a relayed move takes of that room.
     private static let longestRelay: Int = 100
 
+    /// What the flag of an urgent move takes from a long `why`.
+    private static let urgentFlag: Int = 14
+
     /// Within the 1,024 bytes of printable ASCII that the attribute holds, whatever nodes and parts are called: one byte more,
     /// and nothing could be said at all.
     var bounded: PeerStatement {
@@ -25,6 +28,11 @@ extension PeerStatement {
         }
         if word.scoreWithoutBMC != nil {
             word.why = why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) }
+        }
+        let flags: Int = [intent?.urgent, moved?.urgent, word.relayed?.urgent].count { $0 != nil }
+        word.why = word.why.map {
+            $0.count > PeerStatement.longestWhyBesideReason / 2
+                ? String($0.dropLast(flags * PeerStatement.urgentFlag)) : $0
         }
         var room = PeerStatement.longestNames - (powerOff?.peer.map { $0.utf8.count + 10 } ?? 0)
         if word.relayed != nil { room -= PeerStatement.longestRelay }

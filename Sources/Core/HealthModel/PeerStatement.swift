@@ -73,8 +73,11 @@ package struct PeerStatement: Codable, Hashable, Sendable {
         package var value: Int
         /// A workload moves because of it, so it counts as a planned move for both nodes.
         package var moves: Bool
+        /// It counts against the budget for urgent faults. nil is no.
+        package var urgent: Bool?
 
-        package init(nonce: String, value: Int, moves: Bool) {
+        package init(nonce: String, value: Int, moves: Bool, urgent: Bool? = nil) {
+            self.urgent = urgent
             self.nonce = nonce
             self.value = value
             self.moves = moves
@@ -86,8 +89,11 @@ package struct PeerStatement: Codable, Hashable, Sendable {
         package var nonce: String
         /// Milliseconds on the sender's clock, the one that `seq` goes by: `seq - at` is its age at least.
         package var at: UInt64
+        /// As in its intent.
+        package var urgent: Bool?
 
-        package init(nonce: String, at: UInt64) {
+        package init(nonce: String, at: UInt64, urgent: Bool? = nil) {
+            self.urgent = urgent
             self.nonce = nonce
             self.at = at
         }

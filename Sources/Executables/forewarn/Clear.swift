@@ -7,7 +7,8 @@ extension Forewarn {
             commandName: "clear",
             abstract: "Resets this node's latched findings after a repair.",
             discussion: """
-                Also forgets removed parts. A finding that still reads bad is kept, and the exit code is 1.
+                Also forgets removed parts, and ends the recovery dwell of a healthy node.
+                A finding that still reads bad is kept, and the exit code is 1.
 
                 EXAMPLES:
                   forewarn clear

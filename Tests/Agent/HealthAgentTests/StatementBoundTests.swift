@@ -10,9 +10,10 @@ import Testing
         let nonce = String(repeating: "f", count: 36)
         var statement = PeerStatement(
             boot: nonce, seq: .max, health: .unknown, score: 100, mode: "advise", rung: .powerOff,
-            intent: PeerStatement.Intent(nonce: nonce, value: -1_000_000, moves: false),
+            intent: PeerStatement.Intent(nonce: nonce, value: -1_000_000, moves: false, urgent: true),
             powerOff: PeerStatement.PowerOffRequest(nonce: nonce, reason: String(repeating: "\"\\é", count: 200)),
-            hold: true, moved: PeerStatement.Move(nonce: nonce, at: .max), environment: ["heat", "mains"],
+            hold: true, moved: PeerStatement.Move(nonce: nonce, at: .max, urgent: true),
+            environment: ["heat", "mains"],
             consolidates: true)
         statement.fences = true
         statement.corrupts = true

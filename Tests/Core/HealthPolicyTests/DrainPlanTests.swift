@@ -42,10 +42,12 @@ import Testing
         #expect(plan.verdict.contains("node-b"))
     }
 
-    /// A node in its recovery dwell is green and still no target: not for a person either.
-    @Test func refusedWhileThePeerIsEvacuated() {
+    /// A node in its recovery dwell is green and a target for a person, unless it is flagged as dangerous.
+    @Test func allowedWhileThePeerIsInItsDwell() {
+        let marked = Self.plan("node-a") { pair, _, _ in pair.permanent["node-b"] = RungValue.permanentDangerous }
+        #expect(!marked.allowed && marked.verdict.contains("can corrupt data"))
         let plan = Self.plan("node-a") { pair, _, _ in pair.transient["node-b"] = RungValue.evacuate }
-        #expect(!plan.allowed && plan.verdict.contains("recovery dwell"))
+        #expect(plan.allowed)
     }
 
     @Test func refusedWhenThePeerIsInStandby() {

@@ -95,7 +95,7 @@ package struct DecisionEngine: Equatable, Sendable {
         if evacuation.hasBegun(context.local) {
             guard evacuation.recovery.isOver(context.input) else {
                 let proposal = evacuate(choice, context)
-                return evacuation.recovery.explain(proposal, context)
+                return evacuation.recovery.explain(proposal, context).then(evacuation.recovery.endUrgency(context))
             }
             if let withdrawal = selfPowerOff.withdrawalAfterRecovery() { return withdrawal }
         }
@@ -214,9 +214,9 @@ package struct DecisionEngine: Equatable, Sendable {
         let active = kept.filter { $0.confidence == .confirmed }
         selfPowerOff.cleared(keeping: active)
         avoidance.cleared()
-        let isDangerous: Bool = active.contains { $0.consequence == .corruptsData }
-        evacuation.cleared(isStillDangerous: isDangerous)
-        if !isDangerous { mark.cleared() }
+        guard !active.contains(where: { $0.consequence == .corruptsData }) else { return }
+        evacuation.cleared()
+        mark.cleared()
     }
 
     package mutating func setHold(_ hold: DecisionState.OperatorHold?) { self.hold = hold }
@@ -330,7 +330,8 @@ package struct DecisionEngine: Equatable, Sendable {
         guard let choice = oneSided ?? .wanted(by: input.assessment), choice.rung.isEvacuation else {
             return TargetSelection(available)
         }
-        return TargetSelection(choice, level: choice.level, available, own: input.assessment)
+        let level: HealthLevel = LesserRisk.overridesDwell(choice, available) ? .urgent : choice.level
+        return TargetSelection(choice, level: level, available, own: input.assessment)
     }
 
     /// The simulation that `planDrain` needs.

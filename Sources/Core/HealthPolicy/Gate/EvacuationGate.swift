@@ -8,6 +8,8 @@ struct EvacuationGate {
         /// The gate's answers, and the preview that is needed to complete them, if any.
         var proposal: Proposal
         var usesStandby: Bool = false
+        /// It counts against the budget for urgent faults.
+        let isUrgent: Bool
 
         var isOpen: Bool { proposal.isWaiting && proposal.gate.isOpen }
     }
@@ -19,6 +21,8 @@ struct EvacuationGate {
     private let selection: TargetSelection
     /// An unconfirmed move is being ordered again.
     private let isRepeated: Bool
+    /// The fault is urgent, and the budget for such moves is not used up.
+    private let skipsRateLimits: Bool
     let preview: DecisionContext.Preview
 
     var keeper: GateKeeper { selection.keeper }
@@ -29,6 +33,7 @@ struct EvacuationGate {
         let available: GateKeeper =
             isRepeated
             ? context.facts.keeper(context.input, context.view, source: context.node, isRepeated: true) : context.keeper
+        skipsRateLimits = choice.isUrgent && available.pacing.allowsUrgentMove
         selection = TargetSelection(choice, level: level, available, own: context.assessment)
         preview = context.preview(.level(level, on: context.node, limits: selection.limits))
     }
@@ -60,7 +65,7 @@ struct EvacuationGate {
     }
 
     private func route(_ gate: [GateAnswer], _ next: Proposal? = nil) -> Route {
-        Route(level: level, proposal: Proposal(gate: gate).then(next))
+        Route(level: level, proposal: Proposal(gate: gate).then(next), isUrgent: skipsRateLimits)
     }
 
     /// An empty node needs no target, so it is asked fewer questions.
@@ -73,18 +78,21 @@ struct EvacuationGate {
             switch question {
             case .peerBetter where choice.consolidatesOn != nil: keeper.maySurvive()
             // The environment costs few points, so scores say nothing about it.
-            case .peerBetter where choice.isForEnvironment: keeper.peerWell()
-            case .peerBetter: keeper.peerBetter(than: context.assessment, ahead: level <= .urgent)
+            case .peerBetter where choice.isForEnvironment: keeper.peerWell(acceptsRecovering: level <= .urgent)
+            case .peerBetter: keeper.peerBetter(than: context.assessment, ahead: choice.level <= .urgent, level: level)
             case .notEnvironment:
                 ServiceLinkWatch.sharedOutage(choice, keeper.targets)
                     ?? keeper.notEnvironment(choice.causes, own: context.assessment)
             case .fencePathProved where choice.isUrgent: LesserRisk.waiving(keeper.fencePathProved(to: context.node))
+            case .moveInterval where skipsRateLimits: GateAnswer(question, .yes, "waived, because the fault is urgent")
+            case .budget where skipsRateLimits: keeper.pacing.urgentBudget
             default: nil
             }
         }
         // An empty node that can corrupt data has to be marked, however many others are evacuated.
         if !context.workload.isEmpty || choice.dangerous.isEmpty && !isEvacuated,
-            let share = EvacuatedShare.answer(for: context.node, in: context.view)
+            let share = EvacuatedShare.answer(
+                for: context.node, in: context.view, uncounted: choice.isUrgent ? keeper.recovering : [])
         {
             gate.append(share)
         }
@@ -125,7 +133,7 @@ struct EvacuationGate {
             let proposal = Proposal(
                 gate: gate.filter { $0.question != .everythingMoves } + answers,
                 wanted: choice.rung == .evacuate ? .standby : nil)
-            return Route(level: level, proposal: proposal, usesStandby: true)
+            return Route(level: level, proposal: proposal, usesStandby: true, isUrgent: skipsRateLimits)
         }
     }
 }

@@ -198,11 +198,13 @@ package struct GateKeeper: Sendable {
 
     /// - Parameter ahead: the source is about to stop by itself, so that a sick peer is still better than none, unless it can
     ///   corrupt data.
-    package func peerBetter(than own: Assessment, ahead: Bool) -> GateAnswer {
+    /// - Parameter level: what the source publishes. It reaches only nodes above it.
+    package func peerBetter(than own: Assessment, ahead: Bool, level: HealthLevel = .evacuate) -> GateAnswer {
         guard let score = own.score?.points else {
             return GateAnswer(.peerBetter, .unknown, "the health of \(source) itself is unknown")
         }
-        return refusal(.peerBetter, .better(than: score, margin: configuration.scoreMargin, isUrgent: ahead))
+        return refusal(
+            .peerBetter, .better(than: score, margin: configuration.scoreMargin, acceptsRed: ahead, level: level))
             ?? approval(
                 .peerBetter,
                 targets.map { "\($0.node) has score \($0.score ?? 0), \(source) has \(score)" }.joined(separator: "; ")
@@ -210,8 +212,8 @@ package struct GateKeeper: Sendable {
     }
 
     /// For a drain, a person's wish: the target must be well enough to carry the workload, not better.
-    package func peerWell() -> GateAnswer {
-        refusal(.peerBetter, .well)
+    package func peerWell(acceptsRecovering: Bool = true) -> GateAnswer {
+        refusal(.peerBetter, .well(acceptsRecovering: acceptsRecovering))
             ?? GateAnswer(
                 .peerBetter, targets.isEmpty ? .unknown : .yes,
                 targets.map { "\($0.node) is \($0.health.rawValue)" }.joined(separator: "; ") + exclusionNote)
@@ -222,6 +224,9 @@ package struct GateKeeper: Sendable {
         refusal(.peerBetter, .survivor)
             ?? approval(.peerBetter, "the plan is to stay on \(targets.map(\.node).commaList)")
     }
+
+    /// The other nodes that are healthy again, and still evacuated.
+    package var recovering: [String] { TargetSet(others, in: view).recovering }
 
     /// A sentence if the node can corrupt data.
     func danger(of node: String) -> String? {
@@ -262,10 +267,8 @@ package struct GateKeeper: Sendable {
     ) {
         let (node, heard): (String, Int64?) = (target.node, target.ageMilliseconds)
         var health: String = "\(node) is \(target.health.rawValue)"
-        var leaving: String = "evacuated or in its recovery dwell"
-        if case .better(let own, _, _) = requirement {
+        if case .better(let own, _, _, _) = requirement {
             health += " with score \(target.score ?? 0), \(source) has \(own)"
-            leaving = "evacuating"
         }
         return switch exclusion {
         case .unlisted: ("the cluster does not list node \(node)", nil)
@@ -280,7 +283,9 @@ package struct GateKeeper: Sendable {
         case .environment(let cause): ("on \(node) the \(cause.criticalWords)", heard)
         case .corruptsData: (danger(of: node) ?? "", viewAge)
         case .evacuated(let level): ("\(node) is itself evacuated (\(level))", viewAge)
-        case .evacuating: ("\(node) is itself \(leaving)", heard)
+        case .evacuating: ("\(node) is itself evacuating", heard)
+        case .recovering:
+            ("\(node) is in its recovery dwell, which forewarn clear \(node) ends there", heard)
         case .malformedLevel(let text):
             ("\(view.levelAttribute) of \(node) is \(text.debugDescription), which Forewarn never writes", viewAge)
         case .withinMargin(let counted):
@@ -315,29 +320,13 @@ package struct GateKeeper: Sendable {
             verdict.evidence, ageMilliseconds: viewAge)
     }
 
-    package func moveIntervalOver() -> GateAnswer {
-        let ages = moves.map { (move: $0, age: $0.age(at: now, boot: boot)) }
-        guard let (last, age) = ages.min(by: { $0.age < $1.age }) else {
-            return GateAnswer(.moveInterval, .yes, "no planned move is on record")
-        }
-        let evidence = "the last planned move was from \(last.node), \(age.wholeMilliseconds / 1000) s ago"
-        return GateAnswer(
-            .moveInterval, age >= configuration.moveInterval ? .yes : .no,
-            "\(evidence); the interval is \(configuration.moveInterval.wholeMilliseconds / 1000) s",
-            ageMilliseconds: age.wholeMilliseconds)
+    var pacing: MovePacing {
+        MovePacing(moves: moves, now: now, boot: boot, configuration: configuration, nodes: view.nodes.count)
     }
 
-    package func budgetLeft() -> GateAnswer {
-        guard let limit = configuration.movesPerDay.map({ MoveBudget.limit(perPair: $0, nodes: view.nodes.count) })
-        else {
-            return GateAnswer(.budget, .yes, "the configuration sets no daily limit")
-        }
-        let recent = moves.map { $0.age(at: now, boot: boot) }.filter { $0 < .seconds(86400) }
-        // The age is that of the move which leaves the count next.
-        return GateAnswer(
-            .budget, recent.count < limit ? .yes : .no, "\(recent.count) of \(limit) moves in 24 hours are used",
-            ageMilliseconds: recent.max()?.wholeMilliseconds)
-    }
+    package func moveIntervalOver() -> GateAnswer { pacing.interval }
+
+    package func budgetLeft() -> GateAnswer { pacing.budget }
 
     package func noHold() -> GateAnswer {
         if let hold {

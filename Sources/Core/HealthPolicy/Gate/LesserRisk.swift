@@ -1,7 +1,13 @@
 import HealthModel
 
-/// The two checks that yield to an urgent fault. Both accept no more than a crash of the source would force on the cluster.
+/// The checks that yield to an urgent fault. They accept no more than a crash of the source would force on the cluster.
 enum LesserRisk {
+    /// A target is healthy but in its recovery dwell, where only the urgent level reaches it.
+    static func overridesDwell(_ choice: LadderChoice, _ keeper: GateKeeper) -> Bool {
+        choice.isUrgent && !keeper.view.workload(on: keeper.source).isEmpty
+            && keeper.recovering.contains { node in keeper.targets.contains { $0.node == node } }
+    }
+
     /// A node of which only the BMC is unreadable counts as yellow, unless it is still evacuated.
     static func accepting(_ targets: [GateKeeper.Target]) -> [GateKeeper.Target] {
         targets.map { target in

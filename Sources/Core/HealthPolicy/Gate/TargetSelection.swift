@@ -24,7 +24,7 @@ package struct TargetSelection {
     /// For a drain, and for reporting what would happen.
     package init(_ available: GateKeeper, acceptingUnhealthy: Bool = false) {
         keeper = available
-        require(acceptingUnhealthy ? .known : .well)
+        require(acceptingUnhealthy ? .known : .well(acceptsRecovering: true))
     }
 
     init(_ choice: LadderChoice, level: HealthLevel, _ available: GateKeeper, own: Assessment) {
@@ -40,7 +40,9 @@ package struct TargetSelection {
         let margin: Int = keeper.configuration.scoreMargin
         require(
             choice.isForEnvironment
-                ? .well : .better(than: own.score?.points ?? 0, margin: margin, isUrgent: level <= .urgent))
+                ? .well(acceptsRecovering: level <= .urgent)
+                : .better(
+                    than: own.score?.points ?? 0, margin: margin, acceptsRed: choice.level <= .urgent, level: level))
     }
 
     /// Node health cannot express any.
@@ -84,8 +86,10 @@ package struct TargetSelection {
     /// Green nodes are equal, so that Pacemaker spreads the workload among them.
     private var avoided: [String] {
         guard keeper.targets.count > 1 else { return [] }
+        let recovering: [String] = keeper.recovering
         func rank(_ target: GateKeeper.Target) -> Int {
             // Below every yellow node, and above every red one.
+            if recovering.contains(target.node) { return 0 }
             if target.scoreWithoutBMC != nil { return -1 }
             return target.health == .green ? .max : (target.score ?? 0) - (target.health == .yellow ? 0 : 100)
         }

@@ -5,10 +5,10 @@ package struct TargetSet: Sendable {
     enum Requirement {
         case online
         case reporting
-        /// Healthier than the source by the margin. An urgent move accepts a red node, unless that can corrupt data.
-        case better(than: Int, margin: Int, isUrgent: Bool)
+        /// Healthier than the source by the margin, and within the reach of the level that the source publishes.
+        case better(than: Int, margin: Int, acceptsRed: Bool, level: HealthLevel)
         /// Well enough for a drain.
-        case well
+        case well(acceptsRecovering: Bool)
         /// Known, for a drain whose operator accepts an unhealthy target.
         case known
         /// Fit to remain when the pair consolidates.
@@ -26,6 +26,7 @@ package struct TargetSet: Sendable {
         case corruptsData
         case evacuated(HealthLevel)
         case evacuating
+        case recovering
         case malformedLevel(String)
         case withinMargin(counted: Int)
 
@@ -68,6 +69,12 @@ package struct TargetSet: Sendable {
         var isEvacuated: Bool { standing.level?.isEvacuation == true }
         var isKnown: Bool { status.silence == nil && status.health != .unknown }
         var corruptsData: Bool { status.corrupts || node?.carriesMark == true }
+
+        /// Its fault has ended, and only the dwell keeps workload away.
+        var isRecovering: Bool {
+            (status.evacuated || isEvacuated) && isKnown && status.health != .red && status.critical.isEmpty
+                && !corruptsData
+        }
     }
 
     private let candidates: [Candidate]
@@ -91,6 +98,8 @@ package struct TargetSet: Sendable {
         }
     }
 
+    var recovering: [String] { candidates.filter(\.isRecovering).map(\.status.node) }
+
     /// By its agent's status, or by the mark that outlives the agent's memory.
     func corruptsData(_ node: String) -> Bool { candidates.contains { $0.status.node == node && $0.corruptsData } }
 
@@ -105,21 +114,25 @@ package struct TargetSet: Sendable {
             guard let node = candidate.node else { return .unlisted }
             return Unavailability(node).map(Exclusion.unavailable)
         case .reporting: return status.silence.map(Exclusion.silent)
-        case .well:
-            if status.evacuated || candidate.isEvacuated { return .evacuating }
+        case .well(let acceptsRecovering):
+            if candidate.isRecovering {
+                return acceptsRecovering ? malformed : .recovering
+            }
+            if candidate.corruptsData { return .corruptsData }
+            if status.evacuated || candidate.isEvacuated, status.health != .red { return environment ?? .evacuating }
             if let found = malformed ?? environment { return found }
             return status.health == .red ? .unhealthy : status.health == .unknown ? .unknownHealth : nil
         case .known: return candidate.isKnown || status.scoreWithoutBMC != nil ? nil : .unknownHealth
         case .survivor:
             guard candidate.isKnown else { return .unknownHealth }
             return status.evacuated || candidate.isEvacuated ? .evacuating : status.health == .red ? .unhealthy : nil
-        case .better(let own, let margin, let isUrgent):
+        case .better(let own, let margin, let acceptsRed, let reach):
+            let isUrgent: Bool = acceptsRed || reach <= .urgent
             guard candidate.isKnown, let score = status.score else { return .unknownHealth }
-            if status.health == .red, !isUrgent { return .unhealthy }
+            if status.health == .red, !acceptsRed { return .unhealthy }
             if let environment { return environment }
-            if isUrgent, candidate.corruptsData, candidates.allSatisfy({ $0.status.health == .red || $0.isEvacuated }) {
-                return .corruptsData
-            }
+            if isUrgent, candidate.corruptsData { return .corruptsData }
+            if !isUrgent, candidate.isRecovering { return .recovering }
             if let level = candidate.standing.level, level <= (isUrgent ? .urgent : .evacuate) {
                 return .evacuated(level)
             }

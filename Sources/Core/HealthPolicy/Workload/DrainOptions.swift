@@ -30,9 +30,13 @@ package struct DrainOptions: Equatable, Sendable {
     /// Whether a failed check is passed over. A target that can corrupt data, or lacks more than its BMC, is never accepted (I2).
     func skips(_ answer: GateAnswer, _ keeper: GateKeeper) -> Bool {
         guard answer.verdict != .yes, skippedChecks.contains(answer.question.rawValue) else { return false }
-        return answer.question != .peerBetter
-            || keeper.targets.allSatisfy {
-                ($0.health != .unknown || $0.scoreWithoutBMC != nil) && keeper.danger(of: $0.node) == nil
-            }
+        return answer.question != .peerBetter || Self.mayBeAccepted(keeper)
+    }
+
+    /// Whether skipping `peer-better` would accept the targets.
+    static func mayBeAccepted(_ keeper: GateKeeper) -> Bool {
+        keeper.targets.allSatisfy {
+            ($0.health != .unknown || $0.scoreWithoutBMC != nil) && keeper.danger(of: $0.node) == nil
+        }
     }
 }

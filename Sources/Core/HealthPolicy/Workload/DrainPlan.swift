@@ -134,6 +134,8 @@ enum DrainPlanner {
             {
                 plan.verdict +=
                     ". Run forewarn bmc reset on \(unread.node), or add --skip-check peer-better to drain to it anyway"
+            } else if plan.gate.closed.map(\.question) == [.peerBetter], DrainOptions.mayBeAccepted(keeper) {
+                plan.verdict += ". To drain it anyway, add --skip-check peer-better"
             } else if plan.gate.closed.map(\.question) == [.everythingMoves], !stopping.isEmpty, !options.allowsStops {
                 plan.verdict += ". To stop \(stopping) until the undrain, add --allow-stop"
             }

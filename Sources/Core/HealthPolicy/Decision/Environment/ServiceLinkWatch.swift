@@ -29,15 +29,6 @@ struct ServiceLinkWatch: Equatable, Sendable {
         return targets.filter { $0.hasServiceLink == false }
     }
 
-    /// A service is unreachable, and the only targets are healthy again but in their recovery dwell. The lower level reaches them.
-    static func cannotAwaitDwell(_ choice: LadderChoice, _ context: DecisionContext) -> Bool {
-        guard choice.causes.contains(where: { $0.cutsService == true }), !context.held.isEvacuation,
-            !context.workload.isEmpty
-        else { return false }
-        let healthy: [GateKeeper.Target] = context.keeper.targets.filter { $0.health == .green || $0.health == .yellow }
-        return !healthy.isEmpty && healthy.allSatisfy(\.evacuated)
-    }
-
     /// nil unless every target shares the outage.
     static func sharedOutage(_ choice: LadderChoice, _ targets: [GateKeeper.Target]) -> GateAnswer? {
         guard !targets.isEmpty, sharing(choice, targets).count == targets.count else { return nil }

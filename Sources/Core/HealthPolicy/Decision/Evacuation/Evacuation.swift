@@ -17,7 +17,7 @@ struct Evacuation: Equatable, Sendable {
 
     /// What was ordered to empty the node.
     private struct Order: Equatable {
-        /// It never improves during an evacuation.
+        /// It improves only once the fault has ended.
         var level: HealthLevel
         var startedAt: Stamp?
         /// The last standby that moved what the level could not.
@@ -127,8 +127,10 @@ struct Evacuation: Equatable, Sendable {
             choice.rung == .powerOff
             && (context.local.hasEvacuationValue
                 || rung.isEvacuation && (!context.isMarked || context.workload.isEmpty))
+        let marksFirst: Bool = isEnough && context.local.hasEvacuationValue && !context.isMarked
         let wanted: HealthLevel =
-            isEnough ? .evacuate : ServiceLinkWatch.cannotAwaitDwell(choice, context) ? .urgent : choice.level
+            !marksFirst && LesserRisk.overridesDwell(choice, context.keeper)
+            ? .urgent : isEnough ? .evacuate : choice.level
         return rung.isEvacuation ? min(order.level, wanted) : wanted
     }
 
@@ -142,16 +144,18 @@ struct Evacuation: Equatable, Sendable {
         let reason =
             names.isEmpty ? "Not marked as evacuated: \(failed)" : "\(names) cannot be moved away now: \(failed)"
         let isDangerous = !choice.dangerous.isEmpty
-        let isOnlyRateLimited = gate.closed.allSatisfy { [.moveInterval, .budget].contains($0.question) }
-        let risk: String = isDangerous ? "it can corrupt data" : "a service is unreachable"
-        let remedy = "; \(risk) meanwhile, and forewarn drain \(context.node) does not wait"
+        let isOnlyRateLimited = gate.closed.allSatisfy {
+            [.moveInterval, .budget].contains($0.question)
+                || $0.question == .peerBetter && !context.keeper.recovering.isEmpty
+                    && TargetSelection(context.keeper).keeper.peerWell().verdict == .yes
+        }
+        let remedy = "; forewarn drain \(context.node) does not wait"
         // An empty node matters too if its power-off is held up.
         return Proposal.wait(reason).raising(
             .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
             "\(context.node) is unhealthy (\(choice.causes.map(\.label).commaList)) and "
                 + (names.isEmpty ? "is not marked as evacuated: \(failed)" : reason)
-                + (isOnlyRateLimited && (isDangerous || choice.causes.contains { $0.cutsService == true })
-                    ? remedy : ""))
+                + (isOnlyRateLimited ? remedy : ""))
     }
 
     // MARK: - Watching
@@ -201,9 +205,8 @@ struct Evacuation: Equatable, Sendable {
         // Workload that came back while no peer served may be bound here. Moving it by standby is a new move.
         let gate = EvacuationGate(choice, level: order.level, isEvacuated: true, context)
         if context.view.usesPreferences, context.view.transition == .idle, !context.local.standby {
-            return moveRemainder(gate, choice, context)
-        }
-        if gate.hasBoundWorkload {
+            if let stage = moveRemainder(gate, choice, context) { return stage }
+        } else if gate.hasBoundWorkload {
             handshake.endIfPublished()
             if let route = gate.routeForBoundWorkload() {
                 proposal = proposal.then(route.proposal)
@@ -224,13 +227,19 @@ struct Evacuation: Equatable, Sendable {
     }
 
     /// Preferences move only what was planned. What stayed behind or came later needs a new move, through the gate.
+    /// - Returns: nil while Pacemaker has yet to carry out the present preferences. Ordering them again would only use up budget.
     private mutating func moveRemainder(_ gate: EvacuationGate, _ choice: LadderChoice, _ context: DecisionContext)
-        -> Stage
+        -> Stage?
     {
         if let due = handshake.settling(at: context.now) {
             return .occupied(.wait("Waiting for the move to start", until: due))
         }
         handshake.endIfPublished()
+        if case .ready(let preview) = gate.preview, preview.changesPreferences != true,
+            preview.leaving.contains(where: { $0.isWorkload && $0.node == context.node })
+        {
+            return handshake.withdrawal("The move is under way already").map(Stage.underWay)
+        }
         let route: EvacuationGate.Route = gate.route()
         if route.isOpen { return .underWay(route.proposal.then(handshake.advance(route, choice, context))) }
         guard route.proposal.isWaiting else { return .underWay(route.proposal) }
@@ -312,10 +321,7 @@ struct Evacuation: Equatable, Sendable {
     /// The pair is to stay consolidated on the peer.
     mutating func consolidationContinues() { recovery.restartDwell() }
 
-    mutating func cleared(isStillDangerous: Bool) {
-        recovery.restartDwell()
-        if !isStillDangerous { recovery.cleared() }
-    }
+    mutating func cleared() { recovery.cleared() }
 
     /// - Returns: the withdrawal of a move that was only announced.
     mutating func moveNoLongerNeeded() -> Proposal? { handshake.cancel("The announced move is no longer needed") }
@@ -357,7 +363,7 @@ struct Evacuation: Equatable, Sendable {
         if result.action.countsAsMove {
             // Repeating an order that had no effect is one move and one evacuation.
             if let earlier = budget.unconfirmed { recovery.redate(earlier, to: result.stamp) }
-            budget.record(result, nonce: handshake.intent?.nonce)
+            budget.record(result, intent: handshake.intent)
         }
         guard case .serving = phase else { return result.action.countsAsMove ? result.stamp : order.startedAt }
         recovery.evacuated(at: result.stamp, forOwnFault: !isConsolidating)

@@ -4,13 +4,17 @@ import HealthModel
 struct MoveBudget: Equatable, Sendable {
     static let window: Duration = .seconds(86_400)
 
-    /// The state file has a fixed size.
+    /// For each kind of move. The state file has a fixed size.
     private static let storedLimit: Int = 32
+    /// Enough for a fault on each node of a pair and one relapse.
+    private static let urgentPerPair: Int = 3
     /// Stands for the node of a relayed move.
     private static let departed: String = "a node that has left"
 
     /// The moves in `window` grow with the cluster.
     static func limit(perPair: Int, nodes: Int) -> Int { min(storedLimit, perPair * max(2, nodes) / 2) }
+
+    static func urgentLimit(nodes: Int) -> Int { limit(perPair: urgentPerPair, nodes: nodes) }
 
     /// Oldest first.
     private(set) var moves: [Stamp] = []
@@ -27,7 +31,8 @@ struct MoveBudget: Equatable, Sendable {
         else { return nil }
         // A move from an earlier boot is dated to the start of this one.
         return PeerStatement.Move(
-            nonce: nonce, at: move.boot == input.boot ? UInt64(max(0, move.at.nanoseconds / 1_000_000)) : 0)
+            nonce: nonce, at: move.boot == input.boot ? UInt64(max(0, move.at.nanoseconds / 1_000_000)) : 0,
+            urgent: move.urgent)
     }
 
     /// A node's statement is lost when it leaves, and it may be powered off before every peer has read of its move.
@@ -36,12 +41,13 @@ struct MoveBudget: Equatable, Sendable {
             let move = moves.last(where: { view.node(named: $0.node)?.online == false }), let nonce = move.nonce,
             move.boot == input.boot, input.age(of: move) < Self.window
         else { return nil }
-        return PeerStatement.Move(nonce: nonce, at: UInt64(max(0, move.at.nanoseconds / 1_000_000)))
+        return PeerStatement.Move(
+            nonce: nonce, at: UInt64(max(0, move.at.nanoseconds / 1_000_000)), urgent: move.urgent)
     }
 
-    mutating func record(_ result: ActionResult, nonce: String?) {
+    mutating func record(_ result: ActionResult, intent: PeerStatement.Intent?) {
         var move = result.stamp
-        move.nonce = nonce
+        (move.nonce, move.urgent) = (intent?.nonce, intent?.urgent)
         if !result.outcome.succeeded { move.unseen = result.input.view?.workload(on: move.node).count }
         moves.removeAll { !$0.isSeen }
         append(move)
@@ -59,14 +65,17 @@ struct MoveBudget: Equatable, Sendable {
             if let intent = peer.intent, intent.moves,
                 peer.rung.isEvacuation || Self.hasOrdered(intent, statement.node, input)
             {
-                count(Stamp(boot: input.boot, at: statement.readAt, node: statement.node, nonce: intent.nonce))
+                count(
+                    Stamp(
+                        boot: input.boot, at: statement.readAt, node: statement.node, nonce: intent.nonce,
+                        urgent: intent.urgent))
             }
             func stamp(_ move: PeerStatement.Move?, of node: String) -> Stamp? {
                 guard let move else { return nil }
                 let age: UInt64 = peer.seq > move.at ? peer.seq - move.at : 0
                 guard age < Self.window.wholeMilliseconds else { return nil }
                 let at: MonotonicInstant = statement.readAt.advanced(by: .milliseconds(-Int64(age)))
-                var stamp: Stamp = Stamp(boot: input.boot, at: at, node: node, nonce: move.nonce)
+                var stamp: Stamp = Stamp(boot: input.boot, at: at, node: node, nonce: move.nonce, urgent: move.urgent)
                 stamp.told = move.at
                 return stamp
             }
@@ -94,8 +103,9 @@ struct MoveBudget: Equatable, Sendable {
     }
 
     private mutating func append(_ move: Stamp) {
-        if move.nonce?.utf8.count ?? 0 <= DecisionState.longestNonce {
-            moves = moves.suffix(Self.storedLimit - 1) + [move]
-        }
+        guard move.nonce?.utf8.count ?? 0 <= DecisionState.longestNonce else { return }
+        let alike: [Int] = moves.indices.filter { (moves[$0].urgent == true) == (move.urgent == true) }
+        if alike.count >= Self.storedLimit { moves.remove(at: alike[0]) }
+        moves.append(move)
     }
 }

@@ -1,7 +1,7 @@
 import HealthModel
 
-/// When an evacuated node may return to service: after a healthy dwell that grows with each recent evacuation and, if so
-/// configured, after an operator has cleared it.
+/// When an evacuated node may return to service: once an operator has cleared it or, unless configured otherwise, after a
+/// healthy dwell that grows with each recent evacuation.
 struct Recovery: Equatable, Sendable {
     private let configuration: DecisionConfiguration
     private var healthy: ConditionTimer
@@ -21,15 +21,26 @@ struct Recovery: Equatable, Sendable {
 
     var hasStamps: Bool { !evacuations.isEmpty }
 
-    private var needsClear: Bool { !configuration.recoversByItself && !isCleared }
-
     private func dwell(_ input: DecisionInput) -> Duration {
         configuration.recoveryDwell(
             afterEvacuations: evacuations.count { input.age(of: $0) < DecisionConfiguration.relapseWindow })
     }
 
     func isOver(_ input: DecisionInput) -> Bool {
-        !needsClear && healthy.age(at: input.now).map { $0 >= dwell(input) } == true
+        healthy.age(at: input.now).map { isCleared || configuration.recoversByItself && $0 >= dwell(input) } == true
+    }
+
+    /// A healthy node gives up the urgent level at once, so that a peer with an urgent fault can go below it.
+    func endUrgency(_ context: DecisionContext) -> Proposal? {
+        guard context.held == .evacuate, context.local.transientHealth.level == .urgent, context.workload.isEmpty,
+            healthy.since != nil, context.keeper.answers(to: LadderStep.of(.avoid).gate).isOpen
+        else { return nil }
+        return switch context.preview(.level(.evacuate, on: context.node)) {
+        case .needed(let request): Proposal(step: .preview(request))
+        case .ready(let preview) where preview.changesNothing:
+            context.attempt(.publish(.evacuate), because: "\(context.node) is healthy again, and accepts urgent moves")
+        case .ready, .failed: nil
+        }
     }
 
     /// Gives a waiting proposal the reason why the node stays evacuated.
@@ -37,10 +48,10 @@ struct Recovery: Equatable, Sendable {
         let start = "The node has been healthy for \((healthy.age(at: context.now) ?? .zero).inSeconds)"
         let dwell = dwell(context.input)
         return proposal.then(
-            needsClear
+            !configuration.recoversByItself && !isCleared
                 ? .wait("\(start) and stays evacuated until forewarn clear \(context.node)")
                 : .wait(
-                    "\(start) of its recovery dwell of \(dwell.inSeconds); it stays evacuated until then",
+                    "\(start) of its recovery dwell of \(dwell.inSeconds); it stays evacuated until then, or until forewarn clear \(context.node)",
                     until: healthy.since?.advanced(by: dwell)))
     }
 

@@ -71,6 +71,8 @@ package struct DecisionState: Codable, Equatable, Sendable {
         package var node: String
         /// That of the move's intent; nil for what is no move, and in what the first version wrote.
         package var nonce: String?
+        /// Of a move that counts against the budget for urgent faults; nil for any other.
+        package var urgent: Bool?
         /// Of an own move that was ordered, and of which nothing has been seen in the cluster yet: how many resources it is to
         /// move. nil for any other.
         var unseen: Int?
@@ -79,7 +81,8 @@ package struct DecisionState: Codable, Equatable, Sendable {
         /// How old it was, at least, at the end of the boot before this one; nil until there was another boot.
         var carried: Duration?
 
-        package init(boot: String, at: MonotonicInstant, node: String, nonce: String? = nil) {
+        package init(boot: String, at: MonotonicInstant, node: String, nonce: String? = nil, urgent: Bool? = nil) {
+            self.urgent = urgent
             self.boot = boot
             self.at = at
             self.node = node
