@@ -52,6 +52,7 @@ package struct ActuatorProgram: Sendable {
     private let simulator: PlacementSimulator
     private let ledger: FencingLedger
     private let guests: GuestWatch
+    private let crashes: CrashWatch
 
     /// Its memory holds the CIB, and so the passwords of fence devices: from here on this process leaves no core dump and
     /// cannot be traced by its own user. Work goes on where the kernel refuses.
@@ -95,9 +96,10 @@ package struct ActuatorProgram: Sendable {
         guests = GuestWatch(
             pacemaker: runner, survey: survey, clock: clock,
             abort: AbortSignal(besideSocket: settings.socketPath, logger: logger))
+        crashes = CrashWatch(runner: runner, clock: clock)
         service = ActuatorService(
             runner: runner, clock: clock, ledger: ledger, fenceTimeoutSeconds: settings.fenceTimeoutSeconds,
-            logger: logger, guests: guests)
+            logger: logger, guests: guests, crashes: crashes)
     }
 
     /// Serves until SIGTERM or SIGINT.
@@ -122,6 +124,7 @@ package struct ActuatorProgram: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await server.run(on: listener) }
             group.addTask { await guests.run() }
+            group.addTask { await crashes.run() }
             group.addTask {
                 for await signal in signals {
                     logger.info("stopping", metadata: ["signal": "\(signal)"])

@@ -29,9 +29,9 @@ package struct ActuatorService: Sendable {
     package init(
         runner: any CommandRunner, clock: ActuatorClock, ledger: FencingLedger, fenceTimeoutSeconds: Int,
         logger: Logger,
-        guests: GuestWatch? = nil
+        guests: GuestWatch? = nil, crashes: CrashWatch? = nil
     ) {
-        reader = ClusterReader(runner: runner, now: clock.now, guests: guests)
+        reader = ClusterReader(runner: runner, now: clock.now, guests: guests, crashes: crashes)
         guestBan = GuestBan(runner: runner, clock: clock)
         migrations = MigrationRetry(runner: runner, reader: reader, clock: clock) {
             await guests?.hasArrived($0, on: $1) ?? false

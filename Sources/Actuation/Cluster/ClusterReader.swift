@@ -9,6 +9,7 @@ package actor ClusterReader {
     private let wall: @Sendable () -> Date
     private let hasQuorumDevice: @Sendable () -> Bool
     private let guests: GuestWatch?
+    private let crashes: CrashWatch?
     private var unprobed: UnprobedGuests = UnprobedGuests()
     private var localNode: (name: String, askedAt: MonotonicInstant)?
     /// For so long the name stands: the one of before may be that of the other node now.
@@ -18,12 +19,13 @@ package actor ClusterReader {
     ///   - wall: the time of day, by which a constraint's lifetime ends.
     ///   - hasQuorumDevice: nil to ask Corosync's configuration at each observation.
     ///   - guests: nil to leave the guests' readiness empty.
+    ///   - crashes: nil to simulate no crash.
     package init(
         runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant,
         wall: @escaping @Sendable () -> Date = { Date() }, hasQuorumDevice: (@Sendable () -> Bool)? = nil,
-        guests: GuestWatch? = nil
+        guests: GuestWatch? = nil, crashes: CrashWatch? = nil
     ) {
-        self.guests = guests
+        (self.guests, self.crashes) = (guests, crashes)
         self.hasQuorumDevice = hasQuorumDevice ?? { TotemTimes.read().mayHaveQuorumDevice }
         self.runner = runner
         self.now = now
@@ -67,6 +69,12 @@ package actor ClusterReader {
         view.guests = await guests?.observe(layout) ?? layout?.guests.map(\.view)
         let suffix = GuestWatch.revisionSuffix(of: view.guests)
         view.revision?.append(suffix)
+        if let crashes {
+            let faults: [ReadinessCheck] = await crashes.observe(view, cib)
+            view.faults = faults.isEmpty ? nil : faults
+            let checked: String = await crashes.revisionSuffix
+            view.revision?.append(checked)
+        }
         return view
     }
 
@@ -76,7 +84,7 @@ package actor ClusterReader {
         guard head.name == "cib", let revision = CIBReading.revision(of: head) else {
             throw ClusterError(.unreadableAnswer, "cibadmin did not report the CIB's version.")
         }
-        return revision + GuestWatch.revisionSuffix(of: await guests?.guests)
+        return await revision + GuestWatch.revisionSuffix(of: guests?.guests) + (crashes?.revisionSuffix ?? "")
     }
 
     /// The name of this node as Pacemaker knows it.

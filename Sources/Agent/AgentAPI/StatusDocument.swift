@@ -39,6 +39,8 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var readiness: [String: [GateDocument]]?
     /// One for each other node; nil in a pair.
     package var targets: [TargetDocument]?
+    /// The nodes that are healthy again and still evacuated; nil for none.
+    package var recovering: [String]?
     /// By node: why a replica there is not current; nil in a pair.
     package var pendingReplicas: [String: String]?
     /// The replicated devices of this node. nil from an older agent.

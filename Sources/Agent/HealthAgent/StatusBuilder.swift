@@ -32,9 +32,18 @@ struct StatusBuilder {
             notices: doubt(current) + notices, overrides: overrides)
         (status.alarmDetails, status.standalone) = (alarms, machine.settings.isStandalone)
         (status.readiness, status.replicas) = (machine.cluster.view.map(readiness), current.replicas)
+        status.recovering = machine.cluster.view.flatMap(recovering)
         if let view = machine.cluster.view, view.hasSeveralPeers { describeTargets(in: view, &status) }
         status.protection = Protection(status)
         return status
+    }
+
+    /// Each node as the gate of another one sees it.
+    private func recovering(in view: ClusterView) -> [String]? {
+        let nodes: [String] = view.nodes.prefix(2).flatMap {
+            engine.gateKeeper(machine.input(at: moment), view, source: $0.name).recovering
+        }
+        return nodes.isEmpty ? nil : Set(nodes).sorted()
     }
 
     private func describeTargets(in view: ClusterView, _ status: inout StatusDocument) {

@@ -212,7 +212,7 @@ import Testing
             fails: ["fail requires vm"]),
         Kind("an address that requires quorum", "meta svc requires quorum", warns: "requires svc"),
         Kind(
-            "an address beside the replica", "drbd; new ro pacemaker:Dummy; follow ro Unpromoted", warns: "crash node-a"
+            "an address beside the replica", "drbd; new ro pacemaker:Dummy; follow ro Unpromoted"
         ),
         Kind(
             "a service that follows a disabled one",
@@ -225,7 +225,7 @@ import Testing
             """
             new rest pacemaker:Dummy; ban svc node-b
             add constraints "<rsc_colocation id='c' rsc='rest' with-rsc='svc' score='INFINITY'/>"
-            """, warns: "crash node-a"),
+            """, fails: ["crash node-a", "evacuation node-a"]),
         Kind(
             "too many failures on the standby",
             "meta svc migration-threshold 3; attr 2 fail-count-svc#monitor_10000 3 f",
@@ -273,7 +273,7 @@ import Testing
         document.transition = .idle
         let readiness = ClusterReadiness(document)
         let checks =
-            readiness.configuration + readiness.services
+            readiness.configuration + readiness.outages + readiness.takeover
             + readiness.fencing(paths: view.fencePaths) { FencingVerdict(of: $0, paths: view.fencePaths) }
         #expect(FailoverOutlook(checks, acts: true).crashRecovery == DoctorReport(results).crashRecovery, "\(checks)")
     }

@@ -30,7 +30,7 @@ import Testing
             #"add constraints '<rsc_location id="cli-prefer-svc" rsc="svc" node="node-a" score="INFINITY"/>'"#
         ),
         (
-            "warn evacuation node-a",
+            "fail evacuation node-a",
             #"add constraints '<rsc_location id="pin" rsc="svc" node="node-b" score="-INFINITY"/>'"#
         ),
         (
@@ -94,12 +94,24 @@ import Testing
         #expect(problems.contains { $0.hasSuffix(expected) }, "\(problems)")
     }
 
-    @Test(arguments: [("pin", "PARTLY READY"), ("drbd-fence-by-handler-r0", "NOT READY")])
+    @Test(arguments: [("pin", "NOT READY"), ("drbd-fence-by-handler-r0", "NOT READY")])
     func aBannedWorkloadShowsInTheHeadline(id: String, headline: String) async throws {
         let pair = try await correctPair()
         try await pair.shell(
             #"add constraints '<rsc_location id="\#(id)" rsc="svc" node="node-b" score="-INFINITY"/>'"#)
         #expect(try await pair.doctor().lines(on: .plain).first?.hasPrefix(headline) == true)
+    }
+
+    @Test func aResourceThatIsNotCriticalMayBePinned() async throws {
+        let pair = try await correctPair()
+        try await pair.shell(
+            #"""
+            add constraints '<rsc_location id="pin" rsc="svc" node="node-b" score="-INFINITY"/>'
+            crm_resource -r svc --meta -p critical -v false
+            """#)
+        let report = try await pair.doctor()
+        #expect(report.results.problems == [])
+        #expect(report.results.contains { $0.text.contains("svc is configured not to fail over") })
     }
 
     @Test func aFailedLiveTestOverridesTheRecordedMonitor() async throws {

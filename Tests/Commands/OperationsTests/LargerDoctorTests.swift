@@ -29,7 +29,7 @@ import Testing
         try await cluster.file.shell(
             #"for n in b c; do add constraints "<rsc_location id='$n' rsc='svc' node='node-$n' score='-INFINITY'/>"; done"#
         )
-        #expect(try await cluster.doctor().problems == ["warn crash node-a", "warn evacuation node-a"])
+        #expect(try await cluster.doctor().problems == ["fail crash node-a", "fail evacuation node-a"])
     }
 
     @Test(arguments: ["c", "cde"]) func anOfflineNodeIsReportedOnce(more: String) async throws {

@@ -55,6 +55,14 @@ package struct ResourceGraph: Sendable {
     /// It runs beside a replica, so it is meant to stop when there is none.
     package func followsStandby(_ id: String) -> Bool { !colocated(with: id).isDisjoint(with: standbyFollowers) }
 
+    /// `critical=false` counts on the resource, its group, clone or bundle. As a default it would exempt everything.
+    func isExpendable(_ id: String, in cib: CIBReading) -> Bool {
+        let own: [XMLTree] = (cib.primitives + cib.section("resources")).filter { $0["id"] == id }
+        let critical: String? = (own + (ancestors[id] ?? [])).lazy.compactMap { CIBReading.meta("critical", of: $0) }
+            .first
+        return followsStandby(id) || critical.map { !PacemakerBoolean.holds($0) } == true
+    }
+
     /// Whether a primitive is `resource` itself, or is in that group, clone or bundle.
     package func isPart(_ id: String, of resource: String) -> Bool {
         id == resource || ancestors[id]?.contains { $0["id"] == resource } == true

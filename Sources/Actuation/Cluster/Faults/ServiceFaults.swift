@@ -1,12 +1,39 @@
 internal import HealthModel
 
-/// Services that are down, or that no other node could take over because of a fault there.
+/// Services that are down, and those that no other node could take over, as far as that shows without a simulation.
 struct ServiceFaults {
     let cib: CIBReading
     let graph: ResourceGraph
     let view: ClusterView
 
-    var all: [ReadinessCheck] { clones + blockedTakeovers }
+    var all: [ReadinessCheck] { stopped + clones + blockedTakeovers }
+
+    private var causes: PlacementBlockers { PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints) }
+
+    /// Those for which the CIB shows why they start nowhere.
+    private var stopped: [ReadinessCheck] {
+        let down: [String] = view.unserved.map(\.id).removingDuplicates.filter { id in
+            !view.resources.contains { $0.id == id && !$0.nodes.isEmpty }
+        }
+        guard !down.isEmpty else { return [] }
+        let causes: PlacementBlockers = causes
+        let drained: [NodeView] = view.nodes.filter {
+            $0.standby && $0.standbyMark?.owner ?? StandbyMark.agentOwner != StandbyMark.agentOwner
+        }
+        return down.compactMap { id in
+            let found: [PlacementBlockers.Blocker] = view.serving.flatMap { causes.blockers(of: id, on: $0.name) }
+                .removingDuplicates
+            guard !found.isEmpty else { return nil }
+            // As after forewarn drain --allow-stop.
+            let isPlanned: Bool =
+                found.allSatisfy { $0.kind != .fault }
+                && drained.contains { causes.blockers(of: id, on: $0.name).isEmpty }
+            return ReadinessCheck(
+                "resource", subject: id, affects: .both, isPlanned: isPlanned, "\(id) is not running",
+                detail: found.prefix(5).map(\.text).joined(separator: "; "), remedy: ReadinessCheck.seeDoctor,
+                commands: found.flatMap(\.commands).removingDuplicates)
+        }
+    }
 
     /// A stopped instance of a clone is no workload, so these are not seen among the resources.
     private var clones: [ReadinessCheck] {
@@ -38,9 +65,11 @@ struct ServiceFaults {
     }
 
     private var blockedTakeovers: [ReadinessCheck] {
-        let causes: PlacementBlockers = PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints)
+        let causes: PlacementBlockers = causes
         let serving: [String] = view.serving.map(\.name)
-        guard serving.count > 1, serving.contains(where: causes.mayHaveFault) else { return [] }
+        let workload: Set<String> = Set(view.resources.filter(\.isWorkload).map(\.id))
+        let hasBan: Bool = view.constraints.contains { $0.kind == .ban && !workload.isDisjoint(with: $0.resources) }
+        guard serving.count > 1, hasBan || serving.contains(where: causes.mayHaveFault) else { return [] }
         return serving.compactMap { node in
             for resource in view.resources where !resource.isFenceDevice && resource.nodes == [node] {
                 let runsElsewhere: Bool = view.resources.contains {
@@ -50,10 +79,9 @@ struct ServiceFaults {
                 let found: [[PlacementBlockers.Blocker]] = serving.filter { $0 != node }.map {
                     causes.blockers(of: resource.id, on: $0)
                 }
-                guard !found.contains(where: \.isEmpty), let fault = found.joined().first(where: { $0.kind == .fault })
-                else {
-                    continue
-                }
+                guard !found.contains(where: \.isEmpty), !graph.isExpendable(resource.id, in: cib),
+                    let fault = found.joined().first(where: { $0.kind == .fault }) ?? found.joined().first
+                else { continue }
                 return ReadinessCheck(
                     "crash", subject: node, affects: .both, "\(resource.id) cannot fail over from \(node)",
                     detail: fault.text,

@@ -37,7 +37,8 @@ package struct Metrics {
             out.add("protection", "Readiness for failover.", ["state": state.rawValue], if: protection.state == state)
         }
         out.add(
-            "protection_faults", "Obstacles to failover, other than maintenance and rate limits.", [:],
+            "protection_faults", "Obstacles to failover, other than maintenance, the recovery dwell and rate limits.",
+            [:],
             Double(protection.reasons.count { !$0.isPlanned }))
         guard let outlook = protection.outlook else { return }
         out.add("crash_recovery_ready", "Services would fail over after a crash.", if: outlook.crashRecovery == .ready)

@@ -27,8 +27,11 @@ package struct AgentReadiness {
             return [unreachable] + alarms
         }
         let cluster: ClusterReadiness = ClusterReadiness(status.cluster)
-        var found: [ReadinessCheck] = cluster.quorum + nodeChecks(cluster)
-        let obstacles: [ReadinessCheck] = found.filter { $0.isObstacle && $0.affects != .crashRecovery }
+        let nodes: [ReadinessCheck] = nodeChecks(cluster)
+        var found: [ReadinessCheck] = cluster.quorum + cluster.outages + nodes
+        let obstacles: [ReadinessCheck] = (cluster.quorum + nodes).filter {
+            $0.isObstacle && $0.affects != .crashRecovery
+        }
         let (areNodesReady, canRecover): (Bool, Bool) = (
             obstacles.isEmpty, obstacles.allSatisfy { $0.affects == .evacuation }
         )
@@ -36,7 +39,7 @@ package struct AgentReadiness {
             cluster.fencing(paths: status.fencePaths, verdict: status.fencingVerdict) + cluster.configuration
             + holds.map(excusingSpare)
         if canRecover {
-            found += cluster.services
+            found += cluster.takeover
             found += cluster.nodes.compactMap { gate(of: $0.name) }.filter { areNodesReady || $0.affects == .both }
         }
         found += alarms
@@ -46,6 +49,21 @@ package struct AgentReadiness {
                 Self.code, .unknown, affects: .both, "the daemon is too old to report readiness",
                 remedy: "Run systemctl restart forewarnd.")
         ]
+    }
+
+    /// The obstacles that neither the recovery dwell nor a rate limit explains. Those two end by themselves, and delay
+    /// neither crash recovery nor an urgent move.
+    package var lastingObstacles: [ReadinessCheck] {
+        let pacing: [ReadinessCheck] = status.cluster.nodes.map(\.name).flatMap {
+            [health(of: $0), gate(of: $0)].compactMap(\.self).filter(\.isPlanned)
+        }
+        return checks.filter { $0.isObstacle && !pacing.contains($0) }
+    }
+
+    /// Whether the check only repeats an alarm, or the health or absence of a node.
+    package func isReportedElsewhere(_ check: ReadinessCheck) -> Bool {
+        status.typedAlarms.contains { $0.code.rawValue == check.code } || check == health(of: check.subject)
+            || check.code == "node" && !check.isPlanned
     }
 
     /// Nodes that can take no workload, while enough others can.
@@ -95,6 +113,12 @@ package struct AgentReadiness {
         case .red: return obstacle(name, "\(name) is unhealthy", remedy)
         case .unknown: return obstacle(name, "the health of \(name) is unknown", detail: peer?.reason, remedy)
         case .green, .yellow:
+            if status.recovering?.contains(name) == true {
+                return obstacle(
+                    name, "\(name) is in its recovery dwell",
+                    "It takes over only after a crash or an urgent fault. To end the dwell, run forewarn clear \(name)"
+                        + (isLocal ? "." : " there."), isPlanned: true)
+            }
             let isEvacuated: Bool = [.evacuate, .standby, .powerOff].contains(isLocal ? status.rung : peer?.rung)
             return isEvacuated ? obstacle(name, "\(name) is still evacuated", remedy) : nil
         }
@@ -137,7 +161,8 @@ package struct AgentReadiness {
         }
         return obstacle(
             name, "evacuation of \(name) is rate-limited", detail: answer.evidence,
-            "Failover after a crash and forewarn drain still work.", isPlanned: true)
+            "Crash recovery and forewarn drain still work, and urgent faults have a budget of their own.",
+            isPlanned: true)
     }
 
     private func obstacle(

@@ -137,27 +137,36 @@ package struct ClusterReadiness {
     /// Faults of the configuration, which stand whatever the nodes do.
     package var configuration: [ReadinessCheck] { (cluster.faults ?? []).filter { !Self.isAboutServices($0) } }
 
-    package var services: [ReadinessCheck] {
+    /// The services that should run and do not. Empty while Pacemaker is at work, or was told to stop them all.
+    package var outages: [ReadinessCheck] {
+        guard cluster.transition == .idle, !cluster.maintenance,
+            !cluster.nodes.contains(where: { $0.standby && $0.standbyOwner == StandbyMark.upsOwner })
+        else { return [] }
         // The instances of a unique clone are numbered after a colon, and there may be more of them than nodes.
         func service(_ resource: ResourceDocument) -> Substring { resource.id.prefix { $0 != ":" } }
         let running: Set<Substring> = Set(cluster.resources.filter { !$0.nodes.isEmpty }.map(service))
-        let isIdle: Bool = cluster.transition == .idle
-        var seen: Set<String> = []
-        let own: [ReadinessCheck] = cluster.resources.filter { $0.workload && $0.disabled != true }.compactMap {
-            resource in
-            func obstacle(_ state: String, _ remedy: String, isPlanned: Bool = false) -> ReadinessCheck? {
-                guard seen.insert(resource.id).inserted else { return nil }
-                return ReadinessCheck(
-                    "resource", subject: resource.id, affects: .both, isPlanned: isPlanned, "\(resource.id) \(state)",
-                    remedy: remedy)
+        let explained: [ReadinessCheck] = (cluster.faults ?? []).filter { $0.code == "resource" }
+        var seen: Set<String> = Set(explained.map(\.subject))
+        return explained
+            + workload.filter { $0.managed && !running.contains(service($0)) && seen.insert($0.id).inserted }.map {
+                ReadinessCheck(
+                    "resource", subject: $0.id, affects: .both, "\($0.id) is not running", remedy: "See crm_mon -1rf.")
             }
-            if resource.failed { return obstacle("has failed", "See crm_mon -1rf.") }
-            if !resource.managed { return obstacle("is unmanaged", "Pacemaker does not move it.", isPlanned: true) }
-            return isIdle && !running.contains(service(resource))
-                ? obstacle("is not running", "See crm_mon -1rf.") : nil
-        }
-        return own + (isIdle ? (cluster.faults ?? []).filter(Self.isAboutServices) : [])
     }
+
+    /// Why services would not fail over.
+    package var takeover: [ReadinessCheck] {
+        var seen: Set<String> = Set(outages.map(\.subject))
+        let own: [ReadinessCheck] = workload.filter { ($0.failed || !$0.managed) && seen.insert($0.id).inserted }.map {
+            ReadinessCheck(
+                "resource", subject: $0.id, affects: .both, isPlanned: !$0.failed,
+                "\($0.id) \($0.failed ? "has failed" : "is unmanaged")",
+                remedy: $0.failed ? "See crm_mon -1rf." : "Pacemaker does not move it.")
+        }
+        return own + (cluster.faults ?? []).filter { $0.code == "crash" }
+    }
+
+    private var workload: [ResourceDocument] { cluster.resources.filter { $0.workload && $0.disabled != true } }
 
     private static func isAboutServices(_ fault: ReadinessCheck) -> Bool { ["resource", "crash"].contains(fault.code) }
 }

@@ -85,7 +85,7 @@ struct ClusterExamination {
 
     /// The simulated crashes say more than the daemon's guess at them, and the simulation shows what is about to start.
     private func services(_ cluster: ClusterReadiness, _ loss: ServiceLoss, rest: [Placement]) -> [Diagnosis] {
-        cluster.services.filter { $0.code == "resource" }.compactMap { check in
+        (cluster.outages + cluster.takeover).filter { $0.code == "resource" }.compactMap { check in
             guard !check.isPlanned else { return Diagnosis(check) }
             let graph: ResourceGraph = ResourceGraph(cib)
             let isClone: Bool = !cib.primitives.contains { $0["id"] == check.subject }

@@ -59,8 +59,6 @@ struct DoctorReport: Encodable {
         guard ready else {
             return count(.fail) > 0 ? "NOT READY: failover is at risk" : "UNKNOWN: failover was not simulated"
         }
-        let pinned: [String] = results.filter { $0.status == .warn && $0.check == "crash" }.map(\.subject)
-        if !pinned.isEmpty { return "PARTLY READY: some workload would not survive a crash of \(pinned.listed)" }
         return evacuation == .paused ? "PARTLY READY: evacuation is paused" : "READY: failover would work now"
     }
 

@@ -53,19 +53,18 @@ struct FailoverCheck: Sendable {
     private func crash(_ node: String) async throws(ClusterError) -> [Diagnosis] {
         let result = try await Rehearsal(.crash(node: node), on: cib, runner: runner)
         // What cannot be stopped, because it is unmanaged or its node is not fenced, still shows on the dead node.
-        let lost: [String] = loss.lost(after: result.after.filter { $0.node != node })
+        let stopping: [String] = loss.lost(after: result.after.filter { $0.node != node })
+        let lost: [String] = stopping.filter { !loss.isExpendable($0) }
         guard !lost.isEmpty else {
-            return [
-                Diagnosis(
-                    .ok, "crash", node, "If \(node) crashes, \(outcome("fail over", node)).", affects: .crashRecovery)
-            ]
+            let text: String = "If \(node) crashes, \(outcome("fail over", node, except: stopping))."
+            return [Diagnosis(.ok, "crash", node, text, affects: .crashRecovery)]
         }
         let misfits: [String] = try await capacity.misfits(among: lost, without: node)
         let rows: [Diagnosis] = misfits.isEmpty ? [] : [capacity.shortage(of: misfits, without: node)]
         let blocked: [String] = lost.filter { !misfits.contains($0) }
         guard !blocked.isEmpty else { return rows }
         return rows + [
-            loss.diagnosis(
+            failure(
                 "crash", node: node, lost: blocked, after: result.after,
                 text: "If \(node) crashes, \(blocked.listed) would run nowhere")
         ]
@@ -79,7 +78,7 @@ struct FailoverCheck: Sendable {
         }
         guard !agentless.contains(node) else {
             return Diagnosis(
-                view.workloadNames(on: node).isEmpty ? .skip : .warn, "evacuation", node,
+                view.workloadNames(on: node).isEmpty ? .skip : .fail, "evacuation", node,
                 "Forewarn does not run on \(node), so nothing is evacuated from it or to it.", affects: .evacuation)
         }
         if view.usesPreferences, view.workloadNames(on: node).isEmpty { return ok(outcome("move", node)) }
@@ -117,14 +116,17 @@ struct FailoverCheck: Sendable {
                     + "options, and lower any stickiness or preference that outweighs the score.", affects: .evacuation,
                 run: ["crm_simulate --live-check --show-scores"])
         }
+        if outlook.route == .partial || direct.changesNothing, !staying.isEmpty, staying.allSatisfy(loss.isExpendable) {
+            return ok(outcome("move", node, except: staying))
+        }
         if !staying.isEmpty, !stranded.isEmpty {
-            return loss.diagnosis(
+            return failure(
                 "evacuation", node: node, lost: stranded, after: standby.after,
                 text: "\(event), \(stranded.listed) could not leave it")
         }
         let lost: [String] = loss.lost(after: direct.after)
         guard lost.isEmpty else {
-            return loss.diagnosis(
+            return failure(
                 "evacuation", node: node, lost: lost, after: direct.after,
                 text: "\(event), it is not evacuated, because \(lost.listed) would stop")
         }
@@ -133,21 +135,26 @@ struct FailoverCheck: Sendable {
             return ok("no service depends on it alone")
         }
         return Diagnosis(
-            .warn, "evacuation", node,
+            .fail, "evacuation", node,
             "\(event), it is \(outlook.route == .partial ? "only partly" : "not") evacuated. \(outlook.evidence).",
             affects: .evacuation,
             run: ["crm_simulate --live-check --show-scores"])
     }
 
-    private func outcome(_ verb: String, _ node: String) -> String {
-        let names: [String] = view.workloadNames(on: node)
-        return names.isEmpty ? "it has no workload to \(verb)" : "\(names.listed) would \(verb)"
+    /// - Parameter after: the placements once `node` is out.
+    private func failure(_ check: String, node: String, lost: [String], after: [Placement], text: String) -> Diagnosis {
+        let (cause, commands): (String, [String]) = loss.causes(of: lost, without: node, after: after)
+        return Diagnosis(
+            .fail, check, node, "\(text): \(cause)", affects: check == "crash" ? .crashRecovery : .evacuation,
+            run: commands)
     }
-}
 
-extension [String] {
-    /// For a sentence: the first few, and how many more.
-    var listed: String { prefix(5).joined(separator: ", ") + (count > 5 ? " and \(count - 5) more" : "") }
+    /// - Parameter expendable: services that are not meant to leave the node.
+    private func outcome(_ verb: String, _ node: String, except expendable: [String] = []) -> String {
+        let names: [String] = view.workloadNames(on: node).filter { !expendable.contains($0) }
+        return (names.isEmpty ? "it has no workload to \(verb)" : "\(names.listed) would \(verb)")
+            + (expendable.isEmpty ? "" : "; \(expendable.listed) is configured not to \(verb)")
+    }
 }
 
 extension ClusterView {

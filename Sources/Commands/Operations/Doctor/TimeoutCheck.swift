@@ -92,7 +92,3 @@ struct TimeoutCheck {
         ClusterSetting(.option, FencingOption.timeout.name(in: fencing.cib.options), ClusterTime.text(timeout))
     }
 }
-
-extension Array where Element: Equatable {
-    var removingDuplicates: [Element] { reduce(into: []) { if !$0.contains($1) { $0.append($1) } } }
-}

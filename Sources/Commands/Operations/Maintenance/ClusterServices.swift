@@ -1,4 +1,5 @@
 internal import Cluster
+internal import HealthModel
 internal import LinuxAccess
 
 /// Stops the cluster's systemd units so that a reboot does not start them, and puts them back as they were.

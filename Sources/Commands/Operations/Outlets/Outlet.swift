@@ -1,4 +1,5 @@
 internal import Cluster
+internal import HealthModel
 internal import LinuxAccess
 
 /// One switched outlet of a node, operated through its stock fence agent.

@@ -1,5 +1,6 @@
 internal import AgentConfiguration
 internal import Cluster
+internal import HealthModel
 internal import LinuxAccess
 
 /// The outlets that setup is asked to add.

@@ -1,5 +1,6 @@
 internal import AgentConfiguration
 internal import Cluster
+internal import HealthModel
 internal import LinuxAccess
 
 /// Creates a cluster with pcs or crmsh. It never forces them, so an existing cluster is never overwritten.

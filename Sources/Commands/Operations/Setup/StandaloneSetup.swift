@@ -1,6 +1,7 @@
 internal import AgentAPI
 internal import AgentConfiguration
 internal import Cluster
+internal import HealthModel
 internal import LinuxAccess
 internal import TerminalText
 

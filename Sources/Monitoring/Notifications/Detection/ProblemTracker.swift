@@ -54,7 +54,7 @@ struct ProblemTracker: Codable, Sendable {
         (problem.startedAt, problem.incident, problem.change) = (
             since, "\(found.id)@\(since)", returns > 0 ? .flapping : nil
         )
-        courses?[found.id] = Course(levels: problems.records[found.id]?.levels ?? [:], returns: returns)
+        courses?[found.id] = Course(levels: problems.levels(of: found.id), returns: returns)
         active[found.id] = problem
         return problem
     }
@@ -66,7 +66,7 @@ struct ProblemTracker: Codable, Sendable {
         (problem.startedAt, problem.incident) = (known.startedAt, known.incident)
         // Critical until resolved: a reading that hovers at a threshold is notified once.
         problem.severity = max(found.severity, known.severity)
-        var levels: [String: Int] = problems.records[found.id]?.levels ?? [:]
+        var levels: [String: Int] = problems.levels(of: found.id)
         // Longer than a restart of the daemon or a probe takes.
         let isObserved: Bool = problems.records[found.id]?.observed != false
         if !isObserved, debounce.settled("hidden \(found.id)", for: delay * 4, at: now) != nil {

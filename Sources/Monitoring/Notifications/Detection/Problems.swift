@@ -18,6 +18,7 @@ struct Problems: Sendable {
     private(set) var lost: Set<String> = []
     /// The daemon's newest record of each hardware problem, by notice id.
     private(set) var records: [String: ProblemDocument] = [:]
+    private var otherLevels: [String: [String: Int]] = [:]
     private var keepsRecords: Bool = false
     private var isHealthUnknown: Bool = false
     /// When the daemon started, if that was a moment ago.
@@ -68,7 +69,15 @@ struct Problems: Sendable {
         (keepsRecords, isHealthUnknown) = (status.problems != nil, status.health == .unknown)
         restartedAt = status.uptimeMilliseconds.flatMap { $0 / 1000 < Self.settlingSeconds ? time - $0 / 1000 : nil }
         lost = Set(status.cluster.nodes.filter { !$0.online }.map { Notice.id(.peer, key: $0.name) })
+        let protection: ProtectionProblems = ProtectionProblems(status, beside: present, at: time)
+        present += protection.present
+        withheld.formUnion(protection.withheld)
+        unknownIDs.formUnion(protection.unknown)
+        otherLevels = protection.levels
     }
+
+    /// How bad each part of a problem is. A rise is notified.
+    func levels(of id: String) -> [String: Int] { records[id]?.levels ?? otherLevels[id] ?? [:] }
 
     /// How a problem that is not present has ended; nil if this poll does not show that it has.
     func outcome(of problem: Notice) -> ProblemDocument.Outcome? {

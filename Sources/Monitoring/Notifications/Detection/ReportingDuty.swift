@@ -23,7 +23,7 @@ struct ReportingDuty {
 
     func reports(node: String) -> Bool { NodeRing.successors(of: node, among: reporters).first == local }
 
-    func reports(_ alarm: Alarm) -> Bool {
-        !Self.sharedAlarms.contains(alarm.code.rawValue) || reporters.min() == local
-    }
+    var reportsForCluster: Bool { reporters.min() == local }
+
+    func reports(_ alarm: Alarm) -> Bool { !Self.sharedAlarms.contains(alarm.code.rawValue) || reportsForCluster }
 }

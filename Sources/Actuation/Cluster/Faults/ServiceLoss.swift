@@ -1,8 +1,7 @@
-internal import Cluster
-internal import HealthModel
+package import HealthModel
 
 /// The services that a simulated event leaves down, and why.
-struct ServiceLoss {
+package struct ServiceLoss: Sendable {
     private let cib: CIBReading
     private let view: ClusterView
     private let graph: ResourceGraph
@@ -10,14 +9,14 @@ struct ServiceLoss {
     private let rest: [Placement]
     private let primitives: Set<String>
 
-    init(cib: CIBReading, view: ClusterView, rest: [Placement]) {
+    package init(cib: CIBReading, view: ClusterView, rest: [Placement]) {
         (self.cib, self.view, self.rest) = (cib, view, rest)
         graph = ResourceGraph(cib)
         primitives = Set(cib.primitives.compactMap { $0["id"] })
     }
 
     /// What runs at rest, and afterwards has no instance or no promoted one.
-    func lost(after: [Placement]) -> [String] {
+    package func lost(after: [Placement]) -> [String] {
         func services(_ placements: [Placement], promoted: Bool) -> Set<String> {
             Set(
                 placements.filter { !$0.isFenceDevice && $0.node != nil && (!promoted || Self.isPromoted($0)) }.map(
@@ -28,7 +27,7 @@ struct ServiceLoss {
     }
 
     /// The workload that stays on `node`, without the unpromoted instances of clones that also run elsewhere.
-    func staying(on node: String, in result: PlacementPreview) -> [String] {
+    package func staying(on node: String, in result: PlacementPreview) -> [String] {
         result.stranded(on: node).filter { id in
             result.before.contains {
                 $0.resource == id && $0.node == node && (!$0.isCloneInstance || Self.isPromoted($0))
@@ -37,50 +36,44 @@ struct ServiceLoss {
         }.map(service).removingDuplicates
     }
 
-    /// A loss that the operator has configured is a warning; any other is a failure.
+    /// It is meant to stop when its node does: it runs beside a replica, or the operator has set `critical=false` on it.
+    package func isExpendable(_ id: String) -> Bool { graph.isExpendable(id, in: cib) }
+
+    /// Why no other node takes the lost services, as whole sentences, and the commands that change that.
     /// - Parameter after: the placements once `node` is out.
-    func diagnosis(_ check: String, node: String, lost: [String], after: [Placement], text: String) -> Diagnosis {
+    package func causes(of lost: [String], without node: String, after: [Placement]) -> (
+        text: String, commands: [String]
+    ) {
         let causes: PlacementBlockers = PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints)
         let targets: [String] = view.serving.map(\.name).filter { $0 != node }
-        var blockers: [String: [PlacementBlockers.Blocker]] = [:]
-        var intended: Set<String> = []
-        for id in lost where !targets.isEmpty {
-            let found: [[PlacementBlockers.Blocker]] = targets.map {
-                causes.blockers(of: id, on: $0) + separation(of: id, on: $0, after)
-            }
-            blockers[id] = found.flatMap { $0 }
-            if found.allSatisfy({ $0.contains { $0.kind == .intended } }) { intended.insert(id) }
+        let blockers: [PlacementBlockers.Blocker] = lost.flatMap { id in
+            targets.flatMap { causes.blockers(of: id, on: $0) + separation(of: id, on: $0, after) }
+        }.removingDuplicates
+        guard !blockers.isEmpty else {
+            return (
+                otherCause(of: lost, hasTarget: !targets.isEmpty),
+                ["crm_mon -1 --failcounts", "crm_simulate --live-check --show-scores --show-utilization"]
+            )
         }
-        let faulty: [String] = lost.filter { graph.requirements(of: $0).isDisjoint(with: intended) }
-        let shown: [PlacementBlockers.Blocker] = (faulty.isEmpty ? lost : faulty).flatMap { blockers[$0] ?? [] }
-            .removingDuplicates
-        let affects: ReadinessCheck.Effect = check == "crash" ? .crashRecovery : .evacuation
-        guard !shown.isEmpty else {
-            return Diagnosis(
-                .fail, check, node, "\(text). \(otherCause(of: faulty, hasTarget: !targets.isEmpty))", affects: affects,
-                run: ["crm_mon -1 --failcounts", "crm_simulate --live-check --show-scores --show-utilization"])
-        }
-        let commands: [String] = shown.flatMap(\.commands).removingDuplicates
         let advice: String =
-            faulty.isEmpty && !commands.isEmpty ? " Remove the constraint unless that is intended." : ""
-        return Diagnosis(
-            faulty.isEmpty ? .warn : .fail, check, node,
-            "\(text): \(shown.map(\.text).prefix(5).joined(separator: "; ")).\(advice)",
-            affects: affects, run: commands)
+            blockers.contains { $0.kind == .intended }
+            ? " Remove the constraint, or set the meta attribute critical=false on a resource that need not fail over."
+            : ""
+        return (
+            blockers.map(\.text).prefix(5).joined(separator: "; ") + "." + advice,
+            blockers.flatMap(\.commands).removingDuplicates
+        )
     }
 
     /// Why a service that is down cannot start on any node.
-    func blockers(of id: String) -> [PlacementBlockers.Blocker] {
+    package func blockers(of id: String) -> [PlacementBlockers.Blocker] {
         let causes: PlacementBlockers = PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints)
         return view.serving.flatMap { causes.blockers(of: id, on: $0.name) }.removingDuplicates
     }
 
     /// Colocations that keep a service off the node that is left.
     private func separation(of id: String, on target: String, _ after: [Placement]) -> [PlacementBlockers.Blocker] {
-        if graph.followsStandby(id) {
-            return [PlacementBlockers.Blocker(kind: .intended, text: "\(id) runs only beside a replica", commands: [])]
-        }
-        return view.constraints.filter { constraint in
+        view.constraints.filter { constraint in
             guard constraint.kind == .apart, constraint.resources.contains(id), let other = constraint.other else {
                 return false
             }
@@ -92,17 +85,17 @@ struct ServiceLoss {
     }
 
     private func otherCause(of lost: [String], hasTarget: Bool) -> String {
-        guard hasTarget else { return "No other node is available." }
+        guard hasTarget else { return "no other node is available." }
         if view.resources.contains(where: { !$0.managed && lost.contains($0.id) }) {
             return "Pacemaker does not move unmanaged resources."
         }
         if view.replicated.contains(where: { lost.contains($0.primitive ?? "") }) {
-            return "Check the replica and its promotion score."
+            return "no replica can be promoted. Check the replica and its promotion score."
         }
-        guard cib.options["placement-strategy"] ?? "default" != "default", !cib.isLarge else {
-            return "Check the other node\(cib.isLarge ? "s" : "") and the constraints."
+        guard cib.options["placement-strategy"] ?? "default" != "default", !cib.hasSeveralPeers else {
+            return "no other node would take over. Check the constraints."
         }
-        return "Check that the remaining nodes have the capacity (utilization) for everything."
+        return "no other node would take over. Check that the remaining nodes have the capacity (utilization)."
     }
 
     private static func isPromoted(_ placement: Placement) -> Bool { ["Promoted", "Master"].contains(placement.role) }

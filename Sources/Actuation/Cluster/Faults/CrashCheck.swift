@@ -1,0 +1,60 @@
+internal import HealthModel
+
+/// Simulates the crash of each node on which a service depends, as doctor does.
+struct CrashCheck: Sendable {
+    /// What the result depends on. Monitor results and the agents' status are no part of it.
+    struct Basis: Equatable, Sendable {
+        let configuration: [String?]
+        let attributes: [[String: String]]
+        let serving: [String]
+        let resources: [ResourceView]
+        /// They can depend on the time.
+        let constraints: [ConstraintView]
+    }
+
+    static let code: String = "crash"
+
+    let cib: CIBReading
+    let view: ClusterView
+
+    var basis: Basis {
+        Basis(
+            configuration: [cib.tree["admin_epoch"], cib.tree["epoch"]],
+            attributes: view.nodes.map { cib.transientAttributes(of: $0.name) }, serving: view.serving.map(\.name),
+            resources: view.resources, constraints: view.constraints)
+    }
+
+    /// False where status already says why nothing would fail over.
+    private var applies: Bool {
+        view.quorate && view.serving.count > 1 && !view.maintenanceMode
+            && !view.nodes.contains { $0.maintenance || $0.unclean }
+            && !view.resources.contains { $0.isWorkload && !$0.managed && !$0.nodes.isEmpty }
+    }
+
+    private var neededNodes: [String] {
+        let running: [ResourceView] = view.resources.filter { !$0.isFenceDevice && !$0.nodes.isEmpty }
+        let instances: [String: [ResourceView]] = Dictionary(grouping: running, by: \.id)
+        let needed: [String] = running.filter { $0.isWorkload || instances[$0.id]?.count == 1 }.flatMap(\.nodes)
+        return view.serving.map(\.name).filter(needed.contains)
+    }
+
+    /// One for each node whose crash would leave a service down.
+    func faults(runner: any CommandRunner) async throws(ClusterError) -> [ReadinessCheck] {
+        var found: [ReadinessCheck] = []
+        for node in applies ? neededNodes : [] {
+            let result: Rehearsal = try await Rehearsal(.crash(node: node), on: cib, runner: runner)
+            let loss: ServiceLoss = ServiceLoss(cib: cib, view: view, rest: result.before)
+            let lost: [String] = loss.lost(after: result.after.filter { $0.node != node }).filter {
+                !loss.isExpendable($0)
+            }
+            guard !lost.isEmpty else { continue }
+            let (cause, commands): (String, [String]) = loss.causes(of: lost, without: node, after: result.after)
+            found.append(
+                ReadinessCheck(
+                    Self.code, subject: node, affects: .both, "\(lost.listed) cannot fail over from \(node)",
+                    detail: cause,
+                    remedy: ReadinessCheck.seeDoctor, commands: commands))
+        }
+        return found
+    }
+}

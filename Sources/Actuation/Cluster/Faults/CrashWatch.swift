@@ -1,0 +1,80 @@
+internal import HealthModel
+
+/// Repeats the `CrashCheck` in the background when the cluster has changed, so that an observation never waits for it.
+package actor CrashWatch {
+    private static let shortestPause: Duration = .seconds(5)
+    /// The pause after a check is this many times its length, which bounds the load on a cluster that keeps changing.
+    private static let pauseFactor: Int = 20
+    private static let retryPause: Duration = .seconds(60)
+
+    private let runner: any CommandRunner
+    private let clock: ActuatorClock
+    private let wakeUps: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) =
+        AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    /// The newest observation, until it has been checked.
+    private var due: CrashCheck?
+    /// Of the newest observation of an idle cluster.
+    private var latest: CrashCheck.Basis?
+    /// What the newest observation showed without a simulation.
+    private var evident: [ReadinessCheck] = []
+    /// `basis` is nil after a failure.
+    private var result: (basis: CrashCheck.Basis?, faults: [ReadinessCheck]) = (nil, [])
+    /// One failure is retried before it is reported.
+    private var hasFailed: Bool = false
+
+    init(runner: any CommandRunner, clock: ActuatorClock) { (self.runner, self.clock) = (runner, clock) }
+
+    /// Runs until cancelled, and is suspended while nothing changes.
+    func run() async {
+        for await _ in wakeUps.stream {
+            while due != nil, !Task.isCancelled { await clock.pause(await check()) }
+        }
+    }
+
+    /// Completes the faults of a new observation. A cluster in transition is not checked.
+    func observe(_ view: ClusterView, _ cib: CIBReading) -> [ReadinessCheck] {
+        let all: [ReadinessCheck] = view.faults ?? []
+        evident = all.filter { $0.code == CrashCheck.code }
+        due = nil
+        if view.transition == .idle {
+            let check: CrashCheck = CrashCheck(cib: cib, view: view)
+            latest = check.basis
+            if latest != result.basis {
+                due = check
+                wakeUps.continuation.yield()
+            }
+        }
+        return all.filter { $0.code != CrashCheck.code } + faults
+    }
+
+    /// Added to the CIB's revision, so that an idle daemon notices a new result.
+    var revisionSuffix: String { faults.isEmpty ? "" : " crash " + ShortDigest.of(faults.map(\.cause).joined()) }
+
+    /// Until a change has been checked, the faults from before it stand.
+    private var faults: [ReadinessCheck] {
+        guard latest == nil || latest != result.basis else { return result.faults }
+        return result.faults + evident.filter { fault in !result.faults.contains { $0.subject == fault.subject } }
+    }
+
+    /// Checks the observation that is due.
+    /// - Returns: how long to wait before the next check.
+    func check() async -> Duration {
+        guard let check = due else { return .zero }
+        let start: MonotonicInstant = clock.now()
+        var pause: Duration = Self.shortestPause
+        do {
+            result = (check.basis, try await check.faults(runner: runner))
+            hasFailed = false
+            if latest == result.basis { due = nil }
+        } catch _ where !hasFailed {
+            hasFailed = true
+        } catch {
+            let failure: ReadinessCheck = ReadinessCheck(
+                CrashCheck.code, .unknown, affects: .crashRecovery, "a crash cannot be simulated",
+                detail: error.message,
+                remedy: ReadinessCheck.seeDoctor)
+            (result, pause) = ((nil, [failure]), Self.retryPause)
+        }
+        return max(pause, start.age(at: clock.now()) * Self.pauseFactor)
+    }
+}

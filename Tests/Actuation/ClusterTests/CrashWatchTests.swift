@@ -1,0 +1,98 @@
+import HealthModel
+import Synchronization
+import Testing
+
+@testable import Cluster
+
+/// The actuator's simulation of crashes, by Pacemaker's scheduler.
+@Suite struct CrashWatchTests {
+    private final class Counting: CommandRunner {
+        let cluster: FileCluster
+        let simulations = Mutex(0)
+        let fails = Mutex(false)
+
+        init(_ cluster: FileCluster) { self.cluster = cluster }
+
+        func run(_ command: PacemakerCommand) async -> CommandResult {
+            guard command.tool == .crmSimulate else { return await cluster.run(command) }
+            simulations.withLock { $0 += 1 }
+            return fails.withLock { $0 } ? .failed(1) : await cluster.run(command)
+        }
+    }
+
+    private struct Stage {
+        let runner: Counting
+        let watch: CrashWatch
+        let reader: ClusterReader
+
+        init(_ resources: String, constraints: String = "") async throws {
+            runner = Counting(try await FileCluster(resources, constraints: constraints))
+            watch = CrashWatch(runner: runner, clock: Fixture.clock)
+            reader = ClusterReader(runner: runner, now: Fixture.clock.now, hasQuorumDevice: { false }, crashes: watch)
+        }
+
+        func faults(_ code: String = "crash") async throws -> [String] {
+            try await (reader.observe().faults ?? []).filter { $0.code == code }.map(\.cause)
+        }
+
+        func checkedFaults() async throws -> [String] {
+            _ = try await reader.observe()
+            #expect(await watch.check() >= .seconds(5))
+            return try await faults()
+        }
+    }
+
+    private static func dummy(_ id: String, _ content: String = "") -> String {
+        "<primitive id='\(id)' class='ocf' provider='pacemaker' type='Dummy'>\(content)</primitive>"
+    }
+
+    private static let ban = "<rsc_location id='location-svc' rsc='svc' node='b' score='-INFINITY'/>"
+
+    @Test func aBanShowsAtOnceAndExplainsTheOutage() async throws {
+        let stage = try await Stage(Self.dummy("svc"), constraints: Self.ban)
+        #expect(
+            try await stage.faults() == ["svc cannot fail over from a: the constraint location-svc bans it from b."])
+        #expect(stage.runner.simulations.withLock { $0 } == 0)
+        #expect(try await stage.checkedFaults().first?.contains("bans it from b. Remove the constraint") == true)
+        try await stage.runner.cluster.settle("--node-fail a")
+        #expect(
+            try await stage.faults("resource") == ["svc is not running: the constraint location-svc bans it from b."])
+    }
+
+    @Test func whatOnlyASimulationShowsChangesTheRevision() async throws {
+        let stage = try await Stage(Self.dummy("svc") + Self.dummy("web"))
+        #expect(try await stage.checkedFaults() == [])
+        try await stage.runner.cluster.shell(
+            "cibadmin -C -o constraints -X \"<rsc_colocation id='apart' rsc='web' with-rsc='svc' score='-INFINITY'/>\"")
+        try await stage.runner.cluster.settle()
+        let before = try await stage.reader.observe().revision
+        #expect(try await stage.reader.revision() == before)
+        let faults = try await stage.checkedFaults()
+        #expect(faults.count == 2 && faults.allSatisfy { $0.contains("the constraint apart keeps web apart from svc") })
+        let after = try await stage.reader.observe().revision
+        #expect(try await stage.reader.revision() == after && after != before)
+    }
+
+    @Test func anUnchangedClusterIsNotSimulatedAgain() async throws {
+        let stage = try await Stage(Self.dummy("svc"))
+        #expect(try await stage.checkedFaults() == [])
+        #expect(await stage.watch.check() == .zero)
+        #expect(stage.runner.simulations.withLock { $0 } == 1)
+    }
+
+    @Test func aResourceThatIsNotCriticalMayBePinned() async throws {
+        let stage = try await Stage(
+            Self.dummy("svc", FileCluster.set("meta", ["critical": "false"])), constraints: Self.ban)
+        #expect(try await stage.faults() == [])
+        #expect(try await stage.checkedFaults() == [])
+    }
+
+    @Test func onlyARepeatedFailureIsReported() async throws {
+        let stage = try await Stage(Self.dummy("svc"))
+        stage.runner.fails.withLock { $0 = true }
+        #expect(try await stage.checkedFaults() == [])
+        #expect(try await stage.checkedFaults().first?.hasPrefix("a crash cannot be simulated") == true)
+        stage.runner.fails.withLock { $0 = false }
+        #expect(try await stage.checkedFaults() == [])
+    }
+}

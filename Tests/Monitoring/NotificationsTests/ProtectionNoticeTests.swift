@@ -1,0 +1,73 @@
+import AgentAPI
+import HealthModel
+import Testing
+
+@testable import Notifications
+
+/// Outages and losses of protection, at the shipped timings.
+@Suite struct ProtectionNoticeTests {
+    private let ban = ReadinessCheck("crash", subject: "a", affects: .both, "app cannot fail over from a")
+
+    private func protectedPair() throws -> Stage {
+        var stage = try Stage()
+        (stage.status.cluster.quorate, stage.status.cluster.transition, stage.status.readiness) = (true, .idle, [:])
+        stage.status.fencing = ["a", "b"].map { FencingDocument(target: $0, device: $0, proved: true, evidence: "") }
+        run(["app", "vip"], in: &stage)
+        try #require(headlines(&stage) == [] && stage.status.protection?.isProtected == true)
+        return stage
+    }
+
+    private func run(_ running: [String], in stage: inout Stage) {
+        stage.status.cluster.resources = ["app", "vip"].map { id in
+            ResourceDocument(
+                ResourceView(
+                    id: id, agent: "ocf:x", role: "Started", nodes: running.contains(id) ? ["a"] : [], managed: true,
+                    blocked: false, failed: false, clone: nil, group: nil))
+        }
+    }
+
+    private func headlines(_ stage: inout Stage, _ seconds: Int64 = 100) -> [String] {
+        stage.status.protection = Protection(stage.status)
+        return stage.headlines(seconds)
+    }
+
+    @Test func anOutageIsSentAndSoAreItsGrowthAndItsEnd() throws {
+        var stage = try protectedPair()
+        run(["app"], in: &stage)
+        #expect(headlines(&stage) == ["CRITICAL a: vip is not running"])
+        // Pacemaker tries again.
+        stage.status.cluster.transition = .active
+        #expect(headlines(&stage) == [])
+        stage.status.cluster.transition = .idle
+        run([], in: &stage)
+        #expect(headlines(&stage) == ["CRITICAL a: 2 services are down: app, vip, worse than before"])
+        run(["app", "vip"], in: &stage)
+        #expect(headlines(&stage) == ["RESOLVED a: 2 services are down: app, vip"])
+    }
+
+    @Test func aLossIsNotResolvedWhileAnotherObstacleHidesIt() throws {
+        var stage = try protectedPair()
+        stage.status.cluster.faults = [ban]
+        #expect(headlines(&stage) == ["CRITICAL a: not protected: app cannot fail over from a"])
+        (stage.status.cluster.nodes[1].standby, stage.status.cluster.faults) = (true, nil)
+        #expect(headlines(&stage) == [])
+        stage.status.cluster.nodes[1].standby = false
+        #expect(headlines(&stage) == ["RESOLVED a: not protected: app cannot fail over from a"])
+    }
+
+    @Test func aHoldIsAWarningAndTheDwellIsNothing() throws {
+        var stage = try protectedPair()
+        stage.status.hold = HoldDocument(owner: "root", reason: "test", ageMilliseconds: 0, remainingMilliseconds: nil)
+        #expect(headlines(&stage) == ["WARNING a: not protected: a is on hold"])
+        (stage.status.hold, stage.status.recovering) = (nil, ["a"])
+        #expect(headlines(&stage) == ["RESOLVED a: not protected: a is on hold"])
+        #expect(stage.status.protection?.outlook?.line == "Crash recovery: ready. Evacuation: paused.")
+    }
+
+    @Test func statusLeadsWithTheStoppedService() throws {
+        var stage = try protectedPair()
+        run(["vip"], in: &stage)
+        stage.status.cluster.nodes[1].online = false
+        #expect(Protection(stage.status).headline == "NOT PROTECTED: app is not running (mode: act)")
+    }
+}
