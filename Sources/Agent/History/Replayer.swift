@@ -19,6 +19,8 @@ package struct Replayer: Sendable {
     /// By node.
     private var statements: [String: NodeStatement] = [:]
     private var previews: [PreviewKnowledge] = []
+    /// Stands in for the CIB's revision, which is not recorded: it changed whenever the preferences were checked.
+    private var preferenceChecks: Int = 0
 
     /// The decision that stands in the history.
     private var recorded: DecisionGist?
@@ -90,6 +92,7 @@ package struct Replayer: Sendable {
         case .previewed(let preview):
             previews.removeAll { $0.request == preview.request }
             previews.append(preview)
+            if case .preferences = preview.request { preferenceChecks += 1 }
         case .previewsForgotten: previews = []
         case .step(let step): return take(step, at: entry.at)
         case .finished(let action, let outcome): finished(action, outcome, at: entry.at)
@@ -162,7 +165,12 @@ package struct Replayer: Sendable {
     // MARK: - Steps
 
     private func makeInput(at now: MonotonicInstant, nonce: String?) -> DecisionInput {
-        DecisionInput(
+        var cluster: ClusterKnowledge = cluster
+        if case .view(var view) = cluster {
+            view.revision = String(preferenceChecks)
+            cluster = .view(view)
+        }
+        return DecisionInput(
             now: now, boot: boot, wall: summary.wallSeconds(at: now), assessment: assessment, cluster: cluster,
             statements: statements.values.sorted { $0.node < $1.node }, previews: previews, nonce: nonce ?? "replayed")
     }
