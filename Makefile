@@ -5,7 +5,7 @@ SHELL := lab/tools/make-shell
 ifndef SIDE_BY_SIDE
 .NOTPARALLEL:
 endif
-.PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate latency footprint fuzz model oracle \
+.PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate sweep latency footprint fuzz model oracle \
 	lint format clean release recovery demo demo-programs test-packages core-test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check
 
 # `make test-full` is `make test` with more tests, so together they run each test once.
@@ -244,6 +244,7 @@ bench: build ## the benchmarks of docs/development/benchmarks.md that have no ta
 	@lab/tools/install-packages bench
 	lab/bench/bench_monitoring.py .build/release
 	lab/bench/bench_defaults.py .build/release
+	lab/bench/bench_second_fault.py .build/release
 	lab/bench/bench_status.py .build/release
 	lab/bench/bench_doctor.py .build/release
 	lab/bench/bench_fence.py .build/release
@@ -260,6 +261,10 @@ throughput: build ## readings assessed in a second
 
 simulate: build ## the policy on a simulated cluster with faults, SEEDS=1000: coverage, and every broken invariant
 	$(MEASURE) simulate --seeds $(SEEDS) --threads $$(nproc)
+
+sweep: packages ## every pair of failures at the shipped settings, in virtual time; CASES=words picks some
+	FOREWARN_TARGETS=ScenarioTests $(SWIFT_BUILD) --build-tests $(BUILD_FLAGS)
+	FOREWARN_TARGETS=ScenarioTests FOREWARN_SWEEP='$(or $(CASES),all)' lab/tools/swift-test 3600 $(BUILD)/release --filter SweepTests
 
 latency: build ## from a lost carrier, and from a removed disk, to the finding in the daemon
 	@if lab/tools/possible "the latency measurement"; then $(WITH_LAB) lab/lab latency --build .build/release; else [ $$? -eq 2 ]; fi

@@ -62,7 +62,10 @@ let package = Package(
         // What entered a decision, kept to be run through the policy again.
         .target(name: "History", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
 
-        .target(name: "Simulation", dependencies: ["AgentCore", "HealthModel", "HealthPolicy"], swiftSettings: strict),
+        .target(name: "ClusterModel", dependencies: ["HealthModel"], swiftSettings: strict),
+        .target(
+            name: "Simulation", dependencies: ["AgentCore", "ClusterModel", "HealthModel", "HealthPolicy"],
+            swiftSettings: strict),
 
         // Hands and eyes.
         .target(name: "TerminalText", swiftSettings: strict),
@@ -247,7 +250,8 @@ let package = Package(
 
         // Test doubles and tests.
         .target(
-            name: "HealthTestKit", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
+            name: "HealthTestKit", dependencies: ["ClusterModel", "HealthModel", "HealthPolicy", "LinuxAccess"],
+            swiftSettings: strict),
         .testTarget(name: "ArchitectureTests", swiftSettings: strict),
         .testTarget(
             name: "CommandLineTests", dependencies: ["AgentAPI", "Assessing", "HealthModel", "TerminalText"],
@@ -349,7 +353,8 @@ let package = Package(
             swiftSettings: strict),
         .testTarget(
             name: "OperationsTests",
-            dependencies: ["HealthTestKit", "LinuxAccess", "Operations", "PowerControl"], swiftSettings: strict),
+            dependencies: ["ClusterModel", "HealthTestKit", "LinuxAccess", "Operations", "PowerControl"],
+            swiftSettings: strict),
         .testTarget(
             name: "ClusterTests",
             dependencies: [
@@ -360,7 +365,8 @@ let package = Package(
         .testTarget(
             name: "HealthAgentTests",
             dependencies: [
-                "AgentAPI", "AgentConfiguration", "AgentCore", "HealthAgent", "HealthModel", "HealthPolicy",
+                "AgentAPI", "AgentConfiguration", "AgentCore", "ClusterModel", "HealthAgent", "HealthModel",
+                "HealthPolicy",
                 "HealthStore",
                 "HealthTestKit", "History", "PolicyConfiguration", "Replay", "LinuxAccess",
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -371,9 +377,10 @@ let package = Package(
         .testTarget(
             name: "ScenarioTests",
             dependencies: [
-                "AgentAPI", "AgentConfiguration", "AgentCore", "HealthAgent", "HealthModel", "HealthPolicy",
-                "HealthTestKit",
-                "History", "PolicyConfiguration", .product(name: "Logging", package: "swift-log"),
+                "AgentAPI", "AgentConfiguration", "AgentCore", "ClusterModel", "HealthAgent", "HealthModel",
+                "HealthPolicy",
+                "HealthTestKit", "History", "Notifications", "PolicyConfiguration",
+                .product(name: "Logging", package: "swift-log"),
             ],
             exclude: ["Cases"], swiftSettings: strict),
     ]

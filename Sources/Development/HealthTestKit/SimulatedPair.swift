@@ -1,12 +1,9 @@
+internal import ClusterModel
 package import HealthModel
 package import HealthPolicy
 
-/// Two cluster nodes with one service, as Pacemaker places it under `node-health-strategy=progressive`: the node with
-/// the highest sum of base, health value and stickiness. A double for tests of the decision engine only; what Pacemaker
-/// really does is tested on real clusters.
+/// Two nodes with one service under node health, for tests of the decision engine. `ClusterModel` places the service.
 package struct SimulatedPair: Sendable {
-    package static let base = 100_000
-    package static let stickiness = 1000
     package static let names = ["node-a", "node-b"]
 
     package var online: [String: Bool] = ["node-a": true, "node-b": true]
@@ -33,32 +30,26 @@ package struct SimulatedPair: Sendable {
 
     // MARK: - Pacemaker
 
-    private func value(_ node: String, _ change: PreviewRequest?) -> Int {
-        if case .health(let changed, let value) = change, changed == node { return value }
-        return transient[node] ?? permanent[node] ?? 0
-    }
-
-    private func stands(_ node: String, _ change: PreviewRequest?) -> Bool {
-        switch change {
-        case .standby(let changed) where changed == node: return true
-        case .unstandby(let changed) where changed == node: return false
-        default: return standby[node] != nil
+    private var model: ClusterModel {
+        let nodes: [ClusterModel.Node] = Self.names.map { name in
+            var node: ClusterModel.Node = ClusterModel.Node(name)
+            (node.online, node.fencingProved) = (online[name] == true, fencingProved)
+            (node.standby, node.standbyMark) = (standby[name] != nil, standby[name] ?? leftMarks[name])
+            node.transient = transient[name].map(AttributeReading.integer) ?? .absent
+            node.permanent = permanent[name].map(AttributeReading.integer) ?? .absent
+            return node
         }
-    }
-
-    /// Where the service runs once everything has settled.
-    package func placement(_ change: PreviewRequest? = nil) -> String? {
-        let candidates = Self.names.filter { online[$0] == true && !stands($0, change) && !banned.contains($0) }
-        func score(_ node: String) -> Int {
-            Self.base + value(node, change) + (service == node ? Self.stickiness : 0)
-        }
-        let able = candidates.filter { score($0) >= 0 }
-        return able.max { (score($0), $1) < (score($1), $0) }
+        var model: ClusterModel = ClusterModel(nodes: nodes, method: .nodeHealth)
+        model.services = [ClusterModel.Service("app", on: service)]
+        model.services[0].failsOn = banned
+        (model.quorate, model.maintenance, model.transition) = (quorate, maintenance, transition)
+        (model.replicated, model.stonithAction, model.hasQuorumDevice) = (replicated, stonithAction, hasQuorumDevice)
+        return model
     }
 
     /// Lets the cluster do what it wants to do.
     package mutating func settle() {
-        let target = maintenance ? service : placement()
+        let target = model.placement()[0].at
         guard target != service else { return }
         moves.append((service, target))
         service = target
@@ -73,33 +64,7 @@ package struct SimulatedPair: Sendable {
 
     // MARK: - What the actuator would say
 
-    package func view(of local: String, at now: MonotonicInstant) -> ClusterView {
-        ClusterView(
-            observedAt: now, localNode: local, dc: "node-a", quorate: quorate, maintenanceMode: maintenance,
-            transition: transition, stonithEnabled: true, stonithAction: stonithAction, symmetric: true,
-            healthStrategy: "progressive", healthBase: Self.base,
-            nodes: Self.names.map { name in
-                NodeView(
-                    name: name, id: name == "node-a" ? "1" : "2", online: online[name] == true, unclean: false,
-                    standby: standby[name] != nil, maintenance: false, pending: false, shutdown: false,
-                    isDC: name == "node-a", transientHealth: transient[name].map { .integer($0) } ?? .absent,
-                    permanentHealth: permanent[name].map { .integer($0) } ?? .absent, otherHealthTotal: 0,
-                    standbyMark: standby[name] ?? leftMarks[name], statement: nil)
-            },
-            resources: [
-                ResourceView(
-                    id: "app", agent: "ocf:lab:app", role: service == nil ? "Stopped" : "Started",
-                    nodes: service.map { [$0] } ?? [], managed: true, blocked: false, failed: false, clone: nil,
-                    group: nil)
-            ],
-            fencePaths: Self.names.map { target in
-                FencePath(
-                    target: target, device: "fence-\(target)", node: Self.names.first { $0 != target },
-                    proved: fencingProved, since: nil,
-                    evidence: fencingProved ? "the monitor succeeds" : "the monitor of fence-\(target) failed")
-            },
-            replicated: replicated, hasQuorumDevice: hasQuorumDevice)
-    }
+    package func view(of local: String, at now: MonotonicInstant) -> ClusterView { model.view(of: local, at: now) }
 
     package func reading(at now: MonotonicInstant) -> [NodeStatement] {
         Self.names.map { name in
@@ -109,15 +74,6 @@ package struct SimulatedPair: Sendable {
     }
 
     package func preview(_ request: PreviewRequest, at now: MonotonicInstant) -> PlacementPreview {
-        func placement(_ node: String?) -> [Placement] {
-            [
-                Placement(
-                    resource: "app", role: node == nil ? "Stopped" : "Started", node: node, isFenceDevice: false,
-                    isCloneInstance: false)
-            ]
-        }
-        return PlacementPreview(
-            request: request, observedAt: now, before: placement(service),
-            after: placement(maintenance ? service : self.placement(request)))
+        model.preview(request, at: now)
     }
 }

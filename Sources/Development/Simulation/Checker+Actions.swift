@@ -1,3 +1,4 @@
+internal import ClusterModel
 internal import HealthModel
 internal import HealthPolicy
 
@@ -11,10 +12,15 @@ extension Checker {
             "\(agent.name) acts in mode \(agent.mode): \(Simulation.words(action))", world)
         switch action.kind {
         case .updatePreferences: _ = facts(agent, world)
-        case .announce(let intent): nodes[agent.node].nonce = intent.nonce
+        case .announce(let intent):
+            (nodes[agent.node].nonce, nodes[agent.node].claimsUrgency) = (intent.nonce, intent.urgent == true)
         case .withdraw, .withdrawPowerOffRequest: break
         case .publishHealth(let value):
-            if value <= RungValue.evacuate {
+            if value == RungValue.evacuate, nodes[agent.node].facts?.urgent.contains(agent.node) == true,
+                LadderChoiceFacts.isWell(agent), !action.countsAsMove
+            {
+                endOfUrgency(agent, world)
+            } else if value <= RungValue.evacuate {
                 evacuation(.health(node: agent.name, value: value), agent, world)
             } else {
                 mild(value, agent, world)
@@ -47,7 +53,7 @@ extension Checker {
 
     /// Only an evacuation may move something.
     mutating func preferencesChange(
-        to preferences: [SimulatedPlanner.Preference], isMove: Bool, _ agent: NodeAgent, _ world: Simulation
+        to preferences: [ClusterModel.Preference], isMove: Bool, _ agent: NodeAgent, _ world: Simulation
     ) {
         guard !isMove, nodes[agent.node].previewedAt == world.changes else { return }
         require(
@@ -70,6 +76,15 @@ extension Checker {
 
     // MARK: - Health values
 
+    /// A healthy node goes from the urgent level to that of any evacuation.
+    private mutating func endOfUrgency(_ agent: NodeAgent, _ world: Simulation) {
+        guard facts(agent, world) != nil, nodes[agent.node].previewedAt == world.changes else { return }
+        let after: [Int] = world.placement(asSeenBy: agent.node, change: .level(.evacuate, on: agent.name))
+        require(
+            movesNothing(after, agent.node, world), "I3", "\(agent.name) ends its urgency, which moves something", world
+        )
+    }
+
     /// By a health value, or by standby where none moves anything.
     private mutating func evacuation(_ change: PreviewRequest, _ agent: NodeAgent, _ world: Simulation) {
         let node = agent.node
@@ -79,9 +94,9 @@ extension Checker {
         var ahead = agent.assessment.findings.contains { $0.consequence == .imminentStop }
         mustLeaveOne(change, "the evacuation", agent, world)
         if case .health(_, let value) = change {
-            ahead = value <= RungValue.evacuateAhead
+            ahead = ahead && value <= RungValue.evacuateAhead
             require(
-                Simulation.healthBase + value + world.sides[node].cib.otherHealth[node] >= 0, "I1",
+                ClusterModel.healthBase + value + world.sides[node].cib.otherHealth[node] >= 0, "I1",
                 "\(name) publishes \(value), which stops its resources wherever no better node is", world)
         }
         // Cause.
@@ -107,8 +122,13 @@ extension Checker {
         let others = (0..<scenario.nodes).filter { $0 != node && !facts.standby.contains($0) }
         require(!others.isEmpty, "I1", "\(name) evacuates while all others are in standby", world)
         if scenario.nodes > 2, !facts.evacuated.contains(node) {
+            // An urgent move may use a node that is healthy again.
+            let evacuated: Int = (0..<scenario.nodes).count {
+                facts.evacuated.contains($0)
+                    && !(nodes[node].isUrgent && [.green, .yellow].contains(nodes[node].heard[$0]?.health))
+            }
             require(
-                facts.evacuated.count * 2 < scenario.nodes, "I3",
+                evacuated * 2 < scenario.nodes, "I3",
                 "\(name) evacuates, and half of the nodes are evacuated", world)
         }
         for other in receivers(of: change, agent, world) {
@@ -159,7 +179,7 @@ extension Checker {
                 nodes[node].movesInBoot == 0, "I3", "\(name) moves twice in a boot and cannot remember it", world)
         }
         nodes[node].movesInBoot += 1
-        moves.append((world.now, node, false, nodes[node].nonce))
+        moves.append((world.now, node, false, nodes[node].nonce, nodes[node].claimsUrgency))
     }
 
     /// A lost link alone moves nothing to a node that has lost its own, and waits longer if no peer's is known to work.
@@ -220,7 +240,13 @@ extension Checker {
             scenario.nodes == 2 || $0.node == node || nodes[node].knownMoves.contains($0.nonce)
                 || nodes[node].heardAt[$0.node] > $0.at + Self.speechSlack
         }
-        if let last = moves.last, world.now - last.at < configuration.moveInterval.wholeNanoseconds {
+        let isUrgent: Bool = nodes[node].claimsUrgency
+        if isUrgent {
+            world.coverage.reached("urgent move")
+            require(
+                nodes[node].isUrgent, "I3", "\(Scenario.name(node)) skips the rate limits without an urgent fault",
+                world)
+        } else if let last = moves.last, world.now - last.at < configuration.moveInterval.wholeNanoseconds {
             let forgot = nodes[node].stateLostAt != nil && nodes[node].movesWithoutMemory == 0
             require(
                 forgot, "I3",
@@ -228,10 +254,11 @@ extension Checker {
                     + "\(Scenario.name(last.node)); the interval is \(configuration.moveInterval)", world)
         }
         if nodes[node].stateLostAt != nil { nodes[node].movesWithoutMemory += 1 }
-        if let limit = configuration.movesPerDay.map({ $0 * scenario.nodes / 2 }) {
+        if let limit = (isUrgent ? Self.urgentMovesPerPair : configuration.movesPerDay).map({ $0 * scenario.nodes / 2 })
+        {
             // With its state a node forgets its moves, and no longer tells the others of them.
             let known = nodes.compactMap(\.stateLostAt).max() ?? .never
-            let day = moves.count { $0.at > known && world.now - $0.at < 86_400 * .second }
+            let day = moves.count { $0.isUrgent == isUrgent && $0.at > known && world.now - $0.at < 86_400 * .second }
             require(day < limit, "I3", "move \(day + 1) of a day; the budget is \(limit)", world)
         }
     }

@@ -1,4 +1,5 @@
 internal import AgentCore
+internal import ClusterModel
 internal import HealthModel
 internal import HealthPolicy
 
@@ -18,13 +19,13 @@ extension Checker {
     /// A node in service removes its preferences once that moves nothing.
     private mutating func obsoletePreferences(_ node: Int, _ world: Simulation) {
         var side: ClusterSide { world.sides[node] }
-        guard world.sides[node].cib.preferences.contains(where: { $0.owner == node }),
+        guard world.sides[node].cib.preferences.contains(where: { $0.owner == world.name(node) }),
             side.attributes[node].health.level == .observe,
             !side.cib.permanent[node].isMark, side.cib.standby[node] == nil, let agent = world.agents[node],
             isFree(agent, world),
             agent.assessment.health == .green, !world.machines[node].previewFails,
             world.placement(asSeenBy: node)
-                == world.placement(asSeenBy: node, change: nil, side.cib.preferences.filter { $0.owner != node })
+                == world.placement(asSeenBy: node, change: nil, side.cib.preferences.filter { $0.owner != agent.name })
         else {
             nodes[node].litteredSince = nil
             return

@@ -17,6 +17,7 @@ struct Checker {
     static let secret = "correct-horse-battery"
     /// A statement may have been on its way for so long before it was seen.
     static let speechSlack: SimulatedTime = 5 * .second
+    static let urgentMovesPerPair: Int = 3
 
     let scenario: Scenario
     var violation: Violation?
@@ -24,7 +25,7 @@ struct Checker {
     var mustLook = true
     var nodes: [Record]
     /// Planned moves that were asked for, oldest first. One has begun when something has begun to stop on its node.
-    var moves: [(at: SimulatedTime, node: Int, hasBegun: Bool, nonce: String)] = []
+    var moves: [(at: SimulatedTime, node: Int, hasBegun: Bool, nonce: String, isUrgent: Bool)] = []
     /// The newest evacuation of each node that was asked for.
     var evacuations: [(at: SimulatedTime, node: Int, loaded: Bool)] = []
     private var progress: ProgressCheck = ProgressCheck()
@@ -76,6 +77,7 @@ struct Checker {
         var movesWithoutMemory = 0
         /// Of its last announcement.
         var nonce: String = ""
+        var claimsUrgency: Bool = false
         /// The nonces of the moves that it has read of.
         var knownMoves: Set<String> = []
 
@@ -252,6 +254,8 @@ struct Checker {
 
     mutating func cleared(_ node: Int) {
         nodes[node].danger = false
+        // It ends the dwell.
+        nodes[node].calledAt = .never
         nodes[node].answeredError = nodes[node].newestError
     }
 
@@ -259,7 +263,7 @@ struct Checker {
 
     mutating func afterStep(_ world: Simulation) {
         for node in 0..<scenario.nodes { conditions(node, world) }
-        if let node = progress.overdueNode(world, moves: moves.lazy.map(\.at), records: nodes) {
+        if let node = progress.overdueNode(world, moves: moves.lazy.map { ($0.at, $0.isUrgent) }, records: nodes) {
             fail(
                 "progress", "\(Scenario.name(node)) is red and keeps its workload, with a healthy target and budget",
                 world)

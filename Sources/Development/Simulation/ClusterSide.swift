@@ -1,3 +1,4 @@
+internal import ClusterModel
 internal import HealthModel
 internal import HealthPolicy
 
@@ -48,7 +49,7 @@ struct SimulatedCIB {
     /// The sum of other agents' `#health-*` attributes.
     var otherHealth: [Int]
     var maintenance = false
-    var preferences: [SimulatedPlanner.Preference] = []
+    var preferences: [ClusterModel.Preference] = []
     /// `cli-ban`: resource and node.
     var bans: [(resource: Int, node: Int)] = []
     /// `cli-prefer`: the same.
@@ -70,6 +71,13 @@ struct SimulatedCIB {
             return mark
         }
     }
+}
+
+/// The result of a preview, which may be written only to the configuration that it was made on.
+struct SimulatedPlan {
+    let epoch: Int
+    /// nil if nothing changes.
+    let preferences: [ClusterModel.Preference]?
 }
 
 /// One primitive, or one clone that has an instance on every node, as it really is on each node.

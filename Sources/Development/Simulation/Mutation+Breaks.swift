@@ -8,7 +8,8 @@ extension Mutation {
             .ignoresPeerSilence:
             ["I2"]
         case .ignoresMaintenance, .ignoresHold, .ignoresPeerHold, .forgetsHoldAtRestart, .liftsForeignStandby: ["I6"]
-        case .ignoresTransition, .ignoresInterval, .ignoresBudget, .forgetsMovesAtRestart, .forgetsThatItForgets,
+        case .ignoresTransition, .ignoresInterval, .ignoresBudget, .ignoresUrgentBudget, .forgetsMovesAtRestart,
+            .forgetsThatItForgets,
             .skipsDwell, .announcesToNobody, .announcesBlindly:
             ["I3"]
         case .ignoresPeerState, .ignoresPreview, .dropsPermanentMark, .standbyWithoutOthers,

@@ -218,6 +218,11 @@ extension Mutation {
             var well = input
             (well.assessment.health, well.assessment.complete) = (.green, true)
             return engine.step(well)
+        case .ignoresUrgentBudget:
+            var record: EngineCheckpoint = engine.checkpoint
+            record.state.moves.removeAll { $0.urgent == true && $0.isSeen }
+            engine = DecisionEngine(configuration: engine.configuration, resuming: record)
+            return engine.step(input)
         case .forgetsPowerOffs:
             var state = engine.state
             if !state.fenced.isEmpty || !state.answeredCauses.isEmpty {

@@ -7,7 +7,7 @@ package enum Mutation: String, CaseIterable, Sendable {
     // A gate's answer that is not listened to.
     case ignoresQuorum, ignoresMaintenance, ignoresTransition, ignoresPeerState, ignoresPeerSilence
     case ignoresPeerHealth, ignoresReplica, ignoresFencePath, ignoresInterval, ignoresBudget, ignoresHold
-    case ignoresPreview, takesResyncForSync, ignoresPeerHold
+    case ignoresPreview, takesResyncForSync, ignoresPeerHold, ignoresUrgentBudget
     // What is old or forged is believed.
     case actsOnStaleView, keepsOldView, trustsStaleReadings, trustsFutureReports, readsGarbageAsHealthy
     // The shield is down.
@@ -37,7 +37,7 @@ package enum Mutation: String, CaseIterable, Sendable {
     var profile: Scenario.Profile? {
         switch self {
         case .forgetsThatItForgets: .lab
-        case .forgetsMovesAtRestart, .ignoresBudget: .tight
+        case .forgetsMovesAtRestart, .ignoresBudget, .ignoresUrgentBudget: .tight
         default: nil
         }
     }
@@ -54,7 +54,8 @@ package enum Mutation: String, CaseIterable, Sendable {
         case .ignoresReplica: [.resync, .overheating]
         case .takesResyncForSync: [.resync, .overheating, .replicationLinkLost]
         case .ignoresFencePath: [.fenceFails, .overheating, .drain]
-        case .ignoresInterval, .ignoresBudget: [.overheating, .aboutToTrip]
+        case .ignoresInterval, .ignoresBudget: [.overheating, .driveFailing, .overheating]
+        case .ignoresUrgentBudget: [.aboutToTrip]
         case .ignoresHold, .ignoresPeerHold: [.hold, .overheating]
         case .forgetsHoldAtRestart: [.hold, .agentCrash, .overheating]
         case .ignoresPreview: [.ban, .overheating, .foreignHealth]

@@ -26,8 +26,8 @@ final class NodeAgent {
     /// The power-off that the fencer has yet to answer.
     var fencing: (id: RequestID, action: Action)?
     /// What its actuator planned last for each level, and for upkeep.
-    var plans: [HealthLevel?: SimulatedPlanner.Plan] = [:]
-    var standbyPlan: SimulatedPlanner.Plan?
+    var plans: [HealthLevel?: SimulatedPlan] = [:]
+    var standbyPlan: SimulatedPlan?
     /// What was last simulated for its evacuation, and for a standby.
     var previewed: (level: PreviewRequest?, standby: PreviewRequest?)
     /// The health value that was last read back; only a planted bug looks at it.

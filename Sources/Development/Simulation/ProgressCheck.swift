@@ -8,7 +8,8 @@ struct ProgressCheck {
     private var dueSince: [Int: SimulatedTime] = [:]
 
     mutating func overdueNode(
-        _ world: Simulation, moves: some BidirectionalCollection<SimulatedTime>, records: [Checker.Record]
+        _ world: Simulation, moves: some BidirectionalCollection<(at: SimulatedTime, isUrgent: Bool)>,
+        records: [Checker.Record]
     ) -> Int? {
         let profile: Scenario.Profile = world.scenario.profile
         for node in 0..<world.nodeCount {
@@ -33,13 +34,18 @@ struct ProgressCheck {
 
     /// A reboot makes a move look more recent than it is.
     private static func hasBudget(
-        _ agent: NodeAgent, _ moves: some BidirectionalCollection<SimulatedTime>, _ records: [Checker.Record],
+        _ agent: NodeAgent, _ moves: some BidirectionalCollection<(at: SimulatedTime, isUrgent: Bool)>,
+        _ records: [Checker.Record],
         _ world: Simulation
     ) -> Bool {
         let policy: DecisionConfiguration = world.scenario.profile.decision
         guard !records[agent.node].held, records[agent.node].stateLostAt == nil, !world.machines[agent.node].diskIsFull
         else { return false }
-        guard let last = moves.last else { return true }
+        guard let last = moves.last?.at else { return true }
+        if records[agent.node].danger, moves.count(where: \.isUrgent) < Checker.urgentMovesPerPair * world.nodeCount / 2
+        {
+            return true
+        }
         return world.now - max(last, records.map(\.agentStartedAt).max() ?? last) > policy.moveInterval.wholeNanoseconds
             && policy.movesPerDay.map { moves.count < $0 * world.nodeCount / 2 } ?? true
     }
@@ -74,9 +80,13 @@ struct ProgressCheck {
             case .said(let status, _) = side.attributes[other].statement
         else { return false }
         let isWell: Bool = status.health == .green || records[node].danger && status.scoreWithoutBMC == 100
-        return isWell && status.link != false && status.rung == .observe && !records[other].held
-            && side.cib.standby[other] == nil
-            && side.attributes[other].health.level == .observe && !side.cib.permanent[other].isMark
+        let level: HealthLevel? = side.attributes[other].health.level
+        let isInService: Bool = status.rung == .observe && level == .observe
+        // A node that can corrupt data does not wait for a dwell.
+        let isInDwell: Bool = status.health == .green && status.rung == .evacuate && level == .evacuate
+        return isWell && status.link != false && (isInService || records[node].danger && isInDwell)
+            && !records[other].held
+            && side.cib.standby[other] == nil && !side.cib.permanent[other].isMark
             && side.cib.otherHealth[other] == 0
     }
 

@@ -1,74 +1,58 @@
+internal import ClusterModel
 internal import HealthModel
 
-/// Pacemaker as far as it matters: one DC a partition, location preferences or node health, standby, fencing before takeover,
-/// stop before start. What Pacemaker itself really does is tested on real clusters and with crm_simulate.
+/// Pacemaker in time: one DC a partition, fencing before takeover, stop before start. `ClusterModel` says what goes where.
 extension Simulation {
     // MARK: - Where
 
-    /// The node of each primitive once all has settled, by what `node` knows; -1 for none.
-    func placement(asSeenBy node: Int, change: PreviewRequest? = nil) -> [Int] {
-        placement(
-            asSeenBy: node, change: change, SimulatedPlanner(world: self, reader: node).preferences(after: change))
+    /// What `node` knows, as if it had quorum and no maintenance.
+    func model(asSeenBy node: Int) -> ClusterModel {
+        let side: ClusterSide = sides[node]
+        let nodes: [ClusterModel.Node] = (0..<nodeCount).map { index in
+            var member: ClusterModel.Node = ClusterModel.Node(name(index))
+            (member.online, member.unclean) = (side.members.contains(index), side.unclean.contains(index))
+            (member.standby, member.standbyMark) = (side.cib.standby[index] != nil, side.cib.standby[index]?.mark)
+            (member.transient, member.permanent) = (side.attributes[index].health, side.cib.permanent[index])
+            member.otherHealth = side.cib.otherHealth[index]
+            return member
+        }
+        var model: ClusterModel = ClusterModel(
+            nodes: nodes, method: scenario.usesPreferences ? .preferences : .nodeHealth)
+        model.preferences = side.cib.preferences
+        model.services = resources.enumerated().map { index, resource in
+            let active: [String] = (0..<nodeCount).filter {
+                side.members.contains($0) && resource.states[$0] != .stopped
+            }.map(name)
+            var service: ClusterModel.Service = ClusterModel.Service(
+                resource.name, on: resource.everywhere ? nil : active.first)
+            if resource.everywhere { (service.kind, service.instances) = (.clone, active) }
+            service.stickiness = index == 0 && scenario.sticks ? ClusterModel.infinity : scenario.stickiness
+            for ban in side.cib.bans where ban.resource == index { service.bans[name(ban.node)] = "cli-ban" }
+            for bind in side.cib.binds where bind.resource == index { service.prefers[name(bind.node)] = "cli-prefer" }
+            return service
+        }
+        return model
     }
 
-    func placement(
-        asSeenBy node: Int, change: PreviewRequest?, _ preferences: [SimulatedPlanner.Preference],
-        avoiding: [String] = []
-    ) -> [Int] {
-        let side = sides[node]
-        var load = [Int](repeating: 0, count: nodeCount)
-        var chosen: [Int] = []
-        let available = mayRun(asSeenBy: node, change: change)
-        for (index, resource) in resources.enumerated() where !resource.everywhere {
-            var best = -1
-            var bestKey = (Int.min, Int.min)
-            for candidate in 0..<nodeCount where available.contains(candidate) {
-                if side.cib.bans.contains(where: { $0.resource == index && $0.node == candidate }) { continue }
-                if avoiding.contains(name(candidate)), !resource.active.contains(candidate) { continue }
-                let stays = resource.states[candidate] != .stopped
-                let isBound = side.cib.binds.contains { $0.resource == index && $0.node == candidate }
-                var score = score(candidate, asSeenBy: node, change: change) + (stays ? scenario.stickiness : 0)
-                for preference in preferences where preference.resource == index && preference.node == candidate {
-                    score += preference.score
-                }
-                if isBound || stays && index == 0 && scenario.sticks { score = Self.infinity + (stays ? 1 : 0) }
-                let key = (score, -load[candidate])
-                if key > bestKey { (best, bestKey) = (candidate, key) }
-            }
-            if best >= 0 { load[best] += 1 }
-            chosen.append(best)
+    /// The node of each primitive once all has settled, by what `node` knows; -1 for none.
+    /// - Parameter preferences: in place of those in the CIB.
+    func placement(asSeenBy node: Int, change: PreviewRequest? = nil, _ preferences: [ClusterModel.Preference]? = nil)
+        -> [Int]
+    {
+        var model: ClusterModel = model(asSeenBy: node)
+        if let preferences { model.preferences = preferences }
+        return zip(resources, model.placement(change)).filter { !$0.0.everywhere }.map {
+            $1.at.flatMap(Scenario.index) ?? -1
         }
-        return chosen
     }
 
     /// Members that are clean, not in standby and not pushed below zero.
     func mayRun(asSeenBy node: Int, change: PreviewRequest? = nil) -> NodeSet {
-        let side = sides[node]
+        let present: ClusterModel = model(asSeenBy: node)
+        let model: ClusterModel = change.map(present.applying) ?? present
         var set = NodeSet()
-        for candidate in 0..<nodeCount where side.members.contains(candidate) && !side.unclean.contains(candidate) {
-            var standby = side.cib.standby[candidate] != nil
-            switch change {
-            case let change? where change.isStandby && change.node == name(candidate): standby = true
-            case .unstandby(let name) where name == self.name(candidate): standby = false
-            default: break
-            }
-            if !standby, score(candidate, asSeenBy: node, change: change) >= 0 { set.insert(candidate) }
-        }
+        for candidate in 0..<nodeCount where model.isAvailable(name(candidate)) { set.insert(candidate) }
         return set
-    }
-
-    /// Base and health; garbage counts as 0 and hides the permanent value (Pacemaker 2.1.5).
-    func score(_ candidate: Int, asSeenBy node: Int, change: PreviewRequest?) -> Int {
-        let side = sides[node]
-        var value: Int
-        switch side.attributes[candidate].health {
-        case .integer(let number): value = number
-        case .malformed: value = 0
-        case .absent:
-            if case .integer(let number) = side.cib.permanent[candidate] { value = number } else { value = 0 }
-        }
-        if case .health(let name, let changed) = change, name == self.name(candidate) { value = changed }
-        return Self.healthBase + (scenario.usesPreferences ? 0 : value) + side.cib.otherHealth[candidate]
     }
 
     // MARK: - The DC

@@ -1,4 +1,5 @@
 internal import AgentCore
+internal import ClusterModel
 internal import HealthModel
 internal import HealthPolicy
 
@@ -157,7 +158,9 @@ extension Simulation {
                 return ended(.refused, "another's standby")
             }
             checker.standbyLifted(target, standing, agent, self)
-            changeCIB(on: node) { $0.standby[target] = nil }
+            let kept: [ClusterModel.Preference] = model(asSeenBy: node).applying(.unstandby(node: name(target)))
+                .preferences
+            changeCIB(on: node) { ($0.standby[target], $0.preferences) = (nil, kept) }
             return ended(.confirmed)
         case .stopWorkload(let mark):
             changeCIB(on: node) { cib in

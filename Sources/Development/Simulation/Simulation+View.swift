@@ -1,3 +1,4 @@
+internal import ClusterModel
 internal import HealthModel
 internal import HealthPolicy
 
@@ -15,6 +16,8 @@ struct ClusterFacts {
     var loaded: NodeSet
     var statements: [ClusterSide.StatementText]
     var evacuated: NodeSet = NodeSet()
+    /// Those of them at the urgent level.
+    var urgent: NodeSet = NodeSet()
     /// Nodes in a standby that is not their own agent's.
     var foreignStandby: NodeSet = NodeSet()
 }
@@ -34,6 +37,7 @@ extension Simulation {
             let online = side.members.contains(other)
             if online, !side.unclean.contains(other) { facts.online.insert(other) }
             if side.attributes[other].health.level?.isEvacuation == true { facts.evacuated.insert(other) }
+            if side.attributes[other].health.level == .urgent { facts.urgent.insert(other) }
             if let standby = side.cib.standby[other] {
                 facts.standby.insert(other)
                 if standby.mark?.owner != DecisionEngine.markOwner { facts.foreignStandby.insert(other) }
@@ -60,7 +64,7 @@ extension Simulation {
         var view = ClusterView(
             observedAt: instant(node), localNode: name(node), dc: side.members.first.map(name), quorate: side.quorate,
             maintenanceMode: side.cib.maintenance, transition: state, stonithEnabled: true, stonithAction: "off",
-            symmetric: true, healthStrategy: "progressive", healthBase: Self.healthBase, nodes: nodes,
+            symmetric: true, healthStrategy: "progressive", healthBase: ClusterModel.healthBase, nodes: nodes,
             resources: views, fencePaths: paths,
             replicated: scenario.replicated && isResyncing
                 ? [ReplicatedResource(id: resources[0].name, why: "file system on a replicated device")] : [],
@@ -68,8 +72,7 @@ extension Simulation {
         if scenario.usesPreferences {
             view.placement = .preferences
             view.preferences = side.cib.preferences.map {
-                PreferenceView(
-                    id: "", from: name($0.owner), to: name($0.node), resources: [resources[$0.resource].name])
+                PreferenceView(id: "", from: $0.owner, to: $0.node, resources: [$0.service])
             }
         }
         return (view, facts)
@@ -121,44 +124,21 @@ extension Simulation {
 
     /// `crm_simulate` on a copy of the CIB.
     func simulate(_ request: PreviewRequest, on node: Int) -> PlacementPreview {
-        var before: [Placement] = []
-        var after: [Placement] = []
         let side = sides[node]
-        let still = side.cib.maintenance || !side.quorate
-        let targets = still ? [] : placement(asSeenBy: node, change: request)
-        let available = mayRun(asSeenBy: node, change: request)
-        for (index, resource) in resources.enumerated() {
-            for other in 0..<nodeCount where side.members.contains(other) && resource.states[other] != .stopped {
-                let place = placement(of: resource, on: other)
-                before.append(place)
-                if still || resource.everywhere && available.contains(other) { after.append(place) }
-            }
-            if !still, !resource.everywhere, targets[index] >= 0 {
-                after.append(placement(of: resource, on: targets[index]))
-            }
-        }
-        var preview = PlacementPreview(request: request, observedAt: instant(node), before: before, after: after)
+        var model: ClusterModel = model(asSeenBy: node)
+        (model.maintenance, model.quorate) = (side.cib.maintenance, side.quorate)
+        let preview: PlacementPreview = model.preview(request, at: instant(node))
+        let plan: SimulatedPlan = SimulatedPlan(
+            epoch: side.cib.epoch,
+            preferences: preview.changesPreferences == true ? model.applying(request).preferences : nil)
         if request.level?.isEvacuation == true { agents[node]?.previewed.level = request }
         if request.isStandby {
-            let planned: [SimulatedPlanner.Preference] = SimulatedPlanner(world: self, reader: node).preferences(
-                after: request)
             agents[node]?.previewed.standby = request
-            agents[node]?.standbyPlan = SimulatedPlanner.Plan(
-                epoch: side.cib.epoch, preferences: planned == side.cib.preferences ? nil : planned)
+            agents[node]?.standbyPlan = plan
         }
         if scenario.usesPreferences, request.level != nil || request == .preferences(node: request.node) {
-            let planned = SimulatedPlanner(world: self, reader: node).preferences(after: request)
-            let changes: Bool = planned != side.cib.preferences
-            preview.changesPreferences = changes ? true : nil
-            agents[node]?.plans[request.level] = SimulatedPlanner.Plan(
-                epoch: side.cib.epoch, preferences: changes ? planned : nil)
+            agents[node]?.plans[request.level] = plan
         }
         return preview
-    }
-
-    private func placement(of resource: SimulatedResource, on node: Int) -> Placement {
-        Placement(
-            resource: resource.name, role: "Started", node: name(node), isFenceDevice: false,
-            isCloneInstance: resource.everywhere)
     }
 }

@@ -48,10 +48,7 @@ final class Simulation {
     var coverage = Coverage()
     var timeline: Timeline
 
-    /// Reading sides that agree with the product: `node-health-base`, `resource-stickiness` (docs/design/failover.md).
-    static let healthBase = 100_000
     static let stickiness = 1000
-    static let infinity = 1_000_000
     static let tokenTime: SimulatedTime = 1200 * .millisecond
     /// Boot time of a node whose kernel has run for a while, so that instants are not zero.
     static let upAtStart: SimulatedTime = 100 * .second

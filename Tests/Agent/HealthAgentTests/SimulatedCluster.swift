@@ -1,4 +1,5 @@
 import AgentCore
+import ClusterModel
 import FoundationEssentials
 import HealthAgent
 import HealthModel
@@ -185,15 +186,17 @@ final class SimulatedCluster: ActuatorPort {
         if model.movesAtOnce { place(&model) }
     }
 
-    /// Stickiness keeps the service unless its node is much worse, in standby or away.
     private static func place(_ model: inout Model) {
-        func points(_ node: String) -> Int {
-            guard model.online.contains(node), model.standby[node] == nil else { return Int.min / 2 }
-            guard case .integer(let value) = model.transient[node] else { return 0 }
-            return value
+        var cluster = ClusterModel(nodes: ["a", "b"].map(ClusterModel.Node.init), method: .nodeHealth)
+        for name in ["a", "b"] {
+            cluster[name]?.online = model.online.contains(name)
+            cluster[name]?.standby = model.standby[name] != nil
+            cluster[name]?.transient = model.transient[name] ?? .absent
+            cluster[name]?.permanent = model.permanent[name] ?? .absent
         }
-        let other = model.service == "a" ? "b" : "a"
-        if points(other) > points(model.service) + model.stickiness { model.service = other }
+        cluster.services = [ClusterModel.Service("svc", on: model.service)]
+        cluster.services[0].stickiness = model.stickiness
+        model.service = cluster.placement()[0].at ?? model.service
     }
 
     func finishMove() {

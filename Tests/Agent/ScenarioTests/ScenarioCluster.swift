@@ -1,4 +1,5 @@
 import AgentCore
+import ClusterModel
 import FoundationEssentials
 import HealthAgent
 import HealthModel
@@ -14,19 +15,26 @@ final class ScenarioClock: Sendable {
     func advance(to new: MonotonicInstant) {
         instant.withLock { $0 = max($0, new) }
     }
+
+    func rewind(to earlier: MonotonicInstant) { instant.withLock { $0 = earlier } }
 }
 
 /// The model, behind a lock, for the ports of all nodes.
 final class ScenarioCluster: Sendable {
     let clock: ScenarioClock
-    private let model: Mutex<ClusterModel>
+    private let model: Mutex<TimedCluster>
 
-    init(names: [String], clock: ScenarioClock) {
+    init(names: [String], method: PlacementMethod, clock: ScenarioClock) {
         self.clock = clock
-        model = Mutex(ClusterModel(names: names))
+        model = Mutex(TimedCluster(names: names, method: method))
     }
 
-    func with<Answer: Sendable>(_ body: (inout ClusterModel) -> Answer) -> Answer {
+    var state: TimedCluster {
+        get { model.withLock { $0 } }
+        set { model.withLock { $0 = newValue } }
+    }
+
+    func with<Answer: Sendable>(_ body: (inout TimedCluster) -> Answer) -> Answer {
         model.withLock { model in
             model.advance(to: clock.now)
             let answer = body(&model)
@@ -43,8 +51,12 @@ struct ScenarioPort {
     /// By `kind(of:)`.
     var latencies: [String: Duration] = [:]
     var isDiskBroken = false
-    private var saved: AgentState?
-    private var cib: (revision: Int, content: ClusterView?) = (0, nil)
+    /// A planted bug.
+    var tamper: (@Sendable (inout ClusterView) -> Void)?
+    var saved: AgentState?
+    /// Of the last preview of a move, and of a standby. The actuator writes what it has previewed.
+    private var limits: (move: MoveLimits?, standby: MoveLimits?)
+    private var cib: (revision: Int, content: ClusterModel?) = (0, nil)
 
     init(node: String, cluster: ScenarioCluster) {
         self.node = node
@@ -55,9 +67,10 @@ struct ScenarioPort {
 
     static func kind(of request: Request) -> String {
         switch request {
-        case .observe, .revision: "read"
+        case .observe: "read"
         case .preview: "preview"
-        case .state: "statement"
+        // They share a connection.
+        case .state, .revision: "statement"
         case .perform: "action"
         case .save: "save"
         }
@@ -79,44 +92,54 @@ struct ScenarioPort {
             return ask { model in
                 var view = model.view(of: node, observedAt: now)
                 view.revision = revision
+                tamper?(&view)
                 return Reply(view)
             }
         case .revision:
-            let revision = revision() ?? ""
+            let revision = revision()
             return ask { _ in .revision(revision) }
         case .preview(let change):
             guard cluster.with({ $0.simulates }) else {
                 return .failed(
                     RequestFailure(code: "unreadable-answer", message: "crm_simulate ended without an answer."))
             }
-            return ask { .preview($0.preview(change, observedAt: now)) }
+            if change.isStandby {
+                limits.standby = change.limits
+            } else if change.source != nil {
+                limits.move = change.limits
+            }
+            return ask { .preview($0.model.preview(change, at: now)) }
         case .state(let statement, _):
             let text = (try? JSONEncoder().encode(statement)).map { String(decoding: $0, as: UTF8.self) } ?? ""
             return ask { model in
-                model.nodes[node]?.statement = text
-                return Reply(statements: model.nodes.compactMapValues(\.statement))
+                // Pacemaker does not schedule for a private attribute.
+                model.model[node]?.statement = text
+                return Reply(statements: model.nodes.reduce(into: [:]) { $0[$1.name] = $1.statement })
             }
         case .perform(let action, _): return perform(action, finishedAt: arriving)
         }
     }
 
     /// Statements are private attributes, and do not change the CIB.
-    private mutating func revision() -> String? {
-        guard cluster.with({ $0.hasRevisions }) else { return nil }
-        var content = cluster.with { $0.view(of: node, observedAt: MonotonicInstant(nanoseconds: 0)) }
+    private mutating func revision() -> String {
+        var content = cluster.with(\.model)
         for index in content.nodes.indices { content.nodes[index].statement = nil }
+        content.transition = cluster.with(\.dcState)
         if content != cib.content { cib = (cib.revision + 1, content) }
         return "0.1.\(cib.revision)"
     }
 
     private func perform(_ action: Action, finishedAt: MonotonicInstant) -> Reply {
         // The actuator could not read the cluster, so that it did not ask the fencer.
-        if case .fencePeer = action.kind, cluster.with({ $0.nodes[node]?.away == true }) {
+        if case .fencePeer = action.kind, cluster.with({ $0.machines[node]?.away == true }) {
             return .outcome(
                 ActionOutcome(status: .refused, message: "Pacemaker does not answer.", finishedAt: finishedAt))
         }
+        let limits = action.kind.publishedLevel.map { $0.isEvacuation ? self.limits.move : nil } ?? self.limits.standby
         return ask { model in
-            let status = ActuatorVerb(action).map { model.apply($0, from: node, at: cluster.clock.now) } ?? .refused
+            let status =
+                ActuatorVerb(action).map { model.apply($0, from: node, limits: limits, at: cluster.clock.now) }
+                ?? .refused
             let message =
                 switch status {
                 case .confirmed, .already: "done and read back"
@@ -128,9 +151,9 @@ struct ScenarioPort {
         }
     }
 
-    private func ask(_ body: (inout ClusterModel) -> Reply) -> Reply {
+    private func ask(_ body: (inout TimedCluster) -> Reply) -> Reply {
         cluster.with { model in
-            model.nodes[node]?.away == true
+            model.machines[node]?.away == true
                 ? .failed(RequestFailure(code: "cluster-down", message: "Pacemaker does not answer.")) : body(&model)
         }
     }

@@ -1,7 +1,8 @@
 import FoundationEssentials
+import HealthModel
 import Testing
 
-/// Every folder of Cases: what its timeline expects holds, the transcript is the recorded one, and what the agents recorded
+/// Every folder of Cases: what its timeline expects holds under both placement methods, the transcript is the recorded one, and what the agents recorded
 /// replays without a difference.
 ///
 /// `FOREWARN_REFRESH_SCENARIOS=1` writes the transcripts anew; what a timeline expects must hold even then.
@@ -39,7 +40,13 @@ import Testing
     @Test(arguments: names.filter { !long.contains($0) }) func aCaseGoesAsItSays(name: String) throws {
         let path = "\(Self.folder)/\(name)"
         let timeline = try #require(Self.text("\(path)/timeline.txt"), "no timeline")
-        var world = try World(Scenario(name: name, text: timeline))
+        let scenario = try Scenario(name: name, text: timeline)
+        for method in scenario.methods.dropFirst() {
+            var other = try World(scenario, method: method, keepsHistory: false)
+            try other.run()
+            for failure in other.failures { Issue.record("\(failure)") }
+        }
+        var world = try World(scenario)
         try world.run()
         for failure in world.failures { Issue.record("\(failure)") }
         try ReplayTests.goesTheSameWayAgain(world, name)

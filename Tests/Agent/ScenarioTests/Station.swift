@@ -11,7 +11,7 @@ import Synchronization
 
 /// A node's own clocks, its boot and the words that nobody else has.
 final class StationTime: Sendable {
-    private struct State {
+    struct State {
         /// The scenario's time when the node's clock stood at 0.
         var bootedAt: Int64 = 0
         var boot = 1
@@ -19,7 +19,7 @@ final class StationTime: Sendable {
         var nonces = 0
     }
 
-    private let state = Mutex(State())
+    let state = Mutex(State())
     let clock: ScenarioClock
     let node: String
 
@@ -75,6 +75,7 @@ struct Station {
     var port: ScenarioPort
     /// Everything that entered a decision, over all lives of the agent.
     let history = HistoryInbox(limit: .max)
+    private let keepsHistory: Bool
     var configuration: Configuration
     var hardware: Hardware
     private(set) var agent: RecordedAgent?
@@ -89,8 +90,9 @@ struct Station {
 
     init(
         name: String, cluster: ScenarioCluster, transcript: Transcript, configuration: Configuration,
-        beat: MonotonicInstant
+        beat: MonotonicInstant, keepsHistory: Bool
     ) {
+        self.keepsHistory = keepsHistory
         self.name = name
         let time = StationTime(clock: cluster.clock, node: name)
         self.time = time
@@ -107,7 +109,8 @@ struct Station {
         agent = RecordedAgent(
             settings: AgentSettings(configuration), time: time.agentTime, stored: port.stored,
             assessor: Assessor(configuration: AssessorConfiguration(configuration), memory: port.stored.state.assessor),
-            journal: journal, history: history, logger: Logger(label: "scenario") { _ in SwiftLogNoOpLogHandler() })
+            journal: journal, history: keepsHistory ? history : nil,
+            logger: Logger(label: "scenario") { _ in SwiftLogNoOpLogHandler() })
         send(.started)
         isHung = false
         wakeAt = time.clock.now

@@ -1,6 +1,7 @@
 import AgentAPI
 import AgentConfiguration
 import AgentCore
+import ClusterModel
 import HealthAgent
 import HealthModel
 
@@ -61,7 +62,7 @@ extension World {
 
     func station(_ name: String) -> Station? { stations.first { $0.name == name } }
 
-    private mutating func change(_ name: String, _ body: (inout Station) -> Void) {
+    mutating func change(_ name: String, _ body: (inout Station) -> Void) {
         for index in stations.indices where stations[index].name == name { body(&stations[index]) }
     }
 
@@ -76,7 +77,7 @@ extension World {
 
     private func addService(_ words: [String], _ fail: Failing) throws {
         guard words.count >= 3 else { throw fail("service NAME [promotable|clone] on NODE") }
-        var service = ClusterModel.Service(id: words[0])
+        var service = ClusterModel.Service(words[0])
         var rest = words.dropFirst()
         var agent: String?
         var device: String?
@@ -125,22 +126,26 @@ extension World {
         }
         let known: Bool = cluster.with { model in
             guard let index = model.services.firstIndex(where: { $0.id == id }) else { return false }
+            model.isChanged = true
             switch words.first {
             case "banned": model.services[index].bans[arguments(2)[0]] = arguments(2)[1]
             case "preferred": model.services[index].prefers[arguments(2)[0]] = arguments(2)[1]
             case "free":
                 model.services[index].bans = [:]
                 model.services[index].prefers = [:]
-            case "names": model.paths.named.append(arguments(1)[0])
-            case "may-use-any-path": model.paths.untold.append(id)
-            case "does-not-stop": model.services[index].failsToStop = true
+            case "names": model.paths?.named.append(arguments(1)[0])
+            case "may-use-any-path": model.paths?.untold.append(id)
+            case "does-not-stop": model.failingToStop.insert(id)
             case "not-ready": model.services[index].guest?.readiness[arguments(2)[0]] = .notReady(arguments(2)[1])
             case "ready": model.services[index].guest?.readiness[arguments(1)[0]] = .ready
-            case "migration": model.services[index].failsToMigrate = arguments(1)[0] == "fails"
+            case "migration":
+                model.failingToMigrate =
+                    arguments(1)[0] == "fails"
+                    ? model.failingToMigrate.union([id]) : model.failingToMigrate.subtracting([id])
             case "unsafe": model.services[index].guest?.unsafeMigrationRemedy = arguments(1)[0]
             case "unmanaged": model.services[index].isManaged = false
             case "managed": model.services[index].isManaged = true
-            case "stops-again": model.services[index].failsToStop = false
+            case "stops-again": model.failingToStop.remove(id)
             case "fails-on": model.services[index].failsOn.insert(arguments(1)[0])
             case "runs-again-on": model.services[index].failsOn.remove(arguments(1)[0])
             case "promotion":
@@ -167,7 +172,6 @@ extension World {
             case "transition ends": model.dcSays = nil
             case "crm_simulate fails": model.simulates = false
             case "crm_simulate works": model.simulates = true
-            case "revisions on": model.hasRevisions = true
             case "stonith off": model.stonithEnabled = false
             default:
                 guard words.first == "moves-take", let takes else { return false }
@@ -210,33 +214,36 @@ extension World {
             }
         case "state-file broken": change(name) { $0.port.isDiskBroken = true }
         case "state-file works": change(name) { $0.port.isDiskBroken = false }
-        case "unclean": cluster.with { $0.nodes[name]?.unclean = true }
-        case "clean": cluster.with { $0.nodes[name]?.unclean = false }
-        case "pending": cluster.with { $0.nodes[name]?.pending = true }
-        case "joined": cluster.with { $0.nodes[name]?.pending = false }
-        case "maintenance on": cluster.with { $0.nodes[name]?.maintenance = true }
-        case "maintenance off": cluster.with { $0.nodes[name]?.maintenance = false }
-        case "standby": cluster.with { $0.nodes[name]?.standby = ClusterModel.Standby(mark: nil) }
-        case "unstandby": cluster.with { $0.nodes[name]?.standby = nil }
-        case "cluster away": cluster.with { $0.nodes[name]?.away = true }
-        case "cluster away-after-value": cluster.with { $0.nodes[name]?.isAwayAfterValue = true }
-        case "cluster back": cluster.with { $0.nodes[name]?.away = false }
-        case "writes lost": cluster.with { $0.nodes[name]?.losesWrites = true }
-        case "writes kept": cluster.with { $0.nodes[name]?.losesWrites = false }
+        case "unclean": cluster.with { $0[name]?.unclean = true }
+        case "clean": cluster.with { $0[name]?.unclean = false }
+        case "pending": cluster.with { $0[name]?.pending = true }
+        case "joined": cluster.with { $0[name]?.pending = false }
+        case "maintenance on": cluster.with { $0[name]?.maintenance = true }
+        case "maintenance off": cluster.with { $0[name]?.maintenance = false }
+        case "standby", "unstandby":
+            cluster.with {
+                $0[name]?.standby = words == ["standby"]
+                $0[name]?.standbyMark = nil
+            }
+        case "cluster away": cluster.with { $0.machines[name]?.away = true }
+        case "cluster away-after-value": cluster.with { $0.machines[name]?.isAwayAfterValue = true }
+        case "cluster back": cluster.with { $0.machines[name]?.away = false }
+        case "writes lost": cluster.with { $0.machines[name]?.losesWrites = true }
+        case "writes kept": cluster.with { $0.machines[name]?.losesWrites = false }
         case "attribute lost":
             cluster.with {
-                $0.nodes[name]?.transient = .absent
-                $0.nodes[name]?.statement = nil
+                $0[name]?.transient = .absent
+                $0[name]?.statement = nil
             }
-        case "attribute garbage": cluster.with { $0.nodes[name]?.transient = .malformed("red") }
-        case "permanent garbage": cluster.with { $0.nodes[name]?.permanent = .malformed("red") }
-        case "permanent lost": cluster.with { $0.nodes[name]?.permanent = .absent }
-        case "statement garbage": cluster.with { $0.nodes[name]?.statement = "health=green" }
-        case "fence-path lost": cluster.with { $0.nodes[name]?.fencingProved = false }
-        case "fence-path proved": cluster.with { $0.nodes[name]?.fencingProved = true }
-        case "fencing fails": cluster.with { $0.nodes[name]?.fencingWorks = false }
-        case "fencing unconfirmed": cluster.with { $0.nodes[name]?.fencingIsUnconfirmed = true }
-        case "fencing works": cluster.with { $0.nodes[name]?.fencingWorks = true }
+        case "attribute garbage": cluster.with { $0[name]?.transient = .malformed("red") }
+        case "permanent garbage": cluster.with { $0[name]?.permanent = .malformed("red") }
+        case "permanent lost": cluster.with { $0[name]?.permanent = .absent }
+        case "statement garbage": cluster.with { $0[name]?.statement = "health=green" }
+        case "fence-path lost": cluster.with { $0[name]?.fencingProved = false }
+        case "fence-path proved": cluster.with { $0[name]?.fencingProved = true }
+        case "fencing fails": cluster.with { $0.machines[name]?.fencingWorks = false }
+        case "fencing unconfirmed": cluster.with { $0.machines[name]?.fencingIsUnconfirmed = true }
+        case "fencing works": cluster.with { $0.machines[name]?.fencingWorks = true }
         default:
             if words.count == 2, words[0] == "clock", let jump = Self.jump(words[1]) {
                 change(name) { $0.time.jump(by: jump) }
@@ -252,9 +259,9 @@ extension World {
                     $0.send(.reloaded(AgentSettings($0.configuration)))
                 }
             } else if words.count == 3, words[0] == "attribute" {
-                cluster.with { $0.nodes[name]?.attributes[words[1]] = words[2] == "gone" ? nil : words[2] }
+                cluster.with { $0[name]?.attributes[words[1]] = words[2] == "gone" ? nil : words[2] }
             } else if words.count == 2, words[0] == "other-health", let value = Int(words[1]) {
-                cluster.with { $0.nodes[name]?.other = value }
+                cluster.with { $0[name]?.otherHealth = value }
             } else {
                 try hardwareEvent(name, words, fail)
                 return

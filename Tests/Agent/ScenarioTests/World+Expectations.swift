@@ -1,4 +1,5 @@
 import AgentAPI
+import ClusterModel
 import HealthAgent
 import HealthModel
 
@@ -36,7 +37,7 @@ extension World {
 
     /// Empty if it is so; nil if the words are about something else.
     private func clusterFact(_ name: String, _ words: [String]) -> String? {
-        guard let node = cluster.with({ $0.nodes[name] }) else { return nil }
+        guard let node = cluster.with({ $0[name] }) else { return nil }
         switch words[0] {
         case "value":
             let value = World.word(node.transient)
@@ -45,10 +46,10 @@ extension World {
             let value = World.word(node.permanent)
             return value == words.dropFirst().joined(separator: " ") ? "" : "it is \(value)"
         case "power":
-            let power = node.powered ? "on" : "off"
+            let power = cluster.with { $0.machines[name]?.powered } == true ? "on" : "off"
             return words.dropFirst().first == power ? "" : "it is \(power)"
         case "standby":
-            let standby = node.standby == nil ? "no" : "yes"
+            let standby = node.standby ? "yes" : "no"
             return words.dropFirst().first == standby ? "" : "it is \(standby)"
         default: return nil
         }

@@ -1,8 +1,10 @@
 import AgentAPI
 import AgentConfiguration
+import ClusterModel
 import HealthAgent
 import HealthModel
 import HealthPolicy
+import Synchronization
 
 /// Runs one scenario in virtual time: nothing sleeps, nothing runs beside anything else.
 struct World {
@@ -19,7 +21,8 @@ struct World {
     /// Long enough for both agents to have heard each other and to have published what they are.
     static let warmUp = Duration.seconds(120)
 
-    init(_ scenario: Scenario) throws {
+    /// - Parameter keepsHistory: for a replay.
+    init(_ scenario: Scenario, method: PlacementMethod? = nil, keepsHistory: Bool = true) throws {
         self.scenario = scenario
         let configuration: Configuration
         do {
@@ -31,25 +34,47 @@ struct World {
         start = scenario.isCold ? origin : origin.advanced(by: World.warmUp)
         let transcript = Transcript(clock: clock, start: start)
         self.transcript = transcript
-        let cluster = ScenarioCluster(names: scenario.nodes, clock: clock)
+        let cluster = ScenarioCluster(names: scenario.nodes, method: method ?? scenario.methods[0], clock: clock)
         self.cluster = cluster
         for (index, name) in scenario.nodes.enumerated() {
             let beat = origin.advanced(by: .seconds(7 * Int64(index)))
             stations.append(
                 Station(
-                    name: name, cluster: cluster, transcript: transcript, configuration: configuration, beat: beat))
+                    name: name, cluster: cluster, transcript: transcript, configuration: configuration, beat: beat,
+                    keepsHistory: keepsHistory))
+        }
+    }
+
+    /// Up to the instant that the scenario calls 0.
+    mutating func begin() throws {
+        for line in scenario.lines where line.at == nil { try perform(line) }
+        if scenario.isCold { transcript.begin() }
+        for index in stations.indices { stations[index].startAgent() }
+        guard !scenario.isCold else { return }
+        pass(until: start, including: false)
+        sayWhatHappened()
+    }
+
+    mutating func pass(_ duration: Duration) {
+        let end = clock.now.advanced(by: duration)
+        pass(until: end, including: true)
+        clock.advance(to: end)
+    }
+
+    /// Copies of a world share its clocks and its cluster. The result sets those back to this moment.
+    func rewinder() -> () -> Void {
+        let (now, state, times) = (clock.now, cluster.state, stations.map { ($0.time, $0.time.state.withLock { $0 }) })
+        return {
+            clock.rewind(to: now)
+            cluster.state = state
+            for (time, saved) in times { time.state.withLock { $0 = saved } }
         }
     }
 
     mutating func run() throws {
-        for line in scenario.lines where line.at == nil { try perform(line) }
-        if scenario.isCold { transcript.begin() }
-        for index in stations.indices { stations[index].startAgent() }
-        if !scenario.isCold {
-            pass(until: start, including: false)
-            sayWhatHappened()
-            transcript.begin()
-        }
+        try begin()
+        transcript.begin()
+        let method = cluster.with(\.model.method)
         var rest = scenario.lines.filter { $0.at != nil }[...]
         while let next = rest.first, let at = next.at {
             let instant = start.advanced(by: at)
@@ -63,10 +88,11 @@ struct World {
                 sayWhatHappened()
             }
             pass(until: instant, including: true)
-            for line in due where line.isExpectation {
+            for line in due where line.isExpectation && line.method ?? method == method {
                 if let why = try unmet(line) {
                     failures.append(
-                        "\(scenario.name), line \(line.number): \(line.words.joined(separator: " ")): \(why)")
+                        "\(scenario.name) under \(method.rawValue), line \(line.number): \(line.words.joined(separator: " ")): \(why)"
+                    )
                 }
             }
         }
@@ -82,7 +108,7 @@ struct World {
             for index in stations.indices {
                 // A node without power has no agent either.
                 let name = stations[index].name
-                if cluster.with({ $0.nodes[name]?.powered == false }) { stations[index].stopAgent() }
+                if cluster.with({ $0.machines[name]?.powered == false }) { stations[index].stopAgent() }
                 stations[index].run(at: clock.now)
                 sayWhatHappened()
             }
@@ -107,9 +133,9 @@ struct World {
     private mutating func conclude() {
         transcript.plain("at the end")
         for station in stations {
-            let node = cluster.with { $0.nodes[station.name] }
-            let power = node?.powered == true ? "" : ", off"
-            let standby = node?.standby == nil ? "" : ", in standby"
+            let node = cluster.with { $0[station.name] }
+            let power = cluster.with { $0.machines[station.name]?.powered } == true ? "" : ", off"
+            let standby = node?.standby == true ? ", in standby" : ""
             transcript.plain(
                 "  \(station.name): value \(Self.word(node?.transient)), permanent \(Self.word(node?.permanent))\(standby)\(power)"
             )

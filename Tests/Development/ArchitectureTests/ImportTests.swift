@@ -23,7 +23,7 @@ import Testing
     func aProgramStaysWithinItsRole(program: String, forbidden: Set<String>) throws {
         let reached = try SourceTree.read("Sources").modules(reachedFrom: program)
         #expect(reached.contains("CLinuxHardware"), "indirect imports are followed")
-        #expect(reached.intersection(forbidden.union(["HealthTestKit", "Simulation"])) == [])
+        #expect(reached.intersection(forbidden.union(["ClusterModel", "HealthTestKit", "Simulation"])) == [])
     }
 
     @Test func noProbeReachesAnother() throws {
@@ -41,7 +41,7 @@ import Testing
         // Seeds run on several threads; each by itself is alone.
         #expect(
             tree.imports(of: "Simulation") == [
-                "AgentCore", "HealthModel", "HealthPolicy", "Dispatch", "Synchronization",
+                "AgentCore", "ClusterModel", "HealthModel", "HealthPolicy", "Dispatch", "Synchronization",
             ])
     }
 

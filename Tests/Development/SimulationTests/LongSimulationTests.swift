@@ -34,7 +34,8 @@ import Testing
     @Test func theOrdinaryDisastersAreReached() {
         var coverage = Coverage()
         var missing = [
-            "move without fencing", "move to an unreadable BMC", "move for a lost link", "stop-workload confirmed",
+            "move without fencing", "urgent move", "move to an unreadable BMC", "move for a lost link",
+            "stop-workload confirmed",
             "resume-workload confirmed", "power-on-peer confirmed",
         ]
         for first in stride(from: 1, to: 500, by: 10) where !missing.isEmpty {
