@@ -2,7 +2,6 @@
 """mixed_pair.py OLD NEW: a pair with the programs of NEW on node-a and of OLD on node-b evacuates in both directions,
 and each node powers off the other on request."""
 
-import os
 import pathlib
 import shutil
 import subprocess
@@ -10,12 +9,11 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-# Earlier releases know only node health.
-os.environ["FOREWARN_LAB_PLACEMENT"] = "node-health"
 
 from fwlab import agent, bmc, cluster, health, lab, profile  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.shell import say, wait_for  # noqa: E402
+from fwlab.topology import Topology  # noqa: E402
 
 
 def replace_programs(node: str, build: pathlib.Path) -> None:
@@ -32,15 +30,18 @@ def replace_programs(node: str, build: pathlib.Path) -> None:
 
 
 def main(old: pathlib.Path, new: pathlib.Path) -> int:
-    lab.up(new)
+    # Releases before 0.3.0 know only node health.
+    knows_preferences = subprocess.check_output([old / "forewarnd", "--version"], text=True) >= "0.3"
+    lab.up(new, shape=Topology(placement="preferences" if knows_preferences else "node-health"))
     try:
         replace_programs("node-b", old)
         for node in profile.PAIR:
             say(f"{node} runs {nodes.enter(node, ['forewarn', '--version']).stdout.strip()}")
-        refused = nodes.enter("node-a", ["forewarn", "setup", "--convert-placement", "--apply"], check=False)
-        if refused.returncode != 1 or "node-b" not in refused.stderr:
-            say(f"The conversion was not refused: {refused.stdout}{refused.stderr}")
-            return 1
+        if not knows_preferences:
+            refused = nodes.enter("node-a", ["forewarn", "setup", "--convert-placement", "--apply"], check=False)
+            if refused.returncode != 1 or "node-b" not in refused.stderr:
+                say(f"The conversion was not refused: {refused.stdout}{refused.stderr}")
+                return 1
         for name in ("heat", "poison"):
             sources: set[str] = set()
             for _ in profile.PAIR:

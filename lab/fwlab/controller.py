@@ -37,7 +37,8 @@ class Controller:
     def heal(self) -> None:
         """A lab that cannot be healed is replaced before the next drill."""
         self.discard()
-        health.bring_about(self.has_product, 25 * topology.current().size)
+        shape = topology.current()
+        health.bring_about(self.has_product, (25 if shape.settings == "lab" else 75) * shape.size)
         self.is_usable = self.is_healthy = True
 
     def discard(self) -> None:

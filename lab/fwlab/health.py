@@ -4,7 +4,7 @@ import contextlib
 import signal
 import time
 
-from . import agent, bmc, cluster, network, product, profile, supplies, topology, ups
+from . import agent, bmc, cluster, lab, network, product, profile, supplies, topology, ups
 from . import node as nodes
 from .shell import LabError, wait_for
 
@@ -36,8 +36,22 @@ def bring_about(with_product, timeout=50):
         cluster.cleanup()
     cluster.wait_settled(timeout)
     if with_product:
+        if lab.remembered().get("schedules", "lab") != "lab":
+            end_dwells(timeout)
         wait_for_agents(timeout)
         cluster.wait_settled(timeout)
+
+
+def end_dwells(timeout: float) -> None:
+    """The shipped recovery dwell lasts ten minutes."""
+
+    def has_ended(name: str) -> bool:
+        status = agent.status(name)
+        if name in status.raw.get("recovering", []):
+            agent.command(name, "clear", name)
+        return bool(status.rung == "observe")
+
+    wait_for("every dwell to end", lambda: all([has_ended(name) for name in topology.nodes()]), timeout, 1)
 
 
 def revive(name):

@@ -46,7 +46,8 @@ def up(
 ):
     """Brings up the BMCs, the nodes and the service.
 
-    `stock`: no agents, for work on the lab itself. `schedules`: "lab", or "shipped" for the defaults of the product.
+    `stock`: no agents, for work on the lab itself. `schedules`: "lab", "shipped" for the defaults of the product,
+    or "demo" for the lab's polling with the shipped move interval, budget and dwell.
     `for_chaos`: each node has a wall clock that can be set and a state disk that can be filled.
     `shape`: a Topology; by default the one that the environment asks for.
     `with_tools`: compile the programs of `compile_tools`, which needs gcc and FreeIPMI's headers.
@@ -55,6 +56,8 @@ def up(
     if found := preflight.problem():
         raise LabError(found)
     shape = shape or topology.from_environment()
+    if shape.settings == "shipped":
+        schedules = "shipped"
     if owner := foreign_owner():
         raise LabError(f"a lab of {owner} is up; end it there, or set FOREWARN_LAB_PREFIX for a second one")
     if STATE.exists() and not network.exists(profile.SWITCH):
@@ -68,7 +71,7 @@ def up(
     profile.RUN.mkdir(parents=True, exist_ok=True)
     OWNER.write_text(f"{profile.RUN}\n")
     shape.save()
-    STATE.write_text(json.dumps({"build": str(build), "fence": fence, "stock": stock}))
+    STATE.write_text(json.dumps({"build": str(build), "fence": fence, "stock": stock, "schedules": schedules}))
     tell = (lambda _text: None) if quiet else say
     tell(f"lab: switch {profile.SWITCH} and {len(topology.bmcs())} BMCs")
     network.up()

@@ -53,15 +53,17 @@ mode = "{mode}"
 confirm_readings = 2
 confirm_window = 3
 reading_time_to_live = "5s"
+{pacing}
+[cluster]
+heartbeat_interval = "2s"
+peer_time_to_live = "6s"
+"""
+LAB_PACING: str = """\
 recovery_dwell = "5s"
 move_interval = "2s"
 recovery_dwell_limit = "5s"
 moves_per_day = "unlimited"
 acknowledge = ["no-budget"]
-
-[cluster]
-heartbeat_interval = "2s"
-peer_time_to_live = "6s"
 """
 
 
@@ -128,13 +130,16 @@ def extensions(etc, schedules):
     place.chmod(0o755)
     script = place / "room"
     text = ROOM.replace("\\\n", "")
-    script.write_text(text if schedules == "lab" else text.replace("interval=5s ", ""))
+    script.write_text(text if schedules != "shipped" else text.replace("interval=5s ", ""))
     script.chmod(0o755)
 
 
 def configuration(node, mode="act", address=None, schedules="lab"):
-    text = CONFIGURATION + (LAB_SCHEDULES if schedules == "lab" else SHIPPED_SCHEDULES)
-    return text.format(node=node, address=address or profile.BMCS[node], username=profile.PROBE_USER, mode=mode)
+    text = CONFIGURATION + (SHIPPED_SCHEDULES if schedules == "shipped" else LAB_SCHEDULES)
+    shipped = (profile.ROOT / "debian/forewarn.toml").read_text() if schedules == "shipped" else ""
+    pacing = LAB_PACING if schedules == "lab" else ""
+    address = address or profile.BMCS[node]
+    return shipped + text.format(node=node, address=address, username=profile.PROBE_USER, mode=mode, pacing=pacing)
 
 
 def secret(node, password):

@@ -32,7 +32,7 @@ def has_device() -> bool:
 
 def has_default_timeouts() -> bool:
     """Corosync's token and consensus and the quorum device's timeout are not shortened."""
-    return os.environ.get("FOREWARN_LAB_TIMEOUTS") == "default"
+    return os.environ.get("FOREWARN_LAB_TIMEOUTS") == "default" or topology.current().settings == "shipped"
 
 
 def section() -> str:

@@ -13,6 +13,7 @@ CHOICES: dict[str, tuple[str, ...]] = {
     "transport": ("ipmi", "redfish"),
     "quorum": ("nodes", "device"),
     "placement": ("preferences", "node-health"),
+    "settings": ("lab", "shipped"),
 }
 
 
@@ -25,6 +26,8 @@ class Topology:
     quorum: str = "nodes"
     # How the agents move workload. Releases 0.1.0 and 0.2.0 configured node health.
     placement: str = "preferences"
+    # Shortened intervals, or the defaults of Forewarn and Corosync.
+    settings: str = "lab"
 
     def __post_init__(self) -> None:
         if not 2 <= self.size <= len(profile.INDEX):

@@ -72,7 +72,7 @@ def ipmilan(node: str) -> str:
 
 
 @contextlib.contextmanager
-def stock_cluster(devices: str) -> Iterator[dict[str, str]]:
+def stock_cluster(devices: str, restores: bool = True) -> Iterator[dict[str, str]]:
     """The lab's service with these fence devices and none of Forewarn's options."""
     original = configuration()
     service = ElementTree.tostring(ElementTree.fromstring(original["resources"]).findall("group")[0], "unicode")
@@ -89,4 +89,5 @@ def stock_cluster(devices: str) -> Iterator[dict[str, str]]:
         cluster.wait_settled()
         yield configuration()
     finally:
-        restore(original)
+        if restores:
+            restore(original)
