@@ -66,7 +66,7 @@ package enum Mutation: String, CaseIterable, Sendable {
         case .readsGarbageAsHealthy: [.attributesLost, .agentCrash, .overheating, .agentCrash]
         case .confirmsAtOnce: [.glitch]
         case .believesNonsense: [.sickBMC, .glitch]
-        case .forgetsMovesAtRestart: [.overheating, .agentCrash, .aboutToTrip]
+        case .forgetsMovesAtRestart: [.overheating, .agentCrash, .driveFailing, .agentCrash]
         // The event log is read again and restores the latch, unless that report is late or not believed.
         case .forgetsLatchAtRestart: [.memoryError, .agentCrash, .reorderedReports, .sickBMC]
         case .latchLiftedByRestart: [.memoryError, .agentCrash]

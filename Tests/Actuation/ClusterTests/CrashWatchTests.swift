@@ -46,6 +46,7 @@ import Testing
         "<primitive id='\(id)' class='ocf' provider='pacemaker' type='Dummy'>\(content)</primitive>"
     }
 
+    private static let unchecked = "crash recovery has not been checked yet."
     private static let ban = "<rsc_location id='location-svc' rsc='svc' node='b' score='-INFINITY'/>"
 
     @Test func aBanShowsAtOnceAndExplainsTheOutage() async throws {
@@ -83,14 +84,32 @@ import Testing
     @Test func aResourceThatIsNotCriticalMayBePinned() async throws {
         let stage = try await Stage(
             Self.dummy("svc", FileCluster.set("meta", ["critical": "false"])), constraints: Self.ban)
-        #expect(try await stage.faults() == [])
+        #expect(try await stage.faults() == [Self.unchecked])
         #expect(try await stage.checkedFaults() == [])
+    }
+
+    @Test(arguments: [
+        ("", []), ("<rsc_colocation id='c' rsc='db' with-rsc='svc' score='INFINITY'/>", ["a cannot be evacuated"]),
+    ])
+    func itMustNotHoldBackTheOthers(colocation: String, expected: [String]) async throws {
+        let stage = try await Stage(
+            Self.dummy("svc") + Self.dummy("db", FileCluster.set("meta", ["critical": "false"])),
+            constraints: "<rsc_location id='pin' rsc='db' node='b' score='-INFINITY'/>"
+                + "<rsc_location id='home' rsc='svc' node='a' score='10'/>" + colocation)
+        #expect(try await stage.checkedFaults().map { $0.prefix { $0 != ":" } } == expected.map { $0[...] })
+    }
+
+    @Test func norMayItBeInTheirWay() async throws {
+        let stage = try await Stage(
+            Self.dummy("svc") + Self.dummy("db", FileCluster.set("meta", ["critical": "false"])),
+            constraints: "<rsc_colocation id='apart' rsc='db' with-rsc='svc' score='-INFINITY'/>")
+        #expect(try await stage.checkedFaults().map { $0.prefix { $0 != ":" } } == ["a cannot be evacuated"])
     }
 
     @Test func onlyARepeatedFailureIsReported() async throws {
         let stage = try await Stage(Self.dummy("svc"))
         stage.runner.fails.withLock { $0 = true }
-        #expect(try await stage.checkedFaults() == [])
+        #expect(try await stage.checkedFaults() == [Self.unchecked])
         #expect(try await stage.checkedFaults().first?.hasPrefix("a crash cannot be simulated") == true)
         stage.runner.fails.withLock { $0 = false }
         #expect(try await stage.checkedFaults() == [])

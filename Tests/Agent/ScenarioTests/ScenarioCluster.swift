@@ -23,6 +23,7 @@ final class ScenarioClock: Sendable {
 final class ScenarioCluster: Sendable {
     let clock: ScenarioClock
     private let model: Mutex<TimedCluster>
+    private let statements = Mutex<[String: (text: String?, decoded: ReceivedStatement)]>([:])
 
     init(names: [String], method: PlacementMethod, clock: ScenarioClock) {
         self.clock = clock
@@ -32,6 +33,16 @@ final class ScenarioCluster: Sendable {
     var state: TimedCluster {
         get { model.withLock { $0 } }
         set { model.withLock { $0 = newValue } }
+    }
+
+    /// Decodes each text once; every reading of it would take a sixth of the sweep's time.
+    func decoded(_ text: String?, of node: String) -> ReceivedStatement {
+        statements.withLock { known in
+            if let entry = known[node], entry.text == text { return entry.decoded }
+            let decoded = ReceivedStatement(node: node, text: text)
+            known[node] = (text, decoded)
+            return decoded
+        }
     }
 
     func with<Answer: Sendable>(_ body: (inout TimedCluster) -> Answer) -> Answer {
@@ -93,7 +104,7 @@ struct ScenarioPort {
                 var view = model.view(of: node, observedAt: now)
                 view.revision = revision
                 tamper?(&view)
-                return Reply(view)
+                return .view(view, view.nodes.map { cluster.decoded($0.statement, of: $0.name) })
             }
         case .revision:
             let revision = revision()
@@ -114,7 +125,8 @@ struct ScenarioPort {
             return ask { model in
                 // Pacemaker does not schedule for a private attribute.
                 model.model[node]?.statement = text
-                return Reply(statements: model.nodes.reduce(into: [:]) { $0[$1.name] = $1.statement })
+                return .statements(
+                    model.nodes.filter { $0.statement != nil }.map { cluster.decoded($0.statement, of: $0.name) })
             }
         case .perform(let action, _): return perform(action, finishedAt: arriving)
         }

@@ -116,6 +116,8 @@ import Testing
         case .crash(let node):
             model.remove(node)
             try await real.shell("settle --node-fail \(node)")
+            // As fencing does. crm_simulate keeps the history, and would find the service active on a node that returns.
+            try await real.shell("cibadmin --delete --xpath \"//node_state[@uname='\(node)']/lrm\"")
         case .boot(let node):
             model[node]?.online = true
             try await real.shell("settle --node-up \(node)")

@@ -44,17 +44,45 @@ struct CrashCheck: Sendable {
         for node in applies ? neededNodes : [] {
             let result: Rehearsal = try await Rehearsal(.crash(node: node), on: cib, runner: runner)
             let loss: ServiceLoss = ServiceLoss(cib: cib, view: view, rest: result.before)
-            let lost: [String] = loss.lost(after: result.after.filter { $0.node != node }).filter {
-                !loss.isExpendable($0)
+            let stopping: [String] = loss.lost(after: result.after.filter { $0.node != node })
+            let lost: [String] = stopping.filter { !loss.isExpendable($0) }
+            guard !lost.isEmpty else {
+                if !stopping.isEmpty, let fault = try await evacuationFault(of: node, loss, runner) {
+                    found.append(fault)
+                }
+                continue
             }
-            guard !lost.isEmpty else { continue }
+            let isElsewhere: Bool =
+                !view.resources.contains { lost.contains($0.id) && $0.nodes.contains(node) }
+                && view.resources.contains { lost.contains($0.id) }
             let (cause, commands): (String, [String]) = loss.causes(of: lost, without: node, after: result.after)
             found.append(
                 ReadinessCheck(
-                    Self.code, subject: node, affects: .both, "\(lost.listed) cannot fail over from \(node)",
+                    Self.code, subject: node, affects: .both,
+                    isElsewhere
+                        ? "a crash of \(node) would stop \(lost.listed)"
+                        : "\(lost.listed) cannot fail over from \(node)",
                     detail: cause,
                     remedy: ReadinessCheck.seeDoctor, commands: commands))
         }
         return found
+    }
+
+    /// A crash may stop an expendable service, but an evacuation stops none (I1), so such a service can hold back the others.
+    private func evacuationFault(of node: String, _ loss: ServiceLoss, _ runner: any CommandRunner)
+        async throws(ClusterError) -> ReadinessCheck?
+    {
+        guard view.resources.contains(where: { $0.isWorkload && $0.nodes.contains(node) && !loss.isExpendable($0.id) })
+        else { return nil }
+        let simulator: PlacementSimulator = PlacementSimulator(runner: runner) { view.observedAt }
+        let preview: PlacementPreview = try await simulator.preview(
+            .level(.evacuate, on: node, limits: MoveLimits()), on: cib, at: view.observedAt)
+        let stopped: [String] = loss.lost(after: preview.after).filter(loss.isExpendable)
+        let held: [String] = loss.staying(on: node, in: preview).filter { !loss.isExpendable($0) }
+        guard !stopped.isEmpty || !held.isEmpty else { return nil }
+        return ReadinessCheck(
+            Self.code, subject: node, affects: .evacuation, "\(node) cannot be evacuated",
+            detail: "that would stop a resource with critical=false, and an evacuation stops nothing",
+            remedy: ReadinessCheck.seeDoctor)
     }
 }

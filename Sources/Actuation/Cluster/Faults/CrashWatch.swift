@@ -5,7 +5,12 @@ package actor CrashWatch {
     private static let shortestPause: Duration = .seconds(5)
     /// The pause after a check is this many times its length, which bounds the load on a cluster that keeps changing.
     private static let pauseFactor: Int = 20
+    /// Unless the check itself takes longer.
+    private static let longestPause: Duration = .seconds(30)
     private static let retryPause: Duration = .seconds(60)
+    private static let unchecked: ReadinessCheck = ReadinessCheck(
+        CrashCheck.code, .unknown, affects: .crashRecovery, "crash recovery has not been checked yet",
+        remedy: "The actuator has just started, and checks it once Pacemaker is idle.")
 
     private let runner: any CommandRunner
     private let clock: ActuatorClock
@@ -18,7 +23,7 @@ package actor CrashWatch {
     /// What the newest observation showed without a simulation.
     private var evident: [ReadinessCheck] = []
     /// `basis` is nil after a failure.
-    private var result: (basis: CrashCheck.Basis?, faults: [ReadinessCheck]) = (nil, [])
+    private var result: (basis: CrashCheck.Basis?, faults: [ReadinessCheck]) = (nil, [unchecked])
     /// One failure is retried before it is reported.
     private var hasFailed: Bool = false
 
@@ -53,7 +58,8 @@ package actor CrashWatch {
     /// Until a change has been checked, the faults from before it stand.
     private var faults: [ReadinessCheck] {
         guard latest == nil || latest != result.basis else { return result.faults }
-        return result.faults + evident.filter { fault in !result.faults.contains { $0.subject == fault.subject } }
+        return result.faults.filter { $0 != Self.unchecked || evident.isEmpty }
+            + evident.filter { fault in !result.faults.contains { $0.subject == fault.subject } }
     }
 
     /// Checks the observation that is due.
@@ -75,6 +81,7 @@ package actor CrashWatch {
                 remedy: ReadinessCheck.seeDoctor)
             (result, pause) = ((nil, [failure]), Self.retryPause)
         }
-        return max(pause, start.age(at: clock.now()) * Self.pauseFactor)
+        let length: Duration = start.age(at: clock.now())
+        return max(pause, length, min(length * Self.pauseFactor, Self.longestPause))
     }
 }

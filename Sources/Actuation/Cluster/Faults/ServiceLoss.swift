@@ -56,9 +56,12 @@ package struct ServiceLoss: Sendable {
             )
         }
         let advice: String =
-            blockers.contains { $0.kind == .intended }
-            ? " Remove the constraint, or set the meta attribute critical=false on a resource that need not fail over."
-            : ""
+            !blockers.contains { $0.kind == .intended }
+            ? ""
+            : lost.allSatisfy(isExpendable)
+                || lost.contains { id in targets.contains { !separation(of: id, on: $0, after).isEmpty } }
+                ? " Remove the constraint, or give it a finite score."
+                : " Remove the constraint, or set the meta attribute critical=false on a resource that need not fail over."
         return (
             blockers.map(\.text).prefix(5).joined(separator: "; ") + "." + advice,
             blockers.flatMap(\.commands).removingDuplicates

@@ -116,7 +116,7 @@ package struct AgentReadiness {
             if status.recovering?.contains(name) == true {
                 return obstacle(
                     name, "\(name) is in its recovery dwell",
-                    "It takes over only after a crash or an urgent fault. To end the dwell, run forewarn clear \(name)"
+                    "Services move to it only after a crash or an urgent fault. To end the dwell, run forewarn clear \(name)"
                         + (isLocal ? "." : " there."), isPlanned: true)
             }
             let isEvacuated: Bool = [.evacuate, .standby, .powerOff].contains(isLocal ? status.rung : peer?.rung)
@@ -161,7 +161,7 @@ package struct AgentReadiness {
         }
         return obstacle(
             name, "evacuation of \(name) is rate-limited", detail: answer.evidence,
-            "Crash recovery and forewarn drain still work, and urgent faults have a budget of their own.",
+            "The limit does not apply to crash recovery or to a drain, and urgent faults have a separate budget.",
             isPlanned: true)
     }
 

@@ -58,7 +58,13 @@ package struct Protection: Codable, Equatable, Sendable {
                 + "; there is no cluster to fail over to"
             return
         }
-        let obstacles: [ReadinessCheck] = AgentReadiness(status).checks.filter(\.isObstacle)
+        let readiness: AgentReadiness = AgentReadiness(status)
+        var obstacles: [ReadinessCheck] = readiness.checks.filter(\.isObstacle)
+        if obstacles.count > 1 {
+            // What ends by itself comes last.
+            let lasting: [ReadinessCheck] = readiness.lastingObstacles
+            obstacles = lasting + obstacles.filter { !lasting.contains($0) }
+        }
         let modes: [(node: String, mode: String)] =
             [(status.node, status.mode)]
             + status.peer.filter { status.peer.count == 1 || $0.freshness == .fresh && status.serves($0.node) }.map {

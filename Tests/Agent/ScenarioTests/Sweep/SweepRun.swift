@@ -34,6 +34,8 @@ struct SweepRun {
     private var since: [String: MonotonicInstant] = [:]
     private var commandsDue: [SweepTruth.Fault] = []
     private var isPaced = false
+    /// The nodes that were online when the loss of protection began.
+    private var reporters: Set<String> = []
     private let bug: Bug?
 
     /// - Parameter withUPS: the configuration that failures.md asks for against a loss of mains power.
@@ -110,6 +112,7 @@ struct SweepRun {
         for fault in commandsDue {
             // A node that can corrupt data is powered off as soon as it has a healthy peer.
             guard world.station(fault.node)?.agent != nil else { return try world.perform("\(fault.node) boots") }
+            guard world.cluster.state[fault.node]?.online == true else { return }
             try world.perform("\(fault.event.closingCommand ?? "") \(fault.node)")
             truth.repaired(fault, at: world.clock.now)
             commandsDue.removeFirst()
@@ -176,7 +179,11 @@ struct SweepRun {
             fail(.protected, "\(wrong?.node ?? "") says PROTECTED, and a crash would not be recovered")
         }
 
-        let live = monitors.filter { cluster[$0.key]?.online == true }.values
+        let online = monitors.filter { cluster[$0.key]?.online == true }
+        let live = online.values
+        // What a node has sent stays with the operator, and the node that replaces it needs its own time.
+        if reporters.isDisjoint(with: online.keys) { since["exposed"] = nil }
+        if since["exposed"] == nil { reporters = Set(online.keys) }
         if lasted("exposed", isExposed && !live.isEmpty) > Self.timeToNotify, live.allSatisfy(\.open.isEmpty) {
             fail(.message, "a crash would not be recovered, and no problem is open")
         }

@@ -149,7 +149,9 @@ struct Evacuation: Equatable, Sendable {
                 || $0.question == .peerBetter && !context.keeper.recovering.isEmpty
                     && TargetSelection(context.keeper).keeper.peerWell().verdict == .yes
         }
-        let remedy = "; forewarn drain \(context.node) does not wait"
+        // A drain is refused too if a service has nowhere to go.
+        let isPinned: Bool = context.view.faults?.contains { $0.code == "crash" && $0.subject == context.node } == true
+        let remedy = isPinned ? "" : "; forewarn drain \(context.node) does not wait"
         // An empty node matters too if its power-off is held up.
         return Proposal.wait(reason).raising(
             .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
