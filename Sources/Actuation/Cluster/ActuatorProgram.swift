@@ -99,7 +99,7 @@ package struct ActuatorProgram: Sendable {
         crashes = CrashWatch(runner: runner, clock: clock)
         service = ActuatorService(
             runner: runner, clock: clock, ledger: ledger, fenceTimeoutSeconds: settings.fenceTimeoutSeconds,
-            logger: logger, guests: guests, crashes: crashes)
+            logger: logger, guests: guests, crashes: crashes, addresses: HostAddresses.read)
     }
 
     /// Serves until SIGTERM or SIGINT.

@@ -29,7 +29,7 @@ package struct ActuatorService: Sendable {
     package init(
         runner: any CommandRunner, clock: ActuatorClock, ledger: FencingLedger, fenceTimeoutSeconds: Int,
         logger: Logger,
-        guests: GuestWatch? = nil, crashes: CrashWatch? = nil
+        guests: GuestWatch? = nil, crashes: CrashWatch? = nil, addresses: (@Sendable () -> [String])? = nil
     ) {
         reader = ClusterReader(runner: runner, now: clock.now, guests: guests, crashes: crashes)
         guestBan = GuestBan(runner: runner, clock: clock)
@@ -42,7 +42,7 @@ package struct ActuatorService: Sendable {
         simulator = PlacementSimulator(runner: runner, now: clock.now, recent: recent, preferences: preferences) {
             await guests?.memory(from: $0) ?? GuestMemory()
         }
-        statements = StatementWriter(runner: runner, reader: reader, clock: clock)
+        statements = StatementWriter(runner: runner, reader: reader, clock: clock, addresses: addresses)
         health = HealthPublisher(
             runner: runner, reader: reader, clock: clock, recent: recent, preferences: preferences,
             attrdLife: { AttrdMemory.socket() })

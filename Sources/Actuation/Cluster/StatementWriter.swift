@@ -20,8 +20,13 @@ package struct StatementWriter: Sendable {
     private let runner: any CommandRunner
     private let reader: ClusterReader
     private let clock: ActuatorClock
+    private let addresses: (@Sendable () -> [String])?
 
-    package init(runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock) {
+    package init(
+        runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock,
+        addresses: (@Sendable () -> [String])? = nil
+    ) {
+        self.addresses = addresses
         self.runner = runner
         self.reader = reader
         self.clock = clock
@@ -32,7 +37,7 @@ package struct StatementWriter: Sendable {
     /// - Throws: `badRequest` for a statement that may not be written, `timeout` if ours did not appear: the caller then
     ///   knows nothing about the order and must not act on the announcement.
     package func write(_ statement: PeerStatement) async throws(ClusterError) -> [String: String] {
-        let text = try StatementWriter.text(of: statement)
+        let text = try StatementWriter.text(of: statement, addresses: addresses?())
         let node = try await reader.localName()
         let command = PacemakerCommand(.attrdUpdater, ["-n", PeerStatement.attributeName, "-U", text, "-p"])
         // An attrd that dies after it took the write loses it: what is not seen soon is written again. The same text
@@ -63,6 +68,16 @@ package struct StatementWriter: Sendable {
         await clock.pause(StatementWriter.lead)
         let statements = try? await StatementReading.read(with: runner)
         return statements?[node] == text ? statements : nil
+    }
+
+    /// With as many of the addresses as there is room for.
+    static func text(of statement: PeerStatement, addresses: [String]?) throws(ClusterError) -> String {
+        var longer: PeerStatement = statement
+        for count in addresses.map({ Array((0...min($0.count, 16)).reversed()) }) ?? [] {
+            longer.addresses = addresses.map { Array($0.prefix(count)) }
+            if let text = try? text(of: longer) { return text }
+        }
+        return try text(of: statement)
     }
 
     /// One line of printable ASCII, keys sorted, so that equal statements are equal texts.

@@ -135,6 +135,23 @@ package struct FenceAgent {
     ) throws -> ExitCode {
         let password = try password(login, timeout: request.timing.loginTimeout, deadline)
         let target = login.target(password: password)
+        let device = request.plug.map { "\(target.address) (plug \($0))" } ?? target.address
+        if let headStart = request.headStart, [.off, .reboot].contains(request.action) {
+            try TurnWait(
+                headStart: headStart, delay: request.delay, timing: request.timing, target: target, device: device,
+                report: report
+            ).run()
+        } else {
+            try waitForDelay(request, target, device)
+        }
+        let controller = PowerController(
+            device: device, transport: transport(request, target, login.pin, device), clock: clock,
+            timing: request.timing,
+            note: { report.step($0) })
+        return try act(request, controller, device)
+    }
+
+    private func waitForDelay(_ request: FenceRequest, _ target: BMCTarget, _ device: String) throws(PowerError) {
         let delay = Self.delay(request)
         if delay > .zero {
             let end = startedAt.advanced(by: delay)
@@ -142,15 +159,9 @@ package struct FenceAgent {
             clock.sleep(until: end)
         }
         if clock.isInterrupted { throw PowerError(.interrupted, device: target.address) }
-        let device = request.plug.map { "\(target.address) (plug \($0))" } ?? target.address
         if let limit = request.timing.contactTimeout, [.off, .reboot, .monitor].contains(request.action) {
             try target.requireContact(within: limit, device: device)
         }
-        let controller = PowerController(
-            device: device, transport: transport(request, target, login.pin, device), clock: clock,
-            timing: request.timing,
-            note: { report.step($0) })
-        return try act(request, controller, device)
     }
 
     private func transport(
@@ -229,8 +240,11 @@ package struct FenceAgent {
     private func hardDeadline(_ request: FenceRequest, _ login: FenceRequest.Login) -> HardDeadline {
         let hasScript: Bool = if case .script = login.password { true } else { false }
         let limit: ActionTimeLimit = ActionTimeLimit(request.action, request.timing, hasPasswordScript: hasScript)
+        let turn: Duration? = request.headStart.flatMap {
+            [.off, .reboot].contains(request.action) ? request.timing.longestTurn($0, request.delay) : nil
+        }
         return HardDeadline(
-            at: clock.now().advanced(by: Self.delay(request) + limit.hardDeadline),
+            at: clock.now().advanced(by: (turn ?? Self.delay(request)) + limit.hardDeadline),
             HardDeadline.Step(
                 action: "asking the BMC \(login.host)",
                 advice: "the power state is not confirmed: "

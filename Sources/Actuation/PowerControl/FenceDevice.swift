@@ -48,13 +48,21 @@ package struct FenceDevice {
     ///   - action: such as "off", "reboot" or "monitor". An unknown one counts as "reboot", which takes longest.
     ///   - options: the device's options by their present names. An unusable value counts as its default.
     package static func timeLimit(ofAction action: String, options: [String: String]) -> Duration {
-        let kind: TransportKind = TransportKind(options: options) ?? .ipmi
-        let timing: ([String: String]) -> PowerTiming? = { try? FenceValues(FenceInput(options: $0)).timing(kind) }
-        let usable: [String: String] = options.filter { timing([$0.key: $0.value]) != nil }
-        return ActionTimeLimit(
-            (try? FenceAction(action)) ?? .reboot, timing(usable) ?? PowerTiming(kind),
+        ActionTimeLimit(
+            (try? FenceAction(action)) ?? .reboot, timing(of: options),
             hasPasswordScript: options["password_script"]?.isEmpty == false
         ).exit
+    }
+
+    /// With `head_start`: the longest that one run can take before the power-off begins.
+    package static func longestTurn(_ headStart: HeadStart, delay: Duration, options: [String: String]) -> Duration {
+        timing(of: options).longestTurn(headStart, delay)
+    }
+
+    private static func timing(of options: [String: String]) -> PowerTiming {
+        let kind: TransportKind = TransportKind(options: options) ?? .ipmi
+        let timing: ([String: String]) -> PowerTiming? = { try? FenceValues(FenceInput(options: $0)).timing(kind) }
+        return timing(options.filter { timing([$0.key: $0.value]) != nil }) ?? PowerTiming(kind)
     }
 
     /// Opens one session, with whichever BMC answers.

@@ -113,6 +113,12 @@ extension FenceOption {
             name: "delay", kind: .second, placeholder: "seconds", defaultValue: "0",
             summary: "Wait this long before off and reboot"),
         FenceOption(
+            name: "head_start", kind: .select(["off"] + HeadStart.allCases.map(\.rawValue)), placeholder: "mode",
+            defaultValue: "off",
+            summary:
+                "For a pair; set by forewarn setup. never: count delay from contact with the BMC; auto: also skip it"
+                + " if this node should survive"),
+        FenceOption(
             name: "power_timeout", kind: .second, placeholder: "seconds", defaultValue: "20",
             summary: "Time limit for off or on, including confirmation; for Redfish 45 by default, and extended"
                 + " for off if the BMC is slow or a cached state is waited out"),

@@ -36,6 +36,7 @@ struct FenceRequest {
     private(set) var timing = PowerTiming()
     /// Pause before off and reboot.
     private(set) var delay: Duration = .zero
+    private(set) var headStart: HeadStart?
     /// The node's name, if it was given.
     private(set) var plug: String?
     private(set) var isVerbose = false
@@ -89,6 +90,13 @@ struct FenceRequest {
         try values.refuseWhatIsRefused()
         plug = values.text("plug")
         delay = try values.seconds("delay", 0...3600) ?? .zero
+        if let word = values.text("head_start") {
+            headStart = HeadStart(rawValue: word.lowercased())
+            guard headStart != nil || word.lowercased() == "off" else {
+                throw FenceUsageError(
+                    "head_start must be off, never or auto, not \"\(Printable.clean(word, limit: 32))\".")
+            }
+        }
         let kind: TransportKind = try values.transport()
         timing = try values.timing(kind)
         login = try values.login(kind)

@@ -106,32 +106,6 @@ final class HardDeadline: Sendable {
         while MonotonicClock.now() < instant { SystemPowerClock.sleepOnce(until: instant) }
     }
 
-    // MARK: - Threads
-
-    private final class Start: Sendable {
-        let deadline: HardDeadline
-        let body: @Sendable (HardDeadline) -> Void
-
-        init(_ deadline: HardDeadline, _ body: @escaping @Sendable (HardDeadline) -> Void) {
-            self.deadline = deadline
-            self.body = body
-        }
-    }
-
-    private func start(_ body: @escaping @Sendable (HardDeadline) -> Void) {
-        // Retained once for the thread, which takes that over as its first act, or released here if there is none; what
-        // it points to is immutable but for a Mutex, so any thread may use it.
-        let box = Unmanaged.passRetained(Start(self, body))
-        var thread = pthread_t()
-        let code = pthread_create(
-            &thread, nil,
-            { argument in
-                guard let argument else { return nil }
-                let start = Unmanaged<Start>.fromOpaque(argument).takeRetainedValue()
-                start.body(start.deadline)
-                return nil
-            }, box.toOpaque())
-        // Without a thread the other limits still hold.
-        if code == 0 { pthread_detach(thread) } else { box.release() }
-    }
+    /// Without a thread the other limits still hold.
+    private func start(_ body: @escaping @Sendable (HardDeadline) -> Void) { DetachedThread.start { body(self) } }
 }

@@ -31,6 +31,17 @@ package struct PowerTiming: Hashable, Sendable {
         max(powerTimeout, cacheTime.map { $0 * 2 + loginTimeout * 6 } ?? .zero) + powerWait
     }
 
+    /// With `head_start`: how long a silent BMC is tried, besides the wait.
+    var patience: Duration { contactTimeout ?? powerTimeout }
+
+    /// With `head_start`: the silence that restarts the count. A longer `login_timeout` says that an IPMI BMC is slow.
+    var silence: Duration { max(FencingTurn.silence, cacheTime == nil ? loginTimeout - .seconds(2) : .zero) }
+
+    /// With `head_start`: the longest time before the power-off begins. Contact can start just before the agent would give up.
+    func longestTurn(_ headStart: HeadStart, _ delay: Duration) -> Duration {
+        .seconds(1) + patience + FencingTurn.longestWait(headStart, delay) * 2 + silence
+    }
+
     /// The longest that a status reading can take.
     var longestStatus: Duration { loginTimeout + loginAllowance }
 

@@ -54,13 +54,17 @@ package enum ServiceContact {
 }
 
 extension BMCTarget {
+    var contact: ServiceContact { redfish == nil ? .ipmi : .tcp }
+
     /// - Throws: if the BMC stays silent for `limit`.
     func requireContact(within limit: Duration, device: String) throws(PowerError) {
-        let contact: ServiceContact = redfish == nil ? .ipmi : .tcp
         guard contact.answers(host: host, port: port, within: limit) == false else { return }
-        var error: PowerError = PowerError(
-            .timeout, device: device, detail: "silent for contact_timeout, \(limit.wholeMilliseconds) ms")
+        throw silence(device, "silent for contact_timeout, \(limit.wholeMilliseconds) ms")
+    }
+
+    func silence(_ device: String, _ detail: String) -> PowerError {
+        var error: PowerError = PowerError(.timeout, device: device, detail: detail)
         error.transport = redfish == nil ? .ipmi : .redfish
-        throw error
+        return error
     }
 }

@@ -158,7 +158,8 @@ package struct Agent: Sendable {
             // Longer than the actuator's deadline, whose error names the command that hangs.
             patience: OrderPatience(total: min(configuration.cluster.callDeadline + .seconds(2), .seconds(20))),
             keeper: RecordsKeeper(
-                records, file: file, channels: configuration.channels.map(\.name), at: MonotonicClock.now())
+                records, file: file, channels: configuration.channels.map(\.name), at: MonotonicClock.now()),
+            hints: FencingHintFile(besideSocket: configuration.paths.apiSocket)
         ) { stored in
             var memory: AssessorMemory = stored.awaiting(Installation.senses)
             memory.carried = carried

@@ -25,6 +25,7 @@ package actor AgentRuntime {
     private let journal: any JournalPort
     private var agent: RecordedAgent
     private var keeper: RecordsKeeper
+    private var hints: FencingHintFile?
     private var requests: [RequestID: Task<Void, Never>] = [:]
     private var timers: [CommandID: Task<Void, Never>] = [:]
     private var waiters: [Int: Waiter] = [:]
@@ -35,6 +36,7 @@ package actor AgentRuntime {
         settings: AgentSettings, time: AgentTime, actuators: Actuators, store: any AgentStateStore,
         journal: any JournalPort, logger: Logger, history: HistoryInbox? = nil,
         patience: OrderPatience = OrderPatience(), keeper: RecordsKeeper = RecordsKeeper(),
+        hints: FencingHintFile? = nil,
         makeAssessor: (AssessorMemory) -> any AssessorPort
     ) async {
         let stored: StoredState = await store.read()
@@ -48,6 +50,7 @@ package actor AgentRuntime {
         self.logger = logger
         self.agent = agent
         self.keeper = keeper
+        self.hints = hints
         damagedState = agent.machine.persistence.damage
     }
 
@@ -62,6 +65,7 @@ package actor AgentRuntime {
     package func wake() async {
         send(.wake)
         await wait { !self.agent.machine.isEvaluating }
+        hints?.update(agent.machine, at: time.now())
         guard keeper.records.hasOpenProblems || !agent.machine.assessment.findings.isEmpty else { return }
         keeper.update(agent.machine, at: time.moment)
         storeRecords()
@@ -71,6 +75,7 @@ package actor AgentRuntime {
     package func beat() async {
         send(.heartbeat)
         await wait { !self.agent.machine.isHeartbeatRunning }
+        hints?.update(agent.machine, at: time.now())
     }
 
     /// Returns when no request is in flight.
@@ -237,11 +242,19 @@ package actor AgentRuntime {
                 guard let verb = ActuatorVerb(action) else {
                     throw RequestFailure(code: "bad-request", message: "\(action.kind.word) is not an actuator request")
                 }
+                let isPowerOff: Bool = if case .fencePeer = action.kind { true } else { false }
+                if isPowerOff { announcePowerOff(true) }
+                defer { if isPowerOff { announcePowerOff(false) } }
                 return .outcome(try await (action.kind.takesLong ? actuators.fencer : actuators.hand).perform(verb))
             }
         } catch {
             return .failed(error)
         }
+    }
+
+    private func announcePowerOff(_ isPlanned: Bool) {
+        hints?.isPlanned = isPlanned
+        hints?.update(agent.machine, at: time.now())
     }
 
     private func wait(until isOver: @escaping () -> Bool) async {

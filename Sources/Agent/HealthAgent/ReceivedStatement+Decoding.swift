@@ -95,6 +95,7 @@ extension PeerStatement {
         word.critical = critical?.prefix(16).map { Printable.clean($0, limit: 64) }
         word.unaffected = unaffected?.prefix(16).map { Printable.clean($0, limit: 64) }
         word.cannotFence = cannotFence?.prefix(16).map { Printable.clean($0, limit: 255) }
+        word.addresses = addresses?.prefix(32).filter { InternetAddress.parse($0) != nil }
         return word
     }
 }

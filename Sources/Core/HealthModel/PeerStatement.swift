@@ -65,6 +65,8 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var scoreWithoutBMC: Int?
     /// Whether it runs the NUT server that it reads. Only with `consolidates` and a UPS.
     package var hostsUPS: Bool?
+    /// The node's own IP addresses, as many as fit, which the actuator adds. nil means that its fence agent may lack `head_start`.
+    package var addresses: [String]?
 
     package static let longestWhy = 120
 

@@ -8,4 +8,5 @@ for index in 1..<max(1, Int(CommandLine.argc)) {
     // reached here, and no thread but this one uses it.
     if let argument = CommandLine.unsafeArgv[index] { arguments.append(argument) }
 }
-exit(FenceAgent().run(arguments: arguments).rawValue)
+// Not exit(3): it would tear down the TLS library under a thread that still reads the power. No output is buffered.
+_exit(FenceAgent().run(arguments: arguments).rawValue)

@@ -205,6 +205,13 @@ package struct ConfiguredDevice: Sendable {
 
     package var agentDelay: Duration { seconds("delay") ?? .zero }
 
+    /// "never" or "auto" where our agent counts `delay` from contact with the BMC.
+    package var headStart: String? {
+        text("head_start").map { $0.lowercased() }.flatMap {
+            type == "fence_forewarn" && ["never", "auto"].contains($0) ? $0 : nil
+        }
+    }
+
     /// An option of the agent, which takes no unit.
     package func seconds(_ name: String) -> Duration? {
         text(name).flatMap { Double($0) }.flatMap { (0...3600).contains($0) ? Duration.seconds($0) : nil }

@@ -30,10 +30,31 @@ package struct SplitRace {
 
     /// The delays are too close together even for a punctual timer and for unmeasured devices that take no time.
     package var isCertainlyUnsafe: Bool {
-        !cutsStorage && !isRandom
-            && !delays.isSafe(
-                favoured: powerOffTime(of: nodes[0]) ?? .zero, other: powerOffTime(of: nodes[1]) ?? .zero,
-                skew: FencingDelays.pause)
+        guard !cutsStorage, !isRandom else { return false }
+        let times: [Duration] = nodes.map { powerOffTime(of: $0) ?? .zero }
+        guard !usesHeadStart else { return closestWaits < FencingDelays.pause + min(times[0], times[1]) }
+        return !delays.isSafe(favoured: times[0], other: times[1], skew: FencingDelays.pause)
+    }
+
+    package var usesHeadStart: Bool { nodes.flatMap(firstDevices).contains { $0.headStart != nil } }
+
+    package var hasPacemakerDelays: Bool {
+        isRandom || fencing.priorityDelay > .zero
+            || nodes.contains { node in firstDevices(for: node).contains { $0.baseDelay(for: node) > .zero } }
+    }
+
+    /// The least difference between the two nodes' waits, whatever is skipped and whichever has the priority delay.
+    package var closestWaits: Duration {
+        let waits: [[Duration]] = nodes.map { node in
+            let optional: Duration = firstDevices(for: node).first { $0.headStart == "auto" }?.agentDelay ?? .zero
+            return [delay(for: node), delay(for: node) - optional].flatMap { [$0, $0 + fencing.priorityDelay] }
+        }
+        return waits[0].flatMap { first in waits[1].map { max(first - $0, $0 - first) } }.min() ?? .zero
+    }
+
+    /// What a margin has to cover.
+    package func slowestPowerOff(of node: String) -> Duration {
+        max(powerOffTime(of: node) ?? FencingDelays.assumedPowerOffTime, fallbackTime(of: node) ?? .zero)
     }
 
     /// The devices that Pacemaker tries first: all of the lowest level in turn, or without levels any one.

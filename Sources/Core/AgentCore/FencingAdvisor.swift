@@ -1,0 +1,47 @@
+package import HealthModel
+package import HealthPolicy
+
+/// Derives the `FencingHint` of a pair. It describes the cluster as it was while the peer was still a member.
+package struct FencingAdvisor: Sendable {
+    /// A crash also disconnects the replicas, and they can notice it before Corosync does.
+    private static let disconnectionGrace: Duration = .seconds(10)
+
+    private var hint: FencingHint?
+    private var doubtedSince: MonotonicInstant?
+    private var wasCurrent: Bool = false
+
+    package init() {}
+
+    /// - Parameter replicas: what this node's probes report.
+    package mutating func hint(
+        view: ClusterView, statements: [NodeStatement], replicas: [ReplicaState], at now: MonotonicInstant
+    ) -> FencingHint? {
+        guard view.peers.count == 1, let peer = view.peers.first else { return nil }
+        guard peer.online, !peer.unclean else { return hint }
+        func verdict(_ replicas: [ReplicaState]) -> GateAnswer.Verdict {
+            let local: GateKeeper.Target = GateKeeper.Target(
+                node: view.localNode, health: .unknown, score: nil, evacuated: false, silence: nil, ageMilliseconds: nil
+            )
+            return GateKeeper(
+                view: view, now: now, boot: "", configuration: DecisionConfiguration(), source: peer.name,
+                targets: [local], replicas: replicas
+            ).replicaInSync().verdict
+        }
+        if verdict(replicas) == .yes {
+            (wasCurrent, doubtedSince) = (true, nil)
+        } else {
+            let since: MonotonicInstant = doubtedSince ?? now
+            doubtedSince = since
+            // What the cluster records against this copy was written while the peer ran.
+            if verdict([]) == .no || since.age(at: now) >= Self.disconnectionGrace { wasCurrent = false }
+        }
+        let places: [String] = view.resources.filter(\.isWorkload).flatMap(\.nodes)
+        let isActive: Bool = places.count { $0 == view.localNode } > places.count { $0 == peer.name }
+        var addresses: [String]? = []
+        if case .statement(let statement)? = statements.first(where: { $0.node == peer.name })?.reading {
+            addresses = statement.addresses
+        }
+        hint = FencingHint(isActive ? .active : wasCurrent ? .standby : .behind, peerAddresses: addresses)
+        return hint
+    }
+}

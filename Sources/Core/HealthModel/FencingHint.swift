@@ -1,0 +1,40 @@
+/// What the daemon of a pair tells the fence agent on its own node, in a file. It selects among waits that are all safe, so
+/// a wrong or missing hint can pick the wrong survivor of a split, but cannot power off both nodes.
+package struct FencingHint: Equatable, Sendable {
+    package enum Standing: String, Sendable {
+        /// This node runs more services than its peer.
+        case active
+        /// Its replicas are current.
+        case standby
+        case behind
+    }
+
+    package static let fileName: String = "fencing-hint"
+
+    package var standing: Standing
+    /// nil if the peer's version counts its delay from its own start, as 0.3.0 does. Empty if nothing is known.
+    package var peerAddresses: [String]?
+    /// The daemon is powering off a peer that asked for it.
+    package var isPlanned: Bool = false
+
+    package init(_ standing: Standing, peerAddresses: [String]?) {
+        (self.standing, self.peerAddresses) = (standing, peerAddresses)
+    }
+
+    /// One line: the expiry, the standing, "planned" or "-", and then the addresses or "older".
+    package func line(until expiry: MonotonicInstant) -> String {
+        ([String(expiry.nanoseconds), standing.rawValue, isPlanned ? "planned" : "-"] + (peerAddresses ?? ["older"]))
+            .joined(separator: " ") + "\n"
+    }
+
+    /// nil if it is unreadable or has expired.
+    package init?(line: String, at now: MonotonicInstant) {
+        let words: [String] = line.split(whereSeparator: \.isWhitespace).map(String.init)
+        guard words.count >= 3, let expiry = Int64(words[0]), now.nanoseconds < expiry,
+            let standing = Standing(rawValue: words[1])
+        else { return nil }
+        let addresses: [String] = Array(words.dropFirst(3))
+        self.init(standing, peerAddresses: addresses == ["older"] ? nil : addresses)
+        isPlanned = words[2] == "planned"
+    }
+}

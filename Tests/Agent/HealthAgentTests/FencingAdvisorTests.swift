@@ -1,0 +1,60 @@
+import AgentCore
+import ClusterModel
+import HealthModel
+import HealthPolicy
+import Testing
+
+/// The hint on b, the standby of a DRBD pair.
+@Suite struct FencingAdvisorTests {
+    private struct Standby {
+        var model = ClusterModel(nodes: ["a", "b"].map(ClusterModel.Node.init), method: .preferences)
+        var advisor = FencingAdvisor()
+        var statements: [NodeStatement] = []
+
+        init() {
+            var data = ClusterModel.Service("drbd", on: "a")
+            (data.kind, data.instances, data.promotionScores) = (.promotable, ["a", "b"], ["a": 10_000, "b": 10_000])
+            model.services = [data]
+            model.replicated = [
+                ReplicatedResource(
+                    id: "drbd", why: "promotable clone", agent: "ocf:linbit:drbd", primitive: "drbd", device: "r0")
+            ]
+        }
+
+        mutating func hint(at seconds: Int64, _ sync: ReplicaState.Sync = .inSync) -> FencingHint? {
+            let now = MonotonicInstant(nanoseconds: seconds * 1_000_000_000)
+            let replica = ReplicaState(name: "r0", sync: sync, evidence: "", observedAt: now, isPrimary: false)
+            return advisor.hint(
+                view: model.view(of: "b", at: now), statements: statements, replicas: [replica], at: now)
+        }
+    }
+
+    @Test func aCrashThatTheReplicaNoticesFirstKeepsTheHeadStart() {
+        var b = Standby()
+        #expect(b.hint(at: 0)?.standing == .standby)
+        #expect(b.hint(at: 3, .outOfSync)?.standing == .standby)
+        b.model.remove("a")
+        #expect(b.hint(at: 100, .outOfSync)?.standing == .standby)
+    }
+
+    @Test func aReplicaThatIsBehindHasNone() {
+        var b = Standby()
+        #expect(b.hint(at: 0, .outOfSync)?.standing == .behind)
+        #expect(b.hint(at: 1)?.standing == .standby)
+        _ = b.hint(at: 2, .outOfSync)
+        #expect(b.hint(at: 12, .outOfSync)?.standing == .behind)
+        #expect(b.hint(at: 13)?.standing == .standby)
+        b.model.services[0].promotionScores["b"] = 10
+        #expect(b.hint(at: 14)?.standing == .behind)
+    }
+
+    @Test func theActiveNodeKeepsItBesideAStaleOrOlderPeer() {
+        var b = Standby()
+        b.model.services[0].at = "b"
+        #expect(b.hint(at: 0, .outOfSync) == FencingHint(.active, peerAddresses: []))
+        let older = PeerStatement(
+            boot: "1", seq: 1, health: .green, score: 100, mode: "act", rung: .observe, intent: nil, powerOff: nil)
+        b.statements = [NodeStatement(node: "a", reading: .statement(older), readAt: MonotonicInstant(nanoseconds: 0))]
+        #expect(b.hint(at: 1) == FencingHint(.active, peerAddresses: nil))
+    }
+}
