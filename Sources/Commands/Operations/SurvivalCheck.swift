@@ -21,6 +21,7 @@ struct SurvivalCheck {
     var usesQuorumDevice: Bool?
     /// The node that runs most of the workload, if known.
     var busiest: String?
+    var convertsToHeadStart: Bool = false
 
     init(_ cib: CIBReading) {
         self.cib = cib
@@ -64,7 +65,9 @@ struct SurvivalCheck {
         rows += missing + pitfalls(for: node, among: own)
         if let race = SplitRace(fencing) {
             let hasVote: Bool? = usesQuorumDevice ?? (totem.hasQuorumDevice ? nil : false)
-            rows += SplitCheck(fencing: fencing, race: race, hasQuorumDevice: hasVote, busiest: busiest).diagnoses()
+            rows += SplitCheck(
+                fencing: fencing, race: race, hasQuorumDevice: hasVote, busiest: busiest, converts: convertsToHeadStart
+            ).diagnoses()
                 .map(withTimeouts)
         }
         rows += timeouts

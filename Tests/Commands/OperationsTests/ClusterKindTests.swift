@@ -36,7 +36,11 @@ import Testing
         param() { crm_resource -r "$1" -p "$2" -v "$3"; }
         drop() { cibadmin -D --force --xpath "$1"; }
         no_levels() { drop //fencing-topology; drop "//clone[@id='pdus']"; }
-        no_devices() { no_levels; for n in a b; do drop "//*[@id='fence-node-$n-place']"; drop "//primitive[@id='fence-node-$n']"; done
+        by_priority() { crm_attribute -n priority-fencing-delay -v 18s; crm_attribute -t rsc_defaults -n priority -v 10
+          crm_attribute -n stonith-timeout -D; }
+        pacemaker_delays() { by_priority; for n in a b; do param fence-node-$n head_start off; param fence-node-$n delay 0; done
+          param fence-node-b pcmk_delay_base 9s; }
+        no_devices() { by_priority; no_levels; for n in a b; do drop "//*[@id='fence-node-$n-place']"; drop "//primitive[@id='fence-node-$n']"; done
           for i in 1 2 3 4 5 6; do drop "//lrm_resource[starts-with(@id,'fence-') or starts-with(@id,'pdu')]" 2>/dev/null || :; done; }
         ban() { add constraints "<rsc_location id='$1-off-$2' rsc='$1' node='$2' score='-INFINITY'/>"; }
         attr() { cibadmin -M -c -o status -X "<status><node_state id='$1'><transient_attributes id='$1'><instance_attributes id='status-$1'>
@@ -103,21 +107,27 @@ import Testing
             """),
         Kind(
             "a timeout that the delays use up",
-            "no_levels; param fence-node-b pcmk_delay_base 25s; crm_attribute -n priority-fencing-delay -v 50s",
+            "pacemaker_delays; no_levels; param fence-node-b pcmk_delay_base 25s; crm_attribute -n priority-fencing-delay -v 50s",
             fails: ["fail fence-timeout fence-node-b"], says: "stonith-timeout"),
         Kind(
             "Redfish after long delays",
-            "no_levels; param fence-node-b transport redfish; param fence-node-b pcmk_delay_base 18s; crm_attribute -n priority-fencing-delay -v 36s",
+            "pacemaker_delays; no_levels; param fence-node-b transport redfish; param fence-node-b pcmk_delay_base 18s; crm_attribute -n priority-fencing-delay -v 36s",
             fails: ["fail fence-timeout fence-node-b"]),
         Kind(
             "a slow measurement", "for n in a b; do meta fence-node-$n forewarn-power-off-ms 22000; done",
             fails: ["fail fencing-delays "], says: "stonith-timeout"),
+        Kind("Pacemaker's delays", "pacemaker_delays", warns: "switch-restart "),
+        Kind("two choosers", "param fence-node-b head_start auto", fails: ["fail fencing-delays "]),
         Kind(
-            "a timeout in minutes", "no_levels; param fence-node-a pcmk_off_timeout 2min; param fence-node-a delay 3",
+            "a priority delay beside the agents' waits", "crm_attribute -n priority-fencing-delay -v 10s",
+            fails: ["fail fencing-delays "]),
+        Kind(
+            "a timeout in minutes",
+            "pacemaker_delays; no_levels; param fence-node-a pcmk_off_timeout 2min; param fence-node-a delay 3",
             fails: ["fail fence-timeout fence-node-a"]),
         Kind(
             "a reboot timeout",
-            "crm_attribute -n stonith-action -D; param fence-node-a power_wait 70; param fence-node-a pcmk_reboot_timeout 240",
+            "pacemaker_delays; crm_attribute -n stonith-action -D; param fence-node-a power_wait 70; param fence-node-a pcmk_reboot_timeout 240",
             warns: "cluster-option stonith-action", says: "pcmk_off_timeout"),
         Kind(
             "a level that times out before one that works", "param fence-node-a power_wait 70",
@@ -225,7 +235,7 @@ import Testing
             """
             new rest pacemaker:Dummy; ban svc node-b
             add constraints "<rsc_colocation id='c' rsc='rest' with-rsc='svc' score='INFINITY'/>"
-            """, fails: ["crash node-a", "evacuation node-a"]),
+            """, fails: ["fail crash node-a", "fail evacuation node-a"]),
         Kind(
             "too many failures on the standby",
             "meta svc migration-threshold 3; attr 2 fail-count-svc#monitor_10000 3 f",
@@ -307,7 +317,10 @@ import Testing
         func outage(_ script: String) async throws -> [String] {
             try await cluster(script).doctor().results.filter { $0.check == "outage" }.map(\.text)
         }
-        let usual = try await outage("true")
+        let plain = try await outage("true")
+        #expect(plain[0].contains("after 8 to 16 s") && plain[0].contains("20s longer"))
+        #expect(plain[1].contains("after 17 to 25 s") && plain[1].contains("run the services on node-a"))
+        let usual = try await outage("pacemaker_delays")
         #expect(
             usual[0].contains("after 25 to 33 s") && usual[1].contains("after 34 to 42 s")
                 && usual[0].contains("test-fence"))

@@ -38,8 +38,8 @@ import Testing
             #"node_health; add constraints '<rsc_location id="avoid" rsc="svc" node="node-b" score="-50"/>'"#
         ),
         ("warn stickiness ", "node_health; crm_attribute -t rsc_defaults -n resource-stickiness -v 100"),
-        ("warn priority ", "crm_attribute -t rsc_defaults -n priority -D"),
-        ("fail fencing-delays ", "crm_resource -r fence-node-b -d pcmk_delay_base"),
+        ("warn priority ", ClusterKindTests.prelude + "pacemaker_delays; crm_attribute -t rsc_defaults -n priority -D"),
+        ("fail fencing-delays ", "crm_resource -r fence-node-b -d delay"),
         ("warn fence-test fence-node-a", "crm_resource -r fence-node-a -d pcmk_list_action"),
     ]
 

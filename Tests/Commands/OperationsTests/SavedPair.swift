@@ -99,7 +99,8 @@ final class SavedPair: CommandRunner {
     /// Runs setup on node-a or node-b; `bmcOf` is the server whose BMC answers at the peer's address.
     @discardableResult
     func setUp(
-        on letter: String, converts: Bool = true, bmcOf: String? = nil, unproven: Bool = false
+        on letter: String, converts: Bool = true, bmcOf: String? = nil, unproven: Bool = false,
+        isPeerUpgraded: Bool = true, usesQuorumDevice: Bool = false
     ) async throws -> SetupPlan {
         let (cib, other) = (try read(), letter == "a" ? "b" : "a")
         var device: NodeReport.Device?
@@ -112,7 +113,8 @@ final class SavedPair: CommandRunner {
         let facts = SetupPlan.Facts(
             local: "node-\(letter)", peers: ["node-\(other)"],
             report: NodeReport(uuid: "a1234567-89ab-cdef-a123-45677f00000\(letter)", peerDevice: device),
-            converts: converts, isUnproven: unproven)
+            converts: converts, isUnproven: unproven, usesQuorumDevice: usesQuorumDevice, isPeerUpgraded: isPeerUpgraded
+        )
         let plan = try await PairSetup.provenPlan(for: cib, facts: facts, runner: self)
         if !plan.draft.steps.isEmpty {
             try await ClusterAccess(runner: self).change(from: cib, to: plan.draft.tree)

@@ -56,12 +56,12 @@ import Testing
     @Test func aMeasurementShortensTheDelaysAndUndoKeepsTheOperatorsChanges() async throws {
         let pair = try await SavedPair(stock())
         for node in ["a", "b"] { try await pair.setUp(on: node) }
-        #expect(try pair.read().options["priority-fencing-delay"] == "18s")
+        #expect(try FencingConfiguration(pair.read()).devices.map(\.agentDelay) == [.seconds(20), .seconds(10)])
         try await pair.shell(
             "for n in a b; do crm_resource -r ipmi-$n --meta -p forewarn-power-off-ms -v 130; done; "
                 + "crm_attribute -n stonith-action -v reboot")
         try await pair.setUp(on: "a")
-        #expect(try pair.read().options["priority-fencing-delay"] == "8s")
+        #expect(try FencingConfiguration(pair.read()).devices.map(\.agentDelay) == [.seconds(10), .seconds(5)])
         try await pair.shell("crm_resource -r ipmi-a -p password_file -v /p")
         await expectRefusal("does not support") { _ = try await undo(pair) }
         try await pair.shell("crm_resource -r ipmi-a -d password_file")

@@ -35,7 +35,12 @@ struct OutageEstimate {
         let noticed: Duration = totem.untilNoticed(nodes: fencing.nodes.count)
         // Pacemaker adds the priority delay only where the survivors are no majority.
         let priority: Duration = fencing.nodes.count == 2 && !devices.isEmpty ? fencing.priorityDelay : .zero
-        let fixed: Duration = devices.map { $0.delay(for: node) }.reduce(priority, +)
+        let skipped: Duration = devices.first { $0.headStart == "auto" }?.agentDelay ?? .zero
+        // Probing the peer takes less than a second.
+        let fixed: Duration =
+            devices.map { $0.delay(for: node) }.reduce(priority, +) + (skipped > .zero ? .seconds(1) - skipped : .zero)
+        let race: SplitRace? = SplitRace(fencing)
+        let headStart: HeadStartRace? = race.flatMap { HeadStartRace(fencing, $0) }
         let random: Duration = devices.map { max(.zero, $0.randomDelay - $0.baseDelay(for: node)) }.reduce(.zero, +)
         let dump: Duration = fencing.attempts(on: node).prefix { $0.device?.kind == .listener }
             .map { $0.device?.seconds("timeout") ?? .seconds(60) }.reduce(.zero, +)
@@ -52,12 +57,20 @@ struct OutageEstimate {
         if fixed + random > .zero, fencing.cib.isLarge, fencing.cib.respectsQuorum {
             advice.append("remove the fencing delays, since quorum decides a split")
         }
-        if fixed > .zero, !fencing.cib.isLarge, SplitRace(fencing)?.fallbackTime(of: node) == nil,
-            devices.contains(where: { $0.type == "fence_forewarn" && $0.powerOffTime == nil })
+        if headStart?.chooser == node, let other = fencing.nodes.first(where: { $0 != node }) {
+            advice.append("run the services on \(other), whose crash is not waited for")
+        }
+        if headStart != nil, race?.usesHeadStart == false, fixed > .zero, !totem.hasQuorumDevice {
+            advice.append("rerun setup once both nodes run this version")
+        }
+        let measurable: [ConfiguredDevice] =
+            headStart?.chooser == node ? headStart?.devices.map(\.value) ?? [] : devices
+        if fixed > .zero, skipped == .zero, !fencing.cib.isLarge, race?.fallbackTime(of: node) == nil,
+            measurable.contains(where: { $0.type == "fence_forewarn" && $0.powerOffTime == nil })
         {
             advice.append("measure both nodes with forewarn test-fence --power-off and rerun setup")
         }
-        if fixed + random > .zero, fencing.nodes.count == 2 {
+        if fixed + random > .zero, fencing.nodes.count == 2, skipped == .zero || totem.hasQuorumDevice {
             advice.append(
                 totem.hasQuorumDevice
                     ? "rerun setup to remove the delays" : "add a quorum device, which needs no delays")
@@ -68,6 +81,9 @@ struct OutageEstimate {
             .ok, "outage", node,
             "If \(node) crashes while it runs \(fencing.cib.isLarge ? "" : "the ")services, they start elsewhere after \(total.time) ("
                 + phases.map { "\($0.name) \($0.time)" }.joined(separator: ", ") + ")."
+                + (skipped > .zero
+                    ? " That takes \(ClusterTime.text(skipped)) longer if it still answers on a network, or if the standby's "
+                        + "replica is behind or its forewarnd is stopped." : "")
                 + (advice.isEmpty ? "" : " To shorten that: \(advice.joined(separator: "; "))."))
     }
 

@@ -9,6 +9,8 @@ struct SplitCheck {
     let hasQuorumDevice: Bool?
     /// The node that runs most of the workload, if known.
     let busiest: String?
+    /// Whether the settings may convert the pair to `head_start`. Only setup knows that, and applies them in one step.
+    var converts: Bool = false
 
     func diagnoses() -> [Diagnosis] {
         guard let hasQuorumDevice else {
@@ -18,7 +20,23 @@ struct SplitCheck {
             ]
         }
         guard hasQuorumDevice, race.respectsQuorum else {
-            return [race.cutsStorage ? storageRace() : delays()] + priorities()
+            guard let headStart = HeadStartRace(fencing, race) else {
+                return [race.cutsStorage ? storageRace() : delays()] + priorities()
+            }
+            guard converts || race.usesHeadStart else {
+                return [delays(), HeadStartCheck.switchRestart] + priorities()
+            }
+            let margin: Duration =
+                race.usesHeadStart
+                ? race.delay(for: headStart.chooser ?? race.nodes[1])
+                : HeadStartRace.margin(powerOffTime: max(time(of: idle), time(of: busy)))
+            return [
+                HeadStartCheck(
+                    race: race, headStart: headStart, chooser: headStart.chooser ?? idle, configuredMargin: margin,
+                    hasOutlets: fencing.devices.contains { FenceAgentKind.outletAgents.contains($0.type) }
+                )
+                .diagnosis()
+            ]
         }
         let needless = settings(.withQuorumDevice, favouring: fencing.nodes[0])
         let advice = needless.isEmpty ? "" : " The fencing delays only slow down recovery from a crash."
@@ -42,23 +60,22 @@ struct SplitCheck {
             set: [ClusterSetting(.option, "priority-fencing-delay", ClusterTime.text(wanted))])
     }
 
-    private func slowestPowerOff(of node: String) -> Duration {
-        max(race.powerOffTime(of: node) ?? FencingDelays.assumedPowerOffTime, race.fallbackTime(of: node) ?? .zero)
+    /// A crash of the favoured node, or of the chooser, costs more, so that should be the one that runs less.
+    private var idle: String { fencing.nodes[busiest == fencing.nodes[1] ? 0 : 1] }
+    private var busy: String { fencing.nodes[busiest == fencing.nodes[1] ? 1 : 0] }
+
+    /// Only a measurement may shorten a margin: the operator may know that a device is slow.
+    private func time(of node: String) -> Duration {
+        let current: FencingDelays = race.delays
+        let isByPriority = current.priority > current.base && (node == race.nodes[0] || current.base == .zero)
+        let margin = isByPriority ? current.priority - current.base : current.base
+        return max(race.slowestPowerOff(of: node), race.powerOffTime(of: node) ?? margin - FencingDelays.skew)
     }
 
     private func delays() -> Diagnosis {
         let nodes: [String] = race.nodes
-        let (favoured, other) = (slowestPowerOff(of: nodes[0]), slowestPowerOff(of: nodes[1]))
+        let (favoured, other) = (race.slowestPowerOff(of: nodes[0]), race.slowestPowerOff(of: nodes[1]))
         let current: FencingDelays = race.delays
-        // A crash of the favoured node waits for both delays, so it should be the one that runs less.
-        let (idle, busy) =
-            busiest == fencing.nodes[1] ? (fencing.nodes[0], fencing.nodes[1]) : (fencing.nodes[1], fencing.nodes[0])
-        // Only a measurement may shorten a margin: the operator may know that a device is slow.
-        func time(of node: String) -> Duration {
-            let isByPriority = current.priority > current.base && (node == nodes[0] || current.base == .zero)
-            let margin = isByPriority ? current.priority - current.base : current.base
-            return max(slowestPowerOff(of: node), race.powerOffTime(of: node) ?? margin - FencingDelays.skew)
-        }
         let wanted = FencingDelays.smallest(favoured: time(of: idle), other: time(of: busy))
         let unmeasured = fencing.nodes.filter { race.powerOffTime(of: $0) == nil }
         func result(_ status: Diagnosis.Status, _ text: String, changes: Bool = true) -> Diagnosis {
@@ -73,6 +90,11 @@ struct SplitCheck {
                 set: changes ? settings(wanted, favouring: idle) : [])
         }
         let risk: String = "In a split both nodes could power each other off: "
+        if race.usesHeadStart {
+            return result(
+                race.isCertainlyUnsafe ? .fail : .warn,
+                risk + "head_start needs one fence_forewarn device as the first for each node.")
+        }
         if race.isRandom {
             return result(.warn, risk + "random delays (pcmk_delay_max) can coincide.")
         }
@@ -128,6 +150,7 @@ struct SplitCheck {
                     ClusterSetting(place, "pcmk_delay_base", bases.count == 1 ? ClusterTime.text(first.time) : map))
             }
             if device.agentDelay > .zero { settings.append(ClusterSetting(place, "delay", "0")) }
+            if device.headStart != nil { settings.append(ClusterSetting(place, "head_start", "off")) }
             if device.randomDelay > .zero { settings.append(ClusterSetting(place, "pcmk_delay_max", "0s")) }
         }
         if priorityDelay != wanted.priority {

@@ -61,9 +61,15 @@ struct TimeoutCheck {
         guard device.type == "fence_forewarn" else {
             return limit.shortestRun + (device.seconds("power_timeout") ?? usualPowerTimeout)
         }
+        var wait: Duration = device.agentDelay
+        if let headStart = device.headStart.flatMap(HeadStart.init) {
+            // Pacemaker's second attempt gets only what the first has left of the timeout, and must not be cut short.
+            let attempts: Int = device.text("pcmk_\(limit.action)_retries") == "1" ? 1 : 2
+            wait = FenceDevice.longestTurn(headStart, delay: wait, options: device.plainOptions) * attempts
+        }
         return max(
             limit.shortestRun,
-            device.agentDelay + FenceDevice.timeLimit(ofAction: limit.action, options: device.plainOptions))
+            wait + FenceDevice.timeLimit(ofAction: limit.action, options: device.plainOptions))
     }
 
     /// Devices and nodes that share an option get the same value, so that the commands can run in any order.

@@ -90,6 +90,10 @@ package struct PairSetup {
         if peers.count > 1 {
             facts.agentless = try await FenceAccess.agentless(in: cib, statements: node.cluster.statements())
                 .subtracting(joining + [local])
+        } else {
+            let statement: PeerStatement? = try? await node.cluster.statements()[peers[0]]
+            facts.isPeerUpgraded =
+                statement.map { $0.addresses != nil } ?? (NodeReport.read(of: peers[0], in: cib)?.hasHeadStart == true)
         }
         return facts
     }
@@ -150,6 +154,8 @@ package struct PairSetup {
         }
         try await offerPlacement()
         try await StorageProbeOffer(path: Configuration.defaultPath)?.make(
+            on: console, node: node, mayAsk: !request.applies)
+        try await MeasurementOffer(node.cluster.read(), local: facts.local)?.make(
             on: console, node: node, mayAsk: !request.applies)
         console.say(
             plan.awaited.isEmpty

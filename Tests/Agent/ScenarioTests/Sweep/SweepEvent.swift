@@ -120,6 +120,9 @@ enum SweepLimit: String, CaseIterable, Sendable {
     case urgentBudget = "An urgent fault comes after three urgent moves in a day"
     /// Neither node has the advantage in the fencing race.
     case splitDuringMove = "The network splits during a move"
+    /// `FencingRaceTests` measures these two.
+    case slowPort = "A switch restarts, and one node reaches its peer's BMC 5 to 15 s later than the other"
+    case outletsBehindSwitch = "A switch restarts that carries the power strips as well as the BMCs"
 }
 
 extension World {

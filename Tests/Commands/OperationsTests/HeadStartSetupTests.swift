@@ -1,0 +1,58 @@
+import Cluster
+import Testing
+
+@testable import Operations
+
+/// How setup and doctor configure the fence agent's `head_start`.
+@Suite struct HeadStartSetupTests {
+    private func waits(_ pair: SavedPair) throws -> [String] {
+        let fencing = FencingConfiguration(try pair.read())
+        return fencing.devices.sorted { $0.id < $1.id }.map {
+            "\($0.headStart ?? "off") \($0.delay(for: $0.targets[0]).components.seconds)"
+        } + ["priority \(fencing.priorityDelay.components.seconds)"]
+    }
+
+    @Test func aPairIsConvertedOnceBothNodesAreUpgraded() async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        let original = try pair.configuration()
+        try await pair.setUp(on: "a", isPeerUpgraded: false)
+        #expect(try await pair.setUp(on: "b", isPeerUpgraded: false).notes.contains { $0.contains("switch restart") })
+        #expect(try waits(pair) == ["off 0", "off 9", "priority 18"])
+        #expect(try await pair.doctor().results.problems.contains("warn switch-restart "))
+
+        try await pair.setUp(on: "a")
+        #expect(try waits(pair) == ["auto 20", "never 10", "priority 0"])
+        #expect(try await pair.doctor().results.problems == ["warn second-level node-a", "warn second-level node-b"])
+        // Neither a move nor a peer whose version is unknown changes it again.
+        try await pair.shell(
+            "crm_attribute -N node-a -n standby -v on; settle; crm_attribute -N node-a -n standby -D; settle; settle")
+        #expect(try await pair.setUp(on: "b", isPeerUpgraded: false).draft.steps == [])
+
+        try await pair.shell(
+            "for n in a b; do crm_resource -r fence-node-$n --meta -p forewarn-power-off-ms -v 130; done")
+        try await pair.setUp(on: "a")
+        #expect(try waits(pair) == ["auto 10", "never 5", "priority 0"])
+
+        var draft = CIBDraft(try pair.read())
+        #expect(try draft.undo() == [])
+        try await ClusterAccess(runner: pair).change(from: pair.read(), to: draft.tree)
+        #expect(try !pair.configuration().contains("delay") && !original.contains("delay"))
+    }
+
+    @Test func aQuorumDeviceRemovesTheWaits() async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        try await pair.setUp(on: "a", usesQuorumDevice: true)
+        #expect(try waits(pair) == ["off 0", "off 0", "priority 0"])
+    }
+
+    @Test func theMeasurementIsOfferedOnlyWithoutServices() async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        #expect(MeasurementOffer(try pair.read(), local: "node-a") == nil)
+        try await pair.shell(
+            "cibadmin -D --force --xpath \"//rsc_location[@rsc='svc']\" || :; cibadmin -D --xpath \"//resources/*[@id='svc']\""
+        )
+        #expect(MeasurementOffer(try pair.read(), local: "node-a") != nil)
+    }
+}
