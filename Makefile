@@ -190,11 +190,8 @@ repetitions:
 	lab/checks/units-check.sh .build/release
 	@$(MAKE) --no-print-directory soak endurance
 
-recovery: test-packages build ## the outage after a crash by phase, 25 partitions with the derived fencing delays, slow Redfish BMCs, a dead link and power loss
-	lab/bench/recovery.py .build/release defaults
-	lab/bench/recovery.py .build/release crash
-	lab/bench/recovery.py .build/release partitions
-	lab/bench/recovery.py .build/release slow-bmc
+recovery: test-packages build ## the outage after a crash, a power loss and a dead link, and with slow Redfish BMCs
+	lab/bench/recovery.py .build/release
 	lab/checks/redfish_fencing.py .build/release
 	lab/bench/bench_disasters.py .build/release $(if $(OLDER),--older $(OLDER))
 

@@ -1,9 +1,7 @@
 #!/usr/bin/python3
-"""Seconds from a fault until the peer serves, with Corosync's default timeouts and the delays that setup writes.
+"""Seconds from a fault until the peer serves, with Corosync's default timeouts.
 
 link    a dead service link, against ocf:heartbeat:ethmonitor without Forewarn, and against --older
-power   pulled plugs with outlets as the second fencing level, against a crash
-tuning  a crash after measuring both power-offs and running setup again, against a crash before that
 
 Each measurement gets a new lab. A missed target is printed, and does not change the exit code.
 """
@@ -21,21 +19,16 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-import recovery  # noqa: E402
-from fwlab import cib, cluster, health, lab, network, profile, settings, strips, supplies  # noqa: E402
-from fwlab import node as nodes  # noqa: E402
+from fwlab import cib, cluster, health, lab, network, profile, settings  # noqa: E402
 from fwlab.drill import Drill  # noqa: E402
 from fwlab.shell import LabError, say  # noqa: E402
 from fwlab.topology import Topology  # noqa: E402
 from fwlab.workloads import resources  # noqa: E402
-from tests.cluster import stock  # noqa: E402
 
 TIMEOUT: int = 180
 # For each part: the measurement, its baseline, and the target for their ratio.
 RATIOS: dict[str, list[tuple[str, str, float]]] = {
     "link": [("dead link", "ethmonitor", 0.5), ("dead link", "older build", 0.25)],
-    "power": [("power loss", "crash", 1.5)],
-    "tuning": [("tuned crash", "crash", 0.5)],
 }
 # The agent's default parameters, and the operations that its metadata advises.
 ETHMONITOR: str = f"""<clone id="link-clone"><primitive id="link" class="ocf" provider="heartbeat" type="ethmonitor">
@@ -94,35 +87,10 @@ def ethmonitor(build: Path) -> float:
         return cut_link(drill)
 
 
-def crash(build: Path, tuned: bool) -> float:
-    """Uses the lab's schedules, to spare the recovery dwell. The agents take no part in crash recovery."""
-    with pair(build, schedules="lab") as drill:
-        recovery.set_up_delays()
-        if tuned:
-            for node in profile.PAIR:
-                recovery.measure_power_off(node)
-            recovery.serve_on(recovery.ACTIVE)
-            say(stock.succeed(drill, recovery.ACTIVE, "setup", "--apply"))
-        what = f"crashes, with a fencing delay of {recovery.delay(recovery.ACTIVE)} s"
-        return outage(drill, what, lambda node: nodes.power(node, "crash"))
-
-
-def power_loss(build: Path) -> float:
-    with pair(build) as drill:
-        strips.start()
-        recovery.set_up_delays()
-        stock.succeed(drill, recovery.ACTIVE, "setup", "--apply", *strips.setup_arguments())
-        what = f"loses power, with a fencing delay of {recovery.delay(recovery.ACTIVE)} s"
-        return outage(drill, what, lambda node: supplies.set_plugs(node, plugged=False))
-
-
 def compare(build: Path, older: Path | None, parts: list[str], runs: int) -> None:
     measurements: dict[str, Callable[[], float]] = {
         "dead link": lambda: dead_link(build),
         "ethmonitor": lambda: ethmonitor(build),
-        "crash": lambda: crash(build, tuned=False),
-        "tuned crash": lambda: crash(build, tuned=True),
-        "power loss": lambda: power_loss(build),
     }
     if older:
         measurements["older build"] = lambda: dead_link(older.absolute(), "node-health")

@@ -53,7 +53,7 @@ def log_in(node: str) -> None:
 
 
 def has_delays() -> bool:
-    found = cluster.query("//nvpair[@name='priority-fencing-delay']")
+    found = cluster.query("//nvpair[@name='delay']")
     return found is not None and found.get("value") not in ("0", "0s")
 
 

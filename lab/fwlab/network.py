@@ -4,7 +4,9 @@
 to everybody else; so everything enters by `nsenter --net`.
 """
 
+import contextlib
 import os
+from collections.abc import Iterator
 
 from . import profile, topology
 from .shell import run
@@ -62,6 +64,37 @@ def set_service_links(nodes: tuple[str, ...], state: str) -> None:
     """Sets switch ports "up" or "down", so that eth0 of these nodes gains or loses its carrier. Ring 1 stays."""
     commands = "".join(f"link set v{node[-1]}0 {state}\n" for node in nodes)
     run(["ip", "-n", profile.SWITCH, "-batch", "-"], text_input=commands)
+
+
+def set_ports(setting: str) -> None:
+    """Applies `ip link set` to the nodes' ports on every network. A node that is off has none."""
+    commands: str = "".join(f"link set v{node[-1]}{k} {setting}\n" for node in topology.nodes() for k in range(3))
+    run(["ip", "-n", profile.SWITCH, "-force", "-batch", "-"], text_input=commands, check=False)
+
+
+@contextlib.contextmanager
+def hidden() -> Iterator[None]:
+    """The nodes exchange no packet, not even ARP. Each still reaches the client and the BMCs."""
+    set_ports("type bridge_slave isolated on")
+    try:
+        yield
+    finally:
+        set_ports("type bridge_slave isolated off")
+
+
+@contextlib.contextmanager
+def without_corosync() -> Iterator[None]:
+    """Corosync's packets are lost on both links, and everything else passes."""
+
+    def rule(verb: str) -> None:
+        for namespace in filter(exists, map(profile.netns, topology.nodes())):
+            run(["ip", "-n", namespace, "rule", verb, "ipproto", "udp", "dport", "5405-5406", "blackhole"], check=False)
+
+    rule("add")
+    try:
+        yield
+    finally:
+        rule("del")
 
 
 def isolate_bmc(node: str) -> None:

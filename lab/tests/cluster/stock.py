@@ -91,3 +91,15 @@ def stock_cluster(devices: str, restores: bool = True) -> Iterator[dict[str, str
     finally:
         if restores:
             restore(original)
+
+
+@contextlib.contextmanager
+def plain_setup(drill: Drill) -> Iterator[None]:
+    """The lab's service in a cluster that setup has configured from nothing."""
+    with stock_cluster("", restores=False):
+        for node in profile.PAIR:
+            peer = profile.other(node)
+            nodes.enter(node, ["rm", "-f", f"/etc/forewarn/bmc-{peer}.password"])
+            words = ["setup", "--apply", "--bmc-user", profile.FENCE_USER, "--bmc", f"{peer}={profile.BMCS[peer]}"]
+            succeed(drill, node, *words, typed=f"{profile.FENCE_PASSWORD}\n")
+        yield

@@ -9,9 +9,9 @@ from fwlab import node as nodes
 from fwlab.drill import Drill
 
 from .steps import crash_and_fence, expect, memory_error, overheat, wait_protected, wait_status
-from .stock import A, stock_cluster, succeed
+from .stock import plain_setup
 
-HOOK = '[[channel]]\ntype = "hook"\ncommand = "/bin/true"\n'
+HOOK = '[[channel]]\ntype = "hook"\ncommand = "/usr/bin/true"\n'
 
 
 def move_and_repair(drill: Drill) -> tuple[str, str]:
@@ -30,7 +30,9 @@ def memory(drill: Drill) -> None:
     first, second = move_and_repair(drill)
     memory_error(drill, second)
     drill.move_times(second, first, drill.served_by(first, 40))
-    drill.power_confirmed(second, 90)
+    off = drill.power_confirmed(second, 90)[0]
+    ordered = cluster.log_events(first, f"wants to fence .* '?{second}", drill.t0)[0][0]
+    drill.check(off - ordered < 8 * 10**9, "the planned power-off waited for a fencing delay")
 
 
 def link(drill: Drill) -> None:
@@ -69,7 +71,7 @@ def ban(drill: Drill) -> None:
             wait_status(drill, node, "NOT PROTECTED: app, vip cannot fail over", "Crash recovery: not ready", timeout=50)
         expect(drill, standby, "check", 2, "location-svc", "crash_recovery=0")
         expect(drill, standby, "doctor", 1, "NOT READY", "Crash recovery: not ready", "location-svc")
-        drill.check('{state="not-protected"} 1' in tunnel.get(standby, "/metrics"), "the metric says protected")
+        drill.check('state="not-protected"} 1' in tunnel.get(standby, "/metrics"), "the metric says protected")
         page = json.loads(tunnel.get(standby, "/v1/overview"))
         drill.check("not-protected" in json.dumps(page), f"the page says {page}")
         sent("not protected:")
@@ -89,11 +91,6 @@ def ban(drill: Drill) -> None:
 @pytest.mark.parametrize("story", [memory, link, ban])
 def test_defaults(drill: Drill, story: Callable[[Drill], None]) -> None:
     """An overheating and then a memory error or a dead link; a standby that is banned from the service."""
-    with stock_cluster("", restores=False):
-        for node in (A, profile.other(A)):
-            peer = profile.other(node)
-            nodes.enter(node, ["rm", "-f", f"/etc/forewarn/bmc-{peer}.password"])
-            words = ["setup", "--apply", "--bmc-user", profile.FENCE_USER, "--bmc", f"{peer}={profile.BMCS[peer]}"]
-            succeed(drill, node, *words, typed=f"{profile.FENCE_PASSWORD}\n")
+    with plain_setup(drill):
         wait_protected(drill)
         story(drill)
