@@ -38,11 +38,11 @@ import Testing
                 ["forewarn setup   # on node-b"]
             ])
         try await cluster.setUp(on: "b")
-        #expect(try cluster.hosts() == "a:bc b:ac c:ab" && !cluster.file.configuration().contains("delay"))
+        #expect(try cluster.hosts() == "a:bc b:ac c:ab" && !cluster.file.configuration().contains(/delay|head_start/))
         try await cluster.remove("c")
         #expect(try await cluster.doctor().problems.contains("warn removed-node node-c"))
         try await cluster.setUp(on: "a")
-        #expect(try cluster.hosts() == "a:b b:a" && cluster.file.read().options["priority-fencing-delay"] == "18s")
+        #expect(try cluster.hosts() == "a:b b:a" && cluster.file.configuration().contains("head_start"))
         #expect(try DepartedNodes(cluster.file.read()).passwordFiles == ["/etc/forewarn/bmc-node-c.password"])
         #expect(try await cluster.doctor().problems == [])
         try await cluster.undo()

@@ -34,9 +34,9 @@ import Testing
         let pair: SavedPair = try await .enrolled()
         try await pair.shell("for n in a b; do crm_resource -r fence-node-$n -m -p forewarn-power-off-ms -v 500; done")
         try await pair.rerun { _ in }
-        #expect(try pair.fencing().priorityDelay == .seconds(8))
+        #expect(try pair.fencing().devices.map(\.agentDelay).max() == .seconds(10))
         try await pair.rerun { $0.outlets = try OutletRequest(places).outlets }
-        #expect(try pair.fencing().priorityDelay == .seconds(18))
+        #expect(try pair.fencing().devices.map(\.agentDelay).max() == .seconds(20))
         try await pair.shell("cibadmin -D -X '<fencing-level id=\"level-node-a-2\"/>'")
         #expect(try await pair.rerun { _ in }.contains("fence-node-a: contact_timeout: remove"))
     }

@@ -46,7 +46,7 @@ import Testing
     }
 
     private func commands(_ rows: [Diagnosis]) -> [String] {
-        rows.filter { $0.check != "second-level" }.flatMap(\.commands)
+        rows.filter { !["second-level", "switch-restart"].contains($0.check) }.flatMap(\.commands)
     }
 
     @Test func theAdviceUsesTheOptionNameInEffect() throws {
@@ -219,7 +219,7 @@ import Testing
         check.totem = TotemTimes(corosync)
         check.watchdogs = ["watchdog0"]
         for device in check.sbd?.devices ?? [] { check.disks[device] = disk.flatMap { SBDDisk($0) } }
-        return Array(check.rows(for: "node-a").dropFirst(2))
+        return Array(check.rows(for: "node-a").filter { $0.check != "switch-restart" }.dropFirst(2))
     }
 
     @Test func sbdWithoutADiskNeedsAThirdVoteAndTime() throws {

@@ -135,7 +135,7 @@ struct FailoverCheck: Sendable {
             return ok("no service depends on it alone")
         }
         return Diagnosis(
-            view.workloadNames(on: node).isEmpty ? .warn : .fail, "evacuation", node,
+            view.workloadNames(on: node).allSatisfy(loss.isExpendable) ? .warn : .fail, "evacuation", node,
             "\(event), it is \(outlook.route == .partial ? "only partly" : "not") evacuated. \(outlook.evidence).",
             affects: .evacuation,
             run: ["crm_simulate --live-check --show-scores"])

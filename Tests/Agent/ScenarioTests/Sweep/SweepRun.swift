@@ -34,7 +34,7 @@ struct SweepRun {
     private var since: [String: MonotonicInstant] = [:]
     private var commandsDue: [SweepTruth.Fault] = []
     private var isPaced = false
-    /// The nodes that were online when the loss of protection began.
+    /// The nodes that were online at the last check.
     private var reporters: Set<String> = []
     private let bug: Bug?
 
@@ -181,14 +181,17 @@ struct SweepRun {
 
         let online = monitors.filter { cluster[$0.key]?.online == true }
         let live = online.values
-        // What a node has sent stays with the operator, and the node that replaces it needs its own time.
-        if reporters.isDisjoint(with: online.keys) { since["exposed"] = nil }
-        if since["exposed"] == nil { reporters = Set(online.keys) }
+        // What a lost node has sent stays with the operator, and the others need their own time to report the loss.
+        if !reporters.isSubset(of: online.keys) { since["exposed"] = nil }
+        reporters = Set(online.keys)
         if lasted("exposed", isExposed && !live.isEmpty) > Self.timeToNotify, live.allSatisfy(\.open.isEmpty) {
             fail(.message, "a crash would not be recovered, and no problem is open")
         }
         let isDown = truth.server(cluster) == nil && !statuses.isEmpty
-        if lasted("down", isDown) > Self.timeToNotify, let start = since["down"],
+        // An outage that returns within a minute has not been reported as resolved, so its page still stands.
+        _ = lasted("outage", isDown || since["outage"] != nil && lasted("up", true) <= .seconds(60))
+        if isDown { since["up"] = nil }
+        if lasted("down", isDown) > Self.timeToNotify, let start = since["outage"],
             !live.contains(where: { $0.pagedAt ?? start > start })
         {
             fail(.message, "the service is down, and nobody was paged")
