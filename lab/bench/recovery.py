@@ -7,8 +7,10 @@ Plain setup is compared with fence_ipmilan and priority-fencing-delay=15s. A mis
 import argparse
 import contextlib
 import json
+import random
 import statistics
 import sys
+import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -54,6 +56,8 @@ def serve_on(drill: Drill, node: str) -> None:
 def outage(drill: Drill, name: str) -> float:
     node, fault, _ = FAULTS[name]
     serve_on(drill, node)
+    # A fault comes at any point between two heartbeats.
+    time.sleep(random.uniform(0, 15))
     drill.inject(f"{name}: {node}")
     fault(node)
     seconds: float = (drill.served_by(profile.other(node), 180) - drill.t0) / 1e9

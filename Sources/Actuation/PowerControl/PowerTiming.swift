@@ -34,7 +34,7 @@ package struct PowerTiming: Hashable, Sendable {
     /// With `head_start`: how long a silent BMC is tried, besides the wait.
     var patience: Duration { contactTimeout ?? powerTimeout }
 
-    /// With `head_start`: the silence that restarts the count. A longer `login_timeout` says that an IPMI BMC is slow.
+    /// With `head_start`: the silence that is not counted. A longer `login_timeout` says that an IPMI BMC is slow.
     var silence: Duration { max(FencingTurn.silence, cacheTime == nil ? loginTimeout - .seconds(2) : .zero) }
 
     /// With `head_start`: the longest time before the power-off begins. Contact can start just before the agent would give up.

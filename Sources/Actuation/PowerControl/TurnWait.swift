@@ -24,7 +24,12 @@ struct TurnWait {
             headStart, delay: delay, patience: timing.patience, hint: hint,
             isPeerSilent: { NeighbourProbe.isSilent($0, note: report.step) }, now: clock.now)
         let standing: String =
-            hint.map { $0.isPlanned ? "planned power-off" : "this node is \($0.standing.rawValue)" }
+            hint.map {
+                $0.isPlanned
+                    ? "planned power-off"
+                    : $0.standing == .behind
+                        ? "this node is not ready to take over" : "this node is \($0.standing.rawValue)"
+            }
             ?? "no hint from forewarnd"
         let words: String =
             "Waiting \(turn.wait.wholeMilliseconds) ms from contact with the BMC \(device) (\(standing))"
@@ -50,7 +55,7 @@ struct TurnWait {
                 // A name that cannot be looked up fails at once.
                 clock.sleep(until: askedAt.advanced(by: min(timeout, FencingTurn.pollInterval)))
                 try clock.endIfInterrupted(device)
-                report.step("the BMC is silent, so the wait starts again")
+                report.step("the BMC is silent, so the count pauses")
                 guard turn.missed(at: clock.now()) else {
                     throw target.silence(
                         device, "no lasting contact within \(started.age(at: clock.now()).wholeMilliseconds) ms")

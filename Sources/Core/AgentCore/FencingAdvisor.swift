@@ -37,11 +37,23 @@ package struct FencingAdvisor: Sendable {
         }
         let places: [String] = view.resources.filter(\.isWorkload).flatMap(\.nodes)
         let isActive: Bool = places.count { $0 == view.localNode } > places.count { $0 == peer.name }
-        var addresses: [String]? = []
+        // attrd drops a lost peer's statement before the view shows the loss.
+        var addresses: [String]? = hint.map(\.peerAddresses) ?? []
         if case .statement(let statement)? = statements.first(where: { $0.node == peer.name })?.reading {
             addresses = statement.addresses
         }
-        hint = FencingHint(isActive ? .active : wasCurrent ? .standby : .behind, peerAddresses: addresses)
+        hint = FencingHint(
+            isActive ? .active : wasCurrent && Self.couldServe(view) ? .standby : .behind, peerAddresses: addresses)
         return hint
+    }
+
+    /// A node that would not run the peer's services must not power off a peer that may only be hidden.
+    private static func couldServe(_ view: ClusterView) -> Bool {
+        guard let local = view.serving.first(where: { $0.name == view.localNode }) else { return false }
+        let isRefused: Bool = (view.faults ?? []).contains {
+            $0.code == "crash" && $0.affects == .both && $0.subject != view.localNode
+        }
+        return !isRefused && !local.maintenance && local.transientHealth.level?.isEvacuation != true
+            && !local.permanentHealth.isMark
     }
 }

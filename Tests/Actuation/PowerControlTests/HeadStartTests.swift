@@ -36,6 +36,23 @@ import Testing
         #expect(result.code == 1 && result.errors.contains("no lasting contact") && time >= .seconds(3))
     }
 
+    @Test(arguments: [(HeadStart.never, 10), (.auto, 20)]) func aBMCThatStallsIsStillFenced(mode: HeadStart, delay: Int)
+    {
+        var now = MonotonicInstant(nanoseconds: 0)
+        var turn = FencingTurn(
+            mode, delay: .seconds(delay), patience: .seconds(20), hint: nil, isPeerSilent: { _ in false }, now: { now })
+        // Six seconds of answers, then four of silence.
+        for _ in 0..<4 {
+            for _ in 0..<12 {
+                if turn.answered(at: now) <= now { return }
+                now = now.advanced(by: FencingTurn.pollInterval)
+            }
+            #expect(turn.missed(at: now.advanced(by: .seconds(3))) == true)
+            now = now.advanced(by: .seconds(4))
+        }
+        Issue.record("its turn never came")
+    }
+
     @Test func anUnknownModeIsRefused() async throws {
         let (result, _) = try await off("127.0.0.1", "head_start=yes")
         #expect(result.code == 1 && result.errors.contains("head_start must be off, never or auto"))

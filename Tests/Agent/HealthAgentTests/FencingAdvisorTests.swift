@@ -56,5 +56,30 @@ import Testing
             boot: "1", seq: 1, health: .green, score: 100, mode: "act", rung: .observe, intent: nil, powerOff: nil)
         b.statements = [NodeStatement(node: "a", reading: .statement(older), readAt: MonotonicInstant(nanoseconds: 0))]
         #expect(b.hint(at: 1) == FencingHint(.active, peerAddresses: nil))
+        b.statements = []
+        #expect(b.hint(at: 2)?.peerAddresses == nil)
+    }
+
+    @Test func theAddressesOutlastThePeersStatement() {
+        var b = Standby()
+        var statement = PeerStatement(
+            boot: "1", seq: 1, health: .green, score: 100, mode: "act", rung: .observe, intent: nil, powerOff: nil)
+        statement.addresses = ["192.0.2.1"]
+        for reading in [StatementReading.statement(statement), .absent] {
+            b.statements = [NodeStatement(node: "a", reading: reading, readAt: MonotonicInstant(nanoseconds: 0))]
+            #expect(b.hint(at: 0) == FencingHint(.standby, peerAddresses: ["192.0.2.1"]))
+        }
+    }
+
+    @Test func aNodeThatWouldNotServeHasNoHeadStart() {
+        let changes: [(inout ClusterModel) -> Void] = [
+            { $0["b"]?.standby = true }, { $0["b"]?.transient = AttributeReading(.evacuate) },
+            { $0["b"]?.permanent = AttributeReading(.marked) }, { $0.services[0].bans = ["b": "ban"] },
+        ]
+        for change in changes {
+            var b = Standby()
+            change(&b.model)
+            #expect(b.hint(at: 0)?.standing == .behind)
+        }
     }
 }

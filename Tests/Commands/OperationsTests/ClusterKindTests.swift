@@ -318,7 +318,7 @@ import Testing
             try await cluster(script).doctor().results.filter { $0.check == "outage" }.map(\.text)
         }
         let plain = try await outage("true")
-        #expect(plain[0].contains("after 8 to 16 s") && plain[0].contains("20s longer"))
+        #expect(plain[0].contains("after 8 to 16 s") && plain[0].contains("20 s longer"))
         #expect(plain[1].contains("after 17 to 25 s") && plain[1].contains("run the services on node-a"))
         let usual = try await outage("pacemaker_delays")
         #expect(

@@ -13,6 +13,8 @@ struct FencingRaceModel {
     var outage = 0.0
     /// How much later one node, drawn by the seed, reaches its peer's BMC again.
     var portLag = 0.0
+    /// The network returns for so long, and is lost for so long again, as while a switch loads its configuration.
+    var bounce = (up: 0.0, down: 0.0)
     var powerOffTime = 2.0
     /// The margins are derived from `powerOffTime` instead of the assumed time.
     var isMeasured = false
@@ -89,7 +91,7 @@ struct FencingRaceModel {
             }
             // A monitor of the device may come first. Once the peer is a member again, no further request need follow.
             now += random.draw(0...2.5)
-            if now > outage, !isHidden, Bool.random(using: &random) { return nil }
+            if now > outage + bounce.up + bounce.down, !isHidden, Bool.random(using: &random) { return nil }
         }
         return nil
     }
@@ -111,6 +113,10 @@ struct FencingRaceModel {
                 ? .fails(begin + patience) : .cuts(max(begin, reachableAt) + Self.login + powerOffTime)
         }
         var now = start
+        func reachable(from time: Double) -> Double {
+            let lost = reachableAt + bounce.up
+            return (lost..<lost + bounce.down).contains(time) ? lost + bounce.down : max(time, reachableAt)
+        }
         func instant(_ time: Double) -> MonotonicInstant {
             MonotonicInstant(nanoseconds: Int64((time * 1e9).rounded()))
         }
@@ -122,12 +128,12 @@ struct FencingRaceModel {
             hint: withoutDaemon.contains(node) ? nil : hint,
             isPeerSilent: { _ in
                 now += 0.6
-                return isHidden || now < reachableAt
+                return isHidden || now < reachable(from: now)
             }, now: { instant(now) })
         while true {
             let timeout = turn.timeout(at: instant(now)) / .seconds(1)
             // The question is repeated every half second.
-            let waited = (max(0, reachableAt - now) * 2).rounded(.up) / 2
+            let waited = ((reachable(from: now) - now) * 2).rounded(.up) / 2
             guard waited < timeout else {
                 now += timeout + 0.001
                 if turn.missed(at: instant(now)) { continue }

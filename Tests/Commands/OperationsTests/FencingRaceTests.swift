@@ -39,6 +39,11 @@ import Testing
         #expect(bothDie(seeds: 1) { $0.outlets = .reachable } == 0)
     }
 
+    @Test(arguments: [1.0, 4, 8], [2.0, 5, 9, 15, 40]) func soItDoesIfTheSwitchBounces(up: Double, down: Double) {
+        let usual = Self.pairs.filter { $0.powerOffTime == 2 && !$0.isMeasured }
+        #expect(bothDie(usual) { $0.bounce = (up, down) } == 0)
+    }
+
     @Test(arguments: Model.Node.allCases) func soItDoesWithAnOlderAgentOrWithoutADaemon(on node: Model.Node) {
         #expect(bothDie(seeds: 2) { $0.older = node } == 0)
         #expect(bothDie(seeds: 1) { $0.withoutDaemon = [node] } == 0)

@@ -54,5 +54,7 @@ import Testing
             "cibadmin -D --force --xpath \"//rsc_location[@rsc='svc']\" || :; cibadmin -D --xpath \"//resources/*[@id='svc']\""
         )
         #expect(MeasurementOffer(try pair.read(), local: "node-a") != nil)
+        try await pair.shell("cibadmin -C -o resources -X '<bundle id=\"web\"><podman image=\"web\"/></bundle>'")
+        #expect(MeasurementOffer(try pair.read(), local: "node-a") == nil)
     }
 }

@@ -17,12 +17,14 @@ struct CIBPatch: Sendable {
 
     /// Makes all changes in one step, or none if the configuration has changed.
     func apply(with runner: any CommandRunner) async throws(ClusterError) {
-        // A status update also changes the version, so a refused patch is offered again.
+        // Each node applies the patch by itself, and their counts of status updates can differ after one has rejoined. So the
+        // count is named only if Pacemaker refuses the patch without it; a status update can then refuse it again.
         for remaining in (0..<6).reversed() {
-            let head: XMLTree = try await runner.document(CIBReading.headCommand)
+            var head: XMLTree = try await runner.document(CIBReading.headCommand)
             guard head["epoch"] == base["epoch"], head["admin_epoch"] == base["admin_epoch"] else {
                 throw ClusterError(.busy, "The cluster's configuration changed after the plan was made.")
             }
+            if remaining == 5 { head["num_updates"] = nil }
             let command = PacemakerCommand(.cibadmin, ["--patch", "--xml-pipe"], input: document(for: head).document)
             guard let error = ClusterError(await runner.run(command), of: command) else { return }
             guard error.code == .commandFailed, remaining > 0 else { throw error }
@@ -33,8 +35,10 @@ struct CIBPatch: Sendable {
     func document(for head: XMLTree) -> XMLTree {
         let admin = head["admin_epoch"] ?? "0"
         let epoch = Int(head["epoch"] ?? "") ?? 0
+        var source: XMLTree = XMLTree("source", ["admin_epoch": admin, "epoch": "\(epoch)"])
+        source["num_updates"] = head["num_updates"]
         let versions = [
-            XMLTree("source", ["admin_epoch": admin, "epoch": "\(epoch)", "num_updates": head["num_updates"] ?? "0"]),
+            source,
             XMLTree("target", ["admin_epoch": admin, "epoch": "\(epoch + 1)", "num_updates": "0"]),
         ]
         return XMLTree("diff", ["format": "2"], [XMLTree("version", [:], versions)] + changes)

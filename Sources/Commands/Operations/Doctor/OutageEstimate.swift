@@ -82,8 +82,8 @@ struct OutageEstimate {
             "If \(node) crashes while it runs \(fencing.cib.isLarge ? "" : "the ")services, they start elsewhere after \(total.time) ("
                 + phases.map { "\($0.name) \($0.time)" }.joined(separator: ", ") + ")."
                 + (skipped > .zero
-                    ? " That takes \(ClusterTime.text(skipped)) longer if it still answers on a network, or if the standby's "
-                        + "replica is behind or its forewarnd is stopped." : "")
+                    ? " That takes \(skipped.components.seconds) s longer if it still answers on a network, or if the standby "
+                        + "is not ready to take over or runs no forewarnd." : "")
                 + (advice.isEmpty ? "" : " To shorten that: \(advice.joined(separator: "; "))."))
     }
 

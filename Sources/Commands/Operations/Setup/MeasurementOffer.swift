@@ -12,7 +12,7 @@ struct MeasurementOffer {
 
     init?(_ cib: CIBReading, local: String) {
         let fencing: FencingConfiguration = FencingConfiguration(cib)
-        guard cib.primitives.allSatisfy({ $0["class"] == "stonith" }), let race = SplitRace(fencing),
+        guard cib.section("resources").allSatisfy({ $0["class"] == "stonith" }), let race = SplitRace(fencing),
             let headStart = HeadStartRace(fencing, race), headStart.chooser != nil,
             let (peer, device) = headStart.devices.first(where: { $0.key != local }), device.powerOffTime == nil
         else { return nil }
