@@ -136,17 +136,24 @@ test: ## unit tests of every module, scenarios, lint, a few simulation seeds and
 	@$(MAKE) --no-print-directory --jobs --output-sync=recurse SIDE_BY_SIDE=1 FULL=$(FULL) CONFIG=$(CONFIG) \
 		policy-tests background-lint fencing-tests program-checks
 	@echo "== $(if $(FULL),short drills and chaos,core drills)"
-	@if lab/tools/possible; then lab/lab all $(if $(FULL),--short,--core) --labs $(LABS) --build $(BUILT); else [ $$? -eq 2 ]; fi
+	@$(MAKE) --no-print-directory --jobs FULL=$(FULL) CONFIG=$(CONFIG) lab-drills $(if $(FULL),long-simulation)
 
 test-full: test ## make test with the long simulation, all short drills and chaos, on the optimised build
 	@:
 
 # Parts of `make test`. The first two only compute, and get the processor time that the others spend waiting.
-.PHONY: policy-tests background-lint process-tests fencing-tests program-checks
+.PHONY: policy-tests background-lint process-tests fencing-tests program-checks lab-drills long-simulation
 
 policy-tests:
 	@echo "== the policy on simulated clusters, and the golden scenarios"
-	nice -n 19 lab/tools/swift-test 2400 $(BUILT) $(FEW_AT_A_TIME) --filter '^(Simulation|Scenario)Tests' $(SKIP_LONG)
+	nice -n 19 lab/tools/swift-test 2400 $(BUILT) $(FEW_AT_A_TIME) --filter '^$(if $(FULL),Scenario,(Simulation|Scenario))Tests' $(SKIP_LONG)
+
+# The drills spend most of their time waiting.
+long-simulation:
+	nice -n 19 lab/tools/swift-test 2400 $(BUILT) $(FEW_AT_A_TIME) --filter '^SimulationTests'
+
+lab-drills:
+	@if lab/tools/possible; then lab/lab all $(if $(FULL),--short,--core) --labs $(LABS) --build $(BUILT); else [ $$? -eq 2 ]; fi
 
 background-lint:
 	@nice -n 19 $(MAKE) --no-print-directory lint

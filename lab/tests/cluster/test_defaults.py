@@ -68,7 +68,8 @@ def ban(drill: Drill) -> None:
         drill.inject(f"svc is banned from {standby}")
         nodes.enter(active, ["cibadmin", "--create", "--scope", "constraints", "--xml-text", rule])
         for node in profile.PAIR:
-            wait_status(drill, node, "NOT PROTECTED: app, vip cannot fail over", "Crash recovery: not ready", timeout=50)
+            headline = "NOT PROTECTED: app, vip cannot fail over"
+            wait_status(drill, node, headline, "Crash recovery: not ready", timeout=50)
         expect(drill, standby, "check", 2, "location-svc", "crash_recovery=0")
         expect(drill, standby, "doctor", 1, "NOT READY", "Crash recovery: not ready", "location-svc")
         drill.check('state="not-protected"} 1' in tunnel.get(standby, "/metrics"), "the metric says protected")

@@ -93,8 +93,10 @@ def hints_are_current(active: str) -> bool:
 
 
 @pytest.mark.seconds(110)
-@pytest.mark.parametrize("placement", [pytest.param(0, id="original"), pytest.param(1, id="moved", marks=pytest.mark.slow)])
-def test_switch_restart(drill: Drill, placement: int) -> None:
+@pytest.mark.parametrize(
+    "placement", [pytest.param(0, id="original"), pytest.param(1, id="moved", marks=pytest.mark.slow)]
+)
+def test_network_outage(drill: Drill, placement: int) -> None:
     """One switch carries Corosync, the clients and the BMCs, and restarts. A node survives and serves."""
     repeat(drill, restart_switch, [placement] * (len(OUTAGES) if drill.long else 1))
 

@@ -192,7 +192,7 @@ struct SweepRun {
         _ = lasted("outage", isDown || since["outage"] != nil && lasted("up", true) <= .seconds(60))
         if isDown { since["up"] = nil }
         if lasted("down", isDown) > Self.timeToNotify, let start = since["outage"],
-            !live.contains(where: { $0.pagedAt ?? start > start })
+            !monitors.values.contains(where: { $0.pagedAt ?? start > start })
         {
             fail(.message, "the service is down, and nobody was paged")
         }
@@ -204,17 +204,20 @@ struct SweepRun {
         var refusals: [String] = []
         for status in statuses {
             let text = (StatusText.lines(status) + [status.decision.reason]).joined(separator: " ")
-            let advised = text.matches(of: /forewarn\s+(drain|undrain|clear|unhold)\b(?:\s+([abc])\b)?/).map {
+            let advised = text.matches(
+                of: /forewarn\s+(drain|undrain|clear|unhold)\b(?:\s+([abc])\b)?(\s+--allow-stop)?/
+            ).map {
                 [
                     String($0.1),
                     $0.2.map(String.init) ?? ($0.1 == "drain" ? truth.server(world.cluster.state) : nil) ?? status.node,
-                ]
+                ] + ($0.3 == nil ? [] : ["--allow-stop"])
             }
             for words in advised.removingDuplicates {
                 var trial = back()
                 guard let verb = OperatorVerb(rawValue: words[0]) else { continue }
                 if let why = trial.refusal(
-                    of: verb, words[1], on: verb == .drain || verb == .undrain ? status.node : words[1])
+                    of: verb, words[1], allowsStop: words.count > 2,
+                    on: verb == .drain || verb == .undrain ? status.node : words[1])
                 {
                     refusals.append("\(status.node) advises forewarn \(words.joined(separator: " ")): \(why)")
                 }
@@ -224,12 +227,14 @@ struct SweepRun {
         if let first = refusals.first { fail(.advice, first) }
     }
 
-    private mutating func refusal(of verb: OperatorVerb, _ node: String, on host: String) -> String? {
+    private mutating func refusal(of verb: OperatorVerb, _ node: String, allowsStop: Bool, on host: String) -> String? {
+        var request = OperatorRequest(node: node, reason: "advice")
+        request.allowStop = allowsStop ? true : nil
         let answer = Answer()
         let isPlanted = bug == .advisedDrainIsRefused
         world.change(host) { station in
             if isPlanted { station.port.tamper = Self.markingEvacuatedPeers }
-            station.command(verb, OperatorRequest(node: node, reason: "advice")) { line in
+            station.command(verb, request) { line in
                 // A clear fails while the fault lasts, and is advised for after the repair.
                 guard line.event == .done, line.result == .refused || line.result == .unknown else { return }
                 answer.text.withLock { $0 = line.message }
