@@ -181,6 +181,9 @@ def refused_by_red(drill, source, target):
 
 
 def refused_by_silence(drill, source, target):
+    # A peer that falls silent in its recovery dwell is refused as evacuated instead.
+    drill.until(f"the dwell of {target} to end", lambda: agent.status(target).rung in ("observe", "avoid"), 20)
+    cluster.wait_settled()
     drill.inject(f"forewarnd on {target} stopped")
     nodes.signal_process(target, "forewarnd", signal.SIGSTOP)
     drill.until(f"{source} to call {target} unknown", lambda: agent.status(source).peer_health == "unknown", 20)

@@ -61,7 +61,8 @@ def survivor_reports(drill: Drill, node: str, survivor: str) -> None:
     """The fencing happens while the survivor's sender is stopped."""
     bmc.set_sensor(node, "CPU Temp", 93)
     with monitor.running(survivor, SETTINGS):
-        drill.until("the peer's reason", lambda: agent.status(survivor).peer_health == "red", TIMEOUT, 0.5)
+        # The reason can come one status message after the health.
+        drill.until("the peer's reason", lambda: "CPU Temp" in str(agent.status(survivor).raw["peer"]), TIMEOUT, 0.5)
         monitor.stop(survivor)
         crash_and_fence(drill, node, survivor)
         monitor.start(survivor, SETTINGS)
