@@ -222,8 +222,11 @@ import Testing
             fails: ["fail requires vm"]),
         Kind("an address that requires quorum", "meta svc requires quorum", warns: "requires svc"),
         Kind(
-            "an address beside the replica", "drbd; new ro pacemaker:Dummy; follow ro Unpromoted"
+            "an address beside the replica", "drbd; new ro heartbeat:IPaddr2 ip=192.0.2.9; follow ro Unpromoted"
         ),
+        Kind(
+            "a service beside the replica", "drbd; new ro pacemaker:Dummy; follow ro Unpromoted",
+            fails: ["fail evacuation node-b"], says: "ro would leave node-a"),
         Kind(
             "a service that follows a disabled one",
             """

@@ -82,7 +82,7 @@ struct CrashCheck: Sendable {
         guard !stopped.isEmpty || !held.isEmpty else { return nil }
         return ReadinessCheck(
             Self.code, subject: node, affects: .evacuation, "\(node) cannot be evacuated",
-            detail: "that would stop a resource with critical=false, and an evacuation stops nothing",
+            detail: "that would also stop a resource that need not fail over, and an evacuation stops nothing",
             remedy: ReadinessCheck.seeDoctor)
     }
 }
