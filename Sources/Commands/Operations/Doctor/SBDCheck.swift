@@ -20,8 +20,8 @@ struct SBDCheck {
             rows.append(Diagnosis(.fail, "sbd", "", text, run: command.map { [$0] } ?? []))
         }
         if watchdogs.isEmpty {
-            bad("sbd cannot reset this node: /sys/class/watchdog is empty. Load the driver of its watchdog.")
-        } else if !watchdogs.contains(sbd.watchdogName) {
+            bad("sbd cannot reset this node: the kernel has no watchdog. Load the driver of its watchdog.")
+        } else if !sbd.feeds(oneOf: watchdogs) {
             bad(
                 "sbd cannot reset this node: SBD_WATCHDOG_DEV in \(sbd.path) is not one of its watchdogs; set it "
                     + "to \(watchdogs.map { "/dev/\($0)" }.joined(separator: " or ")).")

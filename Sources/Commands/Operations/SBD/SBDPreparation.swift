@@ -30,9 +30,9 @@ struct SBDPreparation {
         guard let settings = host.settings else {
             throw OperationsError("\(SBDSettings.standardPaths[0]) is missing. Reinstall the package sbd.")
         }
-        guard host.watchdogs.contains(settings.watchdogName) else {
+        guard settings.feeds(oneOf: host.watchdogs) else {
             throw OperationsError(
-                "sbd needs a watchdog, and /sys/class/watchdog has no \(settings.watchdogName). Load its driver now and at boot, or set SBD_WATCHDOG_DEV in \(settings.path)."
+                "sbd needs a watchdog, and the kernel has no \(settings.watchdogName). Load its driver now and at boot, or set SBD_WATCHDOG_DEV in \(settings.path)."
             )
         }
         guard settings.devices.isEmpty || settings.devices == [choice] else {

@@ -27,8 +27,7 @@ struct SBDSettings {
         watchdogTimeout = values["SBD_WATCHDOG_TIMEOUT"].flatMap { ClusterTime.duration($0) } ?? .seconds(5)
         let device = values["SBD_WATCHDOG_DEV"].map { KernelFile.linkTarget($0) ?? $0 }
         let name = device?.split(separator: "/").last ?? "watchdog"
-        // The device without a number is the first one (Documentation/watchdog/watchdog-kernel-api.rst).
-        watchdogName = name == "watchdog" ? "watchdog0" : String(name)
+        watchdogName = String(name)
     }
 
     /// Without quotes, surrounding space and a trailing comment.
@@ -64,7 +63,17 @@ struct SBDSettings {
     }
 
     /// Asked of sysfs: whoever opens a watchdog's device starts it, and the machine ends when nobody feeds it.
-    static func watchdogs() -> [String] { (try? KernelFile.names(in: "/sys/class/watchdog")) ?? [] }
+    /// `ipmi_watchdog` has only the device without a number, which is then listed as "watchdog".
+    static func watchdogs(classes: String = "/sys/class") -> [String] {
+        let numbered: [String] = (try? KernelFile.names(in: classes + "/watchdog")) ?? []
+        return numbered
+            + (FileName.exists(classes + "/misc/watchdog") && !numbered.contains("watchdog0") ? ["watchdog"] : [])
+    }
+
+    /// The device without a number is otherwise the first one (Documentation/watchdog/watchdog-kernel-api.rst).
+    func feeds(oneOf watchdogs: [String]) -> Bool {
+        watchdogs.contains(watchdogName) || watchdogName == "watchdog" && watchdogs.contains("watchdog0")
+    }
 }
 
 /// The times that a shared disk of sbd's carries, and that all nodes go by.
