@@ -107,10 +107,14 @@ package struct DriveSelfTests {
             say("\(kind.rawValue) self-test started")
             for _ in 0..<kind.patience {
                 await world.pause()
-                let log: SelfTestLog = SelfTestLog(
+                var log: SelfTestLog = SelfTestLog(
                     await world.smartctl(["--json", "--capabilities", "--log=selftest"] + device))
+                // Before 7.3, smartctl has a SCSI drive's log only as text.
+                if log.result == nil { log = SelfTestLog(scsiText: await world.smartctl(["--log=selftest"] + device)) }
                 guard log.isRunning else {
-                    say(log.result)
+                    // It must not go on beside the test of the next drive.
+                    if log.result == nil { _ = await world.smartctl(["--abort"] + device) }
+                    say(log.result ?? "aborted, because its result cannot be read")
                     return log.hasPassed
                 }
                 guard let obstacle: String = await world.obstacle() else { continue }
@@ -139,7 +143,15 @@ package struct DriveSelfTests {
 private struct SelfTestLog {
     let isRunning: Bool
     let hasPassed: Bool
-    let result: String
+    /// nil if the log cannot be read.
+    let result: String?
+
+    /// From a row such as "# 1  Background short  Completed     -   4821     - [-   -    -]".
+    init(scsiText output: [UInt8]) {
+        let row = String(decoding: output, as: UTF8.self).firstMatch(of: #/\n# 1  (?:Back|Fore)ground \w+ +(.{1,25})/#)
+        result = row.map { $0.1.split(separator: " ").joined(separator: " ") }
+        (isRunning, hasPassed) = (result?.contains("in progress") == true, result == "Completed")
+    }
 
     init(_ output: [UInt8]) {
         let json: JSONValue? = try? JSONValue(output)
@@ -150,6 +162,6 @@ private struct SelfTestLog {
         let code: Int? = status?["value"]?.integer.map { ata == nil ? $0 : $0 >> 4 }
         isRunning = code == 15 || nvme?["current_self_test_operation"]?["value"]?.integer ?? 0 != 0
         hasPassed = code == 0
-        result = status?["string"]?.string ?? "the result cannot be read"
+        result = status?["string"]?.string ?? code.map { "status \($0)" } ?? (isRunning ? "running" : nil)
     }
 }

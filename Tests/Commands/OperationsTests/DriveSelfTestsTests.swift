@@ -34,13 +34,25 @@ import Testing
         #expect(await run(answers: [begun, state(failed)]).passed == false)
     }
 
+    @Test(arguments: [("Completed                ", true), ("Completed, segment failed", false)])
+    func anOlderSmartctlHasASCSILogOnlyAsText(status: String, passes: Bool) async {
+        let rows = ["Self test in progress ...", status].flatMap {
+            ["{}", "Num\n# 1  Background long   \($0)   -   4821   - [-   -    -]\n"]
+        }
+        let result = await run(answers: ["Self Test has begun"] + rows)
+        #expect(result.passed == passes && result.calls.count == 5)
+    }
+
     @Test func onlyAFinishedTestPasses() async {
         let nvme =
             #"{"nvme_self_test_log":{"current_self_test_operation":{"value":N},"table":[{"self_test_result":{"value":0}}]}}"#
         let result = await run(answers: ["Self-test has begun"] + ["2", "0"].map { nvme.replacing("N", with: $0) })
         #expect(result.passed && result.calls.count == 3)
         #expect(await run(answers: ["NVMe device successfully opened"]) == (false, ["--test=long"]))
-        #expect(await run(answers: ["Testing has begun.", "{"]).passed == false)
+        #expect(
+            await run(answers: ["Testing has begun.", "{"]) == (
+                false, ["--test=long", "--json", "--log=selftest", "--abort"]
+            ))
         #expect(await run(obstacles: Array(repeating: "rebuild", count: 6000), answers: []) == (false, []))
     }
 
