@@ -27,10 +27,28 @@ struct BackingDevice {
         {
             links = line.split(separator: " ").map(String.init).filter(Self.isPlain).sorted()
         }
-        path =
-            links.first { $0.hasPrefix("/dev/disk/by-id/") } ?? links.first { $0.hasPrefix("/dev/disk/by-path/") }
-            ?? given
+        // Two devices can claim one link, which then leads to either.
+        links.removeAll { link in
+            var target: stat = stat()
+            return stat(link, &target) != 0 || target.st_rdev != status.st_rdev
+        }
+        path = Self.lasting(among: links) ?? given
         (number, self.given, self.run) = (UInt(status.st_rdev), given, run)
+    }
+
+    /// Links made of a vendor's strings, such as `scsi-0…` and `scsi-S…`, come and go with udev's rules.
+    static func lasting(among links: [String]) -> String? {
+        let kinds: [String] = [
+            "id/dm-uuid-", "id/md-uuid-", "id/wwn-", "id/nvme-eui.", "partuuid/", "id/scsi-3", "id/ata-", "id/nvme-",
+            "id/virtio-", "path/",
+        ]
+        return kinds.lazy.compactMap { kind in links.first { $0.hasPrefix("/dev/disk/by-" + kind) } }.first
+    }
+
+    /// Whether another name, as in an existing resource file, leads to this device.
+    func isNamed(_ other: String) -> Bool {
+        var status: stat = stat()
+        return stat(other, &status) == 0 && UInt(status.st_rdev) == number
     }
 
     func signatures() async throws -> [String] {

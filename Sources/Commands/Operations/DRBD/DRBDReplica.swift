@@ -46,7 +46,9 @@ struct DRBDReplica {
         let old: String? = try GuestFiles.text(file)
         var blank: [Int] = []
         for (index, device) in devices.enumerated() {
-            let isOwn: Bool = old?.contains("minor \(layout.volumes[index].minor); disk \"\(device.path)\";") == true
+            let named: Substring? = old?.split(separator: "minor \(layout.volumes[index].minor); disk \"").dropFirst()
+                .first
+            let isOwn: Bool = named.map { device.isNamed(String($0.prefix { $0 != "\"" })) } ?? false
             if isOwn, try await device.signatures().contains("drbd") { continue }
             try await device.requireEmpty(bytes: layout.volumes[index].backingBytes)
             try await device.requireNoWholeDisk()
@@ -97,9 +99,19 @@ struct DRBDReplica {
         }
     }
 
+    static func requireScripts(exists: (String) -> Bool = FileName.exists) throws(OperationsError) {
+        let scripts: [String] = ["ocf/resource.d/linbit/drbd", "drbd/crm-fence-peer.sh", "drbd/crm-fence-peer.9.sh"].map
+        { "/usr/lib/" + $0 }
+        guard !exists(scripts[0]) || !scripts.dropFirst().contains(where: exists) else { return }
+        throw OperationsError(
+            "\(scripts.filter { !exists($0) }.listed) must be installed. Install DRBD's Pacemaker integration (drbd-pacemaker, or drbd-utils) on both nodes."
+        )
+    }
+
     private func requireRoom(for layout: DRBDLayout, on node: String, isNew: Bool) async throws {
         let existing: DRBDConfiguration = try await configuration()
         guard isNew else { return }
+        try Self.requireScripts()
         guard FileName.exists(DRBDLayout.fenceHandler) else {
             throw OperationsError(
                 "\(DRBDLayout.fenceHandler) is missing. Install the package forewarn-fence on every node.")

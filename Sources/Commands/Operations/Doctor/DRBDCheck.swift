@@ -15,6 +15,8 @@ struct DRBDCheck {
                 let configuration: DRBDConfiguration = try await DRBDConfiguration(run, file: file)
                 for name in resources.compactMap({ $0["drbd_resource"] }) where configuration.names.contains(name) {
                     found += await diagnoses(of: name, in: configuration)
+                    found += await slowHandler(
+                        of: name, in: configuration, featureSet: cib.tree["crm_feature_set"] ?? "")
                 }
             } catch {
                 found.append(
@@ -53,6 +55,24 @@ struct DRBDCheck {
                 status, "drbd-fencing", name, "DRBD resource \(name) \(text)", affects: .crashRecovery,
                 run: status == .ok ? [] : edit))
         return await found + splitBrain(of: name, minors: configuration.minors(of: name))
+    }
+
+    /// From feature set 3.18 (Pacemaker 2.1.7) on, a node's state has timestamps, which older scripts cannot read.
+    func slowHandler(of name: String, in configuration: DRBDConfiguration, featureSet: String) async -> [Diagnosis] {
+        func numbers(_ text: String) -> [Int] { text.split { !$0.isNumber }.compactMap { Int($0) } }
+        guard configuration.option("fence-peer", of: name)?.contains("crm-fence-peer") == true,
+            !numbers(featureSet).lexicographicallyPrecedes([3, 18]),
+            let version: String = try? await run.lines(["drbdadm", "--version"]).first(where: {
+                $0.hasPrefix("DRBDADM_VERSION=")
+            }),
+            numbers(version).lexicographicallyPrecedes([9, 28])
+        else { return [] }
+        return [
+            Diagnosis(
+                .warn, "drbd-fencing", name,
+                "DRBD resource \(name) waits 90 s whenever it loses its peer, because the fence-peer script of drbd-utils before 9.28 cannot read the node states of Pacemaker 2.1.7 and later. Set fence-peer \"\(DRBDLayout.fenceHandler)\", or upgrade drbd-utils.",
+                run: ["editor /etc/drbd.d/*.res   # on every node"])
+        ]
     }
 
     private func fencing(of name: String, policies: [String], in configuration: DRBDConfiguration) -> (
