@@ -95,7 +95,8 @@ package struct ActuatorProgram: Sendable {
             slowdown: max(1, settings.watchInterval / .seconds(1)))
         guests = GuestWatch(
             pacemaker: runner, survey: survey, clock: clock,
-            abort: AbortSignal(besideSocket: settings.socketPath, logger: logger))
+            abort: ServiceSignal("abort-migration", besideSocket: settings.socketPath, logger: logger),
+            check: ServiceSignal("check-host", besideSocket: settings.socketPath, logger: logger))
         crashes = CrashWatch(runner: runner, clock: clock)
         service = ActuatorService(
             runner: runner, clock: clock, ledger: ledger, fenceTimeoutSeconds: settings.fenceTimeoutSeconds,

@@ -13,7 +13,7 @@ package struct PacemakerCommand: Hashable, Sendable {
         case crmResource = "crm_resource"
         case quorumtool = "corosync-quorumtool"
         /// For the guest checks, from /usr/bin.
-        case virsh, stat, grep
+        case virsh, stat, grep, realpath
     }
 
     package var tool: Tool

@@ -3,7 +3,7 @@ internal import Subprocess
 internal import Synchronization
 internal import SystemPackage
 
-/// The only place in Forewarn's services that runs a command of Pacemaker; `Enrolment` runs one for a person.
+/// The only place in Forewarn that runs a command of Pacemaker.
 ///
 /// A child gets an absolute path below one directory, a fixed environment, bounded output and a deadline.
 /// At the deadline it gets SIGTERM, then SIGKILL; if even that does not end it (a process in uninterruptible sleep

@@ -50,7 +50,7 @@ package struct BMCOperations {
                     + " that is impossible or fails, check with the BMC's identify light, and repeat this with --unproven."
             )
         }
-        try await enrolment.record()
+        try await enrolment.record(in: LocalNode().cluster)
         tell(
             "Enrolled in the fence device \(enrolment.device); on \(otherNode) run: forewarn test-fence \(choice.node)"
         )
@@ -201,7 +201,7 @@ package struct BMCOperations {
     package func record(_ time: PowerOffTime, _ choice: BMCChoice) async {
         guard choice.configuration == nil else { return tell("To record this time, run: \(time.attribute.command)") }
         do {
-            tell("The longest measured power-off is \(try await time.record()) ms.")
+            tell("The longest measured power-off is \(try await time.record(in: LocalNode().cluster)) ms.")
             if LocalNode().corosyncNames.count <= 2 { tell("Run forewarn setup to derive the fencing delays from it.") }
         } catch {
             tell("\(error)")

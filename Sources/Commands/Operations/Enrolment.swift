@@ -1,3 +1,5 @@
+internal import Cluster
+
 /// The options that tie a fence device to one BMC.
 struct Enrolment: Sendable {
     let device: String
@@ -19,8 +21,8 @@ struct Enrolment: Sendable {
         attributes.map { DeviceAttribute.quoted("\($0.name)=\($0.value)") }.joined(separator: " ")
     }
 
-    func record(environment: [String: String] = [:]) async throws {
-        try await outdated?.delete(environment: environment)
-        for attribute in attributes { try await attribute.record(environment: environment) }
+    func record(in cluster: ClusterAccess) async throws {
+        try await outdated?.delete(in: cluster)
+        for attribute in attributes { try await attribute.record(in: cluster) }
     }
 }

@@ -1,3 +1,5 @@
+internal import Cluster
+
 /// How long a fence device took from its start to the first reading of "off" that was then confirmed. The fencing delays
 /// are derived from it: in a split, what matters is when the victim stops, not when its peer is sure of that.
 package struct PowerOffTime: Sendable {
@@ -10,11 +12,11 @@ package struct PowerOffTime: Sendable {
     }
 
     /// Stores the time unless a longer one is stored, and returns the longer.
-    func record(environment: [String: String] = [:]) async throws -> Int {
-        if let stored = try? await Int(attribute.stored(environment: environment)), stored >= milliseconds {
+    func record(in cluster: ClusterAccess) async throws -> Int {
+        if let stored = try? await Int(cluster.value(of: attribute.parameter)), stored >= milliseconds {
             return stored
         }
-        try await attribute.record(environment: environment)
+        try await attribute.record(in: cluster)
         return milliseconds
     }
 }

@@ -21,6 +21,8 @@ struct SurvivalCheck {
     var usesQuorumDevice: Bool?
     /// The node that runs most of the workload, if known.
     var busiest: String?
+    /// The results of testing the outlets and sbd.
+    var fallbackTests: [Diagnosis] = []
     var convertsToHeadStart: Bool = false
 
     init(_ cib: CIBReading) {
@@ -74,7 +76,8 @@ struct SurvivalCheck {
         let outlets: [Diagnosis] = OutletCheck(fencing: fencing).diagnoses(of: node)
         if !missing.contains(where: { $0.subject == node }) {
             rows += outlets
-            if !outlets.contains(where: { $0.status == .fail }) { rows.append(secondWay(to: node)) }
+            let tested: [Diagnosis] = outlets + fallbackTests.filter { $0.subject == node }
+            if !tested.contains(where: { $0.status == .fail }) { rows.append(secondWay(to: node)) }
         }
         rows += own.filter { $0.type == "fence_forewarn" && $0.pin == nil }.map {
             Diagnosis(

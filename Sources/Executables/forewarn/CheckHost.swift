@@ -5,7 +5,7 @@ internal import Operations
 struct CheckHost: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "check-host",
-        abstract: "Checks this node's migration logins and DRBD settings.",
+        abstract: "Checks this node's guests, migration logins and DRBD settings.",
         discussion: """
             Status on every node then shows the faults. forewarn-check-host.timer runs this every five minutes.
 

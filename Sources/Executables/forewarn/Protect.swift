@@ -18,6 +18,9 @@ struct Protect: ParsableCommand {
                 simulation. A guest on shared or replicated storage keeps running. With --drbd, the disks of a guest \
                 that is shut off are copied to a new DRBD resource.
 
+                After changing a protected guest, run it again on the guest's node. It shows the difference and \
+                updates every node.
+
                 EXAMPLES:
                   forewarn protect vm web
                   forewarn protect vm web --drbd /dev/vg0/web --apply

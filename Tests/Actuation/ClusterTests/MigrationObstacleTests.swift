@@ -38,9 +38,10 @@ import Testing
 
     @Test func eachFailureIsSignalledOnce() async throws {
         let cluster = try await FileCluster(FileCluster.guest())
-        var signal = AbortSignal(besideSocket: cluster.directory + "/socket", logger: Logger(label: "test"))
+        var signal = ServiceSignal(
+            "abort-migration", besideSocket: cluster.directory + "/socket", logger: Logger(label: "test"))
         for (failed, isSignalled) in [([], false), (["vm"], true), (["vm"], false), ([], false), (["vm"], true)] {
-            signal.update(failed: Set(failed))
+            signal.update(reasons: Set(failed))
             #expect(FileName.exists(cluster.directory + "/abort-migration") == isSignalled)
             try? FileName.remove(cluster.directory + "/abort-migration")
         }
@@ -56,7 +57,7 @@ import Testing
         for (name, value, uri) in steps {
             try await cluster.shell("crm_resource -r vm -p \(name) --parameter-value=\(value)")
             let cib = try CIBReading(try await cluster.document(CIBReading.command))
-            #expect(try await GuestMigrations(from: "a", in: cib, runner: cluster).targets == [uri: "b"])
+            #expect(try await ClusterGuests(from: "a", in: cib, runner: cluster).targets == [uri: "b"])
         }
     }
 }

@@ -1,7 +1,7 @@
 import Glibc
-import HealthTestKit
 import Testing
 
+@testable import Cluster
 @testable import Operations
 
 /// With Pacemaker's own crm_resource, on a CIB in a file.
@@ -15,15 +15,14 @@ import Testing
         """
 
     @Test func theLongestPowerOffTimeIsKept() async throws {
-        let tree = try FixtureTree()
-        try tree.write(cib, to: "cib.xml")
+        let pair = try SavedPair(document: Array(cib.utf8))
+        let cluster = ClusterAccess(runner: pair)
         for (measured, kept) in [(120, 120), (5000, 5000), (90, 5000)] {
             let time = PowerOffTime(device: "fence-a", milliseconds: measured)
-            #expect(try await time.record(environment: ["CIB_file": tree.root + "/cib.xml"]) == kept)
+            #expect(try await time.record(in: cluster) == kept)
         }
-        let environment = ["CIB_file": tree.root + "/cib.xml"]
-        try await Enrolment(device: "fence-a", options: [:], replacesBMC: true).record(environment: environment)
-        #expect(try await PowerOffTime(device: "fence-a", milliseconds: 90).record(environment: environment) == 90)
+        try await Enrolment(device: "fence-a", options: [:], replacesBMC: true).record(in: cluster)
+        #expect(try await PowerOffTime(device: "fence-a", milliseconds: 90).record(in: cluster) == 90)
     }
 
     @Test func aPathFromABMCStaysOneShellWord() {
@@ -32,12 +31,12 @@ import Testing
 
     @Test(arguments: ["fence-a", "fence-z"])
     func thePinIsRecordedOrTheCommandIsTold(device: String) async throws {
-        let tree = try FixtureTree()
-        try tree.write(cib, to: "cib.xml")
-        let path = tree.root + "/cib.xml"
+        let pair = try SavedPair(document: Array(cib.utf8))
+        let cluster = ClusterAccess(runner: pair)
+        let path = pair.path
         var failure: String?
         do {
-            try await Enrolment(device: device, options: ["bmc_identity": pin]).record(environment: ["CIB_file": path])
+            try await Enrolment(device: device, options: ["bmc_identity": pin]).record(in: cluster)
         } catch {
             failure = "\(error)"
         }
@@ -51,6 +50,6 @@ import Testing
         } else {
             #expect(failure?.hasSuffix("bmc_identity --parameter-value \(pin)") == true && !text.contains(pin))
         }
-        withExtendedLifetime(tree) {}
+        withExtendedLifetime(pair) {}
     }
 }

@@ -100,20 +100,14 @@ import Testing
 
     @Test func runningGuestsAreComparedWithTheCluster() async throws {
         let pair = try await SavedPair(SavedPair.service)
-        func guests() async throws -> LocalGuests {
-            try await LocalGuests(pair.read(), on: Hypervisor(remote: "test:///default"))
-        }
-        #expect(try LocalGuests.unmanaged(among: ["test"], in: pair.read()) == ["test"])
+        #expect(try GuestFiles.unmanaged(among: ["test"], in: pair.read()) == ["test"])
         try await pair.shell(
             #"""
             virsh -c test:///default dumpxml test >vm.xml
             add resources '<primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"/>'
             crm_resource -r vm -p config -v $PWD/vm.xml
             """#)
-        #expect(try LocalGuests.unmanaged(among: ["test"], in: pair.read()) == [])
-        #expect(try await guests().diagnoses() == [])
-        try await pair.shell("sed -i '/<interface/,/interface>/d' vm.xml")
-        #expect(try await guests().diagnoses().problems == ["warn guest-definition test"])
+        #expect(try GuestFiles.unmanaged(among: ["test"], in: pair.read()) == [])
     }
 
     @Test(arguments: ["", "a b", "../x", "-x", "12", "a;b", "bür", String(repeating: "a", count: 65)])
@@ -124,7 +118,7 @@ import Testing
     @Test(arguments: [("Outgoing migration", 70, true), ("Outgoing migration", 5, false), ("Backup", 70, false)])
     func onlyPacemakersOwnMigrationIsAborted(operation: String, seconds: Int, isAborted: Bool) {
         let job = Hypervisor.fields("Operation:        \(operation)\nTime elapsed:     \(seconds)000        ms\n")
-        let failure = GuestMigrations.Failure(resource: "web", definitionFile: "", lasted: 60, began: 1000)
+        let failure = ClusterGuests.Failure(resource: "web", definitionFile: "", lasted: 60, began: 1000)
         #expect(MigrationAbort.isOverdue(job: job, failure, now: 1071) == isAborted)
     }
 }

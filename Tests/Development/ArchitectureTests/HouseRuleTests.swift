@@ -11,8 +11,8 @@ import Testing
         }
     }
 
-    /// Pacemaker's commands run in one place. Beside it only the password script of the fence agent, the `crm_resource`
-    /// of `forewarn bmc enrol` and, in C, the children of `forewarn-probe` are started. `stonith_admin --confirm` declares a
+    /// Pacemaker's commands run in one place. Beside it only the password script of the fence agent
+    /// and, in C, the children of `forewarn-probe` are started. `stonith_admin --confirm` declares a
     /// node safely down without switching it off and is spelled only in the advice for operators.
     @Test func onlyTheClusterRunsCommandsAndNothingConfirmsByHand() throws {
         for file in try SourceTree.read("Sources").files {
@@ -26,6 +26,18 @@ import Testing
                     #expect(!Self.names(word, in: text), "\(file.path) contains \(word)")
                 }
             }
+        }
+    }
+
+    @Test func eachToolHasOneWayToBeCalled() throws {
+        let tools = [
+            "cibadmin", "crm_attribute", "crm_mon", "crm_resource", "crm_simulate", "stonith_admin", "attrd_updater",
+        ]
+        let calls = tools.flatMap { ["\"\($0)\"", "bin/\($0)\""] } + ["PacemakerCommand("]
+        for file in try SourceTree.read("Sources").files where file.target == "Operations" {
+            let text = file.lines.joined(separator: "\n")
+            #expect(calls.filter { text.contains($0) } == [], "\(file.path) must use ClusterAccess")
+            #expect(!text.contains("[\"virsh\"") || file.path.hasSuffix("/Hypervisor.swift"), "\(file.path)")
         }
     }
 

@@ -27,28 +27,28 @@ package struct HostFault: Equatable, Sendable {
         Set(faults.map { "\($0.kind.rawValue):\($0.subject)" }).sorted().joined(separator: " ")
     }
 
-    package static func isPublished(check: String, subject: String, by node: String) -> Bool {
-        Kind(rawValue: check) != nil && subject.hasPrefix("\(node)/")
-    }
-
     static func published(in cib: CIBReading, online nodes: [String]) -> [ReadinessCheck] {
-        nodes.flatMap { node in
+        let checks: [String: GuestChecks] = nodes.reduce(into: [:]) { $0[$1] = GuestChecks(of: $1, in: cib) }
+        let guests: [String] = cib.primitives.filter { $0["type"] == "VirtualDomain" }.compactMap { $0["id"] }
+        let faults: [ReadinessCheck] = nodes.flatMap { node in
             (cib.transientAttributes(of: node)[attribute] ?? "").split(separator: " ").compactMap { word in
                 let parts: [String] = word.split(separator: ":", maxSplits: 1).map(String.init)
                 guard parts.count == 2, let fault: HostFault = HostFault(check: parts[0], subject: parts[1]),
-                    fault.kind != .login || nodes.contains(fault.subject)
+                    fault.kind != .login || nodes.contains(fault.subject),
+                    fault.kind != .definition || guests.contains(fault.subject)
                 else { return nil }
-                return fault.check(on: node)
+                return fault.check(on: node, cause: checks[node]?.entries[fault.subject]?.cause ?? "")
             }
         }
+        return faults + guests.compactMap { GuestChecks.disagreements(of: $0, among: checks) }
     }
 
-    private func check(on node: String) -> ReadinessCheck {
+    private func check(on node: String, cause: String) -> ReadinessCheck {
         let summary: String =
             switch kind {
             case .login: "\(node) cannot log in to libvirt on \(subject) to migrate guests"
             case .asynchronous: "DRBD resource \(subject) on \(node) can lose acknowledged writes"
-            case .definition: "the definition of \(subject) on \(node) is invalid or missing"
+            case .definition: cause.isEmpty ? "\(subject) has failed its check on \(node)" : cause
             case .unfenced: "DRBD resource \(subject) on \(node) has no working fencing"
             }
         return ReadinessCheck(

@@ -10,6 +10,8 @@ struct GuestLayout: Sendable {
 
     let guests: [Guest]
     let view: ClusterView
+    private let checked: GuestChecks
+    private let checkRequest: String?
     /// Filesystem resource id to mount point.
     private var mounts: [String: [Substring]] = [:]
     /// The members of each group, colocation and ordering.
@@ -20,6 +22,8 @@ struct GuestLayout: Sendable {
         guests = GuestReading(cib: cib, resources: view.resources).guests()
         guard !guests.isEmpty else { return nil }
         self.view = view
+        checkRequest = cib.transientAttributes(of: view.localNode)[GuestChecks.request]
+        checked = GuestChecks(of: view.localNode, in: cib)
         for primitive in cib.primitives where primitive["type"] == "Filesystem" {
             mounts[primitive["id"] ?? ""] = CIBReading.parameters(of: primitive)["directory"]?.split(separator: "/")
         }
@@ -33,11 +37,30 @@ struct GuestLayout: Sendable {
         }
     }
 
+    /// A guest that has not been checked here; one that has moved, because libvirt then deletes the source's TPM state;
+    /// DRBD's ban of this node; and a request of `forewarn protect vm`.
+    var reasonsToCheckHost: Set<String> {
+        let settled: Set<String> = Set(view.resources.filter { $0.role == "Started" && $0.nodes.count == 1 }.map(\.id))
+        let unchecked: [String] = guests.map(\.id).filter { checked.entries[$0] == nil }
+        let places: [String] = guests.filter { settled.contains($0.id) && checked.entries[$0.id]?.state != [] }
+            .map { "\($0.id) on \($0.source ?? "")" }
+        let bans: [ConstraintView] = view.constraints.filter {
+            $0.node == view.localNode && $0.id.hasPrefix("drbd-fence-by-handler-")
+        }
+        return Set(unchecked + places + bans.map(\.id) + [checkRequest].compactMap(\.self))
+    }
+
     /// False if the guest is unmanaged, or a location constraint keeps it, or a resource it follows, off the target.
     /// - Parameter isImmobile: the target could not take it even by itself.
     func mayMove(_ guest: Guest, to target: String, isImmobile: Bool) -> Bool {
         let state = view.resources.first { $0.id == guest.id }
         guard state?.managed != false || guest.view.failedMigration != nil else { return false }
+        return mayRun(guest, on: target, isImmobile: isImmobile)
+    }
+
+    /// By its constraints alone.
+    func mayRun(_ guest: Guest, on target: String, isImmobile: Bool = false) -> Bool {
+        let state: ResourceView? = view.resources.first { $0.id == guest.id }
         let leaders = view.constraints.filter { $0.kind == .together && $0.resources.contains(guest.id) }
         let group = view.resources.filter { $0.group != nil && $0.group == state?.group }.map(\.id)
         let bound = Set([guest.id] + group + leaders.compactMap(\.other))
@@ -69,6 +92,27 @@ struct GuestLayout: Sendable {
                     || mounts[resource.id].map { need.name.split(separator: "/").starts(with: $0) } == true
             case .device, .pool: return tied.contains(resource.id) || isStorage
             case .link, .network: return tied.contains(resource.id) && !isStorage
+            case .hypervisor, .machine, .cpu: return false
+            }
+        }
+    }
+
+    /// The same for a start on this node, also of a guest that is stopped.
+    /// - Parameter need: a file must be named without symbolic links.
+    func bringsHere(_ need: GuestNeed, for guest: Guest) -> Bool {
+        let here: Set<String> = Set(view.resources.filter { $0.nodes.contains(view.localNode) }.map(\.id))
+        let tied: Set<String> = resources(tiedTo: guest.id)
+        return view.resources.contains { resource in
+            let type: String = String(resource.agent.split(separator: ":").last ?? "")
+            guard !here.contains(resource.id), !Self.inertAgents.contains(type) else { return false }
+            let isStorage: Bool = type == "Filesystem" || Self.blockAgents.contains(type)
+            let isOther: Bool = !isStorage && tied.contains(resource.id)
+            switch need.kind {
+            case .file:
+                return isOther || type == "ZFS"
+                    || mounts[resource.id].map { need.name.split(separator: "/").starts(with: $0) } == true
+            case .device, .pool: return isOther || isStorage
+            case .link, .network: return isOther
             case .hypervisor, .machine, .cpu: return false
             }
         }

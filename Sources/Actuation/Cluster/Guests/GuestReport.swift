@@ -65,8 +65,10 @@ struct GuestReport: Sendable {
 
 /// 48 bits of FNV-1a. Unlike `Hasher`, it is the same in every process.
 package enum ShortDigest {
-    package static func of(_ text: String) -> String {
-        let hash: UInt64 = text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    package static func of(_ text: String) -> String { of(bytes: Array(text.utf8)) }
+
+    package static func of(bytes: [UInt8]) -> String {
+        let hash: UInt64 = bytes.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         return String((hash ^ hash >> 48) & 0xFFFF_FFFF_FFFF, radix: 36)
     }
 }

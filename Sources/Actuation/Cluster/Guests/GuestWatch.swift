@@ -8,12 +8,17 @@ package actor GuestWatch {
     private var survey: HostSurvey
     private var exchange: ReportExchange
     private var layout: GuestLayout?
-    private var abort: AbortSignal?
+    private var abort: ServiceSignal?
+    private var check: ServiceSignal?
     private let wakeUps: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) =
         AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
 
-    init(pacemaker: any CommandRunner, survey: HostSurvey, clock: ActuatorClock, abort: AbortSignal? = nil) {
+    init(
+        pacemaker: any CommandRunner, survey: HostSurvey, clock: ActuatorClock, abort: ServiceSignal? = nil,
+        check: ServiceSignal? = nil
+    ) {
         self.abort = abort
+        self.check = check
         self.clock = clock
         self.survey = survey
         exchange = ReportExchange(runner: pacemaker, slowdown: survey.slowdown)
@@ -33,7 +38,8 @@ package actor GuestWatch {
     func observe(_ layout: GuestLayout?) -> [GuestView]? {
         self.layout = layout
         let own: [Guest] = layout?.guests.filter { $0.source == layout?.view.localNode } ?? []
-        abort?.update(failed: Set(own.filter { $0.view.failedMigration != nil }.map(\.id)))
+        abort?.update(reasons: Set(own.filter { $0.view.failedMigration != nil }.map(\.id)))
+        check?.update(reasons: layout?.reasonsToCheckHost ?? [])
         if layout != nil { wakeUps.continuation.yield() }
         return guests
     }

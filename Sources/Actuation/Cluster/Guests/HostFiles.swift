@@ -40,6 +40,13 @@ struct HostFiles: Sendable {
             })
     }
 
+    /// With the symbolic links resolved as far as the path exists.
+    func resolved(_ path: String) async -> String {
+        let result: CommandResult = await runner.run(
+            PacemakerCommand(.realpath, ["--canonicalize-missing", "--zero", "--", path], deadline: deadline))
+        return result.succeeded ? String(decoding: result.output.dropLast(), as: UTF8.self) : path
+    }
+
     /// Path to domain name, for the definition files that are readable.
     func domainNames(in paths: [String]) async -> [String: String] {
         guard !paths.isEmpty else { return [:] }

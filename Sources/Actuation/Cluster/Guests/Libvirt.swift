@@ -40,6 +40,21 @@ struct Libvirt: Sendable {
 
     func capabilities() async -> XMLTree? { try? await documents(["capabilities"]).first }
 
+    /// - Parameter selection: options of `virsh domcapabilities`.
+    func hasUEFI(_ selection: [String]) async -> Bool? {
+        guard let system: XMLTree = try? await documents(["domcapabilities"] + selection).first?.child("os") else {
+            return nil
+        }
+        return system.children("enum").first { $0["name"] == "firmware" }?.children.contains { $0.text == "efi" }
+    }
+
+    /// Whether a listing, such as `secret-list`, has a row with that cell.
+    func lists(_ cells: Set<String>, in listing: [String]) async -> [String: Bool] {
+        guard let rows: [String] = try? await lines(listing) else { return [:] }
+        let text: String = rows.map { " \($0) " }.joined()
+        return cells.reduce(into: [:]) { $0[$1] = text.contains(" \($1) ") }
+    }
+
     /// - Parameter list: `net-list` or `pool-list`.
     func active(_ list: String) async -> Set<String>? { try? await Set(lines([list, "--name"])) }
 

@@ -1,30 +1,12 @@
 internal import Cluster
-internal import HealthModel
-internal import LinuxAccess
 
-/// Whether the guests could start from this node's definition files. A mistake there would show only after a crash.
+/// Whether a guest could start from a definition. A mistake there would show only after a crash.
 enum DefinitionCheck {
-    static func diagnoses(_ cib: CIBReading, of local: String) -> [Diagnosis] {
-        let records: [GuestRecord] = GuestRecord.all(in: cib).filter { $0.nodes.contains(local) }
-        return cib.primitives.filter { $0["type"] == "VirtualDomain" }.compactMap { guest in
-            guard let id: String = guest["id"], let file: String = CIBReading.parameters(of: guest)["config"] else {
-                return nil
-            }
-            let name: String? = records.first { $0.resource == id && GuestFiles(name: $0.name).definition == file }?
-                .name
-            func failure(_ defect: String, _ command: String) -> Diagnosis {
-                Diagnosis(
-                    .fail, "guest-definition", id, "\(file) \(defect), so \(id) cannot start on this node.",
-                    affects: .crashRecovery, run: [command])
-            }
-            // Other guests may have their file on storage that the cluster mounts.
-            guard let bytes: [UInt8] = try? TextFile.read(file) else {
-                return name.map { failure("is missing or unreadable", "forewarn protect vm \($0.shellWord)") }
-            }
-            return defect(of: bytes, expecting: name).map {
-                failure($0, "editor \(file.shellWord)   # or copy the file from another node")
-            }
-        }
+    static func requireStart(of domain: DomainText, as id: String, among guests: ClusterGuests, on local: String)
+        async throws
+    {
+        let lacks: [String] = await DomainCheck().lacks(of: [id: domain.xml], among: guests)[id] ?? []
+        guard lacks.isEmpty else { throw OperationsError(lacks.map { "\(local) \($0)." }.joined(separator: " ")) }
     }
 
     static func defect(of bytes: [UInt8], expecting expected: String?) -> String? {

@@ -6,6 +6,7 @@ internal import LinuxAccess
 internal import TerminalText
 
 /// `forewarn check-host`: runs those of doctor's checks that need root on this node, and publishes the failures for status.
+/// For the guests of `forewarn protect vm` it first outdates a stale DRBD copy, and fetches missing firmware state.
 package struct HostAudit {
     private let node: LocalNode = LocalNode()
     private let configurationPath: String
@@ -20,7 +21,7 @@ package struct HostAudit {
         let console: Console = Console()
         do {
             try LocalNode.requireRoot(for: "check-host")
-            for line in try await publish() { console.say(line) }
+            try await check(console)
             return console.output.end(0, program: "forewarn")
         } catch {
             StandardStream.error.line("forewarn: \(error)".withoutControls)
@@ -28,25 +29,61 @@ package struct HostAudit {
         }
     }
 
-    func diagnoses(_ cib: CIBReading, of local: String) async -> [Diagnosis] {
+    func findings(_ cib: CIBReading, of local: String) async -> HostFindings {
+        var found: HostFindings = await HostFindings(node: local, diagnoses: DRBDCheck().diagnoses(cib))
+        // Doctor and the actuator report a scheduler that fails.
+        guard cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }),
+            let guests: ClusterGuests = try? await ClusterGuests(from: local, in: cib, runner: node.runner)
+        else { return found }
         let patience: Duration = (try? Configuration.load(path: configurationPath))?.cluster.callDeadline ?? .zero
-        return await DRBDCheck().diagnoses(cib) + DefinitionCheck.diagnoses(cib, of: local)
-            + MigrationLoginCheck.diagnoses(
-                cib, from: local, runner: node.runner, deadline: max(patience * 3, .seconds(30)))
+        let deadline: Duration = max(patience * 3, .seconds(30))
+        // The files come last, so that their results are not outdated by a slow login.
+        found.diagnoses += await MigrationLoginCheck.diagnoses(guests.targets, from: local, deadline: deadline)
+        let audit: GuestAudit = await GuestAudit(
+            GuestFacts(guests, in: cib, hypervisor: Hypervisor(deadline: deadline)), in: cib, of: local)
+        found.diagnoses += audit.diagnoses
+        found.guests = audit.checks
+        return found
     }
 
-    private func publish() async throws -> [String] {
-        guard let cib: CIBReading = try await node.readCIB() else { return ["Pacemaker does not run here."] }
+    private func check(_ console: Console) async throws {
+        guard var cib: CIBReading = try await node.readCIB() else { return console.say("Pacemaker does not run here.") }
         let local: String = try await node.cluster.localName()
-        let failures: [Diagnosis] = await diagnoses(cib, of: local).filter { $0.status == .fail }
-        let value: String = HostFault.text(of: failures.compactMap { HostFault(check: $0.check, subject: $0.subject) })
-        if !value.isEmpty {
-            try await node.cluster.setTransient(HostFault.attribute, to: value, of: local)
-        } else if cib.transientAttributes(of: local)[HostFault.attribute] != nil {
-            try await node.cluster.deleteTransient(HostFault.attribute, of: local)
+        cib = try await StaleCopies(local: local, cluster: node.cluster).outdate(in: cib) { console.say($0) }
+        var found: HostFindings = await findings(cib, of: local)
+        try await found.publish(in: node.cluster)
+        let lacking: [GuestRecord] = GuestRecord.all(in: cib).filter {
+            found.guests.entries[$0.resource]?.state.contains(GuestChecks.missing) == true
         }
-        return failures.isEmpty
-            ? ["No fault was found in the guest definitions, migration logins or DRBD settings of \(local)."]
-            : failures.map(\.text)
+        for record in lacking {
+            do {
+                found.guests.entries[record.resource]?.state = try await fetchFirmware(
+                    of: record, to: local, cib: cib, console: console)
+            } catch {
+                console.say("The firmware state of \(record.name) was not copied. \(error)")
+            }
+        }
+        if !lacking.isEmpty { try await found.publish(in: node.cluster) }
+        for failure in found.failures { console.say(failure.text) }
+        if found.failures.isEmpty {
+            console.say("No fault was found in the guest definitions, migration logins or DRBD settings of \(local).")
+        }
+    }
+
+    /// It replaces no copy: after a start without its state, a guest has a new one, and the old copy is the right one.
+    /// - Returns: the digests of this node's copies.
+    private func fetchFirmware(of record: GuestRecord, to local: String, cib: CIBReading, console: Console) async throws
+        -> [String]
+    {
+        let survey: GuestSurvey = try await GuestSurvey(
+            of: record.name, on: record.nodes.filter(cib.onlineMembers.contains), from: local,
+            transport: record.transport)
+        let definition: DomainText = try DomainText(GuestFiles.text(GuestFiles(name: record.name).definition) ?? "")
+        let copy: FirmwareCopy = await FirmwareCopy(of: definition, survey: survey, cib: cib)
+        var plan: GuestPlan = GuestPlan()
+        try await copy.add(from: survey.host ?? local, to: [local], replaces: false, plan: &plan)
+        try await plan.apply()
+        console.list("Done:", plan.lines)
+        return copy.files.map(\.digest)
     }
 }

@@ -4,12 +4,9 @@ internal import LinuxAccess
 
 /// Connects to each node's libvirt as a live migration from this node would.
 enum MigrationLoginCheck {
-    static func diagnoses(_ cib: CIBReading, from local: String, runner: any CommandRunner, deadline: Duration) async
-        -> [Diagnosis]
-    {
-        guard cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }), LocalNode.path(of: "virsh") != nil,
-            let targets: [String: String] = try? await GuestMigrations(from: local, in: cib, runner: runner).targets
-        else { return [] }
+    /// - Parameter targets: the node behind each URI.
+    static func diagnoses(_ targets: [String: String], from local: String, deadline: Duration) async -> [Diagnosis] {
+        guard LocalNode.path(of: "virsh") != nil else { return [] }
         return await withTaskGroup(of: Diagnosis.self) { group in
             for (uri, node) in targets {
                 group.addTask {

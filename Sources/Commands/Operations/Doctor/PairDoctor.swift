@@ -40,17 +40,7 @@ package struct PairDoctor {
             let cause = (error as? XMLTreeError)?.description ?? "it has no cib element with a configuration"
             throw OperationsError("\(path) is not a CIB in UTF-8: \(cause). Save one with: cibadmin --query >FILE")
         }
-        let skipped =
-            "A CIB does not show Corosync, a quorum device, sbd or the agents. Run doctor on a node for those."
-        var found: [Diagnosis] = [Diagnosis(.skip, "agent", "", skipped)]
-        var survival: SurvivalCheck = SurvivalCheck(cib)
-        if survival.fencing.nodes.count == 2, survival.fencing.waitsForWatchdog, !survival.unfenceable.isEmpty {
-            survival.totem.hasQuorumDevice = true
-            let text: String =
-                "This pair relies on the watchdog, which works only with a quorum device. A CIB does not show whether there is one."
-            found.append(Diagnosis(.skip, "crash", "", text, run: ["forewarn doctor   # on a node"]))
-        }
-        return try await ClusterExamination(survival: survival, runner: node.runner, isLive: false).diagnoses() + found
+        return try await DoctorFacts(survival: SurvivalCheck(cib)).diagnoses(scheduler: node.runner)
     }
 
     private func local() async throws -> DoctorReport {
@@ -74,40 +64,22 @@ package struct PairDoctor {
                     run: [remedy] + (node.hasPeers ? [] : ["forewarn setup --standalone   # for a single server"]))
             ]
         }
-        var survival = SurvivalCheck(cib)
+        return try await facts(of: cib).diagnoses(scheduler: node.runner)
+    }
+
+    private func facts(of cib: CIBReading) async throws -> DoctorFacts {
+        let local: String = try await node.cluster.localName()
+        let audit: HostFindings = await HostAudit(configurationPath: configurationPath).findings(cib, of: local)
+        var survival: SurvivalCheck = SurvivalCheck(try audit.replacingPublished(in: cib))
         survival.readHost()
         survival.usesQuorumDevice = await node.usesQuorumDevice()
-        let local = try await node.cluster.localName()
-        let statements: [String: PeerStatement] = try await node.cluster.statements()
-        let status: StatusDocument? = cib.isLarge ? try? await APIClient(socket: socket).status() : nil
-        var found: [Diagnosis] = try await ClusterExamination(
-            survival: survival, runner: node.runner, isLive: true, tests: testFencing(survival.fencing, from: local),
-            agentless: cib.isLarge ? FenceAccess.agentless(in: cib, statements: statements).subtracting([local]) : [],
-            excluded: status.map { AgentReadiness($0).unfitTargets } ?? []
-        ).diagnoses()
-        let fallbacks: [Diagnosis] = await checkFallbacks(survival.fencing, from: local)
-        found.removeAll { row in
-            row.check == "second-level" && row.isGood
-                && fallbacks.contains { $0.status == .fail && [$0.subject, ""].contains(row.subject) }
-        }
-        found += fallbacks + GuestResources.leftovers(in: cib)
-        if cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }) {
-            found += await LocalGuests(cib).diagnoses()
-        }
-        found += await HostAudit(configurationPath: configurationPath).diagnoses(cib, of: local)
-        // The daemon raises the alarms about cluster options too, and misses the agent of an absent node.
-        let reported: [Diagnosis] = await agent().filter { row in
-            !found.contains {
-                !$0.isGood && ($0.check == row.check || cib.isLarge && $0.check == "node") && $0.subject == row.subject
-            }
-        }
-        if let file = node.corosync {
-            found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file)
-            found += PreferredRingCheck(cib: cib, corosync: file).diagnoses()
-        }
-        // What check-host published about this node has just been checked again.
-        return (found + reported).filter { !HostFault.isPublished(check: $0.check, subject: $0.subject, by: local) }
-            + HostCheck.agreement(statements, path: configurationPath)
+        let tests: [FencingTest] = try await testFencing(survival.fencing, from: local)
+        survival.fallbackTests = await checkFallbacks(survival.fencing, from: local)
+        return try await DoctorFacts(
+            survival: survival,
+            node: DoctorFacts.Node(
+                name: local, agent: agent(), corosync: node.corosync, statements: node.cluster.statements(),
+                fencingTests: tests, audit: audit.diagnoses))
     }
 
     private func checkFallbacks(_ fencing: FencingConfiguration, from local: String) async -> [Diagnosis] {
@@ -140,21 +112,11 @@ package struct PairDoctor {
         }
     }
 
-    func agent() async -> [Diagnosis] {
-        var found: [Diagnosis] = []
-        do {
-            found += HostCheck.agent(try await APIClient(socket: socket).status())
-        } catch {
-            let text = "forewarnd does not answer, so this node's hardware is not monitored. \(error)"
-            found.append(
-                Diagnosis(.fail, "agent", "", text, affects: .evacuation, run: ["systemctl restart forewarnd"]))
-        }
-        do {
-            found += HostCheck.notification(try Configuration.load(path: configurationPath), path: configurationPath)
-        } catch {
-            let text = "The configuration cannot be used: \(error)"
-            found.append(Diagnosis(.warn, "agent", configurationPath, text, run: ["forewarnd check-config"]))
-        }
-        return found
+    func agent() async -> DoctorFacts.Agent {
+        let status: Result<StatusDocument, any Error>
+        do { status = .success(try await APIClient(socket: socket).status()) } catch { status = .failure(error) }
+        return DoctorFacts.Agent(
+            status: status, configuration: Result { try Configuration.load(path: configurationPath) },
+            path: configurationPath)
     }
 }

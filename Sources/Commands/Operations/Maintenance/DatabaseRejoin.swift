@@ -11,10 +11,10 @@ struct DatabaseRejoin {
     let console: Console
     let discardsData: Bool
     let rebuilds: Bool
-    private let node: LocalNode = LocalNode()
+    let cluster: ClusterAccess
 
     func run() async throws {
-        let instances: [PostgresInstance] = PostgresInstance.all(in: try await node.cluster.read()).filter {
+        let instances: [PostgresInstance] = PostgresInstance.all(in: try await cluster.read()).filter {
             $0.isConfigured(on: local)
         }
         if rebuilds, instances.isEmpty {
@@ -28,17 +28,13 @@ struct DatabaseRejoin {
             } else if await isTooFarBehind(instance) {
                 try await rejoin(instance)
             }
-            let cib: CIBReading = try await node.cluster.read()
+            let cib: CIBReading = try await cluster.read()
             guard
                 cib.transientAttributes(of: local).keys.contains(where: { $0.hasPrefix("fail-count-\(instance.id)#") }),
                 await instance.isStopped()
             else { continue }
-            let cleanup: CommandResult = await node.run([
-                "crm_resource", "--cleanup", "--resource", instance.id, "--node", local,
-            ])
-            guard cleanup.succeeded else {
-                throw OperationsError(
-                    "crm_resource --cleanup failed (\(cleanup.complaint)). Run forewarn rejoin again.")
+            do { try await cluster.cleanUp(instance.id, on: local) } catch {
+                throw OperationsError("\(error) Run forewarn rejoin again.")
             }
         }
     }
@@ -53,7 +49,9 @@ struct DatabaseRejoin {
 
     private func rejoin(_ instance: PostgresInstance) async throws {
         // Pacemaker may still be trying to start it, or to promote the peer.
-        _ = await node.run(["crm_resource", "--wait", "--timeout=60s"])
+        if try await !cluster.waitUntilIdle(seconds: 60) {
+            console.say("Pacemaker still has pending actions; see crm_mon -1rf.")
+        }
         let peer: String = try await primaryNode(of: instance)
         let primary: PrimaryHistory = try await instance.primary()
         var method: RejoinMethod =
@@ -118,7 +116,7 @@ struct DatabaseRejoin {
             throw OperationsError(
                 "\(instance.id) is running on \(local), so its data was not changed. Run forewarn drain first.")
         }
-        let view: ClusterView = try await Rehearsal(.nothing, on: node.cluster.read(), runner: node.runner).view(
+        let view: ClusterView = try await Rehearsal(.nothing, on: cluster.read(), runner: cluster.runner).view(
             from: local)
         let primaries: [String] = view.resources.filter {
             $0.id == instance.id && ["Promoted", "Master"].contains($0.role) && !$0.failed

@@ -64,8 +64,10 @@ package struct NodeMaintenance {
                 return !isOnline
                     ? "this node is not online" : status.cluster.quorate ? nil : "the cluster has no quorum"
             }.node
-            try await DatabaseRejoin(local: name, console: console, discardsData: discardsData, rebuilds: rebuilds)
-                .run()
+            try await DatabaseRejoin(
+                local: name, console: console, discardsData: discardsData, rebuilds: rebuilds, cluster: node.cluster
+            )
+            .run()
             try await watch.wait(limit, remedy: "See forewarn status.") { status in
                 guard status.health != .red else {
                     throw OperationsError(
@@ -91,7 +93,7 @@ package struct NodeMaintenance {
                 "libvirt does not answer, so guests outside the cluster may run here. Restart it, or add --ignore-guests."
             )
         }
-        let guests: [String] = LocalGuests.unmanaged(among: running, in: cib)
+        let guests: [String] = GuestFiles.unmanaged(among: running, in: cib)
         guard !guests.isEmpty else { return }
         throw OperationsError(
             "These guests run here outside the cluster, so a drain does not move them: \(guests.listed). Shut them down or protect them. If they use no cluster storage, you can add --ignore-guests."

@@ -79,16 +79,13 @@ package struct NodeRecovery {
         let ways: [FencingConfiguration.Way] = FencingConfiguration(try await node.cluster.read()).usableLevels(
             for: name
         ).flatMap { $0 }
-        func unfence() async -> CommandResult {
-            await node.run(["stonith_admin", "--unfence", name, "--timeout", "90"])
-        }
         guard let bmc: String = ways.first(where: { $0.device?.kind == .bmc })?.id else {
             return console.say("\(name) has no BMC among its fence devices. Power it on by hand.")
         }
-        func answers() async -> Bool { await node.run(["stonith_admin", "--query", bmc, "--timeout", "30"]).succeeded }
+        func answers() async -> Bool { await node.cluster.answers(fenceDevice: bmc) }
         if !(await answers()) {
             // The next fencing level switches its outlets on, and the BMC then has to boot.
-            let hasOtherLevel: Bool = ways.count > 1 ? await unfence().succeeded : false
+            let hasOtherLevel: Bool = ways.count > 1 ? (try? await node.cluster.powerOn(name)) != nil : false
             try await watch.wait(
                 min(timeout, .seconds(hasOtherLevel ? 300 : 10)),
                 remedy: "Check its power cords and network, or power it on by hand."
@@ -96,10 +93,8 @@ package struct NodeRecovery {
                 await answers() ? nil : "the BMC of \(name) does not answer (\(bmc))"
             }
         }
-        let result: CommandResult = await unfence()
-        guard result.succeeded else {
-            throw OperationsError(
-                "\(bmc) did not power \(name) on (\(result.complaint)). Run forewarn test-fence \(name).")
+        do { try await node.cluster.powerOn(name) } catch {
+            throw OperationsError("\(bmc) did not power \(name) on. \(error) Run forewarn test-fence \(name).")
         }
         console.say("\(name) is powered on through \(bmc).")
     }
@@ -110,7 +105,8 @@ package struct NodeRecovery {
         let attributes: [String] = cib.memberNames.flatMap { cib.transientAttributes(of: $0).keys }
         for id in Set(FencingConfiguration(cib).usableLevels(for: name).joined().map(\.id))
         where attributes.contains(where: { $0.hasPrefix("fail-count-\(id)#") }) {
-            _ = await node.run(["crm_resource", "--cleanup", "--resource", id])
+            // The node may be joining just now. A failure that remains is reported at the end.
+            do { try await node.cluster.cleanUp(id) } catch { console.say("\(id) was not restarted. \(error)") }
         }
     }
 

@@ -23,10 +23,8 @@ package enum RemainingGuests {
     static func runningHere() async -> [String]? {
         guard hasLibvirt else { return [] }
         // A read-only connection also works for an operator who is not root.
-        let list: [String] = ["virsh", "--readonly", "--connect", "qemu:///system", "list", "--name"]
-        let result: CommandResult = await LocalNode().run(list, deadline: .seconds(60))
-        if result.succeeded {
-            return String(decoding: result.output, as: UTF8.self).split(separator: "\n").map(String.init).sorted()
+        if let names: [String] = try? await Hypervisor(deadline: .seconds(60), isReadOnly: true).names() {
+            return names
         }
         // Guests keep running while libvirt is stopped or hangs.
         guard FileName.exists(statusFolder) else { return [] }
@@ -40,6 +38,6 @@ package enum RemainingGuests {
             cib.primitives.contains(where: { $0["type"] == "VirtualDomain" })
         else { return hasLibvirt ? nil : [] }
         // The report may still list the guests that have just left.
-        return try? await cluster.domains(on: name).map { LocalGuests.unmanaged(among: $0, in: cib) }
+        return try? await cluster.domains(on: name).map { GuestFiles.unmanaged(among: $0, in: cib) }
     }
 }

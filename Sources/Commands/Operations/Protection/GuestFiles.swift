@@ -28,6 +28,13 @@ struct GuestFiles {
         FileName.exists(path) ? String(decoding: try TextFile.read(path), as: UTF8.self) : nil
     }
 
+    /// Those of the running domains that the cluster does not manage, and a drain therefore does not move.
+    static func unmanaged(among running: [String], in cib: CIBReading) -> [String] {
+        let managed: [String] = cib.primitives.filter { $0["type"] == "VirtualDomain" }
+            .compactMap { CIBReading.parameters(of: $0)["config"].flatMap(domainName) }
+        return running.filter { !managed.contains($0) }
+    }
+
     static func domainName(in path: String) -> String? {
         (try? XMLTree(parsing: TextFile.read(path)))?.child("name")?.text
     }
@@ -41,6 +48,13 @@ struct GuestFiles {
         guard try isOwn() == false else { return }
         throw OperationsError(
             "\(definition) exists and was not written by this command. Move it away, and run the command again.")
+    }
+
+    /// As the file holds it.
+    func marked(_ domain: DomainText) throws -> DomainText {
+        // A comment must not precede an XML declaration.
+        domain.text.contains(Self.mark.dropLast()) || !domain.text.hasPrefix("<domain")
+            ? domain : try DomainText(Self.mark + domain.text)
     }
 
     /// Only root can read it, since it may hold a console password.
@@ -61,7 +75,11 @@ struct GuestFiles {
 
     func addRemoval(to plan: inout GuestPlan) throws {
         if try isOwn() == true {
-            plan.add(["\(definition): delete"]) { try FileName.remove(definition) }
+            plan.add(["\(definition): delete"]) {
+                for path in [definition + NodeFiles.previous, definition] where FileName.exists(path) {
+                    try FileName.remove(path)
+                }
+            }
         }
         guard FileName.exists(dropIn) else { return }
         plan.add(["\(dropIn): delete"]) {

@@ -6,6 +6,7 @@ internal import LinuxAccess
 struct GuestOrigin {
     let request: GuestRequest
     let cib: CIBReading
+    let cluster: ClusterAccess
     let domain: Hypervisor.Domain
     let definition: DomainText
 
@@ -13,8 +14,9 @@ struct GuestOrigin {
 
     /// - Returns: whether the plan changes the domain's definition.
     func prepare(_ record: inout GuestRecord, plan: inout GuestPlan) async throws -> Bool {
-        record.hadAutostart = domain.fields["Autostart"] == "enable"
-        let disks: [DomainText.Disk] = try await disks()
+        // An interrupted run may have turned it off.
+        record.hadAutostart = record.hadAutostart || domain.hasAutostart
+        let disks: [DomainText.Disk] = try await GuestStorage.disks(of: definition)
         var imports: Bool = false
         record.storage = GuestStorage()
         if request.devices.isEmpty, record.drbd == nil {
@@ -29,7 +31,7 @@ struct GuestOrigin {
             try requireImportable(record)
             imports = disks.compactMap(\.path) != record.drbd?.volumes.map(\.device)
             if imports {
-                try await GuestReplication(request: request, cib: cib).add(
+                try await GuestReplication(request: request, cib: cib, cluster: cluster).add(
                     disks, of: definition, to: &record, plan: &plan)
             }
         }
@@ -37,39 +39,22 @@ struct GuestOrigin {
         if let provider = record.storage.providers.first(where: \.isExclusive) {
             plan.notes.append("Only one node at a time can use \(provider.id), so a move restarts the guest.")
         }
-        if let variables: String = definition.xml.element(at: ["os", "nvram"])?.text,
-            variables.hasPrefix("/var/lib/libvirt/")
-        {
-            plan.notes.append(
-                "The UEFI variables are local. Copy \(variables) to the other nodes, or the guest may not find its boot loader there after a crash."
-            )
+        if !definition.keepsTPMState {
+            plan.add(["\(name): keep its TPM state when it stops (persistent_state)"]) {
+                try await Hypervisor().define(Hypervisor().definition(of: name).keepingTPMState().text)
+            }
         }
-        if !definition.emulatedTPMs.isEmpty {
-            plan.notes.append(
-                "The TPM state in /var/lib/libvirt/swtpm is local. Copy it to the other nodes, or the guest gets an empty TPM there after a crash."
-            )
-        }
-        return imports
-    }
-
-    /// Without network disks, which every node can reach.
-    private func disks() async throws -> [DomainText.Disk] {
-        var disks: [DomainText.Disk] = definition.writableDisks.filter { !$0.isNetwork }
-        for index in disks.indices {
-            guard let volume: [String] = disks[index].volume else { continue }
-            let path: String = try await Hypervisor().virsh(["vol-path"] + volume).filter { $0 != "\n" }
-            disks[index].path = path
-        }
-        return disks.filter { $0.path?.hasPrefix("/") != false }
+        return imports || !definition.keepsTPMState
     }
 
     private func requireMovable(migrates: Bool) async throws {
         let current: DomainText =
             domain.isRunning ? try await Hypervisor().definition(of: name, isLive: true) : definition
-        guard current.writableDisks == definition.writableDisks, current.deviceSummary == definition.deviceSummary
-        else {
+        if let change = DomainHardware(definition.xml).differences(from: DomainHardware(current.xml)).first(where: {
+            $0.losesData || $0.key == "networks"
+        }) {
             throw OperationsError(
-                "\(name) runs with other disks or network interfaces than it would start with. Compare virsh dumpxml \(name) with and without --inactive, and correct that."
+                "\(name) \(change.text). Compare virsh dumpxml \(name) with and without --inactive, and correct that."
             )
         }
         guard domain.fields["Managed save"] != "yes" else {
@@ -77,9 +62,9 @@ struct GuestOrigin {
                 "\(name) is suspended to a file, which the cluster would ignore. Start it, or start it and shut it down."
             )
         }
-        guard (definition.emulatedTPMs + current.emulatedTPMs).allSatisfy({ $0["persistent_state"] == "yes" }) else {
+        guard !domain.isRunning || current.keepsTPMState else {
             throw OperationsError(
-                "libvirt would delete the TPM state of \(name) whenever the cluster stops it. Add persistent_state='yes' to the TPM's backend (virsh edit), and restart the guest."
+                "libvirt would delete the TPM state of \(name) whenever the cluster stops it. That can only be changed while the guest is shut off. Run virsh shutdown \(name), then this command again; the cluster will start it."
             )
         }
         guard try await Hypervisor().virsh(["snapshot-list", name, "--name"]).allSatisfy(\.isWhitespace) else {
@@ -95,7 +80,7 @@ struct GuestOrigin {
                 "\(name) has a passed-through device (hostdev), which the other nodes do not have. Remove it, or give a USB device startupPolicy='optional'."
             )
         }
-        if migrates, let obstacle: String = await DomainCheck(current.xml).obstacle() {
+        if migrates, let obstacle: String = await DomainCheck().obstacle(of: current.xml) {
             throw OperationsError("\(name) cannot live-migrate because it has \(obstacle). Remove that first.")
         }
     }

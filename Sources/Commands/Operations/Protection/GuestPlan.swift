@@ -4,12 +4,16 @@ struct GuestPlan {
     /// What the simulation showed.
     var proof: String?
     var next: String?
-    private var lines: [String] = []
+    private(set) var lines: [String] = []
     private var actions: [() async throws -> Void] = []
 
     mutating func add(_ descriptions: [String], action: @escaping () async throws -> Void) {
         lines += descriptions
         actions.append(action)
+    }
+
+    func apply() async throws {
+        for action in actions { try await action() }
     }
 
     func offer(on console: Console, applies: Bool) async throws {
@@ -22,7 +26,7 @@ struct GuestPlan {
             guard applies || console.confirms("Apply this plan?") else {
                 return console.say("The plan was not applied. Add --apply to apply it.")
             }
-            for action in actions { try await action() }
+            try await apply()
             console.say("Applied.")
         }
         if let next { console.say(next, label: "Next: ") }

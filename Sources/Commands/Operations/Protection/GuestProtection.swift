@@ -8,10 +8,10 @@ struct GuestProtection {
     let request: GuestRequest
     let cib: CIBReading
     let local: String
+    let cluster: ClusterAccess
 
     private var name: String { request.name }
     private var files: GuestFiles { GuestFiles(name: name) }
-    private var cluster: ClusterAccess { LocalNode().cluster }
 
     func plan() async throws -> GuestPlan {
         let stored: GuestRecord? = GuestRecord.all(in: cib).first { $0.name == name }
@@ -68,9 +68,11 @@ struct GuestProtection {
             (record.origin, record.nodes, record.transport, record.digest) = (
                 origin, nodes, transport, definition.digest
             )
-            isRedefined = try await GuestOrigin(request: request, cib: cib, domain: domain, definition: definition)
-                .prepare(&record, plan: &plan)
-            if !isCurrent { record.prepared = [] }
+            isRedefined = try await GuestOrigin(
+                request: request, cib: cib, cluster: cluster, domain: domain, definition: definition
+            )
+            .prepare(&record, plan: &plan)
+            if !isCurrent || isRedefined { record.prepared = [] }
         } else {
             guard isCurrent, record.prepared.contains(origin),
                 record.drbd == nil ? request.devices.isEmpty : !domain.isRunning
@@ -79,7 +81,10 @@ struct GuestProtection {
                     "\(name) is on \(origin). Run this command there first, then here; also after a change of the guest or the options."
                 )
             }
-            try await preparePeer(record, definition, plan: &plan)
+            try await preparePeer(record, definition, survey, plan: &plan)
+        }
+        if local != origin {
+            record.baseline = DomainMerge.baseline(of: [definition, try await survey.liveDefinition() ?? definition])
         }
         record.prepared = (record.prepared + [local]).removingDuplicates
         let resources: GuestResources = GuestResources(record: record, cib: cib)
@@ -100,7 +105,11 @@ struct GuestProtection {
                 "run \(request.command)\(String(repeating: " --drbd DEVICE", count: record.drbd?.volumes.count ?? 0)) on \(record.awaited.listed). The guest is not protected until then."
             return plan
         }
-        addHandover(resources, survey, definition, to: &plan)
+        try GuestHandover(resources: resources, survey: survey, cluster: cluster).add(to: &plan)
+        plan.next =
+            "forewarn doctor."
+            + (record.drbd == nil
+                ? "" : " The guest is protected once the first synchronisation ends (drbdadm status).")
         return plan
     }
 
@@ -121,72 +130,35 @@ struct GuestProtection {
         }
     }
 
-    private func preparePeer(_ record: GuestRecord, _ definition: DomainText, plan: inout GuestPlan) async throws {
+    private func preparePeer(
+        _ record: GuestRecord, _ definition: DomainText, _ survey: GuestSurvey, plan: inout GuestPlan
+    ) async throws {
         try await record.storage.requireSame(as: record.origin, run: ProgramRunner())
-        let lacks: [String] = await DomainCheck(definition.xml).lacks(includingStorage: record.storage.allowsMigration)
-        guard lacks.isEmpty else { throw OperationsError(lacks.map { "\(local) \($0)." }.joined(separator: " ")) }
+        let guests: ClusterGuests = try await ClusterGuests(
+            from: local, in: CIBReading(GuestResources(record: record, cib: cib).added()), runner: cluster.runner)
+        // A migration takes the guest as it runs.
+        for domain in [definition, try await survey.liveDefinition()].compactMap(\.self) {
+            try await DefinitionCheck.requireStart(of: domain, as: record.resource, among: guests, on: local)
+        }
+        try await FirmwareCopy(of: definition, survey: survey, cib: cib).add(
+            from: record.origin, to: [local], replaces: true, plan: &plan)
         guard let layout: DRBDLayout = record.drbd else { return }
         let replica: DRBDReplica = DRBDReplica(name: name)
         try await replica.requireNoData()
         try await replica.addCreation(of: layout, on: replica.devices(request.devices), node: local, to: &plan)
     }
 
-    private func addHandover(
-        _ resources: GuestResources, _ survey: GuestSurvey, _ definition: DomainText, to plan: inout GuestPlan
-    ) {
-        plan.add(resources.steps) {
-            // The record of an earlier resource of this name would stand in for the probe that finds the guest.
-            guard
-                try await !cluster.read().tree.descendants("lrm_resource").contains(where: {
-                    $0["id"] == request.resource
-                })
-            else {
-                throw OperationsError(
-                    "Pacemaker remembers an earlier resource \(request.resource). Run crm_resource --refresh --resource \(request.resource), then this command again."
-                )
-            }
-            try await cluster.change(from: cib, to: resources.added())
-        }
-        for node in survey.defining { survey.addUndefining(on: node, definition, to: &plan) }
-        plan.add([]) { try await finishStart(resources) }
-        plan.next =
-            "forewarn doctor."
-            + (resources.record.drbd == nil
-                ? "" : " The guest is protected once the first synchronisation ends (drbdadm status).")
-    }
-
-    private func finishStart(_ resources: GuestResources) async throws {
-        var isStarted: Bool = false
-        // The cluster can be idle between DRBD's start and its first promotion score.
-        for pause in [1, 5, 15, 30] where !isStarted {
-            try await Task.sleep(for: .seconds(pause))
-            _ = await LocalNode().run(["crm_resource", "--wait", "--timeout=300s"], deadline: .seconds(330))
-            isStarted = try await Rehearsal(.nothing, on: cluster.read(), runner: cluster.runner).before.contains {
-                $0.resource == request.resource && $0.node != nil
-            }
-        }
-        let current: CIBReading = try await cluster.read()
-        try await cluster.change(from: current, to: resources.withoutFirstStart(current.stored))
-        guard isStarted else {
-            throw OperationsError(
-                "\(name) is in the cluster, but has not started. See crm_mon -1rf, or run \(request.command) --undo.")
-        }
-    }
-
-    /// After an interruption, on a reinstalled node, or for a replaced drive. What the operator has tuned stays.
+    /// After a change of the guest or an interruption, on a reinstalled node, or for a replaced drive. What the operator has tuned stays.
     private func repair(_ record: GuestRecord) async throws -> GuestPlan {
         var plan: GuestPlan = GuestPlan()
         let nodes: [String] = (record.nodes + [local]).removingDuplicates.filter(cib.onlineMembers.contains)
         let survey: GuestSurvey = try await GuestSurvey(
             of: name, on: nodes, from: local, transport: request.transport ?? record.transport)
-        if !FileName.exists(files.definition) {
-            guard let host: String = survey.host else {
-                throw OperationsError("\(name) is not running. Copy \(files.definition) from another node.")
-            }
-            try await record.storage.requireSame(as: host, run: ProgramRunner())
-            let definition: DomainText = try await survey.hypervisor(on: host).definition(of: name)
-            plan.add(["\(files.definition): write the definition that runs on \(host)"]) { try files.write(definition) }
-        }
+        let resources: GuestResources = GuestResources(record: record, cib: cib)
+        if !resources.isHandedOver { try requireCluster(record.nodes) }
+        survey.addEndOfAutostart(to: &plan)
+        try await GuestUpdate(resources: resources, survey: survey, nodes: nodes, local: local, cluster: cluster).add(
+            to: &plan)
         files.addShutdownOrder(to: &plan)
         let replica: DRBDReplica = DRBDReplica(name: name)
         if let layout = record.drbd, record.nodes.contains(local),
@@ -203,20 +175,9 @@ struct GuestProtection {
             throw OperationsError(
                 "\(name) is protected already, on storage that this command did not create. Run it without --drbd.")
         }
-        for node in survey.defining {
-            let definition: DomainText = try await survey.hypervisor(on: node).definition(of: name)
-            if try files.holds(definition) {
-                survey.addUndefining(on: node, definition, to: &plan)
-            } else {
-                plan.notes.append(
-                    "libvirt on \(node) has another definition of \(name), which the cluster ignores. Make changes in \(files.definition) on every node, and run virsh undefine --keep-nvram there."
-                )
-            }
-        }
-        let resources: GuestResources = GuestResources(record: record, cib: cib)
-        if resources.withoutFirstStart(cib.stored) != cib.stored {
-            plan.add(["\(resources.firstStart): remove"]) { try await finishStart(resources) }
-        }
+        let handover: GuestHandover = GuestHandover(resources: resources, survey: survey, cluster: cluster)
+        handover.addRemainder(to: &plan)
+        plan.add([], action: handover.requestChecks)
         return plan
     }
 }

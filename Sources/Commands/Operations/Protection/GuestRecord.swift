@@ -14,9 +14,11 @@ struct GuestRecord: Codable, Equatable {
     var hadAutostart: Bool = false
     var storage: GuestStorage = GuestStorage()
     var drbd: DRBDLayout?
-    /// Of the definition that the prepared nodes have.
+    /// Of libvirt's definition at the adoption.
     var digest: String = ""
     var prepared: [String] = []
+    /// nil in a record of release 0.3.0.
+    var baseline: DomainMerge.Baseline?
 
     var awaited: [String] { nodes.filter { !prepared.contains($0) } }
     private var key: String { "\(Self.setID)-\(resource)" }

@@ -7,10 +7,10 @@ struct GuestRelease {
     let request: GuestRequest
     let cib: CIBReading
     let local: String
+    let cluster: ClusterAccess
 
     private var name: String { request.name }
     private var files: GuestFiles { GuestFiles(name: name) }
-    private var cluster: ClusterAccess { LocalNode().cluster }
 
     func plan() async throws -> GuestPlan {
         var plan: GuestPlan = GuestPlan()
@@ -57,20 +57,37 @@ struct GuestRelease {
         let removal: GuestRemoval = GuestRemoval(record: record, cluster: cluster)
         let constraints: [String] = try await removal.prove(on: cib)
         plan.proof = "nothing moves, stops or restarts."
-        plan.add(["\(local): define \(name) in libvirt"]) { try await Hypervisor().define(text) }
+        let autostarts: Bool = record.hadAutostart && record.drbd == nil && record.storage.providers.isEmpty
+        let steps: [String] = ["\(local): define \(name) in libvirt\(autostarts ? ", with autostart" : "")"]
+        let isRunning: Bool = try await Hypervisor().domain(name)?.isRunning == true
+        if let defect: String = DefinitionCheck.defect(of: Array(text.utf8), expecting: name) {
+            throw OperationsError("\(files.definition) \(defect). Correct it, or copy it from another node.")
+        }
+        func handBack() async throws {
+            var definition: DomainText = try DomainText(text)
+            if isRunning {
+                // This fails if the guest has moved since the plan was made.
+                let live: DomainText = try await Hypervisor().definition(of: name, isLive: true)
+                definition = try DomainMerge(definition, live: live, baseline: record.baseline).result
+            }
+            try await Hypervisor().define(definition.text)
+            if autostarts { try await Hypervisor().virsh(["autostart", name]) }
+        }
         if cib.primitives.contains(where: { $0["id"] == record.resource }) {
             plan.add(
                 ["\(record.resource): remove from the cluster without stopping it"]
-                    + constraints.map { "\($0): remove" }, action: removal.apply)
+                    + constraints.map { "\($0): remove" } + steps
+            ) {
+                try await removal.apply(handBack: handBack)
+            }
         } else {
+            plan.add(steps, action: handBack)
             addForgetting(record, to: &plan)
         }
         if record.drbd != nil || !record.storage.providers.isEmpty {
             plan.notes.append(
                 "Its storage stays in the cluster. Shut the guest down before you drain or reboot \(local): Pacemaker fences a node that cannot release its storage."
             )
-        } else if record.hadAutostart {
-            plan.add(["\(local): turn on autostart for \(name)"]) { try await Hypervisor().virsh(["autostart", name]) }
         }
         if let layout = record.drbd {
             plan.notes.append(
@@ -101,6 +118,15 @@ struct GuestRelease {
                 plan.add(["\(name): use its original disks again"]) {
                     try await Hypervisor().define(text)
                     try FileName.remove(files.original)
+                }
+            }
+        }
+        if record.hadAutostart {
+            let survey: GuestSurvey = try await GuestSurvey(
+                of: name, on: [record.origin], from: local, transport: record.transport)
+            if let domain = survey.domains[record.origin], domain.isDefined, !domain.hasAutostart {
+                plan.add(["\(record.origin): turn on autostart for \(name)"]) {
+                    try await survey.hypervisor(on: record.origin).virsh(["autostart", name])
                 }
             }
         }

@@ -30,14 +30,14 @@ struct GuestRemoval {
         return cib.section("constraints").filter(isOwn).compactMap { $0["id"] }
     }
 
-    func apply() async throws {
-        try await run(["--resource", id, "--meta", "--set-parameter", "maintenance", "--parameter-value", "true"])
-        try await run(["--wait", "--timeout=100s"])
-        try await run([
-            "--resource", id, "--set-parameter", "config", "--parameter-value", "/nonexistent/\(record.name).xml",
-        ])
-        try await run(["--refresh", "--resource", id])
-        try await run(["--wait", "--timeout=100s"])
+    /// - Parameter handBack: gives the guest to libvirt, once the cluster can no longer start it.
+    func apply(handBack: () async throws -> Void) async throws {
+        try await cluster.set(ResourceParameter("maintenance", of: id, isMeta: true), to: "true")
+        try await requireIdle()
+        try await handBack()
+        try await cluster.set(ResourceParameter("config", of: id), to: "/nonexistent/\(record.name).xml")
+        try await cluster.refresh(id)
+        try await requireIdle()
         let cib: CIBReading = try await cluster.read()
         guard
             try await Rehearsal(.nothing, on: cib, runner: cluster.runner).before.allSatisfy({
@@ -48,8 +48,9 @@ struct GuestRemoval {
                 "Pacemaker still lists \(id) as active, so it was left in maintenance. Run the command again.")
         }
         try await cluster.change(from: cib, to: removed(from: cib.stored))
-        // Otherwise the old probe results would count for a new resource of this name.
-        _ = await cluster.runner.run(PacemakerCommand(.crmResource, ["--refresh", "--resource", id]))
+        // Otherwise the old probe results would count for a new resource of this name. It fails if Pacemaker has
+        // already dropped them, and a later adoption checks for them.
+        try? await cluster.refresh(id)
     }
 
     func removed(from cib: XMLTree) -> XMLTree {
@@ -66,12 +67,10 @@ struct GuestRemoval {
         ["id", "with-rsc", "first"].contains { element[$0] == id } || element.children.contains(where: mentions)
     }
 
-    private func run(_ arguments: [String]) async throws {
-        let result: CommandResult = await cluster.runner.run(PacemakerCommand(.crmResource, arguments))
-        guard result.succeeded else {
+    private func requireIdle() async throws {
+        guard try await cluster.waitUntilIdle(seconds: 100) else {
             throw OperationsError(
-                "crm_resource \(arguments[0]) failed (\(result.complaint)). The guest keeps running; run the command again."
-            )
+                "Pacemaker still has pending actions. The guest keeps running; run the command again.")
         }
     }
 }

@@ -6,6 +6,7 @@ internal import LinuxAccess
 struct GuestReplication {
     let request: GuestRequest
     let cib: CIBReading
+    let cluster: ClusterAccess
 
     private var replica: DRBDReplica { DRBDReplica(name: request.name) }
 
@@ -50,7 +51,7 @@ struct GuestReplication {
                 sizes: sizes, addresses: addresses, usedPorts: existing.ports + planned.map(\.port),
                 usedMinors: existing.minors + planned.flatMap(\.volumes).map(\.minor))
         (record.drbd, record.prepared) = (layout, [])
-        plan.add([]) { [record] in try await record.store(in: LocalNode().cluster) }
+        plan.add([]) { [record] in try await record.store(in: cluster) }
         return layout
     }
 }

@@ -34,8 +34,8 @@ package struct GuestRequest {
             let local: String = try await node.cluster.localName()
             let plan: GuestPlan =
                 undoes
-                ? try await GuestRelease(request: self, cib: cib, local: local).plan()
-                : try await GuestProtection(request: self, cib: cib, local: local).plan()
+                ? try await GuestRelease(request: self, cib: cib, local: local, cluster: node.cluster).plan()
+                : try await GuestProtection(request: self, cib: cib, local: local, cluster: node.cluster).plan()
             try await plan.offer(on: console, applies: applies)
             return console.output.end(0, program: "forewarn")
         } catch {

@@ -9,6 +9,8 @@ struct GuestResources {
     var drbd: String { "\(id)-drbd" }
     /// Of the constraint that decides where a guest that was shut off starts.
     var firstStart: String { "\(id)-first-start" }
+    /// Of the setting that keeps Pacemaker from starting the guest while libvirt can.
+    private var handover: String { "\(id)-handover" }
     private var id: String { record.resource }
     private var clone: String { "\(drbd)-clone" }
 
@@ -35,7 +37,13 @@ struct GuestResources {
     }
 
     /// The CIB with the guest, including the constraint `firstStart`.
-    func added() throws -> XMLTree {
+    func added(isManaged: Bool = true) throws -> XMLTree {
+        var guest: XMLTree = guest
+        if !isManaged {
+            guest.edit(["meta_attributes"]) {
+                $0.children.append(XMLTree("nvpair", ["id": handover, "name": "is-managed", "value": "false"]))
+            }
+        }
         let resources: [XMLTree] = (record.drbd == nil ? [] : [replica]) + [guest]
         let used: Set<String> = Set(cib.stored.children("configuration").flatMap(Self.ids))
         if let taken: String = (resources + constraints).flatMap(Self.ids).first(where: used.contains) {
@@ -47,6 +55,24 @@ struct GuestResources {
         tree.edit(["configuration", "resources"]) { $0.children += resources }
         tree.edit(["configuration", "constraints"]) { $0.children += constraints }
         return tree
+    }
+
+    /// With the constraints for storage that the guest has not used before.
+    func following(_ new: [GuestStorage.Provider]) throws -> XMLTree {
+        let used: Set<String> = Set(cib.section("constraints").compactMap { $0["id"] })
+        var tree: XMLTree = try record.written(to: cib.stored)
+        tree.edit(["configuration", "constraints"]) {
+            $0.children += constraints(for: new).filter { !used.contains($0["id"] ?? "") }
+        }
+        return tree
+    }
+
+    var isHandedOver: Bool { managing(cib.stored) == cib.stored }
+
+    func managing(_ element: XMLTree) -> XMLTree {
+        var copy: XMLTree = element
+        copy.children = element.children.filter { $0["id"] != handover }.map(managing)
+        return copy
     }
 
     func withoutFirstStart(_ cib: XMLTree) -> XMLTree {
@@ -62,7 +88,9 @@ struct GuestResources {
             return Diagnosis(
                 .warn, "guest-definition", guest,
                 "forewarn protect vm has not finished, so the constraint \(guest)-first-start still ties \(guest) to its first node.",
-                run: ["forewarn protect vm NAME   # with the name of that guest"])
+                run: [
+                    "forewarn protect vm \((GuestRecord.all(in: cib).first { $0.resource == guest }?.name ?? guest).shellWord)"
+                ])
         }
     }
 
@@ -128,10 +156,8 @@ struct GuestResources {
             ])
     }
 
-    private var constraints: [XMLTree] {
-        var found: [XMLTree] = [
-            XMLTree("rsc_location", ["id": firstStart, "rsc": id, "node": record.origin, "score": "INFINITY"])
-        ]
+    private func constraints(for providers: [GuestStorage.Provider]) -> [XMLTree] {
+        var found: [XMLTree] = []
         for provider in providers {
             var colocation: XMLTree = XMLTree(
                 "rsc_colocation",
@@ -146,6 +172,14 @@ struct GuestResources {
                         "first-action": provider.isPromoted ? "promote" : "start", "then": id, "then-action": "start",
                     ]))
         }
+        return found
+    }
+
+    private var constraints: [XMLTree] {
+        var found: [XMLTree] = [
+            XMLTree("rsc_location", ["id": firstStart, "rsc": id, "node": record.origin, "score": "INFINITY"])
+        ]
+        found += constraints(for: providers)
         for resource in record.drbd == nil ? [id] : [id, clone] {
             for node in cib.nodeNames where !cib.isSymmetric || !record.nodes.contains(node) {
                 var location: XMLTree = XMLTree(

@@ -23,6 +23,17 @@ struct GuestStorage: Codable, Equatable {
 
     var allowsMigration: Bool { !providers.contains(where: \.isExclusive) }
 
+    /// Without network disks, which every node can reach.
+    static func disks(of definition: DomainText) async throws -> [DomainText.Disk] {
+        var disks: [DomainText.Disk] = definition.writableDisks.filter { !$0.isNetwork }
+        for index in disks.indices {
+            guard let volume: [String] = disks[index].volume else { continue }
+            let path: String = try await Hypervisor().virsh(["vol-path"] + volume).filter { $0 != "\n" }
+            disks[index].path = path
+        }
+        return disks.filter { $0.path?.hasPrefix("/") != false }
+    }
+
     /// - Returns: false if only this node has the disk.
     mutating func add(_ path: String, cib: CIBReading, run: ProgramRunner) async throws -> Bool {
         let found: [Provider] = try await Self.resources(providing: path, in: cib, run: run).map {

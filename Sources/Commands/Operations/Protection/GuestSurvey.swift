@@ -30,10 +30,29 @@ struct GuestSurvey {
         node == local ? Hypervisor() : Hypervisor(remote: "qemu+\(transport)://\(node)/system")
     }
 
-    func addUndefining(on node: String, _ definition: DomainText, to plan: inout GuestPlan) {
-        plan.add(["\(node): undefine \(name) in libvirt, so that neither autostart nor virsh start runs a second copy"])
-        {
-            try await hypervisor(on: node).undefine(name, definition)
+    func files(on node: String) -> NodeFiles {
+        NodeFiles(node: node, remote: node == local ? nil : hypervisor(on: node))
+    }
+
+    /// nil if the guest does not run.
+    func liveDefinition() async throws -> DomainText? {
+        guard let host else { return nil }
+        return try await hypervisor(on: host).definition(of: name, isLive: true)
+    }
+
+    func addEndOfAutostart(to plan: inout GuestPlan) {
+        for node in defining where domains[node]?.hasAutostart == true {
+            plan.add(["\(node): turn off autostart for \(name)"]) {
+                try await hypervisor(on: node).virsh(["autostart", "--disable", name])
+            }
+        }
+    }
+
+    func addUndefining(to plan: inout GuestPlan) {
+        for node in defining {
+            plan.add(["\(node): undefine \(name) in libvirt, so that only the cluster can start it"]) {
+                try await hypervisor(on: node).undefine(name)
+            }
         }
     }
 }

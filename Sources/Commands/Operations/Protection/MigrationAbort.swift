@@ -22,7 +22,7 @@ package enum MigrationAbort {
                 console.say("Pacemaker does not run here.")
                 return console.output.end(0, program: "forewarn")
             }
-            let failures: [GuestMigrations.Failure] = try await GuestMigrations(
+            let failures: [ClusterGuests.Failure] = try await ClusterGuests(
                 from: cluster.localName(), in: cib, runner: cluster.runner
             ).failures
             for failure in failures {
@@ -36,14 +36,14 @@ package enum MigrationAbort {
     }
 
     /// A migration that began after the failure is an operator's.
-    static func isOverdue(job: [String: String], _ failure: GuestMigrations.Failure, now: Int) -> Bool {
+    static func isOverdue(job: [String: String], _ failure: ClusterGuests.Failure, now: Int) -> Bool {
         guard job["Operation"] == "Outgoing migration",
             let elapsed = Int(job["Time elapsed", default: ""].prefix(while: \.isNumber))
         else { return false }
         return now - elapsed / 1000 <= failure.began + failure.lasted + 1
     }
 
-    private static func abort(_ failure: GuestMigrations.Failure) async throws -> String {
+    private static func abort(_ failure: ClusterGuests.Failure) async throws -> String {
         guard let name: String = GuestFiles.domainName(in: failure.definitionFile) else {
             throw OperationsError(
                 "\(failure.definitionFile) names no domain. End the migration of \(failure.resource) with virsh domjobabort."

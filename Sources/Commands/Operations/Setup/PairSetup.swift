@@ -169,7 +169,7 @@ package struct PairSetup {
         where facts.verified.contains(peer)
             && cib.transientAttributes(of: facts.local)["fail-count-\(device.id)#start_0"] != nil
         {
-            _ = await node.run(["crm_resource", "--cleanup", "--resource", device.id, "--node", facts.local])
+            try await node.cluster.cleanUp(device.id, on: facts.local)
         }
     }
 
@@ -313,6 +313,8 @@ package struct PairSetup {
         }
         console.say("Applied.")
         // So that a doctor or setup that follows finds the fence devices started.
-        _ = await node.run(["crm_resource", "--wait", "--timeout=60s"])
+        if try await !node.cluster.waitUntilIdle(seconds: 60) {
+            console.say("Pacemaker still has pending actions; see crm_mon -1rf.")
+        }
     }
 }

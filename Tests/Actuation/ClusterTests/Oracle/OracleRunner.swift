@@ -33,7 +33,7 @@ final class OracleRunner: CommandRunner {
             let result = await real.run(command)
             answers.withLock { $0.append((command.input ?? [], result.output)) }
             return result
-        case .crmAttribute, .stonithAdmin, .crmResource, .quorumtool, .virsh, .stat, .grep:
+        case .crmAttribute, .stonithAdmin, .crmResource, .quorumtool, .virsh, .stat, .grep, .realpath:
             return CommandResult(.notStarted("the oracle changes nothing"))
         }
     }

@@ -2,7 +2,7 @@ internal import Cluster
 internal import HealthModel
 internal import LinuxAccess
 
-/// One node's libvirt, with write access. Another node is reached as a migration would reach it.
+/// One node's libvirt. Another node is reached as a migration would reach it.
 struct Hypervisor: Sendable {
     struct Domain {
         /// Of `virsh dominfo`.
@@ -10,14 +10,16 @@ struct Hypervisor: Sendable {
 
         var isRunning: Bool { fields["State"] != "shut off" }
         var isDefined: Bool { fields["Persistent"] == "yes" }
+        var hasAutostart: Bool { fields["Autostart"] == "enable" }
     }
 
     var uri: String = "qemu:///system"
     var deadline: Duration = .seconds(300)
+    private var isReadOnly: Bool = false
 
     init() {}
 
-    init(deadline: Duration) { self.deadline = deadline }
+    init(deadline: Duration, isReadOnly: Bool = false) { (self.deadline, self.isReadOnly) = (deadline, isReadOnly) }
 
     /// - Parameter remote: a libvirt URI. Pacemaker has no terminal, so SSH must not ask for anything.
     init(remote: String) {
@@ -38,6 +40,11 @@ struct Hypervisor: Sendable {
         }
     }
 
+    /// - Parameter selection: options of `virsh list`; without any, the running domains.
+    func names(_ selection: String...) async throws(OperationsError) -> [String] {
+        try await virsh(["list", "--name"] + selection).split(separator: "\n").map(String.init).sorted()
+    }
+
     /// nil if this node does not have it.
     func domain(_ name: String) async throws(OperationsError) -> Domain? {
         let outcome: CommandResult = await result(["dominfo", name])
@@ -52,7 +59,23 @@ struct Hypervisor: Sendable {
     /// - Parameter isLive: as it runs now, instead of as it would start.
     func definition(of name: String, isLive: Bool = false) async throws -> DomainText {
         try DomainText(
-            await virsh(["dumpxml", name] + (isLive ? [] : ["--inactive", "--migratable", "--security-info"])))
+            await virsh(["dumpxml", name, "--migratable", "--security-info"] + (isLive ? [] : ["--inactive"])))
+    }
+
+    /// The current XML by name, from one virsh process. A domain that has just left is omitted.
+    func definitions(of names: [String]) async throws -> [String: XMLTree] {
+        guard !names.isEmpty else { return [:] }
+        let output: String = try await virsh([names.map { "dumpxml --domain \($0.shellWord); " }.joined() + "echo"])
+        return try XMLTree(parsing: Array("<all>\(output)</all>".utf8)).children.reduce(into: [:]) {
+            $0[$1.child("name")?.text ?? ""] = $1
+        }
+    }
+
+    /// libvirt's error when it builds QEMU's command line; nil if it has none. Some valid domains have one too.
+    func objection(to domain: DomainText) async -> String? {
+        let outcome: CommandResult = await result(
+            ["domxml-to-native", "qemu-argv", "--xml", "/proc/self/fd/0"], input: Array(domain.text.utf8))
+        return outcome.succeeded ? nil : outcome.firstErrorLine ?? "no answer"
     }
 
     func define(_ text: String) async throws {
@@ -60,10 +83,10 @@ struct Hypervisor: Sendable {
     }
 
     /// A running guest keeps running, and its firmware and TPM state stay.
-    func undefine(_ name: String, _ definition: DomainText) async throws {
-        let options: [String] = ["nvram", "tpm"].filter { !definition.xml.descendants($0).isEmpty }.map {
-            "--keep-\($0)"
-        }
+    func undefine(_ name: String) async throws {
+        // libvirt knows --keep-tpm from version 8.9 on.
+        let options: [String] =
+            ["--keep-nvram"] + (try await definition(of: name).emulatedTPMs.isEmpty ? [] : ["--keep-tpm"])
         do {
             try await virsh(["undefine", name] + options)
         } catch {
@@ -74,16 +97,24 @@ struct Hypervisor: Sendable {
 
     @discardableResult
     func virsh(_ arguments: [String], input: [UInt8]? = nil) async throws(OperationsError) -> String {
-        let outcome: CommandResult = await result(arguments, input: input)
+        String(decoding: try await bytes(arguments, input: input), as: UTF8.self)
+    }
+
+    func bytes(_ arguments: [String], input: [UInt8]? = nil) async throws(OperationsError) -> [UInt8] {
+        var outcome: CommandResult = await result(arguments, input: input)
         guard outcome.succeeded else {
+            // The output can be a secret.
+            outcome.output = []
             throw OperationsError(
-                "virsh \(arguments[0]) failed on \(uri) (\(outcome.complaint)). Correct this and run the command again."
+                "virsh \(arguments[0].prefix { $0 != " " }) failed on \(uri) (\(outcome.complaint)). Correct this and run the command again."
             )
         }
-        return String(decoding: outcome.output, as: UTF8.self)
+        return outcome.output
     }
 
     func result(_ arguments: [String], input: [UInt8]? = nil) async -> CommandResult {
-        await LocalNode().run(["virsh", "--quiet", "--connect", uri] + arguments, input: input, deadline: deadline)
+        await LocalNode().run(
+            ["virsh", "--quiet", "--connect", uri] + (isReadOnly ? ["--readonly"] : []) + arguments, input: input,
+            deadline: deadline)
     }
 }

@@ -1,0 +1,132 @@
+internal import Cluster
+internal import HealthModel
+
+/// Whether this node would start each guest, once, on its current data.
+struct GuestAudit {
+    private(set) var diagnoses: [Diagnosis] = []
+    private(set) var checks: GuestChecks = GuestChecks()
+
+    private let facts: GuestFacts
+    private let local: String
+
+    init(_ facts: GuestFacts, in cib: CIBReading, of local: String) {
+        (self.facts, self.local) = (facts, local)
+        let peers: [String: GuestChecks] = cib.onlineMembers.filter { $0 != local }.reduce(into: [:]) {
+            $0[$1] = GuestChecks(of: $1, in: cib)
+        }
+        for guest in facts.guests {
+            checkAutostart(guest)
+            guard guest.member.mayStartHere else { continue }
+            checks.entries[guest.id, default: GuestChecks.Entry()].sections = guest.definition?.sectionDigests ?? []
+            checks.entries[guest.id]?.state = guest.firmware.map(\.digest)
+            compareWithRunning(guest)
+            checkStart(guest)
+            checkFirmware(guest, peers: peers.compactMapValues { $0.entries[guest.id]?.state })
+        }
+        if !checks.entries.isEmpty, !diagnoses.contains(where: { $0.status == .fail }) {
+            diagnoses.append(
+                Diagnosis(
+                    .ok, "guest-definition", "",
+                    "\(local) has what it needs to start its \(checks.entries.count) guest(s)."))
+        }
+    }
+
+    private func update(of guest: GuestFacts.Guest) -> String {
+        guest.record == nil
+            ? "editor \(guest.member.definitionFile.shellWord)   # on every node"
+            : "forewarn protect vm \(guest.name.shellWord)" + (guest.member.host.map { "   # on \($0)" } ?? "")
+    }
+
+    private mutating func fail(_ guest: GuestFacts.Guest, _ cause: String, run commands: String...) {
+        diagnoses.append(
+            Diagnosis(.fail, "guest-definition", guest.id, cause + ".", affects: .crashRecovery, run: commands))
+        if checks.entries[guest.id]?.cause ?? "" == "" {
+            checks.entries[guest.id, default: GuestChecks.Entry()].cause = cause
+        }
+    }
+
+    private mutating func warn(_ guest: GuestFacts.Guest, _ text: String) {
+        diagnoses.append(Diagnosis(.warn, "guest-definition", guest.id, text, run: [update(of: guest)]))
+    }
+
+    private mutating func checkAutostart(_ guest: GuestFacts.Guest) {
+        let disks: Set<String> = guest.definition.map { DomainHardware($0.xml).exclusiveDisks } ?? []
+        for name in facts.autostarting.removingDuplicates {
+            guard name == guest.name || facts.hardware[name]?.exclusiveDisks.isDisjoint(with: disks) == false else {
+                continue
+            }
+            let risk: String =
+                name == guest.name ? "so it can run twice on one disk" : "which writes to a disk of \(guest.id)"
+            fail(
+                guest, "libvirt on \(local) has autostart on for \(name), \(risk)",
+                run:
+                    "virsh autostart --disable \(name.shellWord); rm -f \(GuestFacts.autostartLink(of: name).shellWord)"
+            )
+        }
+        if guest.record != nil, facts.defined.contains(guest.name) {
+            warn(
+                guest,
+                "libvirt on \(local) has its own definition of \(guest.name), as after virsh edit. The cluster does not use it yet."
+            )
+        }
+    }
+
+    /// A change of the running guest survives migrations, but not a restart.
+    private mutating func compareWithRunning(_ guest: GuestFacts.Guest) {
+        guard facts.running.contains(guest.name), let live: DomainHardware = facts.hardware[guest.name],
+            let stored: DomainText = guest.definition
+        else { return }
+        for change in DomainHardware(stored.xml).differences(from: live) {
+            if change.losesData {
+                fail(guest, "\(guest.id) \(change.text)", run: update(of: guest))
+            } else {
+                warn(guest, "\(guest.id) \(change.text).")
+            }
+        }
+    }
+
+    private mutating func checkStart(_ guest: GuestFacts.Guest) {
+        if let defect: String = guest.defect {
+            fail(
+                guest, "\(guest.id) cannot start on \(local), where \(guest.member.definitionFile) \(defect)",
+                run: update(of: guest))
+        }
+        if !facts.libvirtAnswers {
+            fail(
+                guest, "\(guest.id) cannot start on \(local), where libvirt does not answer",
+                run: "virsh --connect qemu:///system list")
+        }
+        for lack in guest.lacks {
+            fail(guest, "\(guest.id) cannot start on \(local), which \(lack)", run: update(of: guest))
+        }
+        if guest.definition?.keepsTPMState == false {
+            warn(
+                guest,
+                "libvirt deletes the TPM state of \(guest.id) whenever it stops. Its TPM's backend needs persistent_state='yes'."
+            )
+        }
+    }
+
+    private mutating func checkFirmware(_ guest: GuestFacts.Guest, peers: [String: [String]]) {
+        for (index, own) in guest.firmware.enumerated() {
+            var digests: [String: String] = peers.filter { $0.value.count == guest.firmware.count }.mapValues {
+                $0[index]
+            }
+            digests[local] = own.digest
+            guard let host: String = guest.member.host, digests[host] != GuestChecks.missing else { continue }
+            for (node, digest) in digests.sorted(by: <)
+            where digest == GuestChecks.missing || digest != digests[host] ?? digest {
+                let copy: String = digest == GuestChecks.missing ? "no copy" : "an older copy"
+                let path: String = own.file.path.shellWord
+                diagnoses.append(
+                    Diagnosis(
+                        .warn, "guest-firmware", guest.id,
+                        "\(node) has \(copy) of the \(own.file.label) of \(guest.id), which it needs after a crash of \(host).",
+                        run: [
+                            guest.record == nil
+                                ? "tar -cP \(path) | ssh \(node.shellWord) tar -xP   # on \(host)" : update(of: guest)
+                        ]))
+            }
+        }
+    }
+}

@@ -1,0 +1,25 @@
+internal import Cluster
+internal import HealthModel
+
+/// The results of the checks that need root on one node.
+struct HostFindings {
+    let node: String
+    var diagnoses: [Diagnosis]
+    var guests: GuestChecks = GuestChecks()
+
+    var failures: [Diagnosis] { diagnoses.filter { $0.status == .fail } }
+
+    /// For doctor, which lists these diagnoses instead of what the node published earlier.
+    func replacingPublished(in cib: CIBReading) throws -> CIBReading {
+        guard cib.onlineMembers.contains(node) else { return cib }
+        let current: XMLTree = try PreviewEdit.setting(GuestChecks.attribute, to: guests.text, on: node, in: cib)
+        return try CIBReading(PreviewEdit.removing(HostFault.attribute, from: node, in: current))
+    }
+
+    func publish(in cluster: ClusterAccess) async throws {
+        let cib: CIBReading = try await cluster.read()
+        let faults: [HostFault] = failures.compactMap { HostFault(check: $0.check, subject: $0.subject) }
+        try await cluster.publish(GuestChecks.attribute, as: guests.text, of: node, in: cib)
+        try await cluster.publish(HostFault.attribute, as: HostFault.text(of: faults), of: node, in: cib)
+    }
+}

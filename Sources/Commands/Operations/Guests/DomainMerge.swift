@@ -1,0 +1,47 @@
+internal import Cluster
+internal import HealthModel
+
+/// Carries the changes of a running guest into its definition, and keeps the edits that wait for its next start.
+struct DomainMerge {
+    /// By part: its digests in the running guest and in the file when they were last merged. Any other value of the
+    /// running guest is a change that was made to it since.
+    typealias Baseline = [String: [String]]
+
+    private(set) var result: DomainText
+
+    /// - Parameter baseline: nil lets the running guest decide every part.
+    init(_ stored: DomainText, live: DomainText, baseline: Baseline?) throws {
+        result = stored
+        let running: DomainHardware = DomainHardware(live.xml)
+        let changes: [DomainHardware.Difference] = DomainHardware(stored.xml).differences(from: running).filter {
+            change in
+            change.isMovedData || baseline?[change.key, default: [""]].contains(running.digest(of: change.key)) != true
+        }
+        guard !changes.isEmpty else { return }
+        let source: DomainLayout = DomainLayout(live)
+        for change in changes { try take(from: source) { DomainHardware.key(of: $0) == change.key } }
+        // A hot-plugged disk can bring its controller.
+        let present: Set<[String?]> = Set(
+            stored.xml.descendants("controller").map { [$0["type"], $0["index"] ?? "0"] })
+        try take(from: source) { $0.name == "controller" && !present.contains([$0["type"], $0["index"] ?? "0"]) }
+    }
+
+    static func baseline(of domains: [DomainText]) -> Baseline {
+        let all: [DomainHardware] = domains.map { DomainHardware($0.xml) }
+        return all.flatMap(\.parts.keys).reduce(into: [:]) { baseline, key in
+            baseline[key] = all.map { $0.digest(of: key) }.removingDuplicates
+        }
+    }
+
+    private mutating func take(from source: DomainLayout, where belongs: (XMLTree) -> Bool) throws {
+        for isDevice in [false, true] {
+            let layout: DomainLayout = DomainLayout(result)
+            let new: [DomainLayout.Element] = source.elements.filter { $0.isDevice == isDevice && belongs($0.xml) }
+            let old: [DomainLayout.Element] = layout.elements.filter { $0.isDevice == isDevice && belongs($0.xml) }
+            result = try DomainText(
+                layout.replacing(old, by: new.map(source.text).joined(), isDevice: isDevice) {
+                    $0.xml.name == new.first?.xml.name
+                })
+        }
+    }
+}
