@@ -139,6 +139,7 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         "etc/libvirt",
         "etc/postgresql",
         "var/lib/libvirt",
+        "var/lib/swtpm-localca",
         "var/lib/postgresql",
         "usr/lib/ocf/resource.d/forewarn",
         "usr/lib/ocf/resource.d/heartbeat",

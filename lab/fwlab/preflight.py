@@ -28,6 +28,8 @@ WORKLOAD_PROGRAMS: dict[str, str] = {
     "qemu-nbd": "qemu-utils",
     "libvirtd": "libvirt-daemon",
     "virsh": "libvirt-clients",
+    "virt-install": "virtinst",
+    "swtpm_setup": "swtpm-tools",
     "busybox": "busybox-static",
     "cpio": "cpio",
     "depmod": "kmod",

@@ -3,7 +3,7 @@
 #   libvirtd  configures and starts libvirtd; it takes no password, and only the lab's own network reaches it
 #   replica   exports an empty replica of the guest's disk
 #   mirror    exports the disk that a guest on this node uses: a write returns when every living replica has it
-#   watcher   starts the stand-in for forewarn-abort-migration.path
+#   watcher   starts the stand-ins for forewarn-abort-migration.path and forewarn-check-host.path
 set -euo pipefail
 verb=$1 index=$2
 mkdir -p /var/log/libvirt
@@ -36,6 +36,8 @@ remember_owner = 0
 stdio_handler = "file"
 migration_host = "10.62.0.$index"
 CONF
+    # The machine's own folder is read-only here.
+    mountpoint -q /var/lib/swtpm-localca || mount -t tmpfs -o mode=777 tmpfs /var/lib/swtpm-localca
     libvirtd --daemon --listen
     ;;
 replica)
@@ -51,7 +53,9 @@ mirror)
         \"children\": [$(replica_of "$index"), $(replica_of $((3 - index)))]}"
     ;;
 watcher)
-    setsid --fork "${0%/*}/abort-watcher" </dev/null >>/var/log/forewarn/abort-migration.log 2>&1
+    for command in abort-migration check-host; do
+        setsid --fork "${0%/*}/path-watcher" $command </dev/null >>/var/log/forewarn/$command.log 2>&1
+    done
     ;;
 *)
     echo "hypervisor.sh: $verb is not one of libvirtd, replica, mirror, watcher" >&2

@@ -105,7 +105,7 @@ def running(domain: str | None, is_mirrored: bool) -> Iterator[None]:
         yield
     finally:
         for node in profile.PAIR:
-            for process in ("libvirtd", "qemu-system-x86_64", "qemu-nbd", "abort-watcher"):
+            for process in ("libvirtd", "qemu-system-x86_64", "qemu-nbd", "path-watcher"):
                 kill(node, process)
             for name in ("vm1", "vm2"):
                 definition(node, name).unlink(missing_ok=True)

@@ -16,13 +16,18 @@ DOMAIN: dict[str, str] = {'"mirror"><host name="127.0.0.1" port="10810"': f'"{NA
 
 
 @contextlib.contextmanager
-def exported() -> Iterator[None]:
-    run(["truncate", "--size=256M", IMAGE])
-    options = ["--persistent", "--shared=8", "--cache=unsafe", "--format=raw", "-x", NAME, "-b", ADDRESS]
-    appliance.start(NAME, ["/usr/bin/qemu-nbd", *options, str(IMAGE)], {})
+def exported(name: str = NAME, port: int = 10809, disk_format: str = "raw") -> Iterator[pathlib.Path]:
+    """Like a SAN disk, it has no lock against a second writer. The guest's QEMU interprets the format."""
+    image = profile.RUN / f"{name}.img"
+    run(["qemu-img", "create", "-f", disk_format, image, "256M"])
+    if disk_format != "raw":
+        run(["truncate", "--size=300M", image])
+    address = ["-b", ADDRESS, "-p", str(port)]
+    options = ["--persistent", "--shared=8", "--cache=unsafe", "--format=raw", "-x", name, *address]
+    appliance.start(name, ["/usr/bin/qemu-nbd", *options, str(image)], {})
     try:
-        wait_for("the shared disk", lambda: network.in_switch(["qemu-nbd", "--list", "-b", ADDRESS]), PATIENCE)
-        yield
+        wait_for("the shared disk", lambda: network.in_switch(["qemu-nbd", "--list", *address]), PATIENCE)
+        yield image
     finally:
-        appliance.process(NAME).end()
-        IMAGE.unlink()
+        appliance.process(name).end()
+        image.unlink()

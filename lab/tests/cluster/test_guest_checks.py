@@ -89,7 +89,7 @@ def broken_definition(drill: Drill, node: str) -> None:
     drill.inject(f"the guest's definition on {node} has a typing error")
     path.write_text(original.replace("</memory>", "<memory>"))
     expect(drill, node, "check-host", 0, f"/etc/libvirt/{vm.NAME}.xml")
-    named_everywhere(drill, "guest-definition", f"the definition of {vm.NAME} on {node} is invalid")
+    named_everywhere(drill, "guest-definition", f"{vm.NAME} cannot start on {node}, where /etc/libvirt")
     drill.inject("a comment hides the name from the resource agent; then the file is missing")
     path.write_text(original.replace("</name>", "</name> <!-- web -->"))
     expect(drill, node, "check-host", 0, f"/etc/libvirt/{vm.NAME}.xml")

@@ -225,7 +225,7 @@ def outlives_timeout(drill: Drill, machine: vm.Machine, source: str, target: str
 
     Without that unit, the first is aborted as the alarm advises, and the third finishes late.
     """
-    hypervisor.kill(source, "abort-watcher")
+    hypervisor.kill(source, "path-watcher")
     abort = printed_command(drill, wait_alarm(drill, source, MIGRATION_FAILED, "domjobabort"), "virsh")
     drill.stays("no retry while memory is being copied", RETRY_SECONDS + 5, lambda: cluster.view().failures, 0.5)
     machine.check_uninterrupted(source)
@@ -242,7 +242,7 @@ def outlives_timeout(drill: Drill, machine: vm.Machine, source: str, target: str
     drill.until("the unit's report", lambda: f"Aborted the overdue migration of {vm.NAME}" in log.read_text(), 10)
     machine.check_uninterrupted(source)
 
-    hypervisor.kill(source, "abort-watcher")
+    hypervisor.kill(source, "path-watcher")
     retry_times_out(drill, machine)
     drill.inject("the bandwidth limit is lifted")
     machine.throttle(False)

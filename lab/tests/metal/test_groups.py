@@ -133,7 +133,14 @@ def test_power(perform: Perform, work: Work) -> None:
 
 
 @pytest.mark.stage(Stage.GUEST)
-@drills(vm_drbd.protect, vm_drbd.live_migration, vm_drbd.host_crash, vm_drbd.stale_copy)
+@drills(
+    vm_drbd.protect,
+    vm_drbd.live_migration,
+    vm_drbd.host_crash,
+    vm_drbd.active_notices_first,
+    vm_drbd.idle_notices_first,
+    vm_drbd.stale_copy,
+)
 def test_vm_drbd(perform: Perform, work: Work) -> None:
     perform(work)
 

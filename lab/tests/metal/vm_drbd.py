@@ -19,7 +19,8 @@ HEARTBEAT: str = 'heartbeat_interval = "30s"\npeer_time_to_live = "2m"\n'
 MONITOR: str = '<op id="vm1-monitor-interval-30s" interval="120s" timeout="300s"/>'
 # Its SSH login keeps both emulated processors busy for up to a minute.
 TIMER: str = "forewarn-check-host.timer"
-CHECKS: set[str] = {"drbd-protocol", "drbd-fencing", "migration-login"}
+LATE_PING: str = "ping-timeout 300; ping-int 45;"
+CHECKS: set[str] = {"guest-definition", "drbd-protocol", "drbd-fencing", "migration-login"}
 
 
 def prepare(rack: Rack) -> None:
@@ -109,6 +110,32 @@ def host_crash(drill: Drill) -> None:
     drill.mark("recovered")
     drill.check(idle.run("drbdadm dstate vm1") == "UpToDate/UpToDate", "recover returned before the resynchronisation")
     steps.intact(drill, idle, restarts=1)
+
+
+def notices_late(drill: Drill, late: Server) -> bool:
+    """Cuts the link. The idle copy must become outdated; returns whether its fence handler did that."""
+    active, idle = steps.roles(drill)
+    marks = "journalctl -o cat -t drbd-fence-peer | grep -c 'marking this copy' || true"
+    before = idle.run(marks)
+    # DRBD notices by a ping that gets no answer. The peer's pings make a waiting node read its new interval.
+    late.run(f"sed -i 's/ping-timeout 30;/{LATE_PING}/' /etc/drbd.d/vm1.res && drbdadm adjust vm1")
+    time.sleep(12)
+    with steps.link_cut(drill, active):
+        nested.wait_drbd(idle, "ro:Secondary/Unknown ds:Outdated")
+        drill.mark(f"the copy of {idle.name} is outdated")
+    nested.wait_replicated(active)
+    late.run(f"sed -i 's/{LATE_PING}/ping-timeout 30;/' /etc/drbd.d/vm1.res && drbdadm adjust vm1")
+    steps.intact(drill, active)
+    return bool(idle.run(marks) != before)
+
+
+def active_notices_first(drill: Drill) -> None:
+    """Pacemaker demotes the idle node before that has noticed, so DRBD calls no handler there."""
+    drill.check(not notices_late(drill, steps.roles(drill)[1]), "the idle node noticed before it was demoted")
+
+
+def idle_notices_first(drill: Drill) -> None:
+    drill.check(notices_late(drill, steps.roles(drill)[0]), "the idle node's handler did not outdate its copy")
 
 
 def stale_copy(drill: Drill) -> None:

@@ -1,0 +1,193 @@
+"""Guests made by virt-install, at the shipped settings: each starts on the peer, once, on its current data."""
+
+from collections.abc import Callable
+
+import pytest
+from fwlab import health, monitor, profile
+from fwlab import node as nodes
+from fwlab.drill import Drill
+from fwlab.workloads import hypervisor, installed, resources, shared_disk, vm
+from fwlab.workloads.resources import PATIENCE
+
+from .protect_refusals import changes_nothing
+from .steps import crash_and_fence, expect, wait_protected, wait_status
+from .test_defaults import HOOK
+from .test_guest_checks import PROTECT, complaints
+from .test_protect import migrate
+
+A, B = profile.PAIR
+UPDATE = f"protect vm {vm.NAME} --apply"
+
+pytestmark = [
+    pytest.mark.xdist_group("heavy"),
+    pytest.mark.slow,
+    pytest.mark.spoils_lab,
+    pytest.mark.topology(settings="shipped"),
+]
+
+
+def protect(drill: Drill, machine: vm.Machine) -> None:
+    for node in (A, B):
+        expect(drill, node, PROTECT, 0)
+    machine.wait_on(A)
+    wait_protected(drill)
+
+
+def survives_crash(drill: Drill, machine: vm.Machine) -> None:
+    """The guest boots on node-b, and node-a does not start it when it boots again."""
+    hosts = [node for node, _ in machine.hosts]
+    crash_and_fence(drill, A, B)
+    machine.wait_on(B)
+    health.revive(A)
+    drill.until(f"{A} to boot", lambda: nodes.enter(A, ["test", "-e", "/run/lab/booted"]), PATIENCE, 0.5)
+    hypervisor.boot(A)
+    health.bring_about(True, PATIENCE)
+    drill.stays(f"{A} has no guest", 5, lambda: not hypervisor.virsh(A, "list", "--all"), 1)
+    machine.check_hosts(*hosts, B)
+    wait_protected(drill)
+
+
+def reported(drill: Drill, node: str, *words: str) -> None:
+    """The periodic check of one node ends PROTECTED on both."""
+    expect(drill, node, "check-host", 0, vm.NAME, *words)
+    for each in (A, B):
+        wait_status(drill, each, "NOT PROTECTED", vm.NAME, *words)
+        drill.check("fail" in complaints(each, words[-1]), f"doctor on {each} does not fail")
+
+
+def update(drill: Drill, *phrases: str) -> None:
+    """One run updates both nodes, and PROTECTED returns without another command."""
+    drill.check(installed.PASSWORD not in expect(drill, A, UPDATE, 0, *phrases), "the console's password was printed")
+    texts = {hypervisor.definition(node, vm.NAME).read_text().strip() for node in (A, B)}
+    drill.check(len(texts) == 1, "the nodes' definitions differ")
+    wait_protected(drill)
+    for node in (A, B):
+        changes_nothing(drill, node, UPDATE, 0, "Nothing to change.")
+
+
+def edit(node: str, old: str, new: str) -> None:
+    path = hypervisor.definition(node, vm.NAME)
+    assert old in path.read_text()
+    path.write_text(path.read_text().replace(old, new))
+
+
+def firmware_is_copied(drill: Drill) -> None:
+    drill.check(len(installed.firmware(B)) == 2, f"{B} has only {installed.firmware(B)}")
+    for path in installed.firmware(B):
+        path.write_bytes(path.read_bytes() + b"older")
+    for node in (A, B):
+        expect(drill, node, "check-host", 0)
+    for node in (A, B):
+        drill.check(complaints(node, f"{B} has an older copy") == ["warn"] * 2, f"doctor on {node} misses them")
+    update(drill, "copy the UEFI variables", "copy the TPM state")
+    for own, copy in zip(installed.firmware(A), installed.firmware(B), strict=True):
+        drill.check(own.read_bytes() == copy.read_bytes(), f"{copy} differs")
+        drill.check(copy.stat().st_mode & 0o077 == 0, f"others can read {copy}")
+    drill.until("doctor to accept the copies", lambda: not complaints(A, "guest-firmware"), PATIENCE, 2)
+
+
+@pytest.mark.seconds(240)
+@pytest.mark.parametrize("kind", ["bios-raw", "uefi-qcow2"])
+def test_vm_installed(drill: Drill, kind: str) -> None:
+    """The guest is protected, migrates there and back, and runs once after a crash of the node that had its autostart."""
+    is_uefi, disk_format = kind.startswith("uefi"), kind.partition("-")[2]
+    with installed.guest(A, is_uefi, disk_format) as machine:
+        if is_uefi:
+            changes_nothing(drill, A, PROTECT, 1, "TPM state", f"virsh shutdown {vm.NAME}")
+            # This guest ignores its power button.
+            hypervisor.virsh(A, "destroy", vm.NAME)
+        protect(drill, machine)
+        if is_uefi:
+            firmware_is_copied(drill)
+        for source in (A, B):
+            migrate(drill, machine)
+            # libvirt deletes the TPM state on the source.
+            drill.until("the copies", lambda node=source: len(installed.firmware(node)) == 2 * is_uefi, PATIENCE, 1)
+        survives_crash(drill, machine)
+        for log in (nodes.directory(B) / "disk/log").glob("swtpm/**/*.log"):
+            drill.check("manufacturing" not in log.read_text(), "the guest got a new TPM")
+        drill.check(installed.PASSWORD not in resources.command("cibadmin", "--query"), "the CIB has the password")
+        drill.note(f"{installed.check_disk(machine, shared_disk.IMAGE, disk_format)} writes are on the disk")
+
+
+def second_disk(target: str) -> str:
+    source = f'<source protocol="nbd" name="second"><host name="{shared_disk.ADDRESS}" port="10811"/></source>'
+    text = f'<disk type="network"><driver name="qemu" type="raw" cache="none"/>{source}<target dev="{target}"/></disk>'
+    nodes.enter(A, ["tee", "/run/lab/disk.xml"], text_input=text)
+    return "/run/lab/disk.xml"
+
+
+def pivot(drill: Drill, machine: vm.Machine) -> None:
+    with shared_disk.exported("second", 10811) as image, monitor.running(A, HOOK):
+        hypervisor.virsh(A, "blockcopy", vm.NAME, "vda", "--xml", second_disk("vda"), "--reuse-external", "--pivot")
+        reported(drill, A, "10811/second", "would restart with")
+        drill.until("the message", lambda: "10811/second" in monitor.log(A).read_text(), 150, 1)
+        changes_nothing(drill, B, UPDATE, 1, f"has changed on {A}")
+        update(drill, "name='second'")
+        survives_crash(drill, machine)
+        drill.note(f"{installed.check_disk(machine, image)} writes are on the new disk")
+
+
+def iso(drill: Drill, machine: vm.Machine) -> None:
+    hypervisor.virsh(A, "change-media", vm.NAME, "sda", "--eject", "--force")
+    nodes.enter(B, ["rm", installed.ISO])
+    reported(drill, B, installed.ISO)
+    update(drill, f"- <source file='{installed.ISO}'/>")
+    survives_crash(drill, machine)
+
+
+def typo(drill: Drill, machine: vm.Machine) -> None:
+    edit(B, "pc-q35", "pc-qq35")
+    reported(drill, B, "machine type pc-qq35")
+    wait_status(drill, A, "differ in machine type")
+    update(drill, f"{B}: update")
+    for wrong, phrase in (("pc-qq35", "machine type"), ("bus='virtoi'", "libvirt rejects")):
+        right = wrong.replace("qq", "q").replace("oi", "io")
+        edit(A, right, wrong)
+        changes_nothing(drill, A, UPDATE, 1, phrase)
+        edit(A, wrong, right)
+    survives_crash(drill, machine)
+
+
+def hardware(drill: Drill, machine: vm.Machine) -> None:
+    """A hot-plugged disk, and more memory by `virsh edit`, which also lets the operator turn on autostart."""
+    with shared_disk.exported("second", 10811):
+        hypervisor.virsh(A, "attach-device", vm.NAME, second_disk("vdb"))
+        reported(drill, A, "disk vdb")
+        update(drill, "+ <target dev='vdb'")
+        nodes.enter(A, ["env", "EDITOR=sed -i s/262144/327680/", "virsh", "edit", vm.NAME])
+        hypervisor.virsh(A, "autostart", vm.NAME)
+        reported(drill, A, "autostart")
+        update(drill, "327680", "would restart with 320 MiB", "undefine")
+        survives_crash(drill, machine)
+        running = hypervisor.virsh(B, "dumpxml", vm.NAME)
+        drill.check("327680" in running and "vdb" in running, f"the guest restarted without its changes: {running}")
+
+
+@pytest.mark.seconds(150)
+@pytest.mark.parametrize("change", [pivot, iso, typo, hardware])
+def test_vm_changed(drill: Drill, change: Callable[[Drill, vm.Machine], None]) -> None:
+    """A change ends PROTECTED. One run of protect repairs that, and the guest then survives a crash."""
+    with installed.guest(A) as machine:
+        protect(drill, machine)
+        drill.inject(change.__name__)
+        change(drill, machine)
+
+
+@pytest.mark.seconds(90)
+def test_vm_listen(drill: Drill) -> None:
+    """A console on the first node's address is refused, and reported if it is configured later."""
+    with installed.guest(A, listen="10.61.0.1") as machine:
+        expect(drill, A, PROTECT, 0)
+        changes_nothing(drill, B, PROTECT, 1, "listen address 10.61.0.1")
+        nodes.enter(A, ["env", "EDITOR=sed -i s/10.61.0.1/0.0.0.0/", "virsh", "edit", vm.NAME])
+        expect(drill, A, PROTECT, 0)
+        changes_nothing(drill, B, PROTECT, 1, "listen address 10.61.0.1", "restart it")
+        hypervisor.virsh(A, "destroy", vm.NAME)
+        protect(drill, machine)
+        for node in (A, B):
+            edit(node, "0.0.0.0", "10.61.0.1")
+        reported(drill, B, "listen address 10.61.0.1")
+        for node in (A, B):
+            edit(node, "10.61.0.1", "0.0.0.0")
+        expect(drill, B, "check-host", 0, "No fault")
