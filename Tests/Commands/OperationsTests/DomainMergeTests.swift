@@ -55,6 +55,14 @@ struct DomainMergeTests {
         #expect(DomainHardware(written.xml).differences(from: DomainHardware(live.xml)).map(\.text) == [])
     }
 
+    @Test func anEditOfLibvirtsOldDefinitionKeepsLaterChanges() throws {
+        let later = Self.disk("vdb", "/b")
+        let merge = try DomainMerge(
+            edited: Self.domain(memory: 2, "<video/>" + Self.disk("vda", "/a")), file: Self.domain(later),
+            offered: DomainMerge.baseline(of: [Self.domain()]))
+        #expect(try merge.result.text == Self.domain(memory: 2, "<video/>" + later).text)
+    }
+
     @Test func aBackingFileCountsOnlyIfTheFileNamesIt() throws {
         let plain = try DomainHardware(Self.domain().xml)
         let chained = try DomainHardware(

@@ -18,7 +18,7 @@ from .test_protect import settings
 A, B = profile.PAIR
 UNDO = f"protect vm {vm.NAME} --undo --apply"
 INSTALL = f"""env HOME=/run/lab PATH=/usr/sbin:/usr/bin virt-install --name {vm.NAME} --memory 128 --osinfo debian11
-    --virt-type qemu --boot uefi --tpm none --disk none --network none --graphics vnc --autostart --noautoconsole"""
+    --virt-type qemu --boot uefi,hd --tpm none --disk none --network none --graphics vnc --autostart --noautoconsole"""
 
 
 def starters() -> list[str]:

@@ -24,10 +24,10 @@ struct DomainHardware {
         /// Follows the guest's name.
         var text: String {
             let sides: [String] = [live, stored].map { part in
-                guard let part else { return "none" }
+                guard let part else { return "nothing" }
                 return live?.summary == stored?.summary ? "\(part.summary) [\(part.details.listed)]" : part.summary
             }
-            return "has as \(key) \(sides[0]), but would restart with \(sides[1])"
+            return "runs with \(sides[0]) as its \(key), but would restart with \(sides[1])"
         }
     }
 

@@ -17,12 +17,26 @@ struct DomainMerge {
             change in
             change.isMovedData || baseline?[change.key, default: [""]].contains(running.digest(of: change.key)) != true
         }
+        try take(changes, from: live)
+    }
+
+    /// The result of `virsh edit`, with the file's version of each part that was left as the editor offered it.
+    init(edited: DomainText, file: DomainText, offered: Baseline?) throws {
+        result = edited
+        let hardware: DomainHardware = DomainHardware(edited.xml)
+        let untouched: [DomainHardware.Difference] = hardware.differences(from: DomainHardware(file.xml)).filter {
+            offered?[$0.key, default: [""]].contains(hardware.digest(of: $0.key)) == true
+        }
+        try take(untouched, from: file)
+    }
+
+    private mutating func take(_ changes: [DomainHardware.Difference], from other: DomainText) throws {
         guard !changes.isEmpty else { return }
-        let source: DomainLayout = DomainLayout(live)
+        let source: DomainLayout = DomainLayout(other)
         for change in changes { try take(from: source) { DomainHardware.key(of: $0) == change.key } }
         // A hot-plugged disk can bring its controller.
         let present: Set<[String?]> = Set(
-            stored.xml.descendants("controller").map { [$0["type"], $0["index"] ?? "0"] })
+            result.xml.descendants("controller").map { [$0["type"], $0["index"] ?? "0"] })
         try take(from: source) { $0.name == "controller" && !present.contains([$0["type"], $0["index"] ?? "0"]) }
     }
 

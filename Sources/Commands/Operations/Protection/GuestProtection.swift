@@ -84,6 +84,7 @@ struct GuestProtection {
             try await preparePeer(record, definition, survey, plan: &plan)
         }
         if local != origin {
+            record.editorBaseline = DomainMerge.baseline(of: [definition])
             record.baseline = DomainMerge.baseline(of: [definition, try await survey.liveDefinition() ?? definition])
         }
         record.prepared = (record.prepared + [local]).removingDuplicates

@@ -19,6 +19,9 @@ struct GuestRecord: Codable, Equatable {
     var prepared: [String] = []
     /// nil in a record of release 0.3.0.
     var baseline: DomainMerge.Baseline?
+    /// Of the definition that `virsh edit` starts from. For a guest that was undefined while it ran, libvirt keeps offering
+    /// that old definition, without later changes.
+    var editorBaseline: DomainMerge.Baseline?
 
     var awaited: [String] { nodes.filter { !prepared.contains($0) } }
     private var key: String { "\(Self.setID)-\(resource)" }

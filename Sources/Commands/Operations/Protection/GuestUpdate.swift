@@ -51,7 +51,10 @@ struct GuestUpdate {
         // Before the handover, libvirt has only its old definitions.
         if resources.isHandedOver, let node: String = ([source] + nodes).first(where: survey.defining.contains) {
             let defined: DomainText = try await survey.hypervisor(on: node).definition(of: name)
-            if defined.digest != record.digest { text = defined.text }
+            if defined.digest != record.digest {
+                let file: DomainText = (try? DomainText(text ?? "")) ?? defined
+                text = try DomainMerge(edited: defined, file: file, offered: record.editorBaseline).result.text
+            }
         }
         guard let text else {
             throw OperationsError("No node that is online has \(files.definition). Restore it from a backup.")
@@ -72,6 +75,9 @@ struct GuestUpdate {
     {
         var new: GuestRecord = record
         new.baseline = DomainMerge.baseline(of: [wanted, live ?? wanted])
+        new.editorBaseline = DomainMerge.baseline(of: [
+            live == nil ? wanted : try await Hypervisor().definition(of: name)
+        ])
         let old: [DomainText] = texts.values.filter { $0 != wanted.text }.compactMap { try? DomainText($0) }
         if nodes.contains(where: { texts[$0] != wanted.text }) {
             try await requireValid(wanted, unlike: old + [live].compactMap(\.self))
@@ -100,7 +106,7 @@ struct GuestUpdate {
         }
         addWriting(wanted, on: targets, texts: texts, to: &plan)
         // Last, or a second run would take the running guest's changes for old ones.
-        if new.baseline != record.baseline {
+        if (new.baseline, new.editorBaseline) != (record.baseline, record.editorBaseline) {
             plan.add(plan.lines.isEmpty ? ["cluster: record the current hardware of \(name)"] : []) { [new] in
                 try await new.store(in: cluster)
             }
