@@ -106,6 +106,33 @@ import Testing
         #expect(try await stage.checkedFaults().map { $0.prefix { $0 != ":" } } == ["a cannot be evacuated"])
     }
 
+    private static let apart = "<rsc_colocation id='apart' rsc='web' with-rsc='svc' score='-INFINITY'/>"
+
+    @Test(arguments: [("", 0), (apart, 2)])
+    func anUnmanagedResourceHidesNoOtherFault(constraint: String, count: Int) async throws {
+        let stage = try await Stage(Self.dummy("svc") + Self.dummy("web") + Self.dummy("db"), constraints: constraint)
+        try await stage.runner.cluster.shell("crm_resource -r db --meta -p is-managed -v false")
+        #expect(try await stage.checkedFaults().count == count)
+    }
+
+    @Test func aLongTransitionDoesNotPostponeTheCheck() async throws {
+        let stage = try await Stage(Self.dummy("svc") + Self.dummy("web"), constraints: Self.apart)
+        let start = Fixture.clock.now()
+        let seconds = Mutex(0)
+        var (view, clock) = (try await stage.reader.observe(), Fixture.clock)
+        (view.transition, view.faults) = (.active, nil)
+        clock.now = { start.advanced(by: .seconds(seconds.withLock { $0 })) }
+        let (watch, cib) = (
+            CrashWatch(runner: stage.runner, clock: clock), try await ClusterAccess(runner: stage.runner).read()
+        )
+        for (elapsed, verdicts) in [(0, [ReadinessCheck.Verdict.unknown]), (29, [.unknown]), (30, [.failed, .failed])] {
+            seconds.withLock { $0 = elapsed }
+            _ = await watch.observe(view, cib)
+            _ = await watch.check()
+            #expect(await watch.observe(view, cib).map(\.verdict) == verdicts)
+        }
+    }
+
     @Test func onlyARepeatedFailureIsReported() async throws {
         let stage = try await Stage(Self.dummy("svc"))
         stage.runner.fails.withLock { $0 = true }

@@ -28,7 +28,7 @@ struct CrashCheck: Sendable {
     private var applies: Bool {
         view.quorate && view.serving.count > 1 && !view.maintenanceMode
             && !view.nodes.contains { $0.maintenance || $0.unclean }
-            && !view.resources.contains { $0.isWorkload && !$0.managed && !$0.nodes.isEmpty }
+            && !view.resources.contains { $0.isWorkload && $0.blocked }
     }
 
     private var neededNodes: [String] {
@@ -41,13 +41,16 @@ struct CrashCheck: Sendable {
     /// One for each node whose crash would leave a service down.
     func faults(runner: any CommandRunner) async throws(ClusterError) -> [ReadinessCheck] {
         var found: [ReadinessCheck] = []
+        // Status names an unmanaged resource already. It must not hide the faults of the others.
+        let hasUnmanaged: Bool = view.resources.contains { $0.isWorkload && !$0.managed && !$0.nodes.isEmpty }
+        let cib: CIBReading = hasUnmanaged ? try CIBReading(PreviewEdit.managingEverything(in: cib.stored)) : cib
         for node in applies ? neededNodes : [] {
             let result: Rehearsal = try await Rehearsal(.crash(node: node), on: cib, runner: runner)
             let loss: ServiceLoss = ServiceLoss(cib: cib, view: view, rest: result.before)
             let stopping: [String] = loss.lost(after: result.after.filter { $0.node != node })
             let lost: [String] = stopping.filter { !loss.isExpendable($0) }
             guard !lost.isEmpty else {
-                if !stopping.isEmpty, let fault = try await evacuationFault(of: node, loss, runner) {
+                if !stopping.isEmpty, !hasUnmanaged, let fault = try await evacuationFault(of: node, loss, runner) {
                     found.append(fault)
                 }
                 continue

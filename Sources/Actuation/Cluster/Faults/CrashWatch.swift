@@ -18,7 +18,8 @@ package actor CrashWatch {
         AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     /// The newest observation, until it has been checked.
     private var due: CrashCheck?
-    /// Of the newest observation of an idle cluster.
+    private var busySince: MonotonicInstant?
+    /// Of the newest observation that could be checked.
     private var latest: CrashCheck.Basis?
     /// What the newest observation showed without a simulation.
     private var evident: [ReadinessCheck] = []
@@ -36,12 +37,17 @@ package actor CrashWatch {
         }
     }
 
-    /// Completes the faults of a new observation. A cluster in transition is not checked.
+    /// Completes the faults of a new observation. A cluster in transition is checked only if that lasts, and
+    /// not during a live migration, when Pacemaker counts the guest on two nodes.
     func observe(_ view: ClusterView, _ cib: CIBReading) -> [ReadinessCheck] {
         let all: [ReadinessCheck] = view.faults ?? []
         evident = all.filter { $0.code == CrashCheck.code }
         due = nil
-        if view.transition == .idle {
+        busySince = view.transition == .active ? busySince ?? clock.now() : nil
+        let isOverdue: Bool = busySince.map { $0.age(at: clock.now()) >= Self.longestPause } ?? false
+        if view.transition == .idle
+            || isOverdue && !view.resources.contains(where: { $0.nodes.count > 1 || $0.role == "Migrating" })
+        {
             let check: CrashCheck = CrashCheck(cib: cib, view: view)
             latest = check.basis
             if latest != result.basis {

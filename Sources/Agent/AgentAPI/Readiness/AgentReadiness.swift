@@ -161,7 +161,7 @@ package struct AgentReadiness {
         }
         return obstacle(
             name, "evacuation of \(name) is rate-limited", detail: answer.evidence,
-            "The limit does not apply to crash recovery or to a drain, and urgent faults have a separate budget.",
+            "The limit does not apply to crash recovery or to a drain. It applies to an urgent fault only once all urgent moves of the day are used.",
             isPlanned: true)
     }
 
