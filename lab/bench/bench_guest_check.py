@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""bench_guest_check.py BUILD: `forewarn check-host` on a node that runs 50 guests, against 50 bare `virsh dumpxml` calls.
+"""bench_guest_check.py BUILD: `forewarn check-host` on a node with 50 guests, against 50 bare `virsh dumpxml` calls.
 The guests are virt-install's, with UEFI, a disk, a CD and VNC. They are paused, so that they use no processor."""
 
 import pathlib

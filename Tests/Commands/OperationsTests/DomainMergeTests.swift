@@ -24,6 +24,10 @@ struct DomainMergeTests {
             (Self.domain(memory: 3, both), Self.domain(memory: 2, both), Self.domain(memory: 3, both)),
             (Self.domain(memory: 3, both), Self.domain(memory: 4), Self.domain(memory: 4)),
             (Self.domain(memory: 4, Self.disk("vda", "/old")), Self.domain(memory: 4), Self.domain(memory: 4)),
+            (
+                Self.domain(memory: 4, "<video/>"), Self.domain(memory: 4),
+                Self.domain(memory: 4, "<video/>" + Self.disk("vda", "/a"))
+            ),
         ] {
             #expect(try DomainMerge(stored, live: live, baseline: baseline).result.text == wanted.text)
             baseline = DomainMerge.baseline(of: [wanted, live])

@@ -51,7 +51,7 @@ struct GuestAuditTests {
     }
 
     @Test(arguments: [
-        ("sed -i s/a.img/b.img/ node.xml", "b.img (raw), but would restart with"), ("rm a.img", "has no file"),
+        ("sed -i s/a.img/b.img/ node.xml", "b.img (raw) as its disk vda, but would restart with"), ("rm a.img", "has no file"),
         ("cdrom /gone.iso", "has no file /gone.iso"), (mount + "cdrom /gone.iso", "has no file /gone.iso"),
         (#"device "<graphics type='vnc' listen='192.0.2.9'/>""#, "listen address 192.0.2.9"),
         (#"device "<interface type='bridge'><source bridge='gone0'/></interface>""#, "no bridge or interface gone0"),
@@ -59,6 +59,11 @@ struct GuestAuditTests {
         (#"device "<emulator>/gone/qemu</emulator>""#, "has no file /gone/qemu"),
         (#"sed -i "s/<type>/<type machine='q53'>/" vm.xml"#, "machine type q53"),
         ("sed -i 's|</os>|<loader>/gone.fd</loader>&|' vm.xml", "has no file /gone.fd"),
+        (#"sed -i "s/dev='vda'/& bus='virtoi'/" vm.xml"#, "'virtoi'"),
+        (
+            #"sed -i "s|a.img'/>|b.img'/><backingStore type='file'><format type='raw'/><source file='$PWD/a.img'/></backingStore>|" node.xml"#,
+            "Let a running backup finish"
+        ),
         ("rm vm.xml", "is missing"), ("rm node.xml", "libvirt does not answer"),
     ])
     func statusNamesTheGuestAndTheCause(edit: String, cause: String) async throws {

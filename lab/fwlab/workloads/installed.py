@@ -31,7 +31,9 @@ def install(node: str, is_uefi: bool, disk_format: str, listen: str) -> None:
 
 
 @contextlib.contextmanager
-def guest(node: str, is_uefi: bool = False, disk_format: str = "raw", listen: str = "127.0.0.1") -> Iterator[vm.Machine]:
+def guest(
+    node: str, is_uefi: bool = False, disk_format: str = "raw", listen: str = "127.0.0.1"
+) -> Iterator[vm.Machine]:
     """The guest serves its client from the shared disk. Only libvirt on `node` knows it."""
     machine = vm.Machine(is_shared=True)
     with (

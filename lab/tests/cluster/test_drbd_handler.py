@@ -1,4 +1,4 @@
-"""Forewarn's DRBD fence handler with real Pacemaker and DRBD's own script. make test-debian13 runs it on Pacemaker 3."""
+"""The DRBD fence handler with real Pacemaker and DRBD's own script. make test-debian13 runs it on Pacemaker 3."""
 
 import pytest
 from fwlab import bmc, profile
@@ -37,7 +37,8 @@ def bans_peer(drill: Drill, *arguments: str) -> str:
 @pytest.mark.spoils_lab
 def test_drbd_handler(drill: Drill) -> None:
     """It bans a living or fenced peer without waiting, and a crashed one only once that is fenced."""
-    guest = f"""<configuration><resources><primitive id="vm1" class="ocf" provider="pacemaker" type="Dummy"/></resources>
+    guest = f"""<configuration><resources>
+    <primitive id="vm1" class="ocf" provider="pacemaker" type="Dummy"/></resources>
     <constraints><rsc_location id="vm1-home" rsc="vm1" node="{B}" score="-INFINITY"/></constraints></configuration>"""
     with resources.configured(CLONE), resources.configured(guest):
         resources.wait_idle()

@@ -33,15 +33,33 @@ def protect(drill: Drill, machine: vm.Machine) -> None:
     wait_protected(drill)
 
 
+def boot(drill: Drill, node: str) -> None:
+    health.revive(node)
+    drill.until(f"{node} to boot", lambda: nodes.enter(node, ["test", "-e", "/run/lab/booted"]), PATIENCE, 0.5)
+    hypervisor.boot(node)
+    health.bring_about(True, PATIENCE)
+
+
+def disable(drill: Drill, node: str) -> None:
+    resources.command("crm_resource", "-r", vm.NAME, "--meta", "-p", "target-role", "-v", "Stopped")
+    # This guest ignores its power button.
+    drill.until("the stop to begin", lambda: resources.instances(vm.NAME) == {node: "Stopping"}, PATIENCE, 0.5)
+    hypervisor.virsh(node, "destroy", vm.NAME)
+    resources.wait_idle()
+
+
+def enable(drill: Drill) -> None:
+    resources.command("crm_resource", "-r", vm.NAME, "--meta", "-d", "target-role")
+    drill.until("the guest to start", lambda: "Started" in resources.instances(vm.NAME).values(), PATIENCE, 0.5)
+    wait_protected(drill)
+
+
 def survives_crash(drill: Drill, machine: vm.Machine) -> None:
     """The guest boots on node-b, and node-a does not start it when it boots again."""
     hosts = [node for node, _ in machine.hosts]
     crash_and_fence(drill, A, B)
     machine.wait_on(B)
-    health.revive(A)
-    drill.until(f"{A} to boot", lambda: nodes.enter(A, ["test", "-e", "/run/lab/booted"]), PATIENCE, 0.5)
-    hypervisor.boot(A)
-    health.bring_about(True, PATIENCE)
+    boot(drill, A)
     drill.stays(f"{A} has no guest", 5, lambda: not hypervisor.virsh(A, "list", "--all"), 1)
     machine.check_hosts(*hosts, B)
     wait_protected(drill)
@@ -89,7 +107,7 @@ def firmware_is_copied(drill: Drill) -> None:
 @pytest.mark.seconds(240)
 @pytest.mark.parametrize("kind", ["bios-raw", "uefi-qcow2"])
 def test_vm_installed(drill: Drill, kind: str) -> None:
-    """The guest is protected, migrates there and back, and runs once after a crash of the node that had its autostart."""
+    """The guest is protected, migrates there and back, and runs once after a crash of its first node."""
     is_uefi, disk_format = kind.startswith("uefi"), kind.partition("-")[2]
     with installed.guest(A, is_uefi, disk_format) as machine:
         if is_uefi:
@@ -108,6 +126,11 @@ def test_vm_installed(drill: Drill, kind: str) -> None:
             drill.check("manufacturing" not in log.read_text(), "the guest got a new TPM")
         drill.check(installed.PASSWORD not in resources.command("cibadmin", "--query"), "the CIB has the password")
         drill.note(f"{installed.check_disk(machine, shared_disk.IMAGE, disk_format)} writes are on the disk")
+        disable(drill, B)
+        newest = [path.read_bytes() for path in installed.firmware(B)]
+        expect(drill, A, UPDATE, 0)
+        drill.check([path.read_bytes() for path in installed.firmware(A)] == newest, f"{A} keeps an older state")
+        enable(drill)
 
 
 def second_disk(target: str) -> str:
@@ -128,11 +151,30 @@ def pivot(drill: Drill, machine: vm.Machine) -> None:
         drill.note(f"{installed.check_disk(machine, image)} writes are on the new disk")
 
 
+def missed(drill: Drill, _: vm.Machine) -> None:
+    """A node that is off during a pivot neither starts the guest nor spreads its old definition."""
+    with shared_disk.exported("second", 10811):
+        crash_and_fence(drill, B, A)
+        hypervisor.virsh(A, "blockcopy", vm.NAME, "vda", "--xml", second_disk("vda"), "--reuse-external", "--pivot")
+        expect(drill, A, UPDATE, 0, f"do not run on {B}", "Next:")
+        boot(drill, B)
+        text = wait_status(drill, A, "NOT PROTECTED", "old disks", "forewarn protect vm")
+        text += expect(drill, A, "doctor", 1, "old disks")
+        drill.check("--delete" not in text and "Remove the constraint" not in text, "the advice is to remove the ban")
+        disable(drill, A)
+        expect(drill, B, UPDATE, 0, f"{B}: update", f"may run on {B} again")
+        for node in (A, B):
+            drill.check("second" in hypervisor.definition(node, vm.NAME).read_text(), f"{node} has the old disk")
+        enable(drill)
+
+
 def iso(drill: Drill, machine: vm.Machine) -> None:
     hypervisor.virsh(A, "change-media", vm.NAME, "sda", "--eject", "--force")
     nodes.enter(B, ["rm", installed.ISO])
     reported(drill, B, installed.ISO)
     update(drill, f"- <source file='{installed.ISO}'/>")
+    hypervisor.virsh(A, "change-media", vm.NAME, "sda", installed.ISO, "--insert")
+    changes_nothing(drill, A, UPDATE, 1, f"{B} has no file {installed.ISO}")
     survives_crash(drill, machine)
 
 
@@ -165,7 +207,7 @@ def hardware(drill: Drill, machine: vm.Machine) -> None:
 
 
 @pytest.mark.seconds(150)
-@pytest.mark.parametrize("change", [pivot, iso, typo, hardware])
+@pytest.mark.parametrize("change", [pivot, missed, iso, typo, hardware])
 def test_vm_changed(drill: Drill, change: Callable[[Drill, vm.Machine], None]) -> None:
     """A change ends PROTECTED. One run of protect repairs that, and the guest then survives a crash."""
     with installed.guest(A) as machine:

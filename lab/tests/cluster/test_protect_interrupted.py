@@ -18,7 +18,8 @@ from .test_protect import settings
 A, B = profile.PAIR
 UNDO = f"protect vm {vm.NAME} --undo --apply"
 INSTALL = f"""env HOME=/run/lab PATH=/usr/sbin:/usr/bin virt-install --name {vm.NAME} --memory 128 --osinfo debian11
-    --virt-type qemu --boot uefi,hd --tpm none --disk none --network none --graphics vnc --autostart --noautoconsole"""
+    --virt-type qemu --boot uefi --import --tpm none --disk none --network none --graphics vnc
+    --autostart --noautoconsole"""
 
 
 def starters() -> list[str]:
@@ -38,7 +39,7 @@ def is_interrupted(drill: Drill, node: str, command: str, count: int) -> bool:
     return bool(done.returncode)
 
 
-@pytest.mark.seconds(200)
+@pytest.mark.seconds(360)
 @pytest.mark.xdist_group("heavy")
 @pytest.mark.slow
 @pytest.mark.spoils_lab

@@ -77,6 +77,12 @@ package struct PlacementBlockers {
                 text: "DRBD has banned the outdated copy on \(node) (\(ban.id)); let it resynchronise",
                 commands: ["drbdadm status"])
         }
+        if ban.id.hasPrefix(GuestChecks.outdatedPrefix) {
+            return Blocker(
+                kind: .temporaryBan,
+                text: "its definition on \(node) names old disks; run forewarn protect vm with the guest's name there",
+                commands: [])
+        }
         if ban.id.hasPrefix("cli-") {
             return Blocker(
                 kind: .temporaryBan, text: "\(ban.id) was left from a manual move or ban", commands: [removal])

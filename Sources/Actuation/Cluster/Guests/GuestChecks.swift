@@ -8,6 +8,8 @@ package struct GuestChecks: Equatable, Sendable {
     package static let attribute: String = "#forewarn-guest-checks"
     /// Each new value of this attribute has its node run the check.
     package static let request: String = "#forewarn-check-request"
+    /// Of the constraints that keep a guest off a node whose definition names old disks.
+    package static let outdatedPrefix: String = "forewarn-outdated-"
     /// In place of the digest of a file that does not exist.
     package static let missing: String = "-"
     /// Keeps the value below the kernel's limit for an argument. Further faults are published without their cause.

@@ -77,7 +77,14 @@ struct GuestAudit {
             let stored: DomainText = guest.definition
         else { return }
         for change in DomainHardware(stored.xml).differences(from: live) {
-            if change.losesData {
+            if change.isOverlay {
+                fail(
+                    guest,
+                    "\(guest.id) \(change.text), without the writes since that snapshot. Let a running backup finish",
+                    run:
+                        "virsh blockcommit --active --pivot \(guest.name.shellWord) \(String(change.key.split(separator: " ").last ?? "").shellWord)   # only if a backup has left the snapshot behind"
+                )
+            } else if change.losesData {
                 fail(guest, "\(guest.id) \(change.text)", run: update(of: guest))
             } else {
                 warn(guest, "\(guest.id) \(change.text).")
@@ -95,6 +102,12 @@ struct GuestAudit {
             fail(
                 guest, "\(guest.id) cannot start on \(local), where libvirt does not answer",
                 run: "virsh --connect qemu:///system list")
+        }
+        if let error: String = guest.syntaxError {
+            fail(
+                guest,
+                "\(guest.id) cannot start on \(local), where libvirt rejects \(guest.member.definitionFile) (\(error))",
+                run: update(of: guest))
         }
         for lack in guest.lacks {
             fail(guest, "\(guest.id) cannot start on \(local), which \(lack)", run: update(of: guest))
@@ -121,7 +134,10 @@ struct GuestAudit {
                 diagnoses.append(
                     Diagnosis(
                         .warn, "guest-firmware", guest.id,
-                        "\(node) has \(copy) of the \(own.file.label) of \(guest.id), which it needs after a crash of \(host).",
+                        "\(node) has \(copy) of the \(own.file.label) of \(guest.id), which it needs after a crash of \(host)."
+                            + (digest == GuestChecks.missing
+                                ? ""
+                                : " If the guest lost keys or boot entries in a restart, save \(path) on \(node) first."),
                         run: [
                             guest.record == nil
                                 ? "tar -cP \(path) | ssh \(node.shellWord) tar -xP   # on \(host)" : update(of: guest)

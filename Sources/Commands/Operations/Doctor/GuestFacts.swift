@@ -11,6 +11,7 @@ struct GuestFacts {
         var definition: DomainText?
         /// Why there is no definition; nil if its storage is on another node.
         var defect: String?
+        var syntaxError: String?
         var lacks: [String] = []
         var firmware: [(file: FirmwareFile, digest: String)] = []
 
@@ -51,7 +52,10 @@ struct GuestFacts {
             libvirtAnswers
             ? await DomainCheck(uri: hypervisor.uri).lacks(of: wanted.mapValues(\.xml), among: cluster) : [:]
         let firmware: [String: [FirmwareFile]] = await FirmwareFile.unshared(of: wanted, in: cib)
+        let errors: [String: String] = await Hypervisor.syntaxErrors(
+            in: guests.filter { wanted[$0.id] != nil }.map(\.member.definitionFile))
         for (index, guest) in guests.enumerated() {
+            guests[index].syntaxError = errors[guest.member.definitionFile]
             guests[index].lacks = lacks[guest.id] ?? []
             guests[index].firmware = firmware[guest.id, default: []].map { ($0, $0.digest) }
         }

@@ -18,8 +18,8 @@ struct DomainHardware {
         let live: Part?
 
         var losesData: Bool { stored?.data != nil || live?.data != nil }
-        /// The disk is in both, and the running guest writes somewhere else.
-        var isMovedData: Bool { stored?.data != nil && live?.data != nil }
+        /// An external snapshot lies on the file's disk, as during a backup.
+        var isOverlay: Bool { stored?.data.map { live?.details.contains($0) == true } ?? false }
 
         /// Follows the guest's name.
         var text: String {

@@ -2,8 +2,9 @@ internal import Cluster
 internal import HealthModel
 
 /// Carries the changes of a running guest into its definition, and keeps the edits that wait for its next start.
+/// A disk that the guest writes to is always kept.
 struct DomainMerge {
-    /// By part: its digests in the running guest and in the file when they were last merged. Any other value of the
+    /// By part: its digests in the file and in the running guest when they were last merged. Any other value of the
     /// running guest is a change that was made to it since.
     typealias Baseline = [String: [String]]
 
@@ -15,7 +16,8 @@ struct DomainMerge {
         let running: DomainHardware = DomainHardware(live.xml)
         let changes: [DomainHardware.Difference] = DomainHardware(stored.xml).differences(from: running).filter {
             change in
-            change.isMovedData || baseline?[change.key, default: [""]].contains(running.digest(of: change.key)) != true
+            change.live?.data != nil
+                || baseline?[change.key, default: [""]].contains(running.digest(of: change.key)) != true
         }
         try take(changes, from: live)
     }
@@ -38,6 +40,15 @@ struct DomainMerge {
         let present: Set<[String?]> = Set(
             result.xml.descendants("controller").map { [$0["type"], $0["index"] ?? "0"] })
         try take(from: source) { $0.name == "controller" && !present.contains([$0["type"], $0["index"] ?? "0"]) }
+    }
+
+    /// Whether a disk was removed, or a writable one added or replaced.
+    static func changesDisks(_ file: DomainText, since baseline: Baseline) -> Bool {
+        let hardware: DomainHardware = DomainHardware(file.xml)
+        return Set(hardware.parts.keys).union(baseline.keys).contains { key in
+            (hardware.parts[key].map { $0.data != nil } ?? key.hasPrefix("disk"))
+                && hardware.digest(of: key) != baseline[key]?.first
+        }
     }
 
     static func baseline(of domains: [DomainText]) -> Baseline {

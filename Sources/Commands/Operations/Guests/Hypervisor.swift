@@ -32,6 +32,22 @@ struct Hypervisor: Sendable {
             : "Check that libvirt runs there and accepts this connection."
     }
 
+    /// The misspelt values in definition files, by path. libvirt's test driver parses them without touching the host. It lacks
+    /// features of the QEMU driver, so its other errors do not count.
+    static func syntaxErrors(in paths: [String]) async -> [String: String] {
+        guard !paths.isEmpty else { return [:] }
+        let outcome: CommandResult = await Hypervisor(remote: "test:///default").result([
+            paths.map { "define --file \($0.shellWord)" }.joined(separator: "; ")
+        ])
+        let lines: [Substring] = String(decoding: outcome.errorOutput, as: UTF8.self).split(separator: "\n").map {
+            $0.trimmingPrefix("error: ")
+        }
+        return zip(lines, lines.dropFirst()).reduce(into: [:]) { errors, pair in
+            guard pair.1.contains(#/: ([Ii]nvalid value|[Uu]nknown) /#) else { return }
+            errors[String(pair.0.trimmingPrefix("Failed to define domain from "))] = String(pair.1)
+        }
+    }
+
     /// The "Name: value" lines of virsh.
     static func fields(_ output: String) -> [String: String] {
         output.split(separator: "\n").reduce(into: [:]) { fields, line in

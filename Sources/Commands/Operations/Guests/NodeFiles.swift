@@ -21,6 +21,16 @@ struct NodeFiles {
             ?? nil
     }
 
+    /// Unix time; nil if there is no such file.
+    func modified(_ path: String) async throws -> Double? {
+        guard let remote else { return try FileFacts.read(path).map { Double($0.modified) / 1e9 } }
+        let answer: [UInt8]?? = try await withVolume(path, on: remote, createsFolder: false) {
+            try await query(["vol-dumpxml"] + $0.options, of: remote)
+        }
+        guard case let xml?? = answer else { return nil }
+        return Double(try XMLTree(parsing: xml).descendants("mtime").first?.text ?? "") ?? 0
+    }
+
     /// - Parameter isText: it may be padded with line ends. libvirt cannot rename or shorten a file, and a definition must
     ///   never be missing: the resource agent would report its guest as stopped.
     func write(_ content: [UInt8], to path: String, isText: Bool = false) async throws {
@@ -36,7 +46,14 @@ struct NodeFiles {
             return try PrivateFile.replace(path, with: content)
         }
         let isStored: Bool? = try await withVolume(path, on: remote, createsFolder: true) { volume in
-            let size: Int? = try await download(volume, from: remote)?.count
+            let upload: [String] = ["vol-upload", "--file", "/proc/self/fd/0"] + volume.options
+            let old: [UInt8]? = try await download(volume, from: remote)
+            let size: Int? = old?.count
+            if isText, let old, old.count < content.count {
+                // On a full disk this fails, and leaves the old text readable.
+                try await remote.virsh(upload, input: old + repeatElement(0x0A, count: content.count - old.count))
+                guard try await download(volume, from: remote)?.count == content.count else { return false }
+            }
             let excess: Int = max(0, (size ?? 0) - content.count)
             let padded: [UInt8] = content + repeatElement(0x0A, count: isText ? excess : 0)
             if excess > 0, !isText { try await remote.virsh(["vol-delete"] + volume.options) }
@@ -46,7 +63,7 @@ struct NodeFiles {
                     "--format", "raw",
                 ])
             }
-            try await remote.virsh(["vol-upload", "--file", "/proc/self/fd/0"] + volume.options, input: padded)
+            try await remote.virsh(upload, input: padded)
             return try await download(volume, from: remote) == padded
         }
         guard isStored == true else {
@@ -76,7 +93,12 @@ struct NodeFiles {
     }
 
     private func download(_ volume: Volume, from remote: Hypervisor) async throws -> [UInt8]? {
-        do { return try await remote.bytes(["vol-download", "--file", "/proc/self/fd/1"] + volume.options) } catch {
+        try await query(["vol-download", "--file", "/proc/self/fd/1"] + volume.options, of: remote)
+    }
+
+    /// nil if there is no such volume.
+    private func query(_ arguments: [String], of remote: Hypervisor) async throws -> [UInt8]? {
+        do { return try await remote.bytes(arguments) } catch {
             guard error.description.contains("Storage volume not found") else { throw error }
             return nil
         }

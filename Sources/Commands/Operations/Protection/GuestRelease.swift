@@ -51,6 +51,9 @@ struct GuestRelease {
         if let other: String = (hosts + [unlisted ?? local]).first(where: { $0 != local }) {
             throw OperationsError("\(name) is running on \(other). Run this command there first, then here.")
         }
+        guard !OutdatedNodes(resource: record.resource).names(in: cib).contains(local) else {
+            throw OperationsError("\(local) has an outdated definition of \(name). Run \(request.command) first.")
+        }
         guard let text: String = try GuestFiles.text(files.definition) else {
             throw OperationsError("\(files.definition) is missing. Copy it from another node.")
         }
@@ -65,6 +68,11 @@ struct GuestRelease {
         }
         func handBack() async throws {
             var definition: DomainText = try DomainText(text)
+            if try await Hypervisor().domain(name)?.isDefined == true,
+                case let edited = try await Hypervisor().definition(of: name), edited.digest != record.digest
+            {
+                definition = try DomainMerge(edited: edited, file: definition, offered: record.editorBaseline).result
+            }
             if isRunning {
                 // This fails if the guest has moved since the plan was made.
                 let live: DomainText = try await Hypervisor().definition(of: name, isLive: true)

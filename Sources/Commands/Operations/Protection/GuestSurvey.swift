@@ -49,6 +49,11 @@ struct GuestSurvey {
     }
 
     func addUndefining(to plan: inout GuestPlan) {
+        // After a block job, libvirt writes the file of a guest that was undefined while it ran, and reads it at its next start.
+        let leftover: String = "/etc/libvirt/qemu/\(name).xml"
+        if !defining.contains(local), FileName.exists(leftover) {
+            plan.add(["\(local): delete libvirt's leftover \(leftover)"]) { try FileName.remove(leftover) }
+        }
         for node in defining {
             plan.add(["\(node): undefine \(name) in libvirt, so that only the cluster can start it"]) {
                 try await hypervisor(on: node).undefine(name)

@@ -14,6 +14,7 @@ struct GuestUpdate {
     private var record: GuestRecord { resources.record }
     private var name: String { record.name }
     private var files: GuestFiles { GuestFiles(name: name) }
+    private var bans: OutdatedNodes { OutdatedNodes(resource: record.resource) }
     private var command: String { "forewarn protect vm \(name)" }
 
     func add(to plan: inout GuestPlan) async throws {
@@ -24,7 +25,15 @@ struct GuestUpdate {
                 String(decoding: $0.reversed().drop { $0 <= 0x20 }.reversed(), as: UTF8.self) + "\n"
             }
         }
-        let source: String = survey.host ?? ([local] + nodes).first { texts[$0] != nil } ?? local
+        let outdated: [String] = bans.names(in: resources.cib)
+        guard
+            let source: String = survey.host
+                ?? ([local] + nodes).first(where: { texts[$0] != nil && !outdated.contains($0) })
+        else {
+            throw OperationsError(
+                "No node that is online has the current definition of \(name). Bring back the node that ran it last, or restore \(files.definition)."
+            )
+        }
         let live: DomainText? = try await survey.liveDefinition()
         let wanted: DomainText = try await definition(on: source, texts: texts, live: live)
         var targets: [String] = [local]
@@ -41,16 +50,35 @@ struct GuestUpdate {
             }
             addWriting(wanted, on: targets, texts: texts, to: &plan)
         }
-        try await FirmwareCopy(of: wanted, survey: survey, cib: resources.cib).add(
-            from: source, to: targets, replaces: live != nil, plan: &plan)
+        let firmware: FirmwareCopy = await FirmwareCopy(of: wanted, survey: survey, cib: resources.cib)
+        if live == nil {
+            try await firmware.addNewest(among: nodes, to: targets, plan: &plan)
+        } else {
+            try await firmware.add(from: source, to: targets, replaces: true, plan: &plan)
+        }
+        bans.addEndOfBans(of: targets.filter(outdated.contains), in: cluster, to: &plan)
+        try await addSavingOfUnusedEdits(besides: source, to: &plan)
+    }
+
+    /// The guest has left those nodes since, so their edits may predate other changes.
+    private func addSavingOfUnusedEdits(besides source: String, to plan: inout GuestPlan) async throws {
+        for node in survey.defining where node != source && resources.isHandedOver {
+            let (defined, path): (DomainText, String) = (
+                try await survey.hypervisor(on: node).definition(of: name), files.definition + ".unused"
+            )
+            guard defined.digest != record.digest else { continue }
+            plan.add(["\(node): keep libvirt's own definition, which is not applied, in \(path)"]) {
+                try await survey.files(on: node).write(Array(defined.text.utf8), to: path)
+            }
+        }
     }
 
     /// What `virsh edit` has left in libvirt, or else the file, with the changes of the running guest.
     private func definition(on source: String, texts: [String: String], live: DomainText?) async throws -> DomainText {
         var text: String? = ([source] + nodes).compactMap { texts[$0] }.first ?? live?.text
         // Before the handover, libvirt has only its old definitions.
-        if resources.isHandedOver, let node: String = ([source] + nodes).first(where: survey.defining.contains) {
-            let defined: DomainText = try await survey.hypervisor(on: node).definition(of: name)
+        if resources.isHandedOver, survey.defining.contains(source) {
+            let defined: DomainText = try await survey.hypervisor(on: source).definition(of: name)
             if defined.digest != record.digest {
                 let file: DomainText = (try? DomainText(text ?? "")) ?? defined
                 text = try DomainMerge(edited: defined, file: file, offered: record.editorBaseline).result.text
@@ -80,8 +108,11 @@ struct GuestUpdate {
         ])
         let old: [DomainText] = texts.values.filter { $0 != wanted.text }.compactMap { try? DomainText($0) }
         if nodes.contains(where: { texts[$0] != wanted.text }) {
-            try await requireValid(wanted, unlike: old + [live].compactMap(\.self))
-            new.storage = try await storage(of: wanted, old: old)
+            let proof: DefinitionProof = DefinitionProof(
+                resources: resources, survey: survey, local: local, cluster: cluster)
+            try await proof.requireMedia(of: wanted, on: nodes.filter { $0 != local })
+            try await proof.requireValid(wanted, unlike: old + [live].compactMap(\.self))
+            new.storage = try await proof.storage(of: wanted, old: old)
         }
         // Only a run on the node itself can prove that such a name means the same disk there.
         let devices: [String] = new.storage.identities.keys.filter {
@@ -104,6 +135,12 @@ struct GuestUpdate {
                 try await cluster.change(from: resources.cib, to: draft)
             }
         }
+        let remaining: [String] = record.nodes.filter {
+            resources.cib.memberNames.contains($0) && !targets.contains($0)
+        }
+        if DomainMerge.changesDisks(wanted, since: record.baseline ?? DomainMerge.baseline(of: old + [wanted])) {
+            bans.addBans(of: remaining.filter { !bans.names(in: resources.cib).contains($0) }, in: cluster, to: &plan)
+        }
         addWriting(wanted, on: targets, texts: texts, to: &plan)
         // Last, or a second run would take the running guest's changes for old ones.
         if (new.baseline, new.editorBaseline) != (record.baseline, record.editorBaseline) {
@@ -114,9 +151,6 @@ struct GuestUpdate {
         for change in DomainHardware(wanted.xml).differences(from: DomainHardware((live ?? wanted).xml)) {
             plan.notes.append(
                 "\(name) \(change.text). To apply that, run: crm_resource --restart --resource \(record.resource)")
-        }
-        let remaining: [String] = record.nodes.filter {
-            resources.cib.memberNames.contains($0) && !targets.contains($0)
         }
         if !remaining.isEmpty { plan.next = "run \(command) on \(remaining.listed), which this run cannot update." }
         return targets
@@ -134,33 +168,5 @@ struct GuestUpdate {
                 try await survey.files(on: node).write(Array(wanted.text.utf8), to: files.definition, isText: true)
             }
         }
-    }
-
-    /// A mistake must not reach the other nodes. libvirt's objection counts only if it accepts an earlier definition.
-    private func requireValid(_ wanted: DomainText, unlike earlier: [DomainText]) async throws {
-        let guests: ClusterGuests = try await ClusterGuests(from: local, in: resources.cib, runner: cluster.runner)
-        try await DefinitionCheck.requireStart(of: wanted, as: record.resource, among: guests, on: local)
-        guard let objection: String = await Hypervisor().objection(to: wanted), let last: DomainText = earlier.last,
-            await Hypervisor().objection(to: last) == nil
-        else { return }
-        throw OperationsError(
-            "libvirt rejects the new definition of \(name) (\(objection)). Correct \(files.definition) on \(local).")
-    }
-
-    private func storage(of wanted: DomainText, old: [DomainText]) async throws -> GuestStorage {
-        var storage: GuestStorage = record.storage
-        let disks: [DomainText.Disk] = try await GuestStorage.disks(of: wanted)
-        storage.identities = storage.identities.filter { disks.map(\.path).contains($0.key) }
-        for disk in disks where record.drbd?.volumes.contains(where: { $0.device == disk.path }) != true {
-            // The storage of a stopped guest may be inactive.
-            if survey.host == nil, old.allSatisfy({ $0.writableDisks.contains(disk) }) { continue }
-            guard let path: String = disk.path, try await storage.add(path, cib: resources.cib, run: ProgramRunner())
-            else {
-                throw OperationsError(
-                    "The disk \(disk.target) (\(disk.path ?? "no path")) is local to this node, so no other node could start \(name). Move it to shared storage (virsh blockcopy --pivot), merge a backup's overlay (virsh blockcommit --active --pivot), or detach it."
-                )
-            }
-        }
-        return storage
     }
 }
