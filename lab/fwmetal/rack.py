@@ -128,6 +128,8 @@ class Rack:
                 raise LabError(f"health, peer, proved fence paths and alarms of {server.name} are {state}")
             if mode not in (None, status["mode"]):
                 raise LabError(f"{server.name} is in mode {status['mode']}")
+            if "has not been checked yet" in str(status.get("protection")):
+                raise LabError(f"{server.name} has not simulated a crash yet")
             return status["cluster"].get("transition") == "idle"
 
         wait_for("the pair to be protected", lambda: all(map(holds, self.servers)), PATIENCE, 5)

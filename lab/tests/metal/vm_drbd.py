@@ -123,8 +123,8 @@ def notices_late(drill: Drill, late: Server) -> bool:
     with steps.link_cut(drill, active):
         nested.wait_drbd(idle, "ro:Secondary/Unknown ds:Outdated")
         drill.mark(f"the copy of {idle.name} is outdated")
-    nested.wait_replicated(active)
-    late.run(f"sed -i 's/{LATE_PING}/ping-timeout 30;/' /etc/drbd.d/vm1.res && drbdadm adjust vm1")
+        # With such different timeouts, the nodes' attempts to connect would keep missing each other.
+        late.run(f"sed -i 's/{LATE_PING}/ping-timeout 30;/' /etc/drbd.d/vm1.res && drbdadm adjust vm1")
     steps.intact(drill, active)
     return bool(idle.run(marks) != before)
 
