@@ -26,12 +26,13 @@ package struct GuestRequest {
             try validate()
             try LocalNode.requireRoot(for: "protect")
             try ProgramRunner().require("virsh", from: "libvirt-clients")
-            guard let cib: CIBReading = try await node.readCIB() else {
+            guard try await node.readCIB() != nil else {
                 throw OperationsError(
                     "Pacemaker is not running on this node. Run systemctl start pacemaker; a drained node stays drained. Without a cluster, run forewarn setup."
                 )
             }
             let local: String = try await node.cluster.localName()
+            let cib: CIBReading = try await Self.read(node.cluster, onceJoined: local)
             let plan: GuestPlan =
                 undoes
                 ? try await GuestRelease(request: self, cib: cib, local: local, cluster: node.cluster).plan()
@@ -42,6 +43,18 @@ package struct GuestRequest {
             StandardStream.error.line("forewarn: \(error)".withoutControls)
             return 1
         }
+    }
+
+    /// Right after its start, Pacemaker still has the configuration from before, and knows no other node.
+    private static func read(_ cluster: ClusterAccess, onceJoined local: String) async throws -> CIBReading {
+        for attempt in 0..<60 {
+            let cib: CIBReading = try await cluster.read()
+            let state: XMLTree? = cib.tree.child("status")?.children.first { $0["uname"] == local }
+            if cib.onlineMembers.contains(local), state?["join"] == "member" { return cib }
+            if attempt == 0 { Console().say("Waiting for \(local) to join the cluster ...") }
+            try await Task.sleep(for: .seconds(2))
+        }
+        throw OperationsError("\(local) has not joined the cluster. See crm_mon -1, and run the command again.")
     }
 
     func validate() throws(OperationsError) {
