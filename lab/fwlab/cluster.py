@@ -156,7 +156,7 @@ def attribute(node, name, ask=None):
 
 def statement(node):
     """What a node's agent tells its peer."""
-    done = nodes.enter(node, ["attrd_updater", "-Q", "-n", STATEMENT, "--output-as=xml"])
+    done = nodes.enter(node, ["attrd_updater", "-Q", "-N", node, "-n", STATEMENT, "--output-as=xml"])
     return json.loads(ElementTree.fromstring(done.stdout).find(".//attribute").get("value"))
 
 
