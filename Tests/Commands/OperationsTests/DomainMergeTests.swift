@@ -59,12 +59,18 @@ struct DomainMergeTests {
         #expect(DomainHardware(written.xml).differences(from: DomainHardware(live.xml)).map(\.text) == [])
     }
 
+    @Test(arguments: [nil, ["disk vda": ["other"]]] as [DomainMerge.Baseline?])
+    func libvirtsDefinitionNeverChangesADisk(offered: DomainMerge.Baseline?) throws {
+        let file = try Self.domain(Self.disk("vda", "/current") + Self.disk("vdb", "/b"))
+        #expect(try DomainMerge(edited: Self.domain(), file: file, offered: offered).result.text == file.text)
+    }
+
     @Test func anEditOfLibvirtsOldDefinitionKeepsLaterChanges() throws {
         let later = Self.disk("vdb", "/b")
         let merge = try DomainMerge(
             edited: Self.domain(memory: 2, "<video/>" + Self.disk("vda", "/a")), file: Self.domain(later),
             offered: DomainMerge.baseline(of: [Self.domain()]))
-        #expect(try merge.result.text == Self.domain(memory: 2, "<video/>" + later).text)
+        #expect(try merge.result.text == Self.domain(memory: 2, later).text)
     }
 
     @Test func aBackingFileCountsOnlyIfTheFileNamesIt() throws {

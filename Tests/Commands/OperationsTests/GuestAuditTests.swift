@@ -51,7 +51,8 @@ struct GuestAuditTests {
     }
 
     @Test(arguments: [
-        ("sed -i s/a.img/b.img/ node.xml", "b.img (raw) as its disk vda, but would restart with"), ("rm a.img", "has no file"),
+        ("sed -i s/a.img/b.img/ node.xml", "b.img (raw) as its disk vda, but would restart with"),
+        ("rm a.img", "has no file"),
         ("cdrom /gone.iso", "has no file /gone.iso"), (mount + "cdrom /gone.iso", "has no file /gone.iso"),
         (#"device "<graphics type='vnc' listen='192.0.2.9'/>""#, "listen address 192.0.2.9"),
         (#"device "<interface type='bridge'><source bridge='gone0'/></interface>""#, "no bridge or interface gone0"),

@@ -10,7 +10,7 @@ from fwlab.workloads import hypervisor, installed, resources, shared_disk, vm
 from fwlab.workloads.resources import PATIENCE
 
 from .protect_refusals import changes_nothing
-from .steps import crash_and_fence, expect, wait_protected, wait_status
+from .steps import crash_and_fence, expect, wait_plan, wait_protected, wait_status
 from .test_defaults import HOOK
 from .test_guest_checks import PROTECT, complaints
 from .test_protect import migrate
@@ -130,7 +130,10 @@ def test_vm_installed(drill: Drill, kind: str) -> None:
         newest = [path.read_bytes() for path in installed.firmware(B)]
         expect(drill, A, UPDATE, 0)
         drill.check([path.read_bytes() for path in installed.firmware(A)] == newest, f"{A} keeps an older state")
-        enable(drill)
+        for path in installed.firmware(B):
+            path.write_bytes(path.read_bytes() + b"newest")
+        expect(drill, A, f"{UPDATE} --undo", 0, *(["copy the TPM state"] if is_uefi else []))
+        drill.check(all(path.read_bytes().endswith(b"newest") for path in installed.firmware(A)), "it kept old state")
 
 
 def second_disk(target: str) -> str:
@@ -206,8 +209,24 @@ def hardware(drill: Drill, machine: vm.Machine) -> None:
         drill.check("327680" in running and "vdb" in running, f"the guest restarted without its changes: {running}")
 
 
+def unsaved(drill: Drill, _: vm.Machine) -> None:
+    """No drain restarts a guest on its old disk, and a pivot can be saved while the peer's libvirt is down."""
+    with shared_disk.exported("second", 10811):
+        resources.command("crm_resource", "-r", vm.NAME, "--meta", "-p", "allow-migrate", "-v", "false")
+        hypervisor.virsh(A, "blockcopy", vm.NAME, "vda", "--xml", second_disk("vda"), "--reuse-external", "--pivot")
+        expect(drill, A, "check-host", 0, "would restart with")
+        wait_plan(drill, A, 1, "target-ready", "other disks")
+        for node, address in ((A, "10.61.0.1"), (B, "10.61.0.2")):
+            edit(node, "127.0.0.1", address)
+        changes_nothing(drill, A, UPDATE, 1, f"listens on 10.61.0.2 on {B}")
+        edit(A, "10.61.0.1", "127.0.0.1")
+        hypervisor.kill(B, "libvirtd")
+        expect(drill, A, UPDATE, 0, f"{A}: update", f"do not run on {B}", f"{B} is left out")
+        hypervisor.start(B, "libvirtd")
+
+
 @pytest.mark.seconds(150)
-@pytest.mark.parametrize("change", [pivot, missed, iso, typo, hardware])
+@pytest.mark.parametrize("change", [pivot, missed, iso, typo, hardware, unsaved])
 def test_vm_changed(drill: Drill, change: Callable[[Drill, vm.Machine], None]) -> None:
     """A change ends PROTECTED. One run of protect repairs that, and the guest then survives a crash."""
     with installed.guest(A) as machine:

@@ -29,6 +29,8 @@ package struct GuestChecks: Equatable, Sendable {
         package var state: [String] = []
         /// Why the guest would not be recovered correctly; empty if it would.
         package var cause: String = ""
+        /// The running guest writes to other disks than its definition names.
+        package var hasUnsavedDisks: Bool = false
 
         package init() {}
     }
@@ -46,6 +48,7 @@ package struct GuestChecks: Equatable, Sendable {
             entry.sections = fields[1].split(separator: ".").map(String.init)
             entry.state = fields[2].split(separator: ".").map(String.init)
             entry.cause = Printable.clean(Data(base64Encoded: String(fields[3])) ?? Data(), limit: 400)
+            entry.hasUnsavedDisks = fields.last == "unsaved"
             entries[String(fields[0])] = entry
         }
     }
@@ -59,7 +62,7 @@ package struct GuestChecks: Equatable, Sendable {
             return [
                 id, entry.sections.joined(separator: "."), entry.state.joined(separator: "."),
                 Data(cause.utf8).base64EncodedString(),
-            ].joined(separator: ":")
+            ].joined(separator: ":") + (entry.hasUnsavedDisks ? ":unsaved" : "")
         }.sorted().joined(separator: " ")
     }
 

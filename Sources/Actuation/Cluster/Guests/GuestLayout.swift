@@ -10,6 +10,8 @@ struct GuestLayout: Sendable {
 
     let guests: [Guest]
     let view: ClusterView
+    /// The guests whose move would be a restart on other disks than they write to now.
+    private(set) var unsafeToRestart: Set<String> = []
     private let checked: GuestChecks
     private let checkRequest: String?
     /// Filesystem resource id to mount point.
@@ -24,6 +26,10 @@ struct GuestLayout: Sendable {
         self.view = view
         checkRequest = cib.transientAttributes(of: view.localNode)[GuestChecks.request]
         checked = GuestChecks(of: view.localNode, in: cib)
+        for case (let source?, let own) in Dictionary(grouping: guests.filter { !$0.migrates }, by: \.source) {
+            let checks: GuestChecks = GuestChecks(of: source, in: cib)
+            unsafeToRestart.formUnion(own.map(\.id).filter { checks.entries[$0]?.hasUnsavedDisks == true })
+        }
         for primitive in cib.primitives where primitive["type"] == "Filesystem" {
             mounts[primitive["id"] ?? ""] = CIBReading.parameters(of: primitive)["directory"]?.split(separator: "/")
         }

@@ -72,6 +72,12 @@ package actor GuestWatch {
         return layout.guests.map { guest in
             var view = guest.view
             view.readiness = readiness[guest.id] ?? [:]
+            guard layout.unsafeToRestart.contains(guest.id) else { return view }
+            for target in layout.view.nodes.map(\.name) where target != guest.source {
+                view.readiness[target] = .notReady(
+                    "it would restart on other disks than it writes to now; run forewarn doctor on \(guest.source ?? "its node")"
+                )
+            }
             return view
         }
     }

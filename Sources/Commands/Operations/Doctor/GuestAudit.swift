@@ -66,7 +66,7 @@ struct GuestAudit {
         if guest.record != nil, facts.defined.contains(guest.name) {
             warn(
                 guest,
-                "libvirt on \(local) has its own definition of \(guest.name), as after virsh edit. The cluster does not use it yet."
+                "libvirt on \(local) has its own definition of \(guest.name), as after virsh edit. The cluster does not use it."
             )
         }
     }
@@ -77,6 +77,7 @@ struct GuestAudit {
             let stored: DomainText = guest.definition
         else { return }
         for change in DomainHardware(stored.xml).differences(from: live) {
+            if change.losesData { checks.entries[guest.id]?.hasUnsavedDisks = true }
             if change.isOverlay {
                 fail(
                     guest,

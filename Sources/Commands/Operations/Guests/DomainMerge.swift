@@ -22,14 +22,15 @@ struct DomainMerge {
         try take(changes, from: live)
     }
 
-    /// The result of `virsh edit`, with the file's version of each part that was left as the editor offered it.
+    /// The file, with the memory and processors that `virsh edit` has changed. Nothing else of libvirt's definition is taken:
+    /// it may be an old one that a block job left behind, or have this host's CPU model written out.
     init(edited: DomainText, file: DomainText, offered: Baseline?) throws {
-        result = edited
+        result = file
         let hardware: DomainHardware = DomainHardware(edited.xml)
-        let untouched: [DomainHardware.Difference] = hardware.differences(from: DomainHardware(file.xml)).filter {
-            offered?[$0.key, default: [""]].contains(hardware.digest(of: $0.key)) == true
+        let changes: [DomainHardware.Difference] = DomainHardware(file.xml).differences(from: hardware).filter {
+            ["memory", "processors"].contains($0.key) && offered?[$0.key]?.contains(hardware.digest(of: $0.key)) != true
         }
-        try take(untouched, from: file)
+        try take(changes, from: edited)
     }
 
     private mutating func take(_ changes: [DomainHardware.Difference], from other: DomainText) throws {

@@ -32,6 +32,14 @@ struct DomainText {
 
     var name: String? { xml.child("name")?.text }
 
+    /// Those that only one host has.
+    var consoleAddresses: [String] {
+        xml.descendants("graphics").flatMap { [$0["listen"]] + $0.children("listen").map { $0["address"] } }
+            .compactMap(\.self).filter {
+                !["0.0.0.0", "::", "::0", "::1", "localhost"].contains($0) && !$0.hasPrefix("127.")
+            }
+    }
+
     /// By `GuestChecks.Section`. They ignore formatting, passwords, and the console's address, which may be each node's own.
     var sectionDigests: [String] {
         let elements: [XMLTree] =

@@ -152,10 +152,15 @@ struct GuestProtection {
     /// After a change of the guest or an interruption, on a reinstalled node, or for a replaced drive. What the operator has tuned stays.
     private func repair(_ record: GuestRecord) async throws -> GuestPlan {
         var plan: GuestPlan = GuestPlan()
-        let nodes: [String] = (record.nodes + [local]).removingDuplicates.filter(cib.onlineMembers.contains)
-        let survey: GuestSurvey = try await GuestSurvey(
-            of: name, on: nodes, from: local, transport: request.transport ?? record.transport)
+        let online: [String] = (record.nodes + [local]).removingDuplicates.filter(cib.onlineMembers.contains)
         let resources: GuestResources = GuestResources(record: record, cib: cib)
+        // A change of a guest that runs here must be saved even if a peer's libvirt is down.
+        let runsHere: Bool = try await Hypervisor().domain(name)?.isRunning == true
+        let survey: GuestSurvey = try await GuestSurvey(
+            of: name, on: online, from: local, transport: request.transport ?? record.transport,
+            toleratesSilence: runsHere && resources.isHandedOver)
+        let nodes: [String] = online.filter { survey.silent[$0] == nil }
+        plan.notes += survey.silent.sorted(by: <).map { "\($0.key) is left out: \($0.value)" }
         if !resources.isHandedOver { try requireCluster(record.nodes) }
         survey.addEndOfAutostart(to: &plan)
         try await GuestUpdate(resources: resources, survey: survey, nodes: nodes, local: local, cluster: cluster).add(

@@ -66,6 +66,8 @@ struct GuestRelease {
         if let defect: String = DefinitionCheck.defect(of: Array(text.utf8), expecting: name) {
             throw OperationsError("\(files.definition) \(defect). Correct it, or copy it from another node.")
         }
+        let firmware: FirmwareCopy? = isRunning ? nil : try await firmwareCopy(of: DomainText(text), record)
+        try await firmware?.addNewest(among: record.nodes.filter(cib.memberNames.contains), to: [local], plan: &plan)
         func handBack() async throws {
             var definition: DomainText = try DomainText(text)
             if try await Hypervisor().domain(name)?.isDefined == true,
@@ -101,6 +103,14 @@ struct GuestRelease {
             plan.notes.append(
                 "The current data is on \(layout.volumes.map(\.device).listed). The original image is out of date.")
         }
+    }
+
+    /// nil for a guest without such state, whose release needs no other node's libvirt.
+    private func firmwareCopy(of definition: DomainText, _ record: GuestRecord) async throws -> FirmwareCopy? {
+        guard await FirmwareFile.unshared(of: [name: definition], in: cib)[name]?.isEmpty == false else { return nil }
+        let survey: GuestSurvey = try await GuestSurvey(
+            of: name, on: record.nodes.filter(cib.memberNames.contains), from: local, transport: record.transport)
+        return await FirmwareCopy(of: definition, survey: survey, cib: cib)
     }
 
     /// The guest never was in the cluster, so it has not run on DRBD.

@@ -8,10 +8,19 @@ struct GuestSurvey {
     private let local: String
     private let transport: String
     private(set) var domains: [String: Hypervisor.Domain] = [:]
+    /// By node: why its libvirt could not be asked.
+    private(set) var silent: [String: String] = [:]
 
-    init(of name: String, on nodes: [String], from local: String, transport: String) async throws {
+    init(of name: String, on nodes: [String], from local: String, transport: String, toleratesSilence: Bool = false)
+        async throws
+    {
         (self.name, self.local, self.transport) = (name, local, transport)
-        for node in nodes { domains[node] = try await hypervisor(on: node).domain(name) }
+        for node in nodes {
+            do { domains[node] = try await hypervisor(on: node).domain(name) } catch {
+                guard toleratesSilence, node != local else { throw error }
+                silent[node] = error.description
+            }
+        }
         let hosts: [String] = nodes.filter { domains[$0]?.isRunning == true }
         guard hosts.count < 2 else {
             throw OperationsError(

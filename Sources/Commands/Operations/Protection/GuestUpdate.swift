@@ -36,6 +36,7 @@ struct GuestUpdate {
         }
         let live: DomainText? = try await survey.liveDefinition()
         let wanted: DomainText = try await definition(on: source, texts: texts, live: live)
+        try requireSharedConsole(wanted, texts: texts)
         var targets: [String] = [local]
         if source == local {
             targets = try await addChange(to: wanted, texts: texts, live: live, plan: &plan)
@@ -57,23 +58,40 @@ struct GuestUpdate {
             try await firmware.add(from: source, to: targets, replaces: true, plan: &plan)
         }
         bans.addEndOfBans(of: targets.filter(outdated.contains), in: cluster, to: &plan)
-        try await addSavingOfUnusedEdits(besides: source, to: &plan)
+        try await addSavingOfUnusedEdits(source: source, to: &plan)
     }
 
-    /// The guest has left those nodes since, so their edits may predate other changes.
-    private func addSavingOfUnusedEdits(besides source: String, to plan: inout GuestPlan) async throws {
-        for node in survey.defining where node != source && resources.isHandedOver {
+    /// Every node gets the same file, and could not start the guest on another node's address.
+    private func requireSharedConsole(_ wanted: DomainText, texts: [String: String]) throws {
+        for (node, text) in texts.sorted(by: <) {
+            guard let address: String = wanted.consoleAddresses.first,
+                let own: String = (try? DomainText(text))?.consoleAddresses.first, own != address
+            else { continue }
+            throw OperationsError(
+                "The console of \(name) listens on \(own) on \(node), and the new definition has \(address). Use 127.0.0.1 or 0.0.0.0 in \(files.definition) on the guest's node."
+            )
+        }
+    }
+
+    /// libvirt's definitions may predate other changes.
+    private func addSavingOfUnusedEdits(source: String, to plan: inout GuestPlan) async throws {
+        for node in survey.defining where resources.isHandedOver {
             let (defined, path): (DomainText, String) = (
                 try await survey.hypervisor(on: node).definition(of: name), files.definition + ".unused"
             )
             guard defined.digest != record.digest else { continue }
-            plan.add(["\(node): keep libvirt's own definition, which is not applied, in \(path)"]) {
+            if node == source {
+                plan.notes.append(
+                    "Of a virsh edit, only the memory and processors are taken. Make other changes in \(files.definition), and run the command again."
+                )
+            }
+            plan.add(["\(node): keep libvirt's own definition, which the cluster does not use, in \(path)"]) {
                 try await survey.files(on: node).write(Array(defined.text.utf8), to: path)
             }
         }
     }
 
-    /// What `virsh edit` has left in libvirt, or else the file, with the changes of the running guest.
+    /// The file, with the changes of `virsh edit` and of the running guest.
     private func definition(on source: String, texts: [String: String], live: DomainText?) async throws -> DomainText {
         var text: String? = ([source] + nodes).compactMap { texts[$0] }.first ?? live?.text
         // Before the handover, libvirt has only its old definitions.
