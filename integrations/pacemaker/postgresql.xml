@@ -1,4 +1,4 @@
-<!-- A PostgreSQL primary with a synchronous standby, in Debian's layout. See docs/guide/postgresql.md. -->
+<!-- A PostgreSQL primary with a synchronous standby, in Debian's layout. See docs/guide/databases.md. -->
 <configuration>
   <resources>
     <clone id="pg-clone">

@@ -16,6 +16,7 @@ from fwlab import agent, cluster, health, lab, profile, topology, workload_numbe
 from fwlab import node as nodes  # noqa: E402
 from fwlab.shell import LabError, boottime, say, wait_for  # noqa: E402
 from fwlab.workloads import postgresql, resources, vm  # noqa: E402
+from fwlab.workloads.database import ADDRESS  # noqa: E402
 from fwlab.workloads.resources import PATIENCE  # noqa: E402
 
 
@@ -80,7 +81,7 @@ def fill(node: str) -> None:
 
 def base_backup(node: str) -> float:
     copy, began = "/var/lib/postgresql/copy", time.monotonic()
-    postgresql.as_postgres(node, "pg_basebackup", "--host", postgresql.ADDRESS, "--pgdata", copy, "--checkpoint=fast")
+    postgresql.as_postgres(node, "pg_basebackup", "--host", ADDRESS, "--pgdata", copy, "--checkpoint=fast")
     seconds = time.monotonic() - began
     nodes.enter(node, ["sh", "-c", f"rm -r {copy} /var/lib/postgresql/*/main.old-*"])
     return seconds

@@ -126,6 +126,10 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         "etc-libvirt",
         "postgresql",
         "etc-postgresql",
+        "mysql",
+        "etc-mysql",
+        "redis",
+        "etc-redis",
     ):
         (disk / name).mkdir(parents=True, exist_ok=True)
     for name in (
@@ -141,6 +145,10 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         "var/lib/libvirt",
         "var/lib/swtpm-localca",
         "var/lib/postgresql",
+        "etc/mysql",
+        "var/lib/mysql",
+        "etc/redis",
+        "var/lib/redis",
         "usr/lib/ocf/resource.d/forewarn",
         "usr/lib/ocf/resource.d/heartbeat",
     ):
@@ -152,7 +160,7 @@ def prepare(node, build, binaries, cib, schedules="lab"):
     install(profile.LAB / "node/fence_rack", layer / "usr/sbin/fence_rack")
     install(profile.LAB / "node/systemctl", layer / "usr/bin/systemctl")
     install(profile.LAB / "node/shutdown", layer / "usr/sbin/shutdown")
-    postgresql_agents(layer / "usr/lib/ocf/resource.d")
+    database_agents(layer / "usr/lib/ocf/resource.d")
     product.configure(node, disk, schedules=schedules)
     for name in binaries:
         install(build / name, layer / ("usr/bin" if name == "forewarn" else "usr/sbin") / name)
@@ -169,9 +177,10 @@ def prepare(node, build, binaries, cib, schedules="lab"):
     script.chmod(0o755)
 
 
-def postgresql_agents(agents: pathlib.Path) -> None:
-    """Forewarn's lag agent, and the node's copy of the pgsql agent with the correction of docs/guide/postgresql.md."""
-    install(profile.EXAMPLES / "pgsql-lag", agents / "forewarn/pgsql-lag")
+def database_agents(agents: pathlib.Path) -> None:
+    """Forewarn's lag agents, and the node's copy of the pgsql agent with the correction of docs/guide/databases.md."""
+    for name in ("pgsql-lag", "replica-lag"):
+        install(profile.EXAMPLES / name, agents / "forewarn" / name)
     install(pathlib.Path("/usr/lib/ocf/resource.d/heartbeat/pgsql"), agents / "heartbeat/pgsql")
     run(["sed", "-i", "/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/", agents / "heartbeat/pgsql"])
 

@@ -22,7 +22,7 @@ PROGRAMS = {
     "sdrcomp": "openipmi",
     "ipmitool": "ipmitool",
 }
-# For the VM and PostgreSQL drills only.
+# For the VM and database drills only.
 WORKLOAD_PROGRAMS: dict[str, str] = {
     "qemu-system-x86_64": "qemu-system-x86",
     "qemu-nbd": "qemu-utils",
@@ -34,6 +34,8 @@ WORKLOAD_PROGRAMS: dict[str, str] = {
     "cpio": "cpio",
     "depmod": "kmod",
     "pg_createcluster": "postgresql",
+    "redis-server": "redis-server",
+    "mariadbd": "mariadb-server",
 }
 FILES = {
     "/usr/lib/ocf/resource.d/heartbeat/IPaddr2": "resource-agents",

@@ -10,6 +10,8 @@ mount -t tmpfs -o mode=1777 tmpfs /dev/shm
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir -p /run/crm /run/corosync /run/resource-agents /run/lock /run/lab
 chown hacluster:haclient /run/crm
+# As systemd-tmpfiles does. PAF does not create it.
+install -d -o postgres /run/postgresql 2>/dev/null
 chmod 750 /run/crm
 
 # Namespaces share the kernel's boot id; a node that was switched off and on again must have a new one.
@@ -34,7 +36,7 @@ disk etc-forewarn /etc/forewarn
 disk forewarn /var/lib/forewarn
 disk forewarn-probe /var/lib/forewarn-probe
 disk forewarn-actuator /var/lib/forewarn-actuator
-for workload in libvirt postgresql; do
+for workload in libvirt postgresql mysql redis; do
     disk $workload /var/lib/$workload
     disk etc-$workload /etc/$workload
 done

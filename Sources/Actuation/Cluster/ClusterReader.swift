@@ -63,6 +63,9 @@ package actor ClusterReader {
             cib: cib, monitor: monitor, statements: statements, local: local, observedAt: observedAt, wallTime: wall(),
             hasQuorumDevice: hasDevice)
         view.transition = await transition(of: monitor.dc, since: observedAt)
+        if view.transition != .idle {
+            view.actions = ActionReading.actions(in: cib, now: Int64(wall().timeIntervalSince1970))
+        }
         view.quorumDeviceVotes = await deviceVotes
         unprobed.restore(in: &view, from: cib)
         let layout = GuestLayout(cib: cib, view: view)
@@ -130,17 +133,21 @@ extension ClusterView {
         let fencing: FencingConfiguration = FencingConfiguration(cib, hasQuorumDevice: hasQuorumDevice, at: wallTime)
         let graph: ResourceGraph = ResourceGraph(cib)
         let constraints = ConstraintReading.constraints(in: cib, at: wallTime)
+        let replicated: [ReplicatedResource] = ReplicaDependents.adding(
+            to: ReplicationReading.resources(in: cib), in: cib)
+        let declared: Set<String> = Set(replicated.compactMap { $0.syncCondition.map { SyncCondition($0).attribute } })
         self.init(
             observedAt: observedAt, localNode: local, dc: monitor.dc, quorate: monitor.quorate,
             maintenanceMode: monitor.maintenanceMode, transition: .unknown,
             stonithEnabled: monitor.stonithEnabled, stonithAction: FencingOption.action.value(in: cib.options),
             symmetric: monitor.symmetric, healthStrategy: cib.health.strategy, healthBase: cib.health.base,
             nodes: monitor.nodes.map {
-                NodeView($0, in: cib, statement: statements[$0.name], bundleHosts: monitor.bundleHosts)
+                NodeView(
+                    $0, in: cib, statement: statements[$0.name], bundleHosts: monitor.bundleHosts, declared: declared)
             },
             resources: graph.markingDisabled(CloneReach(cib).marked(monitor.resources)),
             fencePaths: FencePathReading(cib: cib, fencing: fencing, monitor: monitor).paths(),
-            replicated: ReplicationReading.resources(in: cib),
+            replicated: replicated,
             paths: PathReading.paths(in: cib, for: local, under: constraints),
             constraints: constraints,
             revision: CIBReading.revision(of: cib.tree), hasQuorumDevice: hasQuorumDevice)
@@ -157,14 +164,18 @@ extension ClusterView {
         unguardedBundles = BundleReading.unguarded(in: cib)
         let found: [ReadinessCheck] =
             FencingFaults(cib: cib, fencing: fencing).all + OrderingFaults(cib: cib, graph: graph).all
-            + ServiceFaults(cib: cib, graph: graph, view: self).all
+            + LocalNeeds(cib: cib, graph: graph).faults + ServiceFaults(cib: cib, graph: graph, view: self).all
             + HostFault.published(in: cib, online: nodes.filter(\.online).map(\.name))
         faults = found.isEmpty ? nil : found
     }
 }
 
 extension NodeView {
-    init(_ node: MonitorReading.Node, in cib: CIBReading, statement: String?, bundleHosts: [String: String]) {
+    /// - Parameter declared: the attributes that the operator has named for replicas.
+    init(
+        _ node: MonitorReading.Node, in cib: CIBReading, statement: String?, bundleHosts: [String: String],
+        declared: Set<String>
+    ) {
         let transient = cib.transientAttributes(of: node.name)
         let permanent = cib.permanentAttributes(of: node.name)
         let mark = permanent[StandbyMark.attributeName].flatMap(StandbyMark.init(attributeValue:))
@@ -179,13 +190,13 @@ extension NodeView {
             statement: statement,
             // ocf:heartbeat:pgsql keeps its data status in the nodes section (crm_attribute -l forever), the rest in the other.
             attributes: permanent.merging(transient) { _, newer in newer }
-                .filter { ReplicationReading.isAnswer($0.key) })
+                .filter { ReplicationReading.isAnswer($0.key) || declared.contains($0.key) })
         lastFencing = node.lastFencing
         attributes.merge(HANAReading.syncStatus(of: permanent.merging(transient) { $1 }, in: cib)) { $1 }
         // An agent inside a bundle writes to its guest node, unless container-attribute-target is "host".
         for guest in bundleHosts.filter({ $0.value == node.name }).keys.sorted() {
             let written = cib.permanentAttributes(of: guest).merging(cib.transientAttributes(of: guest)) { $1 }
-            attributes.merge(written.filter { ReplicationReading.isAnswer($0.key) }) { $1 }
+            attributes.merge(written.filter { ReplicationReading.isAnswer($0.key) || declared.contains($0.key) }) { $1 }
         }
     }
 }

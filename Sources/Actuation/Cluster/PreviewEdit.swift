@@ -18,7 +18,7 @@ package enum PreviewEdit {
     }
 
     static func settingStandby(_ isOn: Bool, of node: String, in cib: XMLTree) throws(ClusterError) -> XMLTree {
-        var tree: XMLTree = cib
+        var tree: XMLTree = isOn ? try LateElection.held(without: node, in: cib) : cib
         try editStatus(&tree, node: node) { remove("standby", in: &$0) }
         try editNodes(&tree, node: node) {
             if isOn { set("standby", to: "on", in: &$0, prefix: "nodes") } else { remove("standby", in: &$0) }

@@ -14,6 +14,9 @@ enum ReplicationReading {
         var found: [ReplicatedResource] = []
         // What is promoted is judged as the clone, once for each member with a copy of its own.
         var inside: Set<String> = []
+        func condition(_ lineage: XMLTree...) -> String? {
+            lineage.lazy.compactMap { CIBReading.meta(SyncCondition.metaAttribute, of: $0) }.first { !$0.isEmpty }
+        }
         for clone in ["clone", "master", "bundle"].flatMap(section.children) where promotable(clone) {
             guard let id = clone["id"] else { continue }
             let members = clone.descendants("primitive")
@@ -29,16 +32,27 @@ enum ReplicationReading {
                         // mysql-common.sh: a score of max_slave_lag less the seconds that it is behind.
                         fullScore: type?.hasSuffix(":mysql") == true ? Int(parameters["max_slave_lag"] ?? "3600") : nil)
                 )
+                found[found.count - 1].syncCondition = condition(primitive, clone)
             }
         }
-        for primitive in section.descendants("primitive") {
-            guard let id = primitive["id"], !inside.contains(id), let kind = kind(of: primitive),
-                kind != .database || !liesOnFileSystem(id, in: cib, section)
-            else { continue }
-            found.append(
-                ReplicatedResource(id: id, kind: kind, agent: agent(primitive), primitive: id))
+        for resource in section.children where resource.name != "template" {
+            let members: [XMLTree] = resource.name == "primitive" ? [resource] : resource.descendants("primitive")
+            for (place, primitive) in members.enumerated() {
+                guard let id = primitive["id"], !inside.contains(id) else { continue }
+                let declared: String? = place == 0 ? condition(primitive, resource) : condition(primitive)
+                guard let kind = declared == nil ? kind(of: primitive) : .database,
+                    kind != .database || declared != nil || hasReplica(id, in: resource, cib, section)
+                else { continue }
+                found.append(ReplicatedResource(id: id, kind: kind, agent: agent(primitive), primitive: id))
+                found[found.count - 1].syncCondition = declared
+            }
         }
         return found
+    }
+
+    /// False for a database whose data moves with it, and for one that runs on every node and so never moves.
+    private static func hasReplica(_ id: String, in outermost: XMLTree, _ cib: CIBReading, _ section: XMLTree) -> Bool {
+        !liesOnFileSystem(id, in: cib, section) && !CloneReach(cib).runsEverywhere(outermost["id"] ?? "")
     }
 
     /// A member of a promotable group that is known to replicate, or shows that it is promoted. Any other never gives a promotion
@@ -90,8 +104,8 @@ enum ReplicationReading {
     }
 
     private static func carriesData(_ primitive: XMLTree) -> Bool {
-        let type = agent(primitive)?.lowercased() ?? ""
-        return type.hasSuffix(":filesystem") || type.hasSuffix(":drbd")
+        ["filesystem", "drbd", "zfs", "lvm", "lvm-activate", "raid1", "mdraid", "iscsi", "rbd", "crypt", "oraasm"]
+            .contains(primitive["type"]?.lowercased() ?? "")
     }
 
     /// Attributes by which resource agents answer for their data: promotion scores (crm_master(8)), the pgsql agent's, and the mysql

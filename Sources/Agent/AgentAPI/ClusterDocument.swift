@@ -21,6 +21,8 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
     package var placement: PlacementMethod?
     /// Forewarn's location constraints; nil for none.
     package var preferences: [PreferenceView]?
+    /// What Pacemaker is doing; nil for nothing.
+    package var actions: [ResourceAction]?
 
     /// A cluster that could not be read.
     package init(unreachable message: String) {
@@ -54,6 +56,8 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
         resources = view.resources.map(ResourceDocument.init)
         faults = view.faults
         (placement, preferences) = (view.placement, view.preferences)
+        let running: [ResourceAction] = view.runningActions(at: now)
+        actions = running.isEmpty ? nil : running
     }
 
     /// Another drained node may have been declared safe to power off already.

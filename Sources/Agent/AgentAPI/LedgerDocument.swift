@@ -23,7 +23,7 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var stoppedBy: [String: String]?
         /// The number of the evacuation to which this adds a power-off; nil if it is an evacuation itself.
         package var follows: Int?
-        /// It was ordered and did not succeed, or the node has not been seen empty since. nil is no.
+        /// It was ordered and did not succeed, or its workload has not been seen running elsewhere since. nil is no.
         package var unfinished: Bool?
 
         package init(

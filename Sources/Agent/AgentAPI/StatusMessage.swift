@@ -116,6 +116,7 @@ package struct StatusMessage: Encodable {
 
     private static func notes(_ status: StatusDocument, _ protection: Protection) -> [String] {
         var notes: [String] = status.decision.underWay.map { ["In progress: \($0)"] } ?? []
+        notes += (status.cluster.actions ?? []).prefix(5).compactMap(\.progress).map { "Pacemaker is working: \($0)." }
         notes += (status.notices ?? []) + PlacementText.notes(status.cluster)
         notes += status.peer.filter { $0.lacksAgent == true }.map {
             "Nothing is evacuated to \($0.node), which runs no Forewarn agent."

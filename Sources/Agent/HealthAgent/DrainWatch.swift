@@ -39,12 +39,13 @@ struct DrainWatch: Sendable {
         switch progress {
         case .guestsMoved where isOver && wait.isFixed: return timedOut("only the VMs have moved")
         case .waiting(let text?, let remaining, let arrived):
-            if isOver { return timedOut(text) }
+            let actions: String = OrderWait.slowActions(in: cluster.view, at: now)
+            if isOver { return timedOut(text + actions) }
             if let reported, reported.text == text, reported.at.age(at: now) < Self.repeatInterval {
                 return .waiting(nil)
             }
             reported = (text, now)
-            return .waiting(text, remaining: remaining, arrived: arrived)
+            return .waiting(text + actions, remaining: remaining, arrived: arrived)
         default: return progress
         }
     }

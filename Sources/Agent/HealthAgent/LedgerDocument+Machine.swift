@@ -21,7 +21,9 @@ extension DecisionLedger.Entry {
     fileprivate var document: LedgerDocument.Entry {
         LedgerDocument.Entry(
             number: number, wall: wall, causes: causes, rules: rules, value: value, carriedOut: carriedOut,
-            outcome: outcome, verdict: verdict?.rawValue, rung: grounds?.rung.rawValue, evidence: grounds?.evidence,
+            outcome: isUnfinished == true && outcome == ActionOutcome.Status.confirmed.rawValue
+                ? ActionOutcome.Status.unconfirmed.rawValue : outcome,
+            verdict: verdict?.rawValue, rung: grounds?.rung.rawValue, evidence: grounds?.evidence,
             gate: grounds?.gate, stoppedBy: grounds?.stoppedBy, follows: follows, unfinished: isUnfinished)
     }
 }

@@ -95,9 +95,17 @@ struct LedgerUpdate {
         ledger.stopped(by: [("peer-mode", words)])
     }
 
-    /// An evacuation is finished when the node is seen empty, not when its value is written.
+    /// An evacuation is finished when its workload runs elsewhere, not when its value is written.
     private mutating func enterIfEmptied() {
-        if engine.state.held.isEvacuation, ledger.awaitsEmptying, !carriesWorkload { ledger.emptied() }
+        if engine.state.held.isEvacuation, ledger.awaitsEmptying, !carriesWorkload {
+            ledger.emptied(running: runningWorkload)
+        }
+    }
+
+    private var runningWorkload: Int {
+        lastView?.resources.count {
+            $0.isWorkload && !$0.nodes.isEmpty && !$0.failed && ["Started", "Promoted"].contains($0.role)
+        } ?? 0
     }
 
     private var carriesWorkload: Bool {
@@ -167,7 +175,7 @@ struct LedgerUpdate {
         // Of an entry that only adds a power-off, the request alone is the outcome.
         let isRequest = if case .requestPowerOff = action.kind { true } else { false }
         if action.evacuates, isRequest || ledger.current?.follows == nil {
-            ledger.tried(outcome, moves: carriesWorkload)
+            ledger.tried(outcome, moves: carriesWorkload, running: runningWorkload)
         }
         if action.avoids { ledger.avoided(outcome.status) }
         if case .fencePeer(let node, let nonce, _) = action.kind { ledger.fenced(node, nonce: nonce, outcome.status) }

@@ -41,6 +41,8 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var placement: PlacementMethod?
     /// Forewarn's location constraints; nil for none.
     package var preferences: [PreferenceView]?
+    /// nil for none.
+    package var actions: [ResourceAction]?
 
     package init(
         observedAt: MonotonicInstant, localNode: String, dc: String?, quorate: Bool, maintenanceMode: Bool,
@@ -352,6 +354,11 @@ package struct ReplicatedResource: Codable, Hashable, Sendable {
     package var device: String?
     /// The promotion score of a copy that is not behind, where the configuration says it (ocf:heartbeat:mysql, max_slave_lag).
     package var fullScore: Int?
+    /// The IDs of everything that has to run beside it, with its own and those of their groups and clones. nil if any
+    /// resource may need its data.
+    package var dependents: [String]?
+    /// The operator's `forewarn-in-sync`: "NAME" or "NAME=VALUE" of a node attribute.
+    package var syncCondition: String?
 
     package init(
         id: String, why: String, agent: String? = nil, primitive: String? = nil, device: String? = nil,

@@ -17,3 +17,23 @@ extension ReplicatedResource {
         self.init(id: id, why: kind.rawValue, agent: agent, primitive: primitive, device: device, fullScore: fullScore)
     }
 }
+
+/// A node attribute by which, the operator says, a replica is in sync.
+package struct SyncCondition: Equatable, Sendable {
+    /// The meta attribute of a resource that holds one.
+    package static let metaAttribute: String = "forewarn-in-sync"
+
+    package let attribute: String
+    /// nil for any of Pacemaker's words for true.
+    package let value: String?
+
+    package init(_ text: String) {
+        let name: Substring = text.prefix { $0 != "=" }
+        attribute = String(name)
+        value = name.count < text.count ? String(text.dropFirst(name.count + 1)) : nil
+    }
+
+    package func accepts(_ actual: String) -> Bool {
+        value.map { $0 == actual } ?? ["true", "on", "yes", "y", "1"].contains(actual.lowercased())
+    }
+}

@@ -149,7 +149,12 @@ struct ModelPlanner {
     }
 
     private func accepts(_ service: String, on node: String, _ level: HealthLevel, _ limits: MoveLimits) -> Bool {
-        isOpen(node, level) && limits.barred[service]?.contains(node) != true && limits.excluded?.contains(node) != true
+        isOpen(node, level) && !isBarred(service, from: node, limits) && limits.excluded?.contains(node) != true
+    }
+
+    /// A promotable service is barred by the name of its clone.
+    private func isBarred(_ service: String, from node: String, _ limits: MoveLimits) -> Bool {
+        [service, "\(service)-clone"].contains { limits.barred[$0]?.contains(node) == true }
     }
 
     private func preferences(for service: Service, chosen: String?, _ level: HealthLevel, _ limits: MoveLimits)
@@ -159,7 +164,7 @@ struct ModelPlanner {
         guard promotion ?? 1 > 0 else { return [] }
         return model.nodes.filter {
             isOpen($0.name, level) && service.bans[$0.name] == nil
-                && limits.barred[service.id]?.contains($0.name) != true
+                && !isBarred(service.id, from: $0.name, limits)
         }.map { node in
             let isAvoided: Bool = node.isEvacuated || (limits.avoided + (limits.excluded ?? [])).contains(node.name)
             let isChosen: Bool = node.name == chosen && (!isAvoided || hasSeveralPeers || service.at == chosen)

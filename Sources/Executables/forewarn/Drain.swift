@@ -26,7 +26,7 @@ extension Forewarn {
             name: .customLong("for"),
             help: ArgumentHelp("Raise a reminder if still drained after this time.", valueName: "duration"))
         var duration: String?
-        @Option(help: ArgumentHelp("Fail after this time (default: cluster.vacate_deadline).", valueName: "duration"))
+        @Option(help: ArgumentHelp("Fail after this time (default: by the actions' timeouts).", valueName: "duration"))
         var timeout: String?
         @Flag(help: "Undrain if the drain fails or times out.") var rollbackOnFailure: Bool = false
         @Flag(help: "Exit with 1 unless the node is safe to power off.") var requireSafe: Bool = false
@@ -34,8 +34,9 @@ extension Forewarn {
             false
         @Option(
             help: ArgumentHelp(
-                "Drain although this check fails: fence-path-proved, peer-better, target-ready or migration-safe. "
-                    + "Repeatable, and recorded in the journal.", valueName: "name"))
+                "Drain although this check fails: fence-path-proved, peer-better, target-ready, migration-safe, or "
+                    + "replica-in-sync for a replica whose state is unknown. Repeatable, and recorded in the journal.",
+                valueName: "name"))
         var skipCheck: [String] = []
 
         func validate() throws {
@@ -50,7 +51,8 @@ extension Forewarn {
             request.skipChecks = skipCheck.isEmpty ? nil : skipCheck
             request.timeout = timeout
             try await options.send(request, listsChecks: verbose) {
-                try await $0.drain(
+                await StopTimeoutWarning.print(for: node)
+                return try await $0.drain(
                     rollsBack: rollbackOnFailure, goal: requireSafe ? .safe : .empty, otherGuests: RemainingGuests.risk
                 )
             }

@@ -54,7 +54,7 @@ import Testing
         #expect(
             try await stage.faults() == ["svc cannot fail over from a: the constraint location-svc bans it from b."])
         #expect(stage.runner.simulations.withLock { $0 } == 0)
-        #expect(try await stage.checkedFaults().first?.contains("bans it from b. Remove the constraint") == true)
+        #expect(try await stage.checkedFaults().first?.contains("bans it from b. If that is intended") == true)
         try await stage.runner.cluster.settle("--node-fail a")
         #expect(
             try await stage.faults("resource") == ["svc is not running: the constraint location-svc bans it from b."])

@@ -42,10 +42,10 @@ import Testing
         try await cluster.settle()
         var view = try await cluster.reader.observe()
         #expect(view.resources.filter(\.isWorkload).map(\.nodes) == [["a"]])
-        #expect(
-            view.replicated == [
-                ReplicatedResource(id: "bu", why: "promotable clone", agent: "ocf:heartbeat:pgsql", primitive: "db")
-            ])
+        var replicated = ReplicatedResource(
+            id: "bu", why: "promotable clone", agent: "ocf:heartbeat:pgsql", primitive: "db")
+        replicated.dependents = ["bu", "db"]
+        #expect(view.replicated == [replicated])
         #expect(view.node(named: "b")?.attributes == ["master-db": "100"])
         let preview = try await cluster.preview(.standby(node: "a"))
         #expect(preview.leaving.filter(\.isWorkload).map(\.node) == ["a"])

@@ -81,6 +81,7 @@ extension World {
         var rest = words.dropFirst()
         var agent: String?
         var device: String?
+        var isUnrelated = false
         while let word = rest.popFirst() {
             switch word {
             case "promotable": service.kind = .promotable
@@ -96,6 +97,7 @@ extension World {
             case "apart-from": service.apart = rest.popFirst()
             case "agent": agent = rest.popFirst()
             case "device": device = rest.popFirst()
+            case "unrelated": isUnrelated = true
             default: throw fail("\(word) is nothing that a service can be")
             }
         }
@@ -105,7 +107,7 @@ extension World {
         }
         if service.kind == .clone { service.at = nil }
         let made = service
-        let (itsAgent, itsDevice) = (agent ?? "ocf:pacemaker:Stateful", device)
+        let (itsAgent, itsDevice, needsReplicas) = (agent ?? "ocf:pacemaker:Stateful", device, !isUnrelated)
         cluster.with { model in
             model.services.append(made)
             if made.kind == .promotable {
@@ -114,6 +116,11 @@ extension World {
                         id: "\(made.id)-clone", why: "promotable clone", agent: itsAgent, primitive: made.id,
                         device: itsDevice,
                         fullScore: itsAgent == "ocf:heartbeat:mysql" ? 3600 : nil))
+                model.replicated[model.replicated.count - 1].dependents =
+                    model.services.map(\.id) + ["\(made.id)-clone"]
+            }
+            for index in model.replicated.indices where needsReplicas {
+                model.replicated[index].dependents?.append(made.id)
             }
         }
     }

@@ -30,10 +30,6 @@ import Testing
             #"add constraints '<rsc_location id="cli-prefer-svc" rsc="svc" node="node-a" score="INFINITY"/>'"#
         ),
         (
-            "fail evacuation node-a",
-            #"add constraints '<rsc_location id="pin" rsc="svc" node="node-b" score="-INFINITY"/>'"#
-        ),
-        (
             "warn negative-score avoid",
             #"node_health; add constraints '<rsc_location id="avoid" rsc="svc" node="node-b" score="-50"/>'"#
         ),
@@ -55,6 +51,10 @@ import Testing
     }
 
     static let others: [(String, String)] = [
+        (
+            "fail evacuation node-a",
+            #"add constraints '<rsc_location id="pin" rsc="svc" node="node-b" score="-INFINITY"/>'"#
+        ),
         ("fail evacuation node-a", "crm_resource -r svc --meta -p is-managed -v false"),
         ("warn evacuation node-a", "node_health; crm_resource -r svc --meta -p resource-stickiness -v INFINITY"),
         (

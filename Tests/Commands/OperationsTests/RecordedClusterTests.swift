@@ -3,6 +3,7 @@ import Cluster
 import FoundationEssentials
 import HealthTestKit
 import LinuxAccess
+import TerminalText
 import Testing
 
 @testable import Operations
@@ -11,6 +12,7 @@ import Testing
 @Suite(.enabled(if: RecordedData.isExpected, "needs recorded data: set FOREWARN_DATA"))
 struct RecordedClusterTests {
     static let cases = RecordedData.folder + "/../cases/doctor"
+    static let workloads = RecordedData.folder + "/../cases/workloads"
     static let architectures = RecordedData.folder + "/../data-cib/architectures"
 
     static func files(in folder: String) -> [String] {
@@ -32,6 +34,20 @@ struct RecordedClusterTests {
         #expect(row[2].isEmpty || findings.contains { $0.text.contains(row[2]) }, "\(findings.map(\.text))")
     }
 
+    @Test(arguments: files(in: workloads)) func aWorkloadHasItsExpectedResult(path: String) async throws {
+        let table = String(decoding: try TextFile.read(Self.workloads + "/expected.csv"), as: UTF8.self)
+        let line = try #require(
+            table.split(whereSeparator: \.isNewline).first { path.hasSuffix("/" + $0.prefix { $0 != "," }) })
+        let row = try #require(line.firstMatch(of: #/,([^,]*),([^,]*),(?:"([^"]*)"|([^,]*)),/#))
+        let report = try await cluster(path).doctor()
+        let text = report.lines(on: .plain).joined(separator: "\n")
+        #expect(row.1.split(separator: "|").contains("\(report.exitCode(isStrict: false))"), "\(text)")
+        let findings = report.results.filter { [.fail, .warn].contains($0.status) }
+        #expect(row.2.isEmpty || findings.contains { $0.text.contains(row.2) }, "\(text)")
+        let forbidden = row.3 ?? row.4 ?? ""
+        #expect(forbidden.isEmpty || !text.contains(forbidden), "\(text)")
+    }
+
     @Test(arguments: files(in: architectures)) func aHealthyClusterRecoversFromACrash(path: String) async throws {
         let report = try await cluster(path).doctor()
         #expect(report.crashRecovery == .ready, "\(report.results.problems)")
@@ -39,7 +55,9 @@ struct RecordedClusterTests {
         #expect(fencing.count >= 2 && fencing.problems == [])
     }
 
-    @Test(arguments: files(in: cases) + files(in: architectures)) func adviceHelpsAndDoesNoHarm(path: String)
+    @Test(arguments: files(in: cases) + files(in: workloads) + files(in: architectures)) func adviceHelpsAndDoesNoHarm(
+        path: String
+    )
         async throws
     {
         let pair = try cluster(path)

@@ -42,6 +42,31 @@ import Testing
         )
     }
 
+    @Test(arguments: [
+        ("shut down", "0/0", false), ("in production", "0/0", true), ("shut down in recovery", "0/3000000", false),
+        ("shut down in recovery", "0/3000100", true),
+    ])
+    func aCopyThatWentPastThePromotionHasDiverged(state: String, replayed: String, hasDiverged: Bool) throws {
+        let text = """
+            Database system identifier: 7
+            Database cluster state: \(state)
+            Latest checkpoint location: 0/2000060
+            Latest checkpoint's REDO location: 0/2000028
+            Latest checkpoint's TimeLineID: 1
+            Minimum recovery ending location: \(replayed)
+            Bytes per WAL segment: 16777216
+            """
+        let primary = PrimaryHistory(systemID: "7", timeline: 2, history: "1\t0/30000A0\tpromoted")
+        #expect(primary.hasDiverged(try #require(ControlData(text))) == hasDiverged)
+    }
+
+    @Test func aConnectionStringKeepsItsPasswordOutOfArguments() {
+        let connection = ConnectionString(#"host = db password='a b\'c' passfile='/x y/it\'s' dbname=old"#)
+        #expect(connection["password"] == "a b'c")
+        #expect(
+            connection.argument(["dbname": "replication"]) == #"host='db' passfile='/x y/it\'s' dbname='replication'"#)
+    }
+
     @Test func onlyAShutdownThatThePrimaryReceivedRejoinsDirectly() throws {
         #expect(try method(oldest: "0000000100000003") == .direct)
         #expect(try method(checkpoint: "1/30000A0") == .rewind)

@@ -53,7 +53,7 @@ import Testing
 
     @Test func aDatabaseThatIsOutOfSyncFailsDoctor() async throws {
         let report = try await cluster(Self.hana + "attr 2 hana_prd_sync_state SFAIL s").doctor()
-        #expect(report.results.problems == ["fail replication hdb"])
+        #expect(report.results.problems == ["fail replication hdb", "warn monitor hana"])
     }
 
     @Test func aPinnedPrimaryBlocksTheEvacuationAndIsNamed() async throws {

@@ -1,22 +1,20 @@
 """A PostgreSQL primary and its synchronous standby, configured by the shipped example, with a client."""
 
 import contextlib
+import math
 import pathlib
-import select
 import shutil
-import subprocess
-import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 from .. import cluster, profile
 from .. import node as nodes
 from ..shell import LabError, run, wait_for
 from . import resources
+from .database import ADDRESS, SessionWriter
 from .resources import PATIENCE
-from .writer import Writer, in_background
+from .writer import in_background
 
 NAME = "pg"
-ADDRESS = "10.61.0.101"
 ACCESS = "local all postgres peer\nhost all postgres 10.61.0.0/24 trust\n"
 REPLICATION_ACCESS = "host replication postgres 10.61.0.0/24 trust\n"
 SETTINGS = (
@@ -50,28 +48,17 @@ def sql(node: str, statement: str) -> str:
     return as_postgres(node, *psql(), "-c", statement)
 
 
-class RowClient(Writer):
+class RowClient(SessionWriter):
     """Commits one row at a time through the cluster's address. The answer is the name of the node."""
 
-    @contextlib.contextmanager
-    def connect(self, done: threading.Event) -> Iterator[Callable[[int], str]]:
+    # The connection notices a lost server by itself, and a commit may have to wait for a stalled standby.
+    ANSWER_SECONDS = math.inf
+
+    def __init__(self) -> None:
         server = f"host={ADDRESS} user=postgres connect_timeout=2 tcp_user_timeout=2000"
-        argv, pipe = [*psql(), f"{server} keepalives_idle=1 keepalives_interval=1"], subprocess.PIPE
-        with subprocess.Popen(argv, bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL, env={}) as session:
-
-            def write(number: int) -> str:
-                assert session.stdin and session.stdout
-                # The second statement runs only if the first has committed.
-                session.stdin.write(b"INSERT INTO numbers VALUES (%d); SHOW cluster_name;\n" % number)
-                while not done.is_set():
-                    if select.select([session.stdout], [], [], 0.2)[0]:
-                        return session.stdout.readline().decode().strip()
-                return ""
-
-            try:
-                yield write
-            finally:
-                session.kill()
+        # The second statement runs only if the first has committed.
+        statement = "INSERT INTO numbers VALUES (%d); SHOW cluster_name;"
+        super().__init__([*psql(), f"{server} keepalives_idle=1 keepalives_interval=1"], statement)
 
     def wait_on(self, node: str, since: int) -> int:
         """Waits until a node commits the rows. Returns the time of its first commit after `since`."""
@@ -98,7 +85,7 @@ def wait_synchronous(standby: str) -> None:
     resources.wait_idle()
 
 
-def create(primary: str) -> None:
+def create(primary: str, statement: str = "") -> None:
     """A new database cluster on one node, and a cold copy of it on the other."""
     places = ("disk/postgresql", "disk/etc-postgresql")
     for node in profile.PAIR:
@@ -108,6 +95,9 @@ def create(primary: str) -> None:
         nodes.enter(node, ["install", "-d", "-o", "postgres", "/run/postgresql", "/var/log/postgresql"])
     options = ["--locale=C", "--port=5432", "--start-conf=manual", *(f"--pgoption={entry}" for entry in SETTINGS)]
     as_postgres(primary, "pg_createcluster", *options, version(), "main", "--", "--no-sync")
+    if statement:
+        server = f"/usr/lib/postgresql/{version()}/bin/postgres --single -D /etc/postgresql/{version()}/main postgres"
+        as_postgres(primary, "sh", "-c", f'echo "$0" | {server}', statement)
     allow_replication(primary, True)
     for place in places:
         run(["cp", "-aT", nodes.directory(primary) / place, nodes.directory(profile.other(primary)) / place])

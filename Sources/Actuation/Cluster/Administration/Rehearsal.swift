@@ -25,7 +25,9 @@ package struct Rehearsal: PlacementChange, Sendable {
         var result: XMLTree =
             switch event {
             case .nothing: try await simulator.simulate(cib.stored)
-            case .crash(let node): try await simulator.simulate(cib.stored, options: ["--node-fail=\(node)"])
+            case .crash(let node):
+                try await simulator.simulate(
+                    LateElection.held(without: node, in: cib.stored), options: ["--node-fail=\(node)"])
             case .change(let request): try await simulator.simulate(PreviewEdit.apply(request, to: cib))
             case .attribute(let name, let value, let node):
                 try await simulator.simulate(PreviewEdit.setting(name, to: value, on: node, in: cib))
@@ -33,7 +35,8 @@ package struct Rehearsal: PlacementChange, Sendable {
         let initial: XMLTree? = result.child("cluster_status")
         // Pacemaker 3.0.0 prints nothing in XML after an injected event, so the node is failed in the CIB instead.
         if case .crash(let node) = event, result.child("revised_cluster_status") == nil {
-            result = try await simulator.simulate(Self.failing(node, in: cib.stored))
+            result = try await simulator.simulate(
+                Self.failing(node, in: LateElection.held(without: node, in: cib.stored)))
         }
         guard let status = initial, let revised = result.child("revised_cluster_status") else {
             throw ClusterError(.simulationRefused, "crm_simulate printed no result.")

@@ -1,3 +1,4 @@
+internal import FoundationEssentials
 package import HealthModel
 
 /// Why a resource cannot start on a node, as far as the CIB shows it.
@@ -32,6 +33,10 @@ package struct PlacementBlockers {
         bans = constraints.filter { $0.kind == .ban }
     }
 
+    package init(_ cib: CIBReading) {
+        self.init(cib: cib, graph: ResourceGraph(cib), constraints: ConstraintReading.constraints(in: cib, at: Date()))
+    }
+
     /// The node attributes in which resources publish whether a network can be reached.
     package static func connectivityAttributes(in cib: CIBReading) -> Set<String> {
         Set(
@@ -58,6 +63,16 @@ package struct PlacementBlockers {
     /// be installed where its resource is banned.
     package func blockers(of id: String, on node: String) -> [Blocker] {
         let needed: Set<String> = graph.colocated(with: id).union([id])
+        let confined: [Blocker] = needed.sorted().compactMap { member in
+            guard let places = graph.exclusive[member], let first = places.first,
+                !places.contains(where: { $0.node == node })
+            else { return nil }
+            return Blocker(
+                kind: .intended,
+                text: "\(first.constraint) allows \(member) only on \(places.map(\.node).removingDuplicates.listed)",
+                commands: [])
+        }
+        guard confined.isEmpty else { return confined }
         var found: [Blocker] = bans.filter { $0.node == node && !needed.isDisjoint(with: $0.resources) }
             .map { blocker(for: $0, on: node) }
         for primitive in primitives where needed.contains(primitive["id"] ?? "") {
@@ -83,7 +98,7 @@ package struct PlacementBlockers {
                 text: "its definition on \(node) names old disks; run forewarn protect vm with the guest's name there",
                 commands: [])
         }
-        if ban.id.hasPrefix("cli-") {
+        if ban.id.hasPrefix("cli-"), !isObserver(node) {
             return Blocker(
                 kind: .temporaryBan, text: "\(ban.id) was left from a manual move or ban", commands: [removal])
         }
@@ -102,10 +117,20 @@ package struct PlacementBlockers {
                     + "repair that network",
                 commands: ["attrd_updater --query --all --name \(name.shellWord)"])
         }
-        // Deleting a rule could also allow nodes that are not meant here.
-        return Blocker(
-            kind: .intended, text: "the constraint \(ban.id) bans it from \(node)",
-            commands: tested.isEmpty ? [removal] : [])
+        return Blocker(kind: .intended, text: "the constraint \(ban.id) bans it from \(node)", commands: [])
+    }
+
+    /// Every service is banned from it, so it is there only for its vote. Some tools set such bans with `crm_resource --ban`.
+    package func isObserver(_ node: String) -> Bool {
+        guard cib.hasSeveralPeers else { return false }
+        let banned: Set<String> = Set(bans.filter { $0.node == node }.flatMap(\.resources))
+        return primitives.allSatisfy { primitive in
+            let id: String = primitive["id"] ?? ""
+            return primitive["class"] == "stonith" || !banned.isDisjoint(with: graph.colocated(with: id))
+                || graph.ancestors[id]?.contains { $0.name == "clone" && CIBReading.meta("promotable", of: $0) == nil }
+                    == true
+                || graph.exclusive[id]?.allSatisfy { $0.node != node } == true
+        }
     }
 
     /// In an opt-in cluster a resource runs only where a location allows it.

@@ -1,3 +1,4 @@
+internal import FoundationEssentials
 internal import HealthModel
 
 /// How primitives depend on each other through groups, colocations and orders.
@@ -16,8 +17,12 @@ package struct ResourceGraph: Sendable {
     private var predecessors: [String: [Predecessor]] = [:]
     /// Primitives that are colocated with the unpromoted role of a clone.
     private var standbyFollowers: Set<String> = []
-    /// Primitives that run only where a ticket is granted.
+    /// Primitives that wait for a ticket that this site does not hold.
     private(set) var ticketed: Set<String> = []
+    /// Those of them that run without it, and only are not promoted.
+    private var ticketedPromotions: Set<String> = []
+    /// By primitive: its locations with `resource-discovery=exclusive`, which forbid every node that none of them names.
+    private(set) var exclusive: [String: [(constraint: String, node: String)]] = [:]
 
     package init(_ cib: CIBReading) {
         for resource in cib.section("resources") { add(resource, inside: []) }
@@ -28,10 +33,26 @@ package struct ResourceGraph: Sendable {
             switch constraint.name {
             case "rsc_colocation": addColocation(constraint, primitives)
             case "rsc_order": addOrder(constraint, primitives)
-            case "rsc_ticket": ticketed.formUnion(index.subjects(of: constraint).flatMap(primitives))
+            case "rsc_ticket" where !Self.isGranted(constraint["ticket"], in: cib):
+                let waiting: [String] = index.subjects(of: constraint).flatMap(primitives)
+                ticketed.formUnion(waiting)
+                let roles: [String?] = [constraint["rsc-role"]] + constraint.children.map { $0["role"] }
+                if roles.contains(where: { $0 == "Promoted" || $0 == "Master" }) {
+                    ticketedPromotions.formUnion(waiting)
+                }
+            case "rsc_location" where constraint["resource-discovery"] == "exclusive":
+                let places: [(constraint: String, node: String)] = ConstraintReading.places(
+                    of: constraint, in: cib, at: Date()
+                ).filter { $0.points > -HealthOptions.infinity }.map { (constraint["id"] ?? "", $0.node) }
+                for id in index.subjects(of: constraint).flatMap(primitives) { exclusive[id, default: []] += places }
             default: continue
             }
         }
+    }
+
+    private static func isGranted(_ ticket: String?, in cib: CIBReading) -> Bool {
+        let state: XMLTree? = cib.tree.element(at: ["status", "tickets"])?.children.first { $0["id"] == ticket }
+        return PacemakerBoolean.holds(state?["granted"]) && !PacemakerBoolean.holds(state?["standby"])
     }
 
     /// The primitive and all that must run on the same node, however many lie between.
@@ -60,7 +81,13 @@ package struct ResourceGraph: Sendable {
         let own: [XMLTree] = (cib.primitives + cib.section("resources")).filter { $0["id"] == id }
         let critical: String? = (own + (ancestors[id] ?? [])).lazy.compactMap { CIBReading.meta("critical", of: $0) }
             .first
-        return followsStandby(id) || critical.map { !PacemakerBoolean.holds($0) } == true
+        return followsStandby(id) || critical.map { !PacemakerBoolean.holds($0) } ?? (pin(of: id) != nil)
+    }
+
+    /// The location that confines a primitive to one node with `resource-discovery=exclusive`.
+    func pin(of id: String) -> (constraint: String, node: String)? {
+        guard let places = exclusive[id], Set(places.map(\.node)).count == 1 else { return nil }
+        return places.first
     }
 
     /// Whether a primitive is `resource` itself, or is in that group, clone or bundle.
@@ -83,7 +110,10 @@ package struct ResourceGraph: Sendable {
     func markingDisabled(_ resources: [ResourceView]) -> [ResourceView] {
         let roots: Set<String> = ticketed.union(resources.filter { $0.isOff == true }.map(\.id))
         guard !roots.isEmpty else { return resources }
-        let stopped: Set<String> = roots.subtracting(resources.filter { !$0.nodes.isEmpty }.map(\.id))
+        let active: [ResourceView] = resources.filter {
+            !$0.nodes.isEmpty && (!ticketedPromotions.contains($0.id) || $0.role != "Unpromoted")
+        }
+        let stopped: Set<String> = roots.subtracting(active.map(\.id))
         return resources.map { resource in
             var resource: ResourceView = resource
             if resource.nodes.isEmpty, !requirements(of: resource.id).isDisjoint(with: stopped) {

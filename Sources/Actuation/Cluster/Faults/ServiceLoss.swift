@@ -60,8 +60,8 @@ package struct ServiceLoss: Sendable {
             ? ""
             : lost.allSatisfy(isExpendable)
                 || lost.contains { id in targets.contains { !separation(of: id, on: $0, after).isEmpty } }
-                ? " Remove the constraint, or give it a finite score."
-                : " Remove the constraint, or set the meta attribute critical=false on a resource that need not fail over."
+                ? " With a finite score, that constraint would yield when no other node is left."
+                : " If that is intended, set the meta attribute critical=false on the resource. Otherwise allow it on another node."
         return (
             blockers.map(\.text).prefix(5).joined(separator: "; ") + "." + advice,
             blockers.flatMap(\.commands).removingDuplicates

@@ -28,8 +28,6 @@ struct Guest: Sendable {
 
 /// Finds the virtual machines in the CIB.
 struct GuestReading {
-    private static let defaultTimeout: Duration = .seconds(20)
-
     let cib: CIBReading
     let resources: [ResourceView]
 
@@ -75,12 +73,12 @@ struct GuestReading {
         let allowed =
             inherited("allow-migrate", from: "meta_attributes")
             ?? rules.value(of: "allow-migrate", in: section("rsc_defaults"))
-        let blocks = setting("on-fail", of: "migrate_to", in: element)?.lowercased() == "block"
+        let blocks = OperationSettings("migrate_to", of: element, in: cib).value("on-fail")?.lowercased() == "block"
         if PacemakerBoolean.holds(allowed) {
             guest.view.migrationTimeout = ["migrate_to", "migrate_from"]
-                .map { setting("timeout", of: $0, in: element).flatMap(Self.duration) ?? Self.defaultTimeout }
+                .map { OperationSettings($0, of: element, in: cib).timeout }
                 .reduce(.zero, +)
-            if !blocks { guest.view.unsafeMigrationRemedy = remedy(for: element, id: id) }
+            if !blocks { guest.view.unsafeMigrationRemedy = remedy(for: element) }
         }
         locate(&guest, blocksOnFailure: blocks)
         return [guest]
@@ -101,53 +99,10 @@ struct GuestReading {
         guest.view.failedMigration = reason.isEmpty ? "migrate_to \(ending)" : reason
     }
 
-    private func definition(of operation: String, in primitive: XMLTree) -> XMLTree? {
-        primitive.children("operations").flatMap(\.children).first { $0["name"] == operation }
-    }
-
-    private func setting(_ name: String, of operation: String, in primitive: XMLTree) -> String? {
-        let rules = RuleContext(resource: primitive, operation: operation)
-        if let own = definition(of: operation, in: primitive), PacemakerBoolean.holds(own["enabled"] ?? "true"),
-            let value = own[name] ?? rules.value(of: name, in: own.children("meta_attributes"))
-        {
-            return value
-        }
-        return rules.value(of: name, in: section("op_defaults"))
-    }
-
-    /// XML ids contain no quotes, so they are safe inside the shell's single quotes.
-    private func remedy(for primitive: XMLTree, id: String) -> String {
-        func modify(_ xml: String) -> String { "cibadmin --modify --scope resources --xml-text '\(xml)'" }
-        if let existing = definition(of: "migrate_to", in: primitive), let operation = existing["id"] {
-            let enable = existing["enabled"] == nil ? "" : #" enabled="true""#
-            return modify(#"<op id="\#(operation)" on-fail="block"\#(enable)/>"#)
-        }
+    private func remedy(for primitive: XMLTree) -> String {
+        let migration: OperationSettings = OperationSettings("migrate_to", of: primitive, in: cib)
         // Pacemaker's default of 20 s is too short for most guests.
-        let timeout = setting("timeout", of: "migrate_to", in: primitive) == nil ? #" timeout="600s""# : ""
-        let operation = #"<op id="\#(id)-migrate_to-block" name="migrate_to" interval="0"\#(timeout) on-fail="block"/>"#
-        // The list may be shared by id-ref, and a reference cannot have children.
-        if let list = primitive.child("operations")?["id"] {
-            return modify(#"<operations id="\#(list)">\#(operation)</operations>"#)
-        }
-        return modify(#"<primitive id="\#(id)"><operations>\#(operation)</operations></primitive>"#)
-    }
-
-    private static let units: [String: Int] = [
-        "": 1000, "s": 1000, "sec": 1000, "ms": 1, "msec": 1, "m": 60_000, "min": 60_000, "h": 3_600_000,
-        "hr": 3_600_000,
-    ]
-
-    /// "90", "10min" or "PT1H30M"; nil for anything else, and for zero.
-    private static func duration(_ text: String) -> Duration? {
-        var rest = text.lowercased().filter { $0 != " " }.trimmingPrefix("pt")
-        var total = Duration.zero
-        while !rest.isEmpty {
-            let digits = rest.prefix(while: \.isNumber)
-            let unit = rest[digits.endIndex...].prefix { !$0.isNumber }
-            guard let count = Int32(digits), let length = units[String(unit)] else { return nil }
-            total += .milliseconds(Int(count) * length)
-            rest = rest[unit.endIndex...]
-        }
-        return total > .zero ? total : nil
+        let needsTimeout: Bool = migration.definition == nil && migration.value("timeout") == nil
+        return migration.command(setting: (needsTimeout ? [("timeout", "600s")] : []) + [("on-fail", "block")], "block")
     }
 }

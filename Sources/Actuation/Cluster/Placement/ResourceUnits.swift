@@ -17,8 +17,10 @@ struct ResourceUnits {
     private(set) var ties: [Tie] = []
     private var owners: [String: String] = [:]
     private var bundles: [String] = []
+    private let isPair: Bool
 
     init(_ cib: CIBReading) {
+        isPair = !cib.hasSeveralPeers
         for resource in cib.section("resources") where resource.name != "template" {
             guard let id = resource["id"] else { continue }
             elements[id] = resource
@@ -91,7 +93,7 @@ struct ResourceUnits {
     }
 
     /// Addresses that are meant to be where a replica is, with the health-check listeners that clouds need beside them.
-    /// Also SAP's enqueue replication server, which is of use only apart from its primary.
+    /// In a pair also SAP's enqueue replication server, which is of use only apart from its primary.
     var replicaFollowers: Set<String> {
         let followers: [Tie] = ties.filter { tie in
             tie.score > 0 && ["Unpromoted", "Slave"].contains(tie.primaryRole)
@@ -100,7 +102,7 @@ struct ResourceUnits {
         let addresses: Set<String> = [
             "IPaddr", "IPaddr2", "IPv6addr", "IPsrcaddr", "SendArp", "azure-lb", "gcp-ilb", "awsvip", "aws-vpc-move-ip",
         ]
-        let enqueueReplicas: [String] = ties.filter { $0.score < 0 }.map(\.dependent).filter { unit in
+        let enqueueReplicas: [String] = ties.filter { isPair && $0.score < 0 }.map(\.dependent).filter { unit in
             primitives(of: unit).contains {
                 $0["type"] == "SAPInstance" && PacemakerBoolean.holds(CIBReading.parameters(of: $0)["IS_ERS"])
             }

@@ -15,6 +15,9 @@ struct ClusterExamination {
     var agentless: Set<String> = []
     /// In a larger cluster, the members that the agents would move nothing to.
     var excluded: Set<String> = []
+    var stopTimeouts: StopTimeouts = StopTimeouts()
+    /// This node's configuration is known, and has no `nic.replication`.
+    var lacksReplicationLink: Bool = false
 
     private var cib: CIBReading { survival.cib }
 
@@ -38,6 +41,7 @@ struct ClusterExamination {
 
     private func diagnoses(of view: ClusterView, rest: Rehearsal) async throws -> [Diagnosis] {
         var found: [Diagnosis] = ConfigurationCheck(cib: cib).diagnoses() + PreferenceCheck(cib: cib).diagnoses()
+        found += (ResourceWarnings(cib).all + stopTimeouts.warnings(in: cib)).map(Diagnosis.init)
         found +=
             try QuorumCheck.policy(in: cib) + MembershipCheck(cib: cib, view: view, agentless: agentless).diagnoses()
         var survival: SurvivalCheck = survival
@@ -61,7 +65,7 @@ struct ClusterExamination {
         let unfenceable: [String] = survival.unfenceable
         if view.stonithEnabled { found += fencing(cluster, view).filter { !unfenceable.contains($0.subject) } }
         if !view.maintenanceMode { found += services(cluster, loss, rest: rest.after) }
-        return await found + ReplicationCheck(view: view).diagnoses()
+        return await found + ReplicationCheck(view: view, lacksReplicationLink: lacksReplicationLink).diagnoses()
             + FailoverCheck(
                 cib: cib, view: view, loss: loss, runner: runner, onError: schedulerFailure, agentless: agentless,
                 excluded: excluded

@@ -23,12 +23,17 @@ struct ConfigurationCheck {
     private var locations: [XMLTree] { cib.section("constraints").filter { $0.name == "rsc_location" } }
 
     private var leftovers: [Diagnosis] {
-        locations.compactMap { location in
+        let blockers: PlacementBlockers = PlacementBlockers(cib)
+        return locations.compactMap { location in
             guard let id = location["id"], id.hasPrefix("cli-"), let resource = location["rsc"] else { return nil }
+            let node: String? = location["node"] ?? location.descendants("expression").first?["value"]
+            guard !id.hasPrefix("cli-ban-") || node.map(blockers.isObserver) != true else { return nil }
+            // Without a node, the command would also remove the resource's other bans.
+            let only: String = cib.isLarge ? node.map { " --node \($0.shellWord)" } ?? "" : ""
             return Diagnosis(
                 .warn, "cli-constraint", id,
                 "\(id) is left from a manual move or ban, and overrides an evacuation for \(resource) while it applies.",
-                run: ["crm_resource --clear --resource \(resource.shellWord)"])
+                run: ["crm_resource --clear --resource \(resource.shellWord)\(only)"])
         }
     }
 

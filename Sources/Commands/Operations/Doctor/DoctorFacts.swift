@@ -44,13 +44,15 @@ struct DoctorFacts {
     let survival: SurvivalCheck
     /// nil for a saved CIB.
     var node: Node?
+    var stopTimeouts: StopTimeouts = StopTimeouts()
 
     private var cib: CIBReading { survival.cib }
 
     func diagnoses(scheduler: any CommandRunner) async throws -> [Diagnosis] {
         guard let node else { return try await diagnosesOfFile(scheduler: scheduler) }
         var examination: ClusterExamination = ClusterExamination(
-            survival: survival, runner: scheduler, isLive: true, tests: node.fencingTests)
+            survival: survival, runner: scheduler, isLive: true, tests: node.fencingTests, stopTimeouts: stopTimeouts,
+            lacksReplicationLink: (try? node.agent.configuration.get())?.senses.nic.replication.isEmpty == true)
         if cib.isLarge {
             examination.agentless = FenceAccess.agentless(in: cib, statements: node.statements).subtracting([node.name])
             examination.excluded = (try? AgentReadiness(node.agent.status.get()).unfitTargets) ?? []
@@ -81,6 +83,8 @@ struct DoctorFacts {
                 "This pair relies on the watchdog, which works only with a quorum device. A CIB does not show whether there is one."
             found.append(Diagnosis(.skip, "crash", "", text, run: ["forewarn doctor   # on a node"]))
         }
-        return try await ClusterExamination(survival: survival, runner: scheduler, isLive: false).diagnoses() + found
+        return try await ClusterExamination(
+            survival: survival, runner: scheduler, isLive: false, stopTimeouts: stopTimeouts
+        ).diagnoses() + found
     }
 }

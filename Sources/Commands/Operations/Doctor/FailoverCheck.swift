@@ -73,8 +73,16 @@ struct FailoverCheck: Sendable {
     /// By the planner and the gate that the agent uses.
     private func evacuation(_ node: String) async throws(ClusterError) -> Diagnosis {
         let event: String = "If \(node) becomes unhealthy"
+        let held: [String] = ReplicationCheck(view: view).heldBack(on: node)
         func ok(_ text: String) -> Diagnosis {
-            Diagnosis(.ok, "evacuation", node, "\(event), \(text).", affects: .evacuation)
+            guard !held.isEmpty else {
+                return Diagnosis(.ok, "evacuation", node, "\(event), \(text).", affects: .evacuation)
+            }
+            let rest: [String] = view.workloadNames(on: node).filter { !held.contains($0) && !loss.isExpendable($0) }
+            return Diagnosis(
+                .skip, "evacuation", node,
+                "\(event), \(held.listed) would stay until a replica is in sync\(rest.isEmpty ? "" : "; \(rest.listed) would move").",
+                affects: .evacuation)
         }
         guard !agentless.contains(node) else {
             return Diagnosis(

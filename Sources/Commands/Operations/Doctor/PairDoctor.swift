@@ -40,7 +40,8 @@ package struct PairDoctor {
             let cause = (error as? XMLTreeError)?.description ?? "it has no cib element with a configuration"
             throw OperationsError("\(path) is not a CIB in UTF-8: \(cause). Save one with: cibadmin --query >FILE")
         }
-        return try await DoctorFacts(survival: SurvivalCheck(cib)).diagnoses(scheduler: node.runner)
+        return try await DoctorFacts(survival: SurvivalCheck(cib), stopTimeouts: StopTimeouts(cib, runner: node.runner))
+            .diagnoses(scheduler: node.runner)
     }
 
     private func local() async throws -> DoctorReport {
@@ -79,7 +80,7 @@ package struct PairDoctor {
             survival: survival,
             node: DoctorFacts.Node(
                 name: local, agent: agent(), corosync: node.corosync, statements: node.cluster.statements(),
-                fencingTests: tests, audit: audit.diagnoses))
+                fencingTests: tests, audit: audit.diagnoses), stopTimeouts: StopTimeouts(cib, runner: node.runner))
     }
 
     private func checkFallbacks(_ fencing: FencingConfiguration, from local: String) async -> [Diagnosis] {

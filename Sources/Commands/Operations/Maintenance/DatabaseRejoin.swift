@@ -5,7 +5,7 @@ internal import HealthModel
 /// starts a half-finished copy.
 struct DatabaseRejoin {
     static let advice: String =
-        "If a PostgreSQL standby stays disconnected, drain its node and run forewarn rejoin --rebuild there."
+        "If a PostgreSQL standby stays disconnected, drain its node and run forewarn rejoin there, with --rebuild if that does not help."
 
     let local: String
     let console: Console
@@ -14,18 +14,19 @@ struct DatabaseRejoin {
     let cluster: ClusterAccess
 
     func run() async throws {
-        let instances: [PostgresInstance] = PostgresInstance.all(in: try await cluster.read()).filter {
+        let layouts: [PostgresLayout] = PostgresLayout.all(in: try await cluster.read()).filter {
             $0.isConfigured(on: local)
         }
-        if rebuilds, instances.isEmpty {
-            throw OperationsError("\(local) has no replicated ocf:heartbeat:pgsql resource. Leave out --rebuild.")
+        if rebuilds, layouts.isEmpty {
+            throw OperationsError("\(local) has no replicated pgsql or pgsqlms resource. Leave out --rebuild.")
         }
-        for instance in instances {
+        for layout in layouts {
+            let instance: PostgresInstance = try await PostgresInstance(layout)
             if instance.isLocked || rebuilds {
                 // The primary holds the lock too.
                 if !rebuilds, !(await instance.isStopped()) { continue }
                 try await rejoin(instance)
-            } else if await isTooFarBehind(instance) {
+            } else if await cannotFollow(instance) {
                 try await rejoin(instance)
             }
             let cib: CIBReading = try await cluster.read()
@@ -39,12 +40,12 @@ struct DatabaseRejoin {
         }
     }
 
-    /// A standby that was away for long would start, and then never catch up.
-    private func isTooFarBehind(_ instance: PostgresInstance) async -> Bool {
+    /// A standby that was away for long would start, and then never catch up. PAF starts a crashed primary in the same way.
+    private func cannotFollow(_ instance: PostgresInstance) async -> Bool {
         guard await instance.isStopped(), let data: ControlData = await instance.controlData(),
             let primary: PrimaryHistory = try? await instance.primary()
         else { return false }
-        return primary.hasOutrun(data)
+        return primary.hasOutrun(data) || primary.hasDiverged(data)
     }
 
     private func rejoin(_ instance: PostgresInstance) async throws {
@@ -73,11 +74,7 @@ struct DatabaseRejoin {
             try await confirm(
                 "\(instance.id): \(local) was not switched over cleanly. pg_rewind discards every transaction that the primary on \(peer) lacks. "
                     + "With a synchronous standby, none of those was acknowledged.", instance, peer: peer)
-            do {
-                try await instance.rewind()
-            } catch {
-                throw OperationsError("\(error) That will take a new base backup.")
-            }
+            try await instance.rewind()
         case .baseBackup(let reason):
             try await confirm(
                 "\(instance.id): \(local) needs a base backup from the primary on \(peer), because \(reason). It replaces \(instance.dataDirectory).",
@@ -123,6 +120,11 @@ struct DatabaseRejoin {
         }.flatMap(\.nodes)
         guard view.quorate, primaries.count == 1, primaries[0] != local else {
             throw OperationsError(Self.withoutPrimary(of: instance.id, in: view))
+        }
+        // PAF has no lock, so only a standby keeps it from starting a half-finished copy.
+        guard instance.layout.lockFolder != nil || view.local?.standby == true else {
+            throw OperationsError(
+                "\(instance.id) on \(local) has to be repaired. Run forewarn drain, and then forewarn rejoin again.")
         }
         return primaries[0]
     }

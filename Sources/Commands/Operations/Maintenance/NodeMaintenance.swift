@@ -24,6 +24,7 @@ package struct NodeMaintenance {
         await exclusively("leave") {
             if let cib: CIBReading = try await node.readCIB() {
                 if !ignoresGuests { try await requireOnlyClusterGuests(cib) }
+                await StopTimeoutWarning.print(for: nil)
                 let code: Int32 = await Command.run(socket: socket, format: .text) {
                     try await OperatorSession(request, $0).drain(rollsBack: false, goal: .leaving)
                 }

@@ -134,7 +134,7 @@ package struct NodeRecovery {
         try await watch.wait(timeout, remedy: "Run the command again to keep waiting. \(DatabaseRejoin.advice)") {
             status in
             let cib: CIBReading = try await node.cluster.read()
-            let databases: [String] = PostgresInstance.all(in: cib).map(\.id)
+            let databases: [String] = PostgresLayout.all(in: cib).map(\.id)
             let failed: [String] = cib.primitives.filter { $0["class"] != "stonith" }.compactMap { $0["id"] }
                 .filter { cib.transientAttributes(of: name)["fail-count-\($0)#start_0"] != nil }
             steps = failed.map {

@@ -1,58 +1,45 @@
 internal import Cluster
-internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
 
-/// This node's instance of an `ocf:heartbeat:pgsql` resource. Everything runs as the database's user, who owns its files.
+/// This node's instance of a replicated PostgreSQL resource. Everything runs as the database's user, who owns its files.
 struct PostgresInstance {
-    private static let defaults: [String: String] = [
-        "pgctl": "/usr/bin/pg_ctl", "psql": "/usr/bin/psql", "pgdata": "/var/lib/pgsql/data", "pgdba": "postgres",
-        "pgport": "5432",
-        "pgdb": "template1", "repuser": "postgres", "tmpdir": "/var/lib/pgsql/tmp",
-    ]
-    /// Copies are not cut short: the operator can see and interrupt them.
-    private static let copyDeadline: Duration = .seconds(7 * 86_400)
+    let layout: PostgresLayout
+    private let user: DatabaseUser
+    /// For the marks and the kept files.
+    private let folder: String
 
-    let id: String
-    private let parameters: [String: String]
-
-    static func all(in cib: CIBReading) -> [PostgresInstance] {
-        cib.primitives.filter { $0["type"] == "pgsql" }.map {
-            PostgresInstance(id: $0["id"] ?? "", parameters: CIBReading.parameters(of: $0))
+    init(_ layout: PostgresLayout) async throws {
+        (self.layout, user) = (layout, DatabaseUser(id: layout.id, name: layout.owner))
+        if let given: String = layout.lockFolder {
+            folder = given
+        } else {
+            folder = try await user.output(["printenv", "HOME"]) + "/.forewarn-\(layout.id)"
         }
-        .filter { ["sync", "async"].contains($0["rep_mode"]) }
     }
 
-    private subscript(name: String) -> String { parameters[name] ?? Self.defaults[name] ?? "" }
-
-    var dataDirectory: String {
-        KernelTree().resolved(self["pgdata"]) ?? URL(filePath: self["pgdata"]).standardized.path
-    }
-    /// While it exists, the resource agent refuses to start the database.
-    private var lock: String { self["tmpdir"] + "/PGSQL.lock" }
+    var id: String { layout.id }
+    var dataDirectory: String { layout.dataDirectory }
+    /// While it exists, the pgsql agent refuses to start the database. For PAF it only records an unfinished rejoin.
+    private var lock: String { folder + "/PGSQL.lock" }
     /// An interrupted rewind leaves a directory that looks valid and is not.
-    private var rewindMark: String { self["tmpdir"] + "/forewarn-rewinding" }
-    private var connection: String {
-        "host=\(self["master_ip"]) port=\(self["pgport"]) user=\(self["repuser"]) dbname=\(self["pgdb"]) connect_timeout=10 "
-            + options.filter { !$0.hasPrefix("password=") }.joined(separator: " ")
+    private var rewindMark: String { folder + "/forewarn-rewinding" }
+    private var kept: KeptFiles { KeptFiles(folder: folder + "/forewarn-kept", user: user) }
+    private var configurationOptions: [String] {
+        layout.configuration.isEmpty ? [] : ["-c", "config_file=\(layout.configuration)"]
     }
-    private var options: [Substring] { self["primary_conninfo_opt"].split(separator: " ") }
 
     var isLocked: Bool { FileName.exists(lock) }
-
-    func isConfigured(on node: String) -> Bool {
-        self["node_list"].lowercased().split(separator: " ").contains(node.lowercased()[...])
-    }
 
     /// pg_ctl exits with 3 for a stopped server, and with 4 without a data directory.
     func isStopped() async -> Bool {
         [.exited(code: 3), .exited(code: 4)].contains(
-            await result([self["pgctl"], "status", "-D", dataDirectory]).ending)
+            await user.result([layout.tool("pg_ctl"), "status", "-D", dataDirectory]).ending)
     }
 
     func controlData() async -> ControlData? {
         FileName.exists(rewindMark)
-            ? nil : (try? await output([tool("pg_controldata"), dataDirectory])).flatMap(ControlData.init)
+            ? nil : (try? await user.output([layout.tool("pg_controldata"), dataDirectory])).flatMap(ControlData.init)
     }
 
     /// Needs only the access that replication has.
@@ -61,15 +48,15 @@ struct PostgresInstance {
         guard identity.count > 1, let timeline: UInt32 = UInt32(identity[1]),
             (try? await query("SHOW in_hot_standby", replicating: true)) != "on"
         else {
-            throw OperationsError(
-                "The server at \(self["master_ip"]) is not a primary. Nothing was changed; see crm_mon -1A.")
+            let host: String = try await connection()["host"] ?? "the replication address"
+            throw OperationsError("The server at \(host) is not a primary. Nothing was changed; see crm_mon -1A.")
         }
         var primary: PrimaryHistory = PrimaryHistory(systemID: String(identity[0]), timeline: timeline)
         if timeline > 1 {
             primary.history = String(
                 try await query("TIMELINE_HISTORY \(timeline)", replicating: true).drop { $0 != "|" }.dropFirst())
         }
-        if self["restore_command"].isEmpty {
+        if await !hasArchive() {
             primary.oldestSegment = try? await query(
                 "SELECT min(substr(name, 9) COLLATE \"C\") FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'")
         }
@@ -77,84 +64,115 @@ struct PostgresInstance {
     }
 
     /// Before version 16, pg_rewind takes the primary's timeline from its last checkpoint.
-    func checkpointPrimary() async throws { _ = try await query("CHECKPOINT", deadline: Self.copyDeadline) }
+    func checkpointPrimary() async throws { _ = try await query("CHECKPOINT", deadline: DatabaseUser.copyDeadline) }
 
     func rewind() async throws {
-        let knowsConfiguration: Bool =
-            try await output([tool("pg_rewind"), "--help"]).contains("--config-file") && !self["config"].isEmpty
+        let (source, program): (ConnectionString, String) = (try await connection(), layout.tool("pg_rewind"))
+        let knowsConfiguration: Bool = try await user.output([program, "--help"]).contains("--config-file")
+        try await create(lock)
+        try await kept.save(from: dataDirectory)
+        // A refused start leaves this file behind, which prevents crash recovery.
+        try await user.output(["rm", "-f", "\(dataDirectory)/standby.signal"])
+        // pg_rewind would do this itself, but before version 15 it looks for the configuration in the data directory.
+        if !knowsConfiguration, await controlData()?.isClean != true {
+            try await user.output(
+                [layout.tool("postgres"), "--single", "-D", dataDirectory] + configurationOptions + ["template1"],
+                deadline: DatabaseUser.copyDeadline)
+        }
         try await create(rewindMark)
-        // A refused start leaves this file behind, which prevents the crash recovery that pg_rewind runs first.
-        try await output(["rm", "-f", "\(dataDirectory)/standby.signal"])
-        try await output(
-            [tool("pg_rewind"), "--target-pgdata", dataDirectory, "--source-server", connection]
-                + (knowsConfiguration ? ["--config-file", self["config"]] : []),
-            deadline: Self.copyDeadline)
+        do {
+            try await user.output(
+                [
+                    program, "--target-pgdata", dataDirectory, "--source-server",
+                    source.argument(["dbname": layout.database]),
+                ]
+                    + (knowsConfiguration && !layout.configuration.isEmpty
+                        ? ["--config-file", layout.configuration] : []),
+                password: source["password"], deadline: DatabaseUser.copyDeadline)
+            try await kept.restore(to: dataDirectory)
+        } catch {
+            throw OperationsError("\(error) That will take a new base backup.")
+        }
     }
 
     /// The old data stays in place until the new copy is complete.
     /// - Returns: where the old data is now.
     func replaceWithBaseBackup() async throws -> String? {
-        let data: String = dataDirectory
+        let (data, source): (String, ConnectionString) = (dataDirectory, try await connection())
         let (new, old): (String, String) = ("\(data).forewarn-new", "\(data).old-\(Int64(WallClock.now()))")
-        guard !(await result(["mountpoint", "-q", data]).succeeded), KernelFile.linkTarget("\(data)/pg_wal") == nil,
+        guard !(await user.result(["mountpoint", "-q", data]).succeeded),
+            KernelFile.linkTarget("\(data)/pg_wal") == nil,
             KernelTree().names("\(data)/pg_tblspc").isEmpty
         else {
             throw OperationsError(
                 "\(data) is a mount point, or has tablespaces or its WAL elsewhere, so a new copy cannot be made beside it. Run pg_basebackup by hand, "
+                    + "keeping this node's configuration\(kept.exist ? " (it is in \(kept.folder))" : ""), "
                     + "then: rm -f \(lock) \(rewindMark); crm_resource --cleanup --resource \(id); forewarn rejoin")
         }
-        try await create(lock)
-        try await output(["rm", "-rf", "--one-file-system", new])
-        try await output(
-            [tool("pg_basebackup"), "--dbname", connection, "--pgdata", new, "--checkpoint", "fast", "--no-password"],
-            deadline: Self.copyDeadline)
         let hasOld: Bool = FileName.exists(data)
-        if hasOld { try await output(["mv", "-T", data, old]) }
-        try await output(["mv", "-T", new, data])
-        try await output(["sync", "\(data)/.."])
+        if hasOld, !isPartlyReplaced { try await kept.save(from: data) }
+        try await create(lock)
+        try await user.output(["rm", "-rf", "--one-file-system", new])
+        try await user.output(
+            [
+                layout.tool("pg_basebackup"), "--dbname", source.argument(["dbname": "replication"]), "--pgdata", new,
+                "--checkpoint", "fast", "--no-password",
+            ], password: source["password"], deadline: DatabaseUser.copyDeadline)
+        try await kept.restore(to: new)
+        if hasOld { try await user.output(["mv", "-T", data, old]) }
+        try await user.output(["mv", "-T", new, data])
+        try await user.output(["sync", "\(data)/.."])
         return hasOld ? old : nil
     }
 
-    func unlock() async throws { try await output(["rm", "-f", rewindMark, lock]) }
-
-    private func create(_ file: String) async throws {
-        try await output(["mkdir", "-p", self["tmpdir"]])
-        if !FileName.exists(file) { try await output(["touch", file]) }
-        try await output(["sync", self["tmpdir"]])
+    func unlock() async throws {
+        try await user.output(["rm", "-f", rewindMark, lock])
+        try await kept.discard()
     }
 
-    private func tool(_ name: String) -> String {
-        URL(filePath: KernelTree().resolved(self["pgctl"]) ?? self["pgctl"]).deletingLastPathComponent().appending(
-            path: name
-        ).path
+    /// The data directory may have the primary's configuration by now.
+    private var isPartlyReplaced: Bool { FileName.exists(rewindMark) && kept.exist }
+
+    private func create(_ file: String) async throws {
+        try await user.output(["mkdir", "-p", folder])
+        if !FileName.exists(file) { try await user.output(["touch", file]) }
+        try await user.output(["sync", folder])
+    }
+
+    private func setting(_ name: String) async throws -> String {
+        try await user.output([layout.tool("postgres"), "-D", dataDirectory] + configurationOptions + ["-C", name])
+    }
+
+    private func hasArchive() async -> Bool {
+        guard case .configured = layout.source else { return layout.hasArchive }
+        return (try? await setting("restore_command"))?.isEmpty == false
+    }
+
+    private func connection() async throws -> ConnectionString {
+        var connection: ConnectionString
+        if case .given(let given) = layout.source {
+            connection = given
+        } else {
+            connection = ConnectionString(try await setting("primary_conninfo"))
+            guard connection["host"] ?? connection["hostaddr"] != nil else {
+                throw OperationsError(
+                    "\(id): primary_conninfo on this node names no host. Set it as host=ADDRESS application_name=NODE.")
+            }
+        }
+        // Under this node's name, the copy would count as the synchronous standby.
+        connection["application_name"] = "forewarn-rejoin"
+        connection["connect_timeout"] = connection["connect_timeout"] ?? "10"
+        return connection
     }
 
     private func query(_ statement: String, replicating: Bool = false, deadline: Duration? = nil) async throws -> String
     {
-        try await output(
-            [
-                self["psql"], "-XAtqw", "--dbname", connection + (replicating ? " replication=true" : ""), "-c",
-                statement,
-            ], deadline: deadline)
-    }
-
-    private func result(_ command: [String], deadline: Duration? = nil) async -> CommandResult {
-        // A password goes through standard input, because every user can read arguments.
-        let password: Substring? = options.last { $0.hasPrefix("password=") }?.dropFirst("password=".count)
-        let wrapper: [String] =
-            password == nil ? [] : ["sh", "-c", #"read -r PGPASSWORD; export PGPASSWORD; exec "$@""#, "sh"]
-        return await LocalNode().run(
-            ["runuser", "-u", self["pgdba"], "--"] + wrapper + command, input: password.map { Array("\($0)\n".utf8) },
+        let source: ConnectionString = try await connection()
+        // A password file lists replication under that name.
+        let target: String = source.argument(
+            replicating ? ["dbname": "replication", "replication": "true"] : ["dbname": layout.database])
+        return try await user.output(
+            [layout.tool("psql"), "-XAtqw", "--dbname", target, "-c", statement], password: source["password"],
             deadline: deadline)
-    }
-
-    @discardableResult
-    private func output(_ command: [String], deadline: Duration? = nil) async throws -> String {
-        let result: CommandResult = await result(command, deadline: deadline)
-        guard result.succeeded else {
-            throw OperationsError(
-                "\(id): \(command[0]) failed (\(result.complaint)). Correct this and run forewarn rejoin again.")
-        }
-        return String(decoding: result.output.dropLast(result.output.last == 0x0A ? 1 : 0), as: UTF8.self)
     }
 }

@@ -8,6 +8,8 @@ struct ControlData {
     let segmentSize: UInt64
     /// As a primary. Its checkpoint is then the last thing that it wrote.
     let isShutDown: Bool
+    /// It needs no crash recovery.
+    let isClean: Bool
     let canBeRewound: Bool
     /// How far it has replayed at least; nil unless it was a standby.
     let replayed: UInt64?
@@ -29,6 +31,7 @@ struct ControlData {
             $0 > 0 ? max($0, checkpoint) : nil
         }
         isShutDown = field("Database cluster state") == "shut down"
+        isClean = field("Database cluster state")?.hasPrefix("shut down") == true
         canBeRewound = field("wal_log_hints setting") == "on" || field("Data page checksum version") ?? "0" != "0"
     }
 
@@ -57,6 +60,12 @@ struct PrimaryHistory {
 
     func hasOutrun(_ standby: ControlData) -> Bool {
         standby.replayed.map { !hasLog(from: $0, segmentSize: standby.segmentSize) } == true
+    }
+
+    /// Whether a copy has records that this primary lacks, and so can never follow it.
+    func hasDiverged(_ copy: ControlData) -> Bool {
+        guard copy.systemID == systemID, let fork: UInt64 = end(of: copy.timeline) else { return false }
+        return copy.replayed.map { $0 > fork } ?? !(copy.isShutDown && copy.checkpoint < fork)
     }
 
     func hasLog(from position: UInt64, segmentSize: UInt64) -> Bool {

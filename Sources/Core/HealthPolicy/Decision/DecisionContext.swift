@@ -50,6 +50,11 @@ final class DecisionContext {
 
     func isLate(_ rung: Rung, after age: Duration) -> Bool { age > configuration.deadline(of: rung) }
 
+    /// For a step that waits for Pacemaker's actions or migrations.
+    func isOverdue(_ rung: Rung, after age: Duration) -> Bool {
+        !view.isRunningActions && isLate(rung, after: age - view.migrationAllowance)
+    }
+
     func isFresh(_ observedAt: MonotonicInstant) -> Bool {
         observedAt.age(at: now) <= view.timeToLive(atLeast: configuration.viewTimeToLive)
     }

@@ -23,6 +23,8 @@ struct EvacuationGate {
     private let isRepeated: Bool
     /// The fault is urgent, and the budget for such moves is not used up.
     private let skipsRateLimits: Bool
+    /// Set if replicas hold back a part of the workload, and the rest may leave.
+    private let heldBack: ReplicaTargets?
     let preview: DecisionContext.Preview
 
     var keeper: GateKeeper { selection.keeper }
@@ -35,6 +37,8 @@ struct EvacuationGate {
             ? context.facts.keeper(context.input, context.view, source: context.node, isRepeated: true) : context.keeper
         skipsRateLimits = choice.isUrgent && available.pacing.allowsUrgentMove
         selection = TargetSelection(choice, level: level, available, own: context.assessment)
+        let replicas: ReplicaTargets = ReplicaTargets(selection.keeper)
+        heldBack = choice.consolidatesOn == nil && replicas.allowsPartialMove ? replicas : nil
         preview = context.preview(.level(level, on: context.node, limits: selection.limits))
     }
 
@@ -74,6 +78,7 @@ struct EvacuationGate {
         // A shared cause does not end an evacuation: a value that a reboot erased is written again.
         let questions =
             context.workload.isEmpty ? step.gateOfEmpty.filter { $0 != .notEnvironment || !isEvacuated } : step.gate
+        let isCompletion: Bool = isEvacuated && ReplicaTargets.areLeftBehind(on: context.node, in: context.view)
         var gate = keeper.answers(to: questions) { question in
             switch question {
             case .peerBetter where choice.consolidatesOn != nil: keeper.maySurvive()
@@ -86,6 +91,10 @@ struct EvacuationGate {
             case .fencePathProved where choice.isUrgent: LesserRisk.waiving(keeper.fencePathProved(to: context.node))
             case .moveInterval where skipsRateLimits: GateAnswer(question, .yes, "waived, because the fault is urgent")
             case .budget where skipsRateLimits: keeper.pacing.urgentBudget
+            case .moveInterval where isCompletion, .budget where isCompletion:
+                GateAnswer(question, .yes, "waived, because this completes the move that a replica held back")
+            case .replicaInSync: heldBack?.excusing(keeper.replicaInSync())
+            case .replicationLinkHealthy: heldBack?.excusing(keeper.replicationLinkHealthy())
             default: nil
             }
         }
@@ -124,7 +133,7 @@ struct EvacuationGate {
 
     /// nil if a standby would not help.
     private func standbyRoute(_ gate: [GateAnswer], _ byLevel: PlacementPreview) -> Route? {
-        guard let standby = StandbyRoute(after: byLevel, keeper) else { return nil }
+        guard heldBack == nil, let standby = StandbyRoute(after: byLevel, keeper) else { return nil }
         switch context.preview(selection.standbyRequest) {
         case .failed: return nil
         case .needed(let request): return route(gate, .preview(request, "Simulating an evacuation by standby"))

@@ -24,6 +24,7 @@ struct GateFacts {
         if source == view.localNode {
             // A suspicion counts, because the peer may be one reading ahead.
             keeper.environment = SharedCause.allCases.filter { !own.findings(of: $0).isEmpty }
+            keeper.hasLostServiceLink = own.hasServiceLink == false
             keeper.isUrgent = own.findings.contains {
                 $0.confidence == .confirmed && ($0.consequence != .none || $0.isSharedStop)
             }

@@ -1,8 +1,9 @@
 internal import HealthModel
 
 extension GateKeeper {
-    /// Every replicated resource, which needs a target that is in sync. The first without one is the answer.
-    package func replicaInSync() -> GateAnswer {
+    /// Every replicated resource needs a target that is in sync. One that is behind outweighs one that is unknown.
+    /// - Parameter staying: resources that do not move, and need none.
+    package func replicaInSync(without staying: Set<String> = []) -> GateAnswer {
         let unnamed = unnamedReplicas
         guard !view.replicated.isEmpty || !unnamed.isEmpty else {
             return GateAnswer(
@@ -13,7 +14,12 @@ extension GateKeeper {
         var passedOver: ReplicatedResource?
         var hasJudged = false
         var oldest = viewAge
+        var failed: [GateAnswer] = []
         for resource in view.replicated {
+            if staying.contains(resource.id) {
+                hasJudged = hasJudged || resource.isDRBD
+                continue
+            }
             // A DRBD device may be up without its resource.
             if isDisabled(resource), !replicas.contains(where: { $0.name == resource.device }) {
                 yes.append("\(resource.id) is disabled and runs nowhere")
@@ -28,13 +34,19 @@ extension GateKeeper {
                 passedOver = passedOver ?? resource
                 continue
             }
-            guard ReplicaJudge.judge(for: resource) != nil else { return unanswered(resource) }
+            guard ReplicaJudge.judge(for: resource) != nil else {
+                failed.append(unanswered(resource))
+                continue
+            }
             let verdicts: [ReplicaVerdict] = targets.compactMap { replica(of: resource, on: $0.node) }
             if let verdict = verdicts.first(where: { $0.verdict == .yes }) ?? verdicts.first {
                 let age = max(viewAge, verdict.age?.wholeMilliseconds ?? 0)
                 guard verdict.verdict == .yes else {
-                    return GateAnswer(
-                        .replicaInSync, verdict.verdict, "\(resource.id): \(verdict.evidence)", ageMilliseconds: age)
+                    failed.append(
+                        GateAnswer(
+                            .replicaInSync, verdict.verdict, "\(resource.id): \(verdict.evidence)", ageMilliseconds: age
+                        ))
+                    continue
                 }
                 yes.append("\(resource.id): \(verdict.evidence)")
                 hasJudged = hasJudged || resource.isDRBD
@@ -46,11 +58,13 @@ extension GateKeeper {
             let evidence = "\(replica.name), which the cluster does not manage: \(verdict.evidence)"
             oldest = max(oldest, verdict.age?.wholeMilliseconds ?? 0)
             guard verdict.verdict == .yes else {
-                return GateAnswer(.replicaInSync, verdict.verdict, evidence, ageMilliseconds: oldest)
+                failed.append(GateAnswer(.replicaInSync, verdict.verdict, evidence, ageMilliseconds: oldest))
+                continue
             }
             yes.append(evidence)
             hasJudged = true
         }
+        if let answer = failed.first(where: { $0.verdict == .no }) ?? failed.first { return answer }
         if !hasJudged, let passedOver { return unanswered(passedOver) }
         return GateAnswer(.replicaInSync, .yes, yes.joined(separator: "; "), ageMilliseconds: oldest)
     }
@@ -60,7 +74,8 @@ extension GateKeeper {
         ReplicaJudge.judge(for: resource)?.judge(
             ReplicaQuestion(
                 resource: resource, target: node, isAway: node != view.localNode,
-                attributes: view.node(named: node)?.attributes ?? [:], replicas: replicas, now: now))
+                attributes: view.node(named: node)?.attributes ?? [:], replicas: replicas, now: now,
+                mayBeCutOff: hasLostServiceLink && replicationLinks.isEmpty))
     }
 
     /// What is in sync now stays so only over a link that works. Which link that is, is told by the configuration
@@ -109,7 +124,7 @@ extension GateKeeper {
     /// A file system by its label, or on a volume group, may lie on a replicated device that the cluster's configuration does not
     /// name: what this node's own senses say of those in use on the source counts. Devices that could not be read may be anything, where
     /// no resource answers for them.
-    private var unnamedReplicas: [ReplicaState] {
+    var unnamedReplicas: [ReplicaState] {
         let isManaged = view.replicated.contains(where: \.isDRBD)
         return replicas.filter { replica in
             guard let isPrimary = replica.isPrimary else { return !isManaged }
@@ -119,7 +134,7 @@ extension GateKeeper {
         }
     }
 
-    private func unanswered(_ resource: ReplicatedResource) -> GateAnswer {
+    func unanswered(_ resource: ReplicatedResource) -> GateAnswer {
         GateAnswer(
             .replicaInSync, .unknown,
             "whether the replica of \(resource.id) (\(resource.why)) is in sync is unknown",

@@ -32,6 +32,9 @@ package struct GateKeeper: Sendable {
     var environment: [SharedCause] = []
     /// The source is about to stop, or can corrupt data.
     var isUrgent: Bool = false
+    var hasLostServiceLink: Bool = false
+    /// An operator's drain goes ahead without knowing whether a replica is in sync.
+    var acceptsUnknownReplicas: Bool = false
     /// The time since shared heat ended; zero while it lasts, nil if there was none lately.
     var cooledFor: Duration?
 

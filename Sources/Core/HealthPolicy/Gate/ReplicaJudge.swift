@@ -9,9 +9,10 @@ struct ReplicaJudge: Sendable {
     var isForPromotable = false
     let judge: @Sendable (ReplicaQuestion) -> ReplicaVerdict
 
-    static let all = [drbd, postgresql, paf, mysql, mariadb, redis, hana, promotable]
+    static let all: [ReplicaJudge] = [drbd, hana] + DatabaseJudges.all
 
     static func judge(for resource: ReplicatedResource) -> ReplicaJudge? {
+        if let condition = resource.syncCondition { return declared(SyncCondition(condition)) }
         let type = resource.agent?.split(separator: ":").last.map { $0.lowercased() } ?? ""
         if let own = all.first(where: {
             $0.agents.contains(type) && (resource.isPromotable || !$0.isForPromotable)
@@ -39,10 +40,14 @@ struct ReplicaJudge: Sendable {
     static func attributesInSync(of resource: ReplicatedResource) -> [String: String] {
         let primitive = resource.primitive ?? resource.id
         var attributes = [
-            "\(primitive)-data-status": "STREAMING|SYNC", "\(primitive)-status": "HS:sync", readable: "1",
+            "\(primitive)-data-status": "STREAMING|SYNC", "\(primitive)-status": "HS:sync",
+            DatabaseJudges.readable: "1",
         ]
         attributes["master-\(primitive)"] = "INFINITY"
         attributes["\(primitive)-lag-status"] = "current"
+        if let condition = resource.syncCondition.map(SyncCondition.init) {
+            attributes[condition.attribute] = condition.value ?? "true"
+        }
         return attributes
     }
 
@@ -72,87 +77,6 @@ struct ReplicaJudge: Sendable {
     /// The least score that ocf:linbit:drbd gives a node whose own disk is up to date.
     private static let upToDateAlone = 1000
 
-    /// PostgreSQL by ocf:heartbeat:pgsql: `<resource>-data-status` says how the standby streams, `<resource>-status` what
-    /// it is.
-    private static let postgresql = ReplicaJudge(agents: ["pgsql"]) { question in
-        let status = question.attribute("-status")
-        guard let data = question.attribute("-data-status") else {
-            return ReplicaVerdict(.unknown, "\(question.target) has no \(question.primitive)-data-status")
-        }
-        let words = "\(question.primitive)-data-status of \(question.target) is \(data)"
-        guard data == "STREAMING|SYNC" else {
-            let asynchronous = data == "STREAMING|ASYNC" || data == "STREAMING|POTENTIAL"
-            return ReplicaVerdict(
-                .no, asynchronous ? "\(words): the latest commits may be missing" : words)
-        }
-        guard status == "HS:sync" else {
-            return ReplicaVerdict(.no, "\(words), but its status is \(status ?? "not there")")
-        }
-        guard let score = question.promotionScore else { return question.noScore }
-        return score > 0
-            ? checkingLag(question, offered: words)
-            : ReplicaVerdict(.no, "\(words), but its promotion score is \(score)")
-    }
-
-    /// PostgreSQL by PAF, whose promotion score ignores replay, and any lag unless `maxlag` is set.
-    private static let paf: ReplicaJudge = ReplicaJudge(agents: ["pgsqlms"], isForPromotable: true) { question in
-        let offered = promotable.judge(question)
-        return offered.verdict == .yes ? checkingLag(question, offered: offered.evidence) : offered
-    }
-
-    /// A standby that its resource agent offers may be stalled or far behind in replay, and the database would be down until it
-    /// has caught up. Only ocf:forewarn:pgsql-lag reports that; without it the resource agent's answer stands.
-    private static func checkingLag(_ question: ReplicaQuestion, offered: String) -> ReplicaVerdict {
-        guard let lag = question.attribute("-lag-status") else {
-            return ReplicaVerdict(.yes, "\(offered) (its lag is not measured: add ocf:forewarn:pgsql-lag)")
-        }
-        let standby = "the standby on \(question.target)"
-        return switch lag {
-        case "current": ReplicaVerdict(.yes, "\(offered), and it keeps up")
-        case "lagging", "disconnected":
-            ReplicaVerdict(.no, "\(standby) is \(lag); check pg_stat_replication on the primary")
-        default:
-            ReplicaVerdict(
-                .unknown, "the lag of \(standby) is unknown; check that ocf:forewarn:pgsql-lag can query the primary")
-        }
-    }
-
-    /// ocf:heartbeat:mysql looks at its replication only in monitors with an OCF_CHECK_LEVEL above 0, and gives a score of 1 or 2
-    /// else. It keeps its last good score while replication is broken, and gives the best one while nobody feeds it (check_slave);
-    /// its reader attribute is 0 in these cases. Its promotion throws away what was not replayed.
-    private static let mysql = ReplicaJudge(agents: ["mysql"], isForPromotable: true) { question in
-        guard question.attributes[readable] == "1", let score = question.promotionScore, score > 2,
-            let full = question.resource.fullScore
-        else {
-            return ReplicaVerdict(
-                .unknown,
-                "ocf:heartbeat:mysql on \(question.target) does not report its replication state; check it and move it by hand"
-            )
-        }
-        return score >= full
-            ? ReplicaVerdict(.yes, "\(question.target) has replayed everything, by its promotion score of \(score)")
-            : ReplicaVerdict(.no, "\(question.target) is \(full - score) s behind by its promotion score of \(score)")
-    }
-
-    /// Its default name (reader_attribute).
-    static let readable = "readable"
-
-    private static let mariadb = ReplicaJudge(agents: ["mariadb"], isForPromotable: true) { question in
-        ReplicaVerdict(
-            .unknown,
-            "ocf:heartbeat:mariadb chooses its new primary only when the old one has stopped, so the replica cannot be checked in advance; "
-                + "move it by hand")
-    }
-
-    /// ocf:heartbeat:redis sets its score when it starts, and looks at the link to its primary in no monitor. What the old copy
-    /// lacks is lost with its promotion.
-    private static let redis = ReplicaJudge(agents: ["redis"], isForPromotable: true) { question in
-        ReplicaVerdict(
-            .unknown,
-            "ocf:heartbeat:redis does not report whether \(question.target) is connected to its primary (redis-cli info replication); move "
-                + "it by hand")
-    }
-
     /// SAP HANA's replication hook reports a failure at once, and the resource agent then refuses to promote. Its promotion
     /// score follows only with the next monitor.
     private static let hana: ReplicaJudge = ReplicaJudge(
@@ -164,8 +88,22 @@ struct ReplicaJudge: Sendable {
         return ReplicaVerdict(.no, "the system replication status of \(question.target) is \(status)")
     }
 
+    /// By the node attribute that the operator has named.
+    private static func declared(_ condition: SyncCondition) -> ReplicaJudge {
+        ReplicaJudge(agents: []) { question in
+            guard let value = question.attributes[condition.attribute] else {
+                return ReplicaVerdict(
+                    .unknown,
+                    "\(question.target) has no attribute \(condition.attribute), which \(SyncCondition.metaAttribute) names"
+                )
+            }
+            return ReplicaVerdict(
+                condition.accepts(value) ? .yes : .no, "\(condition.attribute) of \(question.target) is \(value)")
+        }
+    }
+
     /// Any other: what its resource agent says it could promote.
-    private static let promotable = ReplicaJudge(agents: []) { question in
+    static let promotable = ReplicaJudge(agents: []) { question in
         guard let score = question.promotionScore else { return question.noScore }
         return score > 0
             ? ReplicaVerdict(.yes, "the promotion score of \(question.target) is \(score)")
@@ -196,6 +134,8 @@ struct ReplicaQuestion: Sendable {
     /// What this node's senses say of replicated devices.
     let replicas: [ReplicaState]
     let now: MonotonicInstant
+    /// The source has lost its service link, and nothing shows that replication has another one.
+    var mayBeCutOff: Bool = false
 
     var primitive: String { resource.primitive ?? resource.id }
 

@@ -22,8 +22,9 @@ package struct TargetSelection {
     }
 
     /// For a drain, and for reporting what would happen.
-    package init(_ available: GateKeeper, acceptingUnhealthy: Bool = false) {
+    package init(_ available: GateKeeper, acceptingUnhealthy: Bool = false, acceptingUnknownReplicas: Bool = false) {
         keeper = available
+        keeper.acceptsUnknownReplicas = acceptingUnknownReplicas
         require(acceptingUnhealthy ? .known : .well(acceptsRecovering: true))
     }
 
@@ -51,7 +52,7 @@ package struct TargetSelection {
         let barred: [String: [String]] = GuestCheck.refusals(keeper).mapValues { $0.keys.sorted() }
         return MoveLimits(
             avoided: avoided,
-            barred: barred.merging(ReplicaTargets(keeper).stale.mapValues { $0.keys.sorted() }, uniquingKeysWith: +),
+            barred: barred.merging(ReplicaTargets(keeper).barred.mapValues { $0.keys.sorted() }, uniquingKeysWith: +),
             excluded: keeper.excluded.keys.sorted())
     }
 

@@ -29,8 +29,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         package var grounds: Grounds?
         /// The number of the evacuation to which this adds a power-off; nil if it is an evacuation itself.
         package var follows: Int?
-        /// It was ordered, and the node has not been seen empty since. nil is no.
+        /// It was ordered, and the workload has not been seen running elsewhere since. nil is no.
         package var isUnfinished: Bool?
+        /// While it is unfinished: how much workload ran in the whole cluster at the order.
+        package var expectedWorkload: Int?
     }
 
     /// Why it was decided, in short: the file has a fixed size, and the journal has every word.
@@ -162,12 +164,16 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     }
 
     /// The evacuation of the current entry was tried.
-    /// - Parameter moves: a workload has yet to leave.
-    package mutating func tried(_ outcome: ActionOutcome, moves: Bool = false) {
+    /// - Parameters:
+    ///   - moves: a workload has yet to leave.
+    ///   - running: the workload of all nodes.
+    package mutating func tried(_ outcome: ActionOutcome, moves: Bool = false, running: Int? = nil) {
         guard let open = incident, !open.isCarriedOut, waiting == nil else { return }
         ended(open.number, as: outcome.status.rawValue)
         incident?.isCarriedOut = outcome.succeeded
-        if let index = currentIndex { entries[index].isUnfinished = moves || !outcome.succeeded ? true : nil }
+        guard let index = currentIndex else { return }
+        entries[index].isUnfinished = moves || !outcome.succeeded ? true : nil
+        entries[index].expectedWorkload = moves ? running : nil
     }
 
     private var lastTried: Int? { entries.lastIndex { $0.carriedOut && $0.follows == nil } }
@@ -176,8 +182,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     package var awaitsEmptying: Bool { lastTried.map { entries[$0].isUnfinished == true } ?? false }
 
     /// The node is evacuated, and carries nothing.
-    package mutating func emptied() {
-        if let lastTried { entries[lastTried].isUnfinished = nil }
+    /// - Parameter running: the workload of the other nodes.
+    package mutating func emptied(running: Int = .max) {
+        guard let lastTried, running >= entries[lastTried].expectedWorkload ?? 0 else { return }
+        (entries[lastTried].isUnfinished, entries[lastTried].expectedWorkload) = (nil, nil)
     }
 
     /// A person has lifted what called for a power-off: the same finding again is news.

@@ -2,8 +2,10 @@ import HealthModel
 
 /// What an operator accepts for one drain.
 package struct DrainOptions: Equatable, Sendable {
-    /// The checks that may be skipped. The others protect quorum, data, another operator's hold, or the plan itself.
-    package static let skippable: [GateQuestion] = [.fencePathProved, .peerBetter, .targetReady, .migrationSafe]
+    /// The checks that may be skipped. The others protect quorum, another operator's hold, or the plan itself.
+    package static let skippable: [GateQuestion] = [
+        .fencePathProved, .peerBetter, .targetReady, .migrationSafe, .replicaInSync,
+    ]
 
     /// Resources that can run nowhere else may stop.
     package var allowsStops: Bool
@@ -24,12 +26,19 @@ package struct DrainOptions: Equatable, Sendable {
     }
 
     func targets(_ available: GateKeeper) -> TargetSelection {
-        TargetSelection(available, acceptingUnhealthy: skippedChecks.contains(GateQuestion.peerBetter.rawValue))
+        TargetSelection(
+            available, acceptingUnhealthy: names(.peerBetter), acceptingUnknownReplicas: names(.replicaInSync))
     }
 
+    private func names(_ question: GateQuestion) -> Bool { skippedChecks.contains(question.rawValue) }
+
     /// Whether a failed check is passed over. A target that can corrupt data, or lacks more than its BMC, is never accepted (I2).
+    /// Nor is a replica that is known to be behind.
     func skips(_ answer: GateAnswer, _ keeper: GateKeeper) -> Bool {
-        guard answer.verdict != .yes, skippedChecks.contains(answer.question.rawValue) else { return false }
+        if [.replicaInSync, .replicationLinkHealthy].contains(answer.question) {
+            return answer.verdict == .unknown && names(.replicaInSync) && keeper.replicaInSync().verdict != .no
+        }
+        guard answer.verdict != .yes, names(answer.question) else { return false }
         return answer.question != .peerBetter || Self.mayBeAccepted(keeper)
     }
 

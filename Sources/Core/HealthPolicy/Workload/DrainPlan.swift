@@ -136,6 +136,9 @@ enum DrainPlanner {
                     ". Run forewarn bmc reset on \(unread.node), or add --skip-check peer-better to drain to it anyway"
             } else if plan.gate.closed.map(\.question) == [.peerBetter], DrainOptions.mayBeAccepted(keeper) {
                 plan.verdict += ". To drain it anyway, add --skip-check peer-better"
+            } else if plan.gate.closed.first?.question == .replicaInSync, plan.gate.closed.first?.verdict == .unknown {
+                plan.verdict +=
+                    ". Once you have checked the replica yourself, add --skip-check replica-in-sync; writes that it lacks are lost"
             } else if plan.gate.closed.map(\.question) == [.everythingMoves], !stopping.isEmpty, !options.allowsStops {
                 plan.verdict += ". To stop \(stopping) until the undrain, add --allow-stop"
             }

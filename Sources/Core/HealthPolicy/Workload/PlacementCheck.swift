@@ -17,11 +17,13 @@ struct PlacementCheck: Sendable {
     private let age: Int64
     private let preview: PlacementPreview
     private let refusals: [String: [String: String]]
+    private let replicas: ReplicaTargets
 
     init(_ preview: PlacementPreview, _ keeper: GateKeeper) {
         plan = WorkloadPlan(preview, source: keeper.source)
         (self.keeper, self.preview) = (keeper, preview)
         refusals = preview.request.limits == nil ? [:] : GuestCheck.refusals(keeper)
+        replicas = ReplicaTargets(keeper)
         pins = PinnedWorkload(on: keeper.source, in: keeper.view)
         age = preview.observedAt.age(at: keeper.now).wholeMilliseconds
     }
@@ -65,11 +67,12 @@ struct PlacementCheck: Sendable {
                 ? "moving the rest would restart \(stuck.resource), and \(explanation(stuck))" : explanation(stuck)
         }
         if let hazard = preview.hazard { return ([hazard] + reasonsToStay.prefix(1)).joined(separator: "; ") }
-        // Pacemaker chooses among several peers. A single one was checked by `peerBetter`.
-        guard keeper.others.count > 1 else { return nil }
-        let replicas: ReplicaTargets = ReplicaTargets(keeper)
+        // Pacemaker chooses among several peers. A single one was checked by `peerBetter`, and for a whole move by `replicaInSync`.
+        let isChoice: Bool = keeper.others.count > 1
+        guard isChoice || preview.request.limits != nil else { return nil }
         for move in plan.moving {
-            if let why = keeper.excluded[move.to] ?? keeper.danger(of: move.to) ?? replicas.objection(to: move) {
+            let unfit: String? = isChoice ? keeper.excluded[move.to] ?? keeper.danger(of: move.to) : nil
+            if let why = unfit ?? replicas.objections(to: move.resource)[move.to] {
                 return "\(move.resource) would move to \(move.to), but \(why)"
             }
         }
@@ -93,6 +96,11 @@ struct PlacementCheck: Sendable {
             return "it is unmanaged or blocked (crm_mon -rf)"
         }
         if let refusal = refusals[move.resource]?.min(by: <) { return refusal.value }
+        if case let reasons = replicas.objections(to: move.resource), reasons.count == keeper.targets.count,
+            let reason = reasons.min(by: <)
+        {
+            return "of \(reason.value)"
+        }
         if let cause = preview.causes?[move.resource] { return cause }
         // One that is bound holds the rest of its group.
         return ([move] + plan.staying).lazy.compactMap {

@@ -84,7 +84,11 @@ package enum SettingsCheck {
         let left = view.constraints.filter { $0.id.hasPrefix("cli-") && !here.isDisjoint(with: $0.resources) }
         return left.compactMap { constraint in
             guard let name = constraint.resources.first else { return nil }
-            let bans = left.filter { $0.kind == .ban && $0.resources.first == name }
+            // The first is on the node that has the fewest other bans.
+            let bans = left.filter { $0.kind == .ban && $0.resources.first == name }.sorted { one, other in
+                view.constraints.count { $0.kind == .ban && $0.node == one.node }
+                    < view.constraints.count { $0.kind == .ban && $0.node == other.node }
+            }
             switch constraint.kind {
             case .ban where constraint.id == bans.first?.id:
                 guard !others.isEmpty, Set(others).isSubset(of: bans.compactMap(\.node)) else { return nil }
@@ -92,10 +96,12 @@ package enum SettingsCheck {
             case .prefer where constraint.node == view.localNode && !view.replicated.isEmpty: break
             default: return nil
             }
+            // Without a node, the command would also remove the bans that keep it off a quorum-only node.
+            let only: String = view.hasSeveralPeers ? " -N \(constraint.node ?? "")" : ""
             return Alarm(
                 .leftoverConstraint, subject: constraint.id, .critical,
                 "\(name) cannot leave \(view.localNode) if that node fails, because \(constraint.id) was left behind; remove it "
-                    + "with crm_resource --clear -r \(name)", affects: constraint.kind == .ban ? .both : nil)
+                    + "with crm_resource --clear -r \(name)\(only)", affects: constraint.kind == .ban ? .both : nil)
         }
     }
 

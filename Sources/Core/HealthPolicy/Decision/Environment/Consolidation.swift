@@ -145,7 +145,7 @@ struct Consolidation {
                 "stay, because \(node) was powered off \(answered.contains(cause) ? "for it " : "")once, and an operator has powered it on again"
         }
         let goal = "run everything on one of them and power the other off"
-        if let dueFor, context.isLate(.evacuate, after: dueFor) {
+        if let dueFor, !context.view.isRunningActions, context.isLate(.evacuate, after: dueFor) {
             if status.rung == .evacuate, status.intent == nil, !peer.standby,
                 context.view.workload(on: peer.name).isEmpty
             {

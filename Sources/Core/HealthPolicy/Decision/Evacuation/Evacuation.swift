@@ -166,7 +166,7 @@ struct Evacuation: Equatable, Sendable {
         let rest = context.workload.isEmpty ? nil : "; still here: \(context.workload.map(\.id).commaList)"
         let proposal = Proposal.wait("In standby" + (rest ?? "; waiting for the workload to start elsewhere"))
         let age = order.startedAt.map(context.input.age) ?? .zero
-        guard context.isLate(.standby, after: age - context.view.migrationAllowance) else { return proposal }
+        guard context.isOverdue(.standby, after: age) else { return proposal }
         // An intent that never ends would make both agents poll the cluster every second.
         handshake.end()
         return proposal.raising(
@@ -266,7 +266,7 @@ struct Evacuation: Equatable, Sendable {
     private func ageIfOverdue(_ context: DecisionContext) -> Duration? {
         let total = order.startedAt.map(context.input.age) ?? .zero
         let age = min(total, lastAlone?.age(at: context.now) ?? total)
-        return context.isLate(.evacuate, after: age - context.view.migrationAllowance) ? age : nil
+        return context.isOverdue(.evacuate, after: age) ? age : nil
     }
 
     /// For an overdue move that `evaluate` does not report, because the node is now healthy, unknown or on hold.

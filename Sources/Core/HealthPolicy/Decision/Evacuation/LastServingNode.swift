@@ -26,6 +26,8 @@ struct LastServingNode {
         guard isReplicated || evenWithoutReplica, serves, context.local.transientHealth.level != .avoid,
             !hasTarget || isReplicated && context.keeper.replicaInSync().verdict != .yes
         else { return nil }
+        // No preference could move what a partial evacuation has left here.
+        guard !hasTarget || !ReplicaTargets.areLeftBehind(on: context.node, in: context.view) else { return nil }
         // Pinned workload stays anyway. A promoted role only looks pinned: DRBD bans it from a lost peer for a while.
         let pins = PinnedWorkload(on: context.node, in: context.view)
         guard context.workload.contains(where: { $0.role == "Promoted" || pins.reason(for: $0.id) == nil }) else {

@@ -35,7 +35,8 @@ struct OwnedStandby {
         // A service that restarts on the peer is stopped for a moment, and would come back here.
         guard context.view.transition == .idle || !context.view.hasServingPeer else {
             return Proposal().raising(
-                .standbyKept, if: context.isLate(.standby, after: context.transitionAge),
+                .standbyKept,
+                if: !context.view.isRunningActions && context.isLate(.standby, after: context.transitionAge),
                 "\(context.node) stays in standby and takes over nothing, because the DC has been busy for "
                     + "\(context.transitionAge.inMinutes); crm_mon -rfj shows what hangs or is stopped")
         }

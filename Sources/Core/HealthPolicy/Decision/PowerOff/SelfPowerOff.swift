@@ -129,7 +129,8 @@ struct SelfPowerOff: Equatable, Sendable {
             // In standby the request may go ahead: the peer checks the placement again once the DC is idle.
             if context.local.standby, current != nil || withdrawn == nil { return nil }
             return .wait("Waiting until the workload of \(context.node) runs elsewhere (the DC is not idle)").blocking(
-                cause, context, if: context.isLate(.powerOff, after: context.transitionAge),
+                cause, context,
+                if: !context.view.isRunningActions && context.isLate(.powerOff, after: context.transitionAge),
                 "but the DC has been busy for \(context.transitionAge.inMinutes); see crm_mon -rf")
         }
         let stranded = PowerOffGate(context).stranded(on: context.node)
@@ -197,7 +198,7 @@ struct SelfPowerOff: Equatable, Sendable {
         case .sent:
             let age = context.input.age(of: request.since)
             return .wait("\(askedPeer ?? "The peer") was asked to power this node off").raising(
-                .powerOffOverdue, if: context.isLate(.powerOff, after: age),
+                .powerOffOverdue, if: !context.view.isRunningActions && context.isLate(.powerOff, after: age),
                 "\(node) asked to be powered off \(age.inSeconds) ago (\(request.rule)) and is still on; run forewarn explain on \(askedPeer ?? "the peer")"
             )
         }
@@ -222,7 +223,7 @@ struct SelfPowerOff: Equatable, Sendable {
         guard let current else { return proposal }
         let age = context.input.age(of: current.since)
         return proposal.raising(
-            .powerOffOverdue, if: context.isLate(.powerOff, after: age),
+            .powerOffOverdue, if: !context.view.isRunningActions && context.isLate(.powerOff, after: age),
             "\(context.node) should be powered off (\(current.rule)) and has waited for \(age.inMinutes). \(proposal.explanation); fix that "
                 + "(crm_mon -rn shows what is unmanaged or failed), or power it off manually: stonith_admin --fence \(context.node)"
         )

@@ -89,7 +89,7 @@ struct ReadinessWatch: Equatable, Sendable {
     func drainAlarms(_ context: DecisionContext) -> [Alarm]? {
         guard let age = drained.age(at: context.now) else { return nil }
         let names = context.workload.map(\.id).commaList
-        guard !names.isEmpty, context.isLate(.standby, after: age - context.view.migrationAllowance) else { return [] }
+        guard !names.isEmpty, context.isOverdue(.standby, after: age) else { return [] }
         return [
             Alarm(
                 .drainOverdue, .critical,

@@ -1,0 +1,71 @@
+internal import HealthModel
+
+/// How one operation of a primitive is configured.
+struct OperationSettings {
+    private static let defaultTimeout: Duration = .seconds(20)
+    private static let units: [String: Int] = [
+        "": 1000, "s": 1000, "sec": 1000, "ms": 1, "msec": 1, "m": 60_000, "min": 60_000, "h": 3_600_000,
+        "hr": 3_600_000,
+    ]
+
+    let definition: XMLTree?
+    private let operation: String
+    private let primitive: XMLTree
+    private let defaults: [XMLTree]
+
+    init(_ operation: String, of primitive: XMLTree, in cib: CIBReading) {
+        (self.operation, self.primitive, defaults) = (operation, primitive, cib.section("op_defaults"))
+        definition = primitive.children("operations").flatMap(\.children).first { $0["name"] == operation }
+    }
+
+    var timeout: Duration { value("timeout").flatMap(Self.duration) ?? Self.defaultTimeout }
+
+    func value(_ name: String) -> String? {
+        let rules: RuleContext = RuleContext(resource: primitive, operation: operation)
+        if let definition, PacemakerBoolean.holds(definition["enabled"] ?? "true"),
+            let value = definition[name] ?? rules.value(of: name, in: definition.children("meta_attributes"))
+        {
+            return value
+        }
+        return rules.value(of: name, in: defaults)
+    }
+
+    /// A shell command that changes the operation, or adds it with an ID that ends in `suffix`.
+    func command(setting values: [(name: String, value: String)], _ suffix: String) -> String {
+        guard let id = definition?["id"] else { return command(adding: [("interval", "0")] + values, suffix) }
+        let enabling: [(name: String, value: String)] = definition?["enabled"] == nil ? [] : [("enabled", "true")]
+        return Self.modify(Self.element([("id", id)] + values + enabling))
+    }
+
+    func command(adding values: [(name: String, value: String)], _ suffix: String) -> String {
+        let id: String = primitive["id"] ?? ""
+        let new: XMLTree = Self.element([("id", "\(id)-\(operation)-\(suffix)"), ("name", operation)] + values)
+        // The list may be shared by id-ref, and a reference cannot have children.
+        if let list = primitive.child("operations")?["id"] {
+            return Self.modify(XMLTree("operations", ["id": list], [new]))
+        }
+        return Self.modify(XMLTree("primitive", ["id": id], [XMLTree("operations", [:], [new])]))
+    }
+
+    private static func element(_ values: [(name: String, value: String)]) -> XMLTree {
+        XMLTree(name: "op", attributes: values.map { XMLTree.Attribute(name: $0.name, value: $0.value) })
+    }
+
+    private static func modify(_ element: XMLTree) -> String {
+        "cibadmin --modify --scope resources --xml-text \(element.serialised.shellWord)"
+    }
+
+    /// "90", "10min" or "PT1H30M"; nil for anything else, and for zero.
+    static func duration(_ text: String) -> Duration? {
+        var rest: Substring = text.lowercased().filter { $0 != " " }.trimmingPrefix("pt")
+        var total: Duration = .zero
+        while !rest.isEmpty {
+            let digits: Substring = rest.prefix(while: \.isNumber)
+            let unit: Substring = rest[digits.endIndex...].prefix { !$0.isNumber }
+            guard let count = Int32(digits), let length = units[String(unit)] else { return nil }
+            total += .milliseconds(Int(count) * length)
+            rest = rest[unit.endIndex...]
+        }
+        return total > .zero ? total : nil
+    }
+}

@@ -1,0 +1,53 @@
+<!-- A MariaDB primary and replica. See docs/guide/databases.md. -->
+<configuration>
+  <resources>
+    <clone id="mariadb-clone">
+      <meta_attributes id="mariadb-clone-meta">
+        <nvpair id="mariadb-clone-promotable" name="promotable" value="true"/>
+        <nvpair id="mariadb-clone-notify" name="notify" value="true"/>
+      </meta_attributes>
+      <primitive id="mariadb" class="ocf" provider="heartbeat" type="mysql">
+        <instance_attributes id="mariadb-parameters">
+          <nvpair id="mariadb-replication-user" name="replication_user" value="replication"/>
+          <nvpair id="mariadb-replication-passwd" name="replication_passwd" value="CHANGE-ME"/>
+        </instance_attributes>
+        <operations>
+          <op id="mariadb-start" name="start" interval="0" timeout="120s"/>
+          <op id="mariadb-stop" name="stop" interval="0" timeout="120s"/>
+          <op id="mariadb-promote" name="promote" interval="0" timeout="120s"/>
+          <op id="mariadb-demote" name="demote" interval="0" timeout="120s"/>
+          <op id="mariadb-notify" name="notify" interval="0" timeout="90s"/>
+          <op id="mariadb-monitor-primary" name="monitor" role="Promoted" interval="20s" timeout="60s"/>
+          <op id="mariadb-monitor-replica" name="monitor" role="Unpromoted" interval="30s" timeout="60s"/>
+        </operations>
+      </primitive>
+    </clone>
+    <primitive id="mariadb-address" class="ocf" provider="heartbeat" type="IPaddr2">
+      <instance_attributes id="mariadb-address-parameters">
+        <nvpair id="mariadb-address-ip" name="ip" value="192.0.2.50"/>
+        <nvpair id="mariadb-address-netmask" name="cidr_netmask" value="24"/>
+      </instance_attributes>
+      <operations>
+        <op id="mariadb-address-monitor" name="monitor" interval="10s" timeout="20s"/>
+      </operations>
+    </primitive>
+    <clone id="mariadb-lag-clone">
+      <primitive id="mariadb-lag" class="ocf" provider="forewarn" type="replica-lag">
+        <instance_attributes id="mariadb-lag-parameters">
+          <nvpair id="mariadb-lag-resource" name="resource" value="mariadb"/>
+        </instance_attributes>
+        <operations>
+          <!-- By default a failed stop, as after removing Forewarn's package, would fence the node. -->
+          <op id="mariadb-lag-stop" name="stop" interval="0" timeout="20s" on-fail="block"/>
+          <op id="mariadb-lag-monitor" name="monitor" interval="5s" timeout="90s"/>
+        </operations>
+      </primitive>
+    </clone>
+  </resources>
+  <constraints>
+    <rsc_colocation id="mariadb-address-with-primary" rsc="mariadb-address" with-rsc="mariadb-clone" with-rsc-role="Promoted"
+                    score="INFINITY"/>
+    <rsc_order id="mariadb-promote-then-address" first="mariadb-clone" first-action="promote" then="mariadb-address"
+               then-action="start"/>
+  </constraints>
+</configuration>

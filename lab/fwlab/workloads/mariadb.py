@@ -1,0 +1,76 @@
+"""MariaDB with Debian's configuration: a primary with a replica, or Galera."""
+
+import shutil
+
+from .. import node as nodes
+from .. import topology
+from ..shell import run
+from . import resources
+from .database import ADDRESS, Database, SessionWriter
+from .resources import PATIENCE
+
+ACCOUNTS: str = """FLUSH PRIVILEGES;
+GRANT ALL ON *.* TO replication@localhost IDENTIFIED BY 'lab-secret';
+GRANT REPLICATION SLAVE ON *.* TO replication@'%' IDENTIFIED BY 'lab-secret';
+CREATE DATABASE lab;
+CREATE TABLE lab.numbers (number bigint PRIMARY KEY);
+GRANT INSERT ON lab.* TO writer@'%' IDENTIFIED BY 'lab-secret';
+"""
+CLIENT: list[str] = ["/usr/bin/mariadb", "--no-defaults", "--batch", "--unbuffered", "--skip-column-names"]
+
+
+def sql(node: str, statement: str) -> str:
+    return str(nodes.enter(node, [*CLIENT, "--execute", statement], timeout=PATIENCE).stdout)
+
+
+class MariaDB(Database):
+    name = "mariadb"
+
+    def __init__(self) -> None:
+        login = [f"--host={ADDRESS}", "--user=writer", "--password=lab-secret", "--connect-timeout=1"]
+        self.client = SessionWriter(
+            [*CLIENT, *login, "--skip-reconnect"], "INSERT INTO lab.numbers VALUES (%d); SELECT @@hostname;"
+        )
+
+    def settings(self, node: str) -> str:
+        return f"server_id = {topology.node_ids()[node]}\nlog_bin = mariadb-bin\nsync_binlog = 1\n"
+
+    def create(self, first: str) -> None:
+        for node in topology.nodes():
+            disk = nodes.directory(node) / "disk"
+            run(["cp", "-aT", "/etc/mysql", disk / "etc-mysql"])
+            shutil.chown(disk / "mysql", "mysql", "mysql")
+            nodes.enter(node, ["install", "-d", "-o", "mysql", "/var/log/mysql", "/run/mysqld"])
+        nodes.enter(first, ["mariadb-install-db", "--user=mysql", "--skip-test-db"], timeout=PATIENCE)
+        nodes.enter(first, ["mariadbd", "--user=mysql", "--bootstrap"], timeout=PATIENCE, text_input=ACCOUNTS)
+        for node in topology.nodes():
+            disk = nodes.directory(node) / "disk"
+            if node != first:
+                run(["cp", "-aT", nodes.directory(first) / "disk/mysql", disk / "mysql"], PATIENCE)
+            text = f"[mysqld]\nbind_address = 0.0.0.0\nskip_name_resolve\n{self.settings(node)}"
+            (disk / "etc-mysql/mariadb.conf.d/70-cluster.cnf").write_text(text)
+
+    def configuration(self) -> str:
+        return resources.example("mariadb.xml", {"192.0.2.50": ADDRESS, "CHANGE-ME": "lab-secret"})
+
+    def stored(self, node: str) -> set[int]:
+        return set(map(int, sql(node, "SELECT number FROM lab.numbers").split()))
+
+    def set_lagging(self, node: str, is_lagging: bool) -> None:
+        sql(node, f"STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = {3600 if is_lagging else 0}; START SLAVE")
+
+
+class Galera(MariaDB):
+    name = "galera"
+
+    def settings(self, node: str) -> str:
+        return "wsrep_on = ON\nwsrep_provider = /usr/lib/galera/libgalera_smm.so\nbinlog_format = ROW\n"
+
+    def configuration(self) -> str:
+        return resources.example("galera.xml", {"192.0.2.50": ADDRESS})
+
+    def stored(self, node: str) -> set[int]:
+        return set(map(int, sql(node, "SET wsrep_sync_wait = 1; SELECT number FROM lab.numbers").split()))
+
+    def set_lagging(self, node: str, is_lagging: bool) -> None:
+        sql(node, f"SET GLOBAL wsrep_desync = {'ON' if is_lagging else 'OFF'}")

@@ -1,0 +1,95 @@
+"""PostgreSQL under either resource agent, replicating with a password over the service link or the second one."""
+
+from pathlib import Path
+
+from .. import node as nodes
+from .. import profile, settings, topology
+from . import postgresql, resources
+from .database import ADDRESS, Database
+from .postgresql import RowClient, as_postgres, sql, version
+
+REPLICATION_ADDRESS: str = "10.62.0.101"
+PASSWORD: str = "lab-secret"
+ACCESS: str = """local all postgres peer
+host all postgres 10.61.0.254/32 trust
+host all,replication postgres 10.60.0.0/14 scram-sha-256
+"""
+SECOND_ADDRESS: str = f"""<primitive id="pg-replication" class="ocf" provider="heartbeat" type="IPaddr2">
+<instance_attributes id="pg-replication-i"><nvpair id="pg-replication-ip" name="ip" value="{REPLICATION_ADDRESS}"/>
+</instance_attributes></primitive></resources>"""
+SECOND_CONSTRAINTS: str = """<rsc_colocation id="pg-replication-with" rsc="pg-replication" with-rsc="pg-clone"
+with-rsc-role="Promoted" score="INFINITY"/><rsc_order id="pg-replication-last" first="pg-clone" first-action="demote"
+then="pg-replication" then-action="stop" symmetrical="false" kind="Optional"/></constraints>"""
+
+
+class PostgreSQL(Database):
+    """With the pgsql agent and a synchronous standby."""
+
+    name = postgresql.NAME
+    example: str = "postgresql.xml"
+
+    def __init__(self, has_own_link: bool = False) -> None:
+        self.client = RowClient()
+        self.has_own_link = has_own_link
+
+    def create(self, first: str) -> None:
+        postgresql.create(first, f"ALTER ROLE postgres PASSWORD '{PASSWORD}'")
+        for node in profile.PAIR:
+            disk = nodes.directory(node) / "disk"
+            (disk / f"etc-postgresql/{version()}/main/pg_hba.conf").write_text(ACCESS)
+            # As PostgreSQL's manual has it. Only pg_rewind needs the second line.
+            lines = "".join(f"*:5432:{name}:postgres:{PASSWORD}\n" for name in self.password_entries())
+            as_postgres(node, "sh", "-c", 'umask 077; printf %s "$0" >/var/lib/postgresql/.pgpass', lines)
+            if self.has_own_link:
+                settings.change(node, {"nic": {"replication": ["eth1"]}})
+
+    def password_entries(self) -> list[str]:
+        return ["replication", "template1"]
+
+    def configuration(self) -> str:
+        edits = {"/15/": f"/{version()}/"}
+        if self.has_own_link:
+            edits['"master_ip" value="192.0.2.50"'] = f'"master_ip" value="{REPLICATION_ADDRESS}"'
+            edits |= {"</resources>": SECOND_ADDRESS, "</constraints>": SECOND_CONSTRAINTS}
+        return resources.example(self.example, edits | {"192.0.2.50": ADDRESS})
+
+    def wait_current(self) -> None:
+        postgresql.wait_synchronous(profile.other(self.wait_holder()))
+
+    def prepare_writes(self) -> None:
+        sql(self.wait_holder(), "CREATE TABLE numbers (number bigint PRIMARY KEY)")
+
+    def stored(self, node: str) -> set[int]:
+        return set(map(int, sql(node, "SELECT number FROM numbers").split()))
+
+    def set_lagging(self, node: str, is_lagging: bool) -> None:
+        sql(node, f"SELECT pg_wal_replay_{'pause' if is_lagging else 'resume'}()")
+
+
+class PAF(PostgreSQL):
+    """With an asynchronous standby. Each node's connection is in its data directory, where a copy would replace it."""
+
+    example = "postgresql-paf.xml"
+
+    def create(self, first: str) -> None:
+        super().create(first)
+        for node in profile.PAIR:
+            peer = profile.other(node)
+            host = f"10.6{2 if self.has_own_link else 1}.0.{topology.node_ids()[peer]}"
+            # PAF passes Pacemaker's HOME on, which is root's in the lab.
+            connection = f"host={host} application_name={node} passfile=/var/lib/postgresql/.pgpass"
+            self.own_settings(node).write_text(f"primary_conninfo = '{connection}'\n")
+        as_postgres(profile.other(first), "touch", f"/var/lib/postgresql/{version()}/main/standby.signal")
+
+    def own_settings(self, node: str) -> Path:
+        file: Path = nodes.directory(node) / f"disk/postgresql/{version()}/main/postgresql.auto.conf"
+        return file
+
+    def password_entries(self) -> list[str]:
+        return ["replication", "postgres"]
+
+    def configuration(self) -> str:
+        return resources.example(self.example, {"/15/": f"/{version()}/", "192.0.2.50": ADDRESS})
+
+    def wait_current(self) -> None:
+        Database.wait_current(self)

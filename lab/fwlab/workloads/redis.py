@@ -1,0 +1,62 @@
+"""A Redis primary and replica with Debian's configuration file and a password."""
+
+import contextlib
+import shutil
+import socket
+import threading
+from collections.abc import Callable, Iterator
+
+from .. import node as nodes
+from .. import topology
+from . import resources
+from .database import ADDRESS, Database
+from .writer import Writer
+
+PASSWORD: str = "lab-secret"
+SETTINGS: str = f"bind 0.0.0.0\nrequirepass {PASSWORD}\nmasterauth {PASSWORD}\nrepl-diskless-sync-delay 0\n"
+
+
+class SetClient(Writer):
+    """Redis promises to keep only what WAIT has confirmed."""
+
+    @contextlib.contextmanager
+    def connect(self, done: threading.Event) -> Iterator[Callable[[int], str]]:
+        with socket.create_connection((ADDRESS, 6379), timeout=2) as link, link.makefile("rwb", buffering=0) as stream:
+
+            def ask(command: str) -> bytes:
+                stream.write(f"{command}\r\n".encode())
+                return stream.readline().strip()
+
+            def write(number: int) -> str:
+                return "stored" if ask(f"SADD numbers {number}") == ask("WAIT 1 1000") == b":1" else ""
+
+            ask(f"AUTH {PASSWORD}")
+            yield write
+
+
+class Redis(Database):
+    name = "redis"
+
+    def __init__(self) -> None:
+        self.client = SetClient()
+
+    def create(self, first: str) -> None:
+        for node in topology.nodes():
+            disk = nodes.directory(node) / "disk"
+            shutil.copy("/etc/redis/redis.conf", disk / "etc-redis")
+            with (disk / "etc-redis/redis.conf").open("a") as file:
+                file.write(SETTINGS)
+            nodes.enter(node, ["install", "-d", "/var/log/redis"])
+            nodes.enter(node, ["chown", "-R", "redis:", "/etc/redis", "/var/lib/redis", "/var/log/redis"])
+
+    def configuration(self) -> str:
+        return resources.example("redis.xml", {"192.0.2.50": ADDRESS})
+
+    def ask(self, node: str, *words: str) -> str:
+        return str(nodes.enter(node, ["redis-cli", "--no-auth-warning", "-a", PASSWORD, *words]).stdout)
+
+    def stored(self, node: str) -> set[int]:
+        return set(map(int, self.ask(node, "SMEMBERS", "numbers").split()))
+
+    def set_lagging(self, node: str, is_lagging: bool) -> None:
+        self.ask(node, "CLIENT", *(("PAUSE", "3600000", "WRITE") if is_lagging else ("UNPAUSE",)))
