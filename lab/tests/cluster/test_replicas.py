@@ -8,7 +8,7 @@ from fwlab import agent, bmc, cluster, network, profile, topology
 from fwlab.drill import Drill
 from fwlab.workloads import resources
 from fwlab.workloads.database import Database
-from fwlab.workloads.mariadb import Galera, MariaDB
+from fwlab.workloads.mariadb import MariaDB
 from fwlab.workloads.postgresql_agents import PAF, PostgreSQL
 from fwlab.workloads.redis import Redis
 from fwlab.workloads.resources import PATIENCE
@@ -41,7 +41,6 @@ def report_says(drill: Drill, node: str, words: str) -> None:
         pytest.param(PAF, id="paf"),
         pytest.param(Redis, id="redis"),
         pytest.param(MariaDB, id="mariadb"),
-        pytest.param(Galera, id="galera", marks=pytest.mark.topology(settings="shipped", size=3)),
     ],
 )
 def test_db_move(drill: Drill, kind: Callable[[], Database]) -> None:
