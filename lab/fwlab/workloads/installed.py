@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from .. import node as nodes
 from .. import profile
-from ..shell import run, wait_for
-from . import hypervisor, shared_disk, vm
+from ..shell import LabError, run, wait_for
+from . import hypervisor, resources, shared_disk, vm
 from .resources import PATIENCE
 from .writer import in_background
 
@@ -47,7 +47,12 @@ def guest(
         install(node, is_uefi, disk_format, listen)
         machine.client.wait_served()
         wait_for(f"the guest to execute on {node}", lambda: machine.hosts, PATIENCE)
-        yield machine
+        try:
+            yield machine
+        finally:
+            # Pacemaker would fence a node whose libvirt ends under a guest that it manages.
+            with contextlib.suppress(LabError):
+                resources.command("crm_resource", "-r", vm.NAME, "--meta", "-p", "is-managed", "-v", "false")
 
 
 def check_disk(machine: vm.Machine, image: pathlib.Path, disk_format: str = "raw") -> int:
