@@ -257,6 +257,7 @@ bench: build ## the benchmarks of docs/development/benchmarks.md that have no ta
 	lab/bench/bench_scale_idle.py .build/release
 	lab/bench/bench_kernel.py .build/release
 	lab/bench/bench_maintenance.py .build/release
+	lab/bench/bench_databases.py .build/release
 	lab/bench/bench_guest_check.py .build/release
 	lab/bench/bench-assess.sh .build/release/forewarn
 	lab/bmc/check_profiles.py .build/release

@@ -142,10 +142,10 @@ def clear_move(ask: str) -> None:
     nodes.enter(ask, ["crm_resource", "--clear", "--resource", "svc"])
 
 
-def preferences() -> list[str]:
+def preferences(prefix: str = "forewarn-move-") -> list[str]:
     """The ids of Forewarn's location constraints."""
     section = ElementTree.fromstring(nodes.enter(living(), ["cibadmin", "-Q", "-o", "constraints"], timeout=15).stdout)
-    return [element.attrib["id"] for element in section if element.attrib["id"].startswith("forewarn-move-")]
+    return [element.attrib["id"] for element in section if element.attrib["id"].startswith(prefix)]
 
 
 def attribute(node, name, ask=None):

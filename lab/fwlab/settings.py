@@ -19,7 +19,9 @@ def change(node: str, changes: Tables) -> None:
     if wanted == current:
         return
     draft = path.with_name("draft.toml")
-    draft.write_text("\n".join(render(name, table) for name, table in wanted.items()))
+    top = {name: value for name, value in wanted.items() if not isinstance(value, dict | list)}
+    lines = [f"{name} = {json.dumps(value)}" for name, value in top.items()]
+    draft.write_text("\n".join(lines + [render(name, table) for name, table in wanted.items() if name not in top]))
     nodes.enter(node, ["forewarnd", "check-config", f"/etc/forewarn/{draft.name}"])
     draft.rename(path)
     restart(node)

@@ -138,6 +138,8 @@ if enabled corosync-qdevice; then
     LD_PRELOAD='' launch corosync-qdevice corosync-qdevice
 fi
 if enabled pacemaker; then
+    # As forewarn-crash-recovery.service, but only where PostgreSQL has data.
+    ! compgen -G '/var/lib/postgresql/*/main' >/dev/null || forewarn rejoin --before-pacemaker
     # Killed, it is started again after a second, as by pacemaker.service, and adopts the daemons that it finds.
     while launch pacemaker pacemakerd; wait $!; [ $? = 137 ]; do sleep 1; done &
 fi

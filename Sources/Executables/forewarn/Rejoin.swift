@@ -20,8 +20,11 @@ extension Forewarn {
             Seconds(3600)
         @Flag(help: "Do not ask before rewinding or replacing this node's database.") var discardData: Bool = false
         @Flag(help: "Replace this node's stopped database with a new base backup.") var rebuild: Bool = false
+        @Flag(help: "Only run crash recovery on a PAF primary. systemd does this before it starts Pacemaker.")
+        var beforePacemaker: Bool = false
 
         func run() async throws {
+            if beforePacemaker { throw ExitCode(await CrashRecovery.run()) }
             throw ExitCode(
                 await NodeMaintenance(socket: parent.socket).rejoin(
                     timeout: .seconds(timeout.count), discardsData: discardData, rebuilds: rebuild))

@@ -60,6 +60,22 @@ import Testing
         #expect(primary.hasDiverged(try #require(ControlData(text))) == hasDiverged)
     }
 
+    @Test func aStandbyThatFollowedThePromotionHasNotDiverged() throws {
+        let text = """
+            Database system identifier: 7
+            Database cluster state: in archive recovery
+            Latest checkpoint location: 0/2000060
+            Latest checkpoint's REDO location: 0/2000028
+            Latest checkpoint's TimeLineID: 1
+            Minimum recovery ending location: 0/3000100
+            Min recovery ending loc's timeline: 2
+            Bytes per WAL segment: 16777216
+            """
+        let standby = try #require(ControlData(text))
+        #expect(!PrimaryHistory(systemID: "7", timeline: 2, history: "1\t0/30000A0\tpromoted").hasDiverged(standby))
+        #expect(!standby.isCrashedPrimary)
+    }
+
     @Test func aConnectionStringKeepsItsPasswordOutOfArguments() {
         let connection = ConnectionString(#"host = db password='a b\'c' passfile='/x y/it\'s' dbname=old"#)
         #expect(connection["password"] == "a b'c")

@@ -1,4 +1,4 @@
-"""MariaDB with Debian's configuration: a primary with a replica."""
+"""MariaDB with Debian's configuration: a primary with a replica, or Galera."""
 
 import shutil
 
@@ -58,3 +58,23 @@ class MariaDB(Database):
 
     def set_lagging(self, node: str, is_lagging: bool) -> None:
         sql(node, f"STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = {3600 if is_lagging else 0}; START SLAVE")
+
+
+class Galera(MariaDB):
+    name = "galera"
+
+    def settings(self, node: str) -> str:
+        return f"""wsrep_on = ON
+wsrep_provider = /usr/lib/galera/libgalera_smm.so
+wsrep_cluster_address = gcomm://{",".join(topology.nodes())}
+binlog_format = ROW
+"""
+
+    def configuration(self) -> str:
+        return resources.example("galera.xml", {"192.0.2.50": ADDRESS})
+
+    def stored(self, node: str) -> set[int]:
+        return set(map(int, sql(node, "SET wsrep_sync_wait = 1; SELECT number FROM lab.numbers").split()))
+
+    def set_lagging(self, node: str, is_lagging: bool) -> None:
+        sql(node, f"SET GLOBAL wsrep_desync = {'ON' if is_lagging else 'OFF'}")

@@ -1,5 +1,6 @@
 """PostgreSQL under either resource agent, replicating with a password over the service link or the second one."""
 
+import shutil
 from pathlib import Path
 
 from .. import node as nodes
@@ -22,6 +23,11 @@ with-rsc-role="Promoted" score="INFINITY"/><rsc_order id="pg-replication-last" f
 then="pg-replication" then-action="stop" symmetrical="false" kind="Optional"/></constraints>"""
 
 
+def data_directory(node: str) -> Path:
+    folder: Path = nodes.directory(node) / f"disk/postgresql/{version()}/main"
+    return folder
+
+
 class PostgreSQL(Database):
     """With the pgsql agent and a synchronous standby."""
 
@@ -38,13 +44,16 @@ class PostgreSQL(Database):
             disk = nodes.directory(node) / "disk"
             (disk / f"etc-postgresql/{version()}/main/pg_hba.conf").write_text(ACCESS)
             # As PostgreSQL's manual has it. Only pg_rewind needs the second line.
-            lines = "".join(f"*:5432:{name}:postgres:{PASSWORD}\n" for name in self.password_entries())
-            as_postgres(node, "sh", "-c", 'umask 077; printf %s "$0" >/var/lib/postgresql/.pgpass', lines)
+            self.write_passwords(node, self.password_entries())
             if self.has_own_link:
                 settings.change(node, {"nic": {"replication": ["eth1"]}})
 
     def password_entries(self) -> list[str]:
         return ["replication", "template1"]
+
+    def write_passwords(self, node: str, databases: list[str]) -> None:
+        lines = "".join(f"*:5432:{name}:postgres:{PASSWORD}\n" for name in databases)
+        as_postgres(node, "sh", "-c", 'umask 077; printf %s "$0" >/var/lib/postgresql/.pgpass', lines)
 
     def configuration(self) -> str:
         edits = {"/15/": f"/{version()}/"}
@@ -66,6 +75,30 @@ class PostgreSQL(Database):
         sql(node, f"SELECT pg_wal_replay_{'pause' if is_lagging else 'resume'}()")
 
 
+class InitdbLayout(PostgreSQL):
+    """As on RHEL: the configuration and the logs are in the data directory."""
+
+    FILES: tuple[str, ...] = ("postgresql.conf", "pg_hba.conf", "log/old.log")
+
+    def create(self, first: str) -> None:
+        super().create(first)
+        for node in profile.PAIR:
+            lines = [f"cluster_name='{node}'", "logging_collector=on"]
+            lines += ["{}='{}'".format(*entry.split("=")) for entry in postgresql.SETTINGS]
+            as_postgres(node, "mkdir", f"/var/lib/postgresql/{version()}/main/log")
+            for name, text in zip(self.FILES, ("\n".join(lines), ACCESS, ""), strict=True):
+                (data_directory(node) / name).write_text(f"{text}\n# {node}\n")
+                shutil.chown(data_directory(node) / name, "postgres", "postgres")
+
+    def configuration(self) -> str:
+        return super().configuration().replace("/etc/postgresql/", "/var/lib/postgresql/")
+
+    def own_files(self, node: str) -> list[str]:
+        """Without the line that the resource agent adds."""
+        texts = [(data_directory(node) / name).read_text() for name in self.FILES]
+        return [line for text in texts for line in text.splitlines() if not line.startswith("include")]
+
+
 class PAF(PostgreSQL):
     """With an asynchronous standby. Each node's connection is in its data directory, where a copy would replace it."""
 
@@ -78,12 +111,11 @@ class PAF(PostgreSQL):
             host = f"10.6{2 if self.has_own_link else 1}.0.{topology.node_ids()[peer]}"
             # PAF passes Pacemaker's HOME on, which is root's in the lab.
             connection = f"host={host} application_name={node} passfile=/var/lib/postgresql/.pgpass"
-            self.own_settings(node).write_text(f"primary_conninfo = '{connection}'\n")
+            (data_directory(node) / "postgresql.auto.conf").write_text(f"primary_conninfo = '{connection}'\n")
         as_postgres(profile.other(first), "touch", f"/var/lib/postgresql/{version()}/main/standby.signal")
 
-    def own_settings(self, node: str) -> Path:
-        file: Path = nodes.directory(node) / f"disk/postgresql/{version()}/main/postgresql.auto.conf"
-        return file
+    def own_files(self, node: str) -> list[str]:
+        return [(data_directory(node) / "postgresql.auto.conf").read_text()]
 
     def password_entries(self) -> list[str]:
         return ["replication", "postgres"]

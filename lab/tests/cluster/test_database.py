@@ -173,7 +173,7 @@ def test_pg_lag(drill: Drill) -> None:
         sql(target, "SELECT pg_wal_replay_resume()")
         # These rows are on the primary alone.
         client.check_one_connection()
-        drill.no_move(drill.began)
+        drill.check(drill.active() == target, "the replica held back a service that does not need the database")
 
         drill.inject(f"{target} may connect again")
         postgresql.allow_replication(source, True)

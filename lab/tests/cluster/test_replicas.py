@@ -4,16 +4,16 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from fwlab import agent, bmc, cluster, network, profile, topology
+from fwlab import agent, bmc, cluster, network, profile, settings, topology
 from fwlab.drill import Drill
 from fwlab.workloads import resources
 from fwlab.workloads.database import Database
-from fwlab.workloads.mariadb import MariaDB
-from fwlab.workloads.postgresql_agents import PAF, PostgreSQL
+from fwlab.workloads.mariadb import Galera, MariaDB
+from fwlab.workloads.postgresql_agents import PAF, InitdbLayout, PostgreSQL
 from fwlab.workloads.redis import Redis
 from fwlab.workloads.resources import PATIENCE
 
-from .steps import alarms, drain, expect, memory_error, overheat, wait_alarm, wait_plan, wait_status
+from .steps import alarms, crash_and_fence, drain, expect, memory_error, overheat, wait_alarm, wait_plan, wait_status
 
 pytestmark = [pytest.mark.slow, pytest.mark.spoils_lab, pytest.mark.topology(settings="shipped")]
 
@@ -41,6 +41,7 @@ def report_says(drill: Drill, node: str, words: str) -> None:
         pytest.param(PAF, id="paf"),
         pytest.param(Redis, id="redis"),
         pytest.param(MariaDB, id="mariadb"),
+        pytest.param(Galera, id="galera", marks=pytest.mark.topology(settings="shipped", size=3)),
     ],
 )
 def test_db_move(drill: Drill, kind: Callable[[], Database]) -> None:
@@ -49,15 +50,16 @@ def test_db_move(drill: Drill, kind: Callable[[], Database]) -> None:
     database = kind()
     with database.running() as source:
         wait_plan(drill, source, 0, "Dry run")
-        expect(drill, source, "doctor", 0, "READY")
+        drill.until("doctor to say READY", lambda: agent.command(source, "doctor").returncode == 0, 60, 2)
         for node in topology.peers(source):
             database.set_lagging(node, True)
         wait_plan(drill, source, 1, "replica-in-sync", "lagging", options=("--skip-check", "replica-in-sync"))
         overheat(drill, source)
         drill.served_elsewhere(source, 60)
         wait_alarm(drill, source, "partly evacuated", "lagging")
-        stays(drill, database, source)
         report_says(drill, source, "evacuation unfinished (unconfirmed)")
+        settings.restart(source)
+        stays(drill, database, source)
 
         target = topology.peers(source)[-1]
         drill.inject(f"the replica on {target} catches up")
@@ -107,6 +109,7 @@ def test_db_link(drill: Drill, kind: Callable[[bool], Database], has_own_link: b
         drill.until("both links to count as working", cluster.links_work, 90, 1)
         wait_plan(drill, source, 0, "Dry run")
         is_safe = has_own_link or kind is PostgreSQL
+        drill.until("doctor to say READY", lambda: agent.command(source, "doctor").returncode == 0, 60, 2)
         is_warned = "replication-link:" in expect(drill, source, "doctor", 0)
         drill.check(is_warned != is_safe, f"doctor {'warns' if is_warned else 'does not warn'} of a dead link")
         drill.inject(f"eth0 of {source} loses its carrier")
@@ -123,19 +126,31 @@ def test_db_link(drill: Drill, kind: Callable[[bool], Database], has_own_link: b
         database.check_writes()
 
 
-@pytest.mark.seconds(90)
-def test_paf_rebuild(drill: Drill) -> None:
-    """A base backup keeps the standby's own connection settings."""
-    database = PAF()
-    with database.running() as primary:
-        standby = profile.other(primary)
-        own = database.own_settings(standby)
-        before = own.read_text()
-        wait_plan(drill, standby, 0, "Dry run")
-        drain(drill, standby)
-        expect(drill, standby, f"rejoin --rebuild --discard-data --timeout {PATIENCE}s", 0, "base backup")
-        drill.check(own.read_text() == before, f"the node's settings are now: {own.read_text()}")
+@pytest.mark.seconds(240)
+@pytest.mark.parametrize("kind", [PAF, InitdbLayout], ids=["paf", "initdb"])
+def test_db_rejoin(drill: Drill, kind: Callable[[], PAF | InitdbLayout]) -> None:
+    """A crashed primary is fenced once. A rewind and a base backup each keep its own configuration and logs."""
+    database = kind()
+    with database.running() as old:
+        new = profile.other(old)
+        before = database.own_files(old)
+        crash_and_fence(drill, old, new)
+        drill.until(f"the database on {new}", lambda: database.holder() == new, PATIENCE, 0.5)
+        database.client.wait_served()
+        expect(drill, new, f"recover {old} --timeout {PATIENCE}s", 1, f"forewarn rejoin on {old}")
+        expect(drill, old, "rejoin", 1, "pg_rewind", "--discard-data")
+        expect(drill, old, f"rejoin --discard-data --timeout {PATIENCE}s", 0, "pg_rewind")
+        drill.check(database.own_files(old) == before, f"the rewind left: {database.own_files(old)}")
+        drill.check(cluster.fenced(old, new) == 1, f"{old} was fenced again")
         database.wait_current()
+
+        database.write_passwords(old, ["replication"])
+        wait_plan(drill, old, 0, "Dry run")
+        drain(drill, old)
+        expect(drill, old, f"rejoin --rebuild --discard-data --timeout {PATIENCE}s", 0, "base backup")
+        drill.check(database.own_files(old) == before, f"the base backup left: {database.own_files(old)}")
+        database.wait_current()
+        drill.check(not cluster.preferences("forewarn-rejoin-"), "rejoin left its ban behind")
 
 
 @pytest.mark.seconds(200)
@@ -157,3 +172,5 @@ def test_slow_stop(drill: Drill) -> None:
         wait_status(drill, source, f"the stop of slow on {source} has taken")
         drill.stays("no alarm", 135, lambda: not alarms(source, "still runs"), 2)
         leaving.result()
+    expect(drill, source, "rejoin", 0)
+    resources.command("crm_resource", "-r", "slow", "-p", "stopdelay", "-v", "0")

@@ -5,7 +5,7 @@ internal import HealthModel
 /// starts a half-finished copy.
 struct DatabaseRejoin {
     static let advice: String =
-        "If a PostgreSQL standby stays disconnected, drain its node and run forewarn rejoin there, with --rebuild if that does not help."
+        "If a PostgreSQL standby stays disconnected, run forewarn rejoin on its node. If that does not help, drain the node and add --rebuild."
 
     let local: String
     let console: Console
@@ -22,13 +22,16 @@ struct DatabaseRejoin {
         }
         for layout in layouts {
             let instance: PostgresInstance = try await PostgresInstance(layout)
-            if instance.isLocked || rebuilds {
-                // The primary holds the lock too.
-                if !rebuilds, !(await instance.isStopped()) { continue }
-                try await rejoin(instance)
-            } else if await cannotFollow(instance) {
-                try await rejoin(instance)
+            // The primary holds the lock too.
+            if instance.isLocked, !rebuilds, !(await instance.isStopped()) { continue }
+            let ban: RejoinBan? = layout.isPAF ? RejoinBan(resource: layout.id, node: local, cluster: cluster) : nil
+            do {
+                if await needsRepair(instance) { try await rejoin(instance, ban: ban) }
+            } catch {
+                if !instance.isLocked { try? await ban?.set(false) }
+                throw error
             }
+            try await ban?.set(false)
             let cib: CIBReading = try await cluster.read()
             guard
                 cib.transientAttributes(of: local).keys.contains(where: { $0.hasPrefix("fail-count-\(instance.id)#") }),
@@ -41,17 +44,29 @@ struct DatabaseRejoin {
     }
 
     /// A standby that was away for long would start, and then never catch up. PAF starts a crashed primary in the same way.
-    private func cannotFollow(_ instance: PostgresInstance) async -> Bool {
-        guard await instance.isStopped(), let data: ControlData = await instance.controlData(),
+    private func needsRepair(_ instance: PostgresInstance) async -> Bool {
+        if instance.isLocked || rebuilds { return true }
+        let isStopped: Bool = await instance.isStopped()
+        guard isStopped || instance.layout.isPAF, let data: ControlData = await instance.controlData(),
             let primary: PrimaryHistory = try? await instance.primary()
         else { return false }
-        return primary.hasOutrun(data) || primary.hasDiverged(data)
+        return isStopped
+            ? primary.hasOutrun(data) || primary.hasDiverged(data) : data.replayed != nil && primary.hasDiverged(data)
     }
 
-    private func rejoin(_ instance: PostgresInstance) async throws {
-        // Pacemaker may still be trying to start it, or to promote the peer.
+    private func settle() async throws {
         if try await !cluster.waitUntilIdle(seconds: 60) {
             console.say("Pacemaker still has pending actions; see crm_mon -1rf.")
+        }
+    }
+
+    private func rejoin(_ instance: PostgresInstance, ban: RejoinBan?) async throws {
+        // Pacemaker may still be trying to start it, or to promote the peer.
+        try await settle()
+        if let ban {
+            _ = try await primaryNode(of: instance, mayRunHere: !rebuilds)
+            try await ban.set(true)
+            try await settle()
         }
         let peer: String = try await primaryNode(of: instance)
         let primary: PrimaryHistory = try await instance.primary()
@@ -108,8 +123,8 @@ struct DatabaseRejoin {
             "No other node is the primary of \(id), so nothing was changed. \(advice) forewarn undrain starts this node's other services."
     }
 
-    private func primaryNode(of instance: PostgresInstance) async throws -> String {
-        guard await instance.isStopped() else {
+    private func primaryNode(of instance: PostgresInstance, mayRunHere: Bool = false) async throws -> String {
+        guard await instance.isStopped() || mayRunHere else {
             throw OperationsError(
                 "\(instance.id) is running on \(local), so its data was not changed. Run forewarn drain first.")
         }
@@ -120,11 +135,6 @@ struct DatabaseRejoin {
         }.flatMap(\.nodes)
         guard view.quorate, primaries.count == 1, primaries[0] != local else {
             throw OperationsError(Self.withoutPrimary(of: instance.id, in: view))
-        }
-        // PAF has no lock, so only a standby keeps it from starting a half-finished copy.
-        guard instance.layout.lockFolder != nil || view.local?.standby == true else {
-            throw OperationsError(
-                "\(instance.id) on \(local) has to be repaired. Run forewarn drain, and then forewarn rejoin again.")
         }
         return primaries[0]
     }

@@ -1,9 +1,13 @@
 internal import AgentAPI
 internal import Cluster
 internal import HealthModel
+internal import LinuxAccess
 
 /// `forewarn recover`: explains why a node is off, powers it on and follows its return.
 package struct NodeRecovery {
+    /// For a standby to start and connect, and for the primary's monitor to notice it.
+    private static let connectionTime: Duration = .seconds(45)
+
     private let name: String
     private let timeout: Duration
     private let node: LocalNode = LocalNode()
@@ -131,12 +135,23 @@ package struct NodeRecovery {
         // A start that was already under way may have failed since.
         try await restartFenceDevices()
         var steps: [String] = []
+        var lastFollowing: MonotonicInstant = MonotonicClock.now()
         try await watch.wait(timeout, remedy: "Run the command again to keep waiting. \(DatabaseRejoin.advice)") {
             status in
             let cib: CIBReading = try await node.cluster.read()
-            let databases: [String] = PostgresLayout.all(in: cib).map(\.id)
-            let failed: [String] = cib.primitives.filter { $0["class"] != "stonith" }.compactMap { $0["id"] }
+            let layouts: [PostgresLayout] = PostgresLayout.all(in: cib)
+            let databases: [String] = layouts.map(\.id)
+            var failed: [String] = cib.primitives.filter { $0["class"] != "stonith" }.compactMap { $0["id"] }
                 .filter { cib.transientAttributes(of: name)["fail-count-\($0)#start_0"] != nil }
+            // PAF starts a former primary even if it cannot follow, and gives it a negative score.
+            let disconnected: [String] = layouts.filter(\.isPAF).map(\.id).filter {
+                cib.permanentAttributes(of: name)["master-\($0)"]?.hasPrefix("-") == true
+                    && !["current", "lagging"].contains(cib.transientAttributes(of: name)["\($0)-lag-status"])
+            }
+            if disconnected.isEmpty { lastFollowing = MonotonicClock.now() }
+            if lastFollowing.age(at: MonotonicClock.now()) > Self.connectionTime {
+                failed = (failed + disconnected).removingDuplicates
+            }
             steps = failed.map {
                 databases.contains($0)
                     ? "\(rejoin): its database \($0) has to become the standby, if another node is the primary."

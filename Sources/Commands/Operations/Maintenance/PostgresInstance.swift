@@ -66,19 +66,22 @@ struct PostgresInstance {
     /// Before version 16, pg_rewind takes the primary's timeline from its last checkpoint.
     func checkpointPrimary() async throws { _ = try await query("CHECKPOINT", deadline: DatabaseUser.copyDeadline) }
 
+    /// Replays the WAL and shuts down cleanly, without accepting connections.
+    func recoverFromCrash() async throws {
+        // A refused start leaves this file behind, which prevents crash recovery.
+        try await user.output(["rm", "-f", "\(dataDirectory)/standby.signal"])
+        try await user.output(
+            [layout.tool("postgres"), "--single", "-D", dataDirectory] + configurationOptions + ["template1"],
+            deadline: DatabaseUser.copyDeadline)
+    }
+
     func rewind() async throws {
         let (source, program): (ConnectionString, String) = (try await connection(), layout.tool("pg_rewind"))
         let knowsConfiguration: Bool = try await user.output([program, "--help"]).contains("--config-file")
         try await create(lock)
         try await kept.save(from: dataDirectory)
-        // A refused start leaves this file behind, which prevents crash recovery.
-        try await user.output(["rm", "-f", "\(dataDirectory)/standby.signal"])
         // pg_rewind would do this itself, but before version 15 it looks for the configuration in the data directory.
-        if !knowsConfiguration, await controlData()?.isClean != true {
-            try await user.output(
-                [layout.tool("postgres"), "--single", "-D", dataDirectory] + configurationOptions + ["template1"],
-                deadline: DatabaseUser.copyDeadline)
-        }
+        if await controlData()?.isClean != true { try await recoverFromCrash() }
         try await create(rewindMark)
         do {
             try await user.output(

@@ -57,6 +57,8 @@ struct PostgresLayout {
         }
     }
 
+    var isPAF: Bool { lockFolder == nil }
+
     var dataDirectory: String { KernelTree().resolved(data) ?? URL(filePath: data).standardized.path }
 
     func isConfigured(on node: String) -> Bool { nodes?.contains(node.lowercased()) ?? FileName.exists(control) }

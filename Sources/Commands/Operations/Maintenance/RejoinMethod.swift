@@ -10,9 +10,13 @@ struct ControlData {
     let isShutDown: Bool
     /// It needs no crash recovery.
     let isClean: Bool
+    /// If it is not running, that is.
+    let isCrashedPrimary: Bool
     let canBeRewound: Bool
     /// How far it has replayed at least; nil unless it was a standby.
     let replayed: UInt64?
+    /// The timeline of `replayed`. That of the last checkpoint can be older.
+    let replayedTimeline: UInt32
 
     init?(_ text: String) {
         func field(_ name: String) -> Substring? {
@@ -30,6 +34,9 @@ struct ControlData {
         replayed = field("Minimum recovery ending location").flatMap(Self.position).flatMap {
             $0 > 0 ? max($0, checkpoint) : nil
         }
+        replayedTimeline = max(timeline, field("Min recovery ending loc's timeline").flatMap { UInt32($0) } ?? 0)
+        isCrashedPrimary = ["in production", "in crash recovery", "shutting down"].contains(
+            field("Database cluster state") ?? "")
         isShutDown = field("Database cluster state") == "shut down"
         isClean = field("Database cluster state")?.hasPrefix("shut down") == true
         canBeRewound = field("wal_log_hints setting") == "on" || field("Data page checksum version") ?? "0" != "0"
@@ -64,7 +71,7 @@ struct PrimaryHistory {
 
     /// Whether a copy has records that this primary lacks, and so can never follow it.
     func hasDiverged(_ copy: ControlData) -> Bool {
-        guard copy.systemID == systemID, let fork: UInt64 = end(of: copy.timeline) else { return false }
+        guard copy.systemID == systemID, let fork: UInt64 = end(of: copy.replayedTimeline) else { return false }
         return copy.replayed.map { $0 > fork } ?? !(copy.isShutDown && copy.checkpoint < fork)
     }
 
