@@ -16,7 +16,8 @@
           <op id="mariadb-stop" name="stop" interval="0" timeout="120s"/>
           <op id="mariadb-promote" name="promote" interval="0" timeout="120s"/>
           <op id="mariadb-demote" name="demote" interval="0" timeout="120s"/>
-          <op id="mariadb-notify" name="notify" interval="0" timeout="90s"/>
+          <!-- The replica applies the last commits in a notification, and is promoted even if that times out. -->
+          <op id="mariadb-notify" name="notify" interval="0" timeout="600s"/>
           <op id="mariadb-monitor-primary" name="monitor" role="Promoted" interval="20s" timeout="60s"/>
           <op id="mariadb-monitor-replica" name="monitor" role="Unpromoted" interval="30s" timeout="60s"/>
         </operations>
@@ -29,6 +30,13 @@
       </instance_attributes>
       <operations>
         <op id="mariadb-address-monitor" name="monitor" interval="10s" timeout="20s"/>
+      </operations>
+    </primitive>
+    <primitive id="mariadb-relay-log" class="ocf" provider="forewarn" type="relay-log">
+      <operations>
+        <op id="mariadb-relay-log-start" name="start" interval="0" timeout="600s"/>
+        <op id="mariadb-relay-log-stop" name="stop" interval="0" timeout="20s" on-fail="block"/>
+        <op id="mariadb-relay-log-monitor" name="monitor" interval="60s" timeout="20s"/>
       </operations>
     </primitive>
     <clone id="mariadb-lag-clone">
@@ -49,5 +57,15 @@
                     score="INFINITY"/>
     <rsc_order id="mariadb-promote-then-address" first="mariadb-clone" first-action="promote" then="mariadb-address"
                then-action="start"/>
+    <rsc_colocation id="mariadb-relay-log-with-primary" rsc="mariadb-relay-log" with-rsc="mariadb-clone"
+                    with-rsc-role="Promoted" score="INFINITY"/>
+    <rsc_order id="mariadb-start-then-relay-log" first="mariadb-clone" then="mariadb-relay-log" kind="Optional"
+               symmetrical="false"/>
+    <rsc_order id="mariadb-relay-log-then-demote" first="mariadb-relay-log" first-action="start" then="mariadb-clone"
+               then-action="demote" kind="Optional" symmetrical="false"/>
+    <rsc_order id="mariadb-relay-log-then-address" first="mariadb-relay-log" first-action="start" then="mariadb-address"
+               then-action="stop" kind="Optional" symmetrical="false"/>
+    <rsc_order id="mariadb-relay-log-then-promote" first="mariadb-relay-log" first-action="start" then="mariadb-clone"
+               then-action="promote" symmetrical="false"/>
   </constraints>
 </configuration>

@@ -5,6 +5,8 @@
       <meta_attributes id="redis-clone-meta">
         <nvpair id="redis-clone-promotable" name="promotable" value="true"/>
         <nvpair id="redis-clone-notify" name="notify" value="true"/>
+        <!-- A crashed primary that restarted in place would overwrite the replica with its older data. -->
+        <nvpair id="redis-clone-migration-threshold" name="migration-threshold" value="1"/>
       </meta_attributes>
       <primitive id="redis" class="ocf" provider="heartbeat" type="redis">
         <instance_attributes id="redis-parameters">

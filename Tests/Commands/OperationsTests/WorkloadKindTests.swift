@@ -38,6 +38,13 @@ import Testing
         Kind(
             "an address beside any instance", "database pgsqlms; new ip heartbeat:IPaddr2 ip=192.0.2.9; with ip data",
             warns: "ordering ip"),
+        Kind("a database without notifications", "database pgsqlms", warns: "replication data", says: "notify=true"),
+        Kind(
+            "MariaDB that does not apply its relay log before a promotion",
+            """
+            database mysql; meta data notify true; new lag forewarn:replica-lag resource=db
+            crm_attribute -N node-b -n db-lag-status -v current
+            """, warns: "replication db", says: "ocf:forewarn:relay-log"),
         Kind("a primary without a monitor", "database pgsqlms", warns: "monitor db"),
         Kind("Galera with one promoted instance", "database galera", warns: "replication data", says: "promoted-max"),
         Kind(

@@ -125,3 +125,11 @@ class PAF(PostgreSQL):
 
     def wait_current(self) -> None:
         Database.wait_current(self)
+
+    def interrupt_rewind(self, node: str) -> None:
+        """Leaves what an interrupted rejoin does: its marks, the kept files, and the primary's settings."""
+        own, folder = data_directory(node) / "postgresql.auto.conf", f"/var/lib/postgresql/.forewarn-{self.name}"
+        as_postgres(node, "mkdir", "-p", f"{folder}/forewarn-kept")
+        as_postgres(node, "touch", f"{folder}/PGSQL.lock", f"{folder}/forewarn-rewinding")
+        as_postgres(node, "cp", f"/var/lib/postgresql/{version()}/main/{own.name}", f"{folder}/forewarn-kept")
+        own.write_text(self.own_files(profile.other(node))[0])

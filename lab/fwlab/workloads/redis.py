@@ -13,7 +13,12 @@ from .database import ADDRESS, Database
 from .writer import Writer
 
 PASSWORD: str = "lab-secret"
-SETTINGS: str = f"bind 0.0.0.0\nrequirepass {PASSWORD}\nmasterauth {PASSWORD}\nrepl-diskless-sync-delay 0\n"
+SETTINGS: str = f"""bind 0.0.0.0
+requirepass {PASSWORD}
+masterauth {PASSWORD}
+appendonly yes
+repl-diskless-sync-delay 0
+"""
 
 
 class SetClient(Writer):

@@ -1,12 +1,14 @@
 """Each shipped database example at the shipped settings: it moves without losing a write, or stays for a reason."""
 
+import signal
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from fwlab import agent, bmc, cluster, network, profile, settings, topology
+from fwlab import node as nodes
 from fwlab.drill import Drill
-from fwlab.workloads import resources
+from fwlab.workloads import mariadb, resources
 from fwlab.workloads.database import Database
 from fwlab.workloads.mariadb import Galera, MariaDB
 from fwlab.workloads.postgresql_agents import PAF, InitdbLayout, PostgreSQL
@@ -79,6 +81,38 @@ def test_db_move(drill: Drill, kind: Callable[[], Database]) -> None:
         has_left(drill, database, target)
 
 
+@pytest.mark.seconds(150)
+def test_db_stall(drill: Drill) -> None:
+    """A backup stalls MariaDB's replica after its last measurement. The move waits for it, and loses nothing."""
+    database = MariaDB()
+    with database.running() as source, ThreadPoolExecutor(1) as pool:
+        for stall in ("STOP SLAVE SQL_THREAD", "FLUSH TABLES WITH READ LOCK; SELECT SLEEP(20)"):
+            target = profile.other(source)
+            drill.inject(f"{stall} on {target}")
+            backup = pool.submit(mariadb.sql, target, stall)
+            database.client.wait_served()
+            # As Forewarn's move would be, if it had been decided just before.
+            resources.command("crm_standby", "--node", source, "--update", "on")
+            has_left(drill, database, source)
+            backup.result()
+            resources.command("crm_standby", "--node", source, "--delete")
+            database.wait_current()
+            source = target
+
+
+@pytest.mark.seconds(90)
+def test_redis_crash(drill: Drill) -> None:
+    """The primary's process dies. The replica takes over with every confirmed write."""
+    database = Redis()
+    with database.running() as source:
+        drill.inject(f"redis-server on {source}: SIGKILL")
+        nodes.signal_process(source, "redis-server", signal.SIGKILL)
+        drill.until("the replica's promotion", lambda: database.holder() == profile.other(source), PATIENCE, 0.5)
+        resources.command("crm_resource", "--cleanup", "--resource", "redis")
+        database.wait_current()
+        database.check_writes()
+
+
 @pytest.mark.seconds(120)
 def test_db_unmeasured(drill: Drill) -> None:
     """Nothing measures Redis's replica. Bad memory moves the other service, and an operator may drain the rest."""
@@ -141,12 +175,14 @@ def test_db_rejoin(drill: Drill, kind: Callable[[], PAF | InitdbLayout]) -> None
         expect(drill, old, "rejoin", 1, "pg_rewind", "--discard-data")
         expect(drill, old, f"rejoin --discard-data --timeout {PATIENCE}s", 0, "pg_rewind")
         drill.check(database.own_files(old) == before, f"the rewind left: {database.own_files(old)}")
-        drill.check(cluster.fenced(old, new) == 1, f"{old} was fenced again")
+        drill.check(cluster.fenced(old, new, "pacemaker-controld") == 1, f"{old} was fenced again")
         database.wait_current()
 
         database.write_passwords(old, ["replication"])
         wait_plan(drill, old, 0, "Dry run")
         drain(drill, old)
+        if isinstance(database, PAF):
+            database.interrupt_rewind(old)
         expect(drill, old, f"rejoin --rebuild --discard-data --timeout {PATIENCE}s", 0, "base backup")
         drill.check(database.own_files(old) == before, f"the base backup left: {database.own_files(old)}")
         database.wait_current()

@@ -17,6 +17,7 @@ package struct ResourceWarnings {
         let promotable: [String] = clones.filter(units.isPromotable)
         return promotable.flatMap {
             unmonitoredPrimary(of: $0) + idleGaleraMembers(of: $0) + followersOfAnyInstance(of: $0)
+                + unsafePromotion(of: $0)
         }
             + clones.compactMap { missingInterleave(of: $0, among: clones) } + pins
     }
@@ -48,6 +49,35 @@ package struct ResourceWarnings {
                 "monitor", id, "No monitor of \(id) has the promoted role, so a failed primary is not noticed",
                 [command])
         ]
+    }
+
+    /// These agents compare the copies, or wait for the replica, in Pacemaker's notifications.
+    private func unsafePromotion(of clone: String) -> [ReadinessCheck] {
+        guard let element = units.elements[clone],
+            let database = units.primitives(of: clone).first(where: {
+                ["mysql", "mariadb", "redis", "pgsql", "pgsqlms"].contains($0["type"])
+            }),
+            let id = database["id"]
+        else { return [] }
+        var found: [ReadinessCheck] = []
+        if !PacemakerBoolean.holds(CIBReading.meta("notify", of: element) ?? cib.resourceDefault("notify")) {
+            found.append(
+                Self.warning(
+                    "replication", clone,
+                    "\(clone) lacks notify=true, without which its agent can promote a replica that is behind",
+                    [ClusterSetting(.meta(of: clone), "notify", "true").command]))
+        }
+        let isMeasured: Bool = cib.primitives.contains {
+            $0["type"] == "replica-lag" && CIBReading.parameters(of: $0)["resource"] == id
+        }
+        if database["type"] == "mysql", isMeasured, !cib.primitives.contains(where: { $0["type"] == "relay-log" }) {
+            found.append(
+                Self.warning(
+                    "replication", id,
+                    "A replica of \(id) that stalls just before a move would be promoted without its last commits. Add ocf:forewarn:relay-log, "
+                        + "as in /usr/share/forewarn/pacemaker/mariadb.xml", []))
+        }
+        return found
     }
 
     /// The agent starts the database only on promoted instances.

@@ -69,6 +69,7 @@ struct DatabaseRejoin {
             try await settle()
         }
         let peer: String = try await primaryNode(of: instance)
+        try await instance.restoreOwnFiles()
         let primary: PrimaryHistory = try await instance.primary()
         var method: RejoinMethod =
             rebuilds

@@ -75,7 +75,7 @@ package struct NodeRecovery {
         {
             console.say(cause, label: "Pacemaker's log: ")
         }
-        console.list("What this node knows of it:", PeerExplainText.lines(known))
+        console.list("What this node knows of it:", PeerExplainText.lines(known).dropLast().map(\.self))
     }
 
     /// Pacemaker's fencer has the device's secrets, whichever agent it uses.

@@ -42,6 +42,11 @@ struct PostgresInstance {
             ? nil : (try? await user.output([layout.tool("pg_controldata"), dataDirectory])).flatMap(ControlData.init)
     }
 
+    /// An interrupted rewind can leave the primary's configuration, by which this node would connect to itself.
+    func restoreOwnFiles() async throws {
+        if isPartlyReplaced { try await kept.restore(to: dataDirectory) }
+    }
+
     /// Needs only the access that replication has.
     func primary() async throws -> PrimaryHistory {
         let identity: [Substring] = try await query("IDENTIFY_SYSTEM", replicating: true).split(separator: "|")

@@ -6,7 +6,7 @@ struct RejoinBan {
     let node: String
     let cluster: ClusterAccess
 
-    private var id: String { "forewarn-rejoin-\(resource)-\(node)" }
+    private var id: String { "\(ClusterAccess.rejoinBanPrefix)\(resource)-\(node)" }
 
     func set(_ isBanned: Bool) async throws {
         let cib: CIBReading = try await cluster.read()

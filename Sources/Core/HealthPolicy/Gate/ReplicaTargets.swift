@@ -75,8 +75,14 @@ package struct ReplicaTargets: Sendable {
     static func areLeftBehind(on node: String, in view: ClusterView) -> Bool {
         let moved: Set<String> = Set((view.preferences ?? []).filter { $0.from == node }.flatMap(\.resources))
         guard !moved.isEmpty, view.node(named: node)?.hasEvacuationValue == true else { return false }
-        let left: [ReplicatedResource] = view.replicated.filter { $0.dependents.map(moved.isDisjoint) == true }
-        return view.workload(on: node).allSatisfy { workload in left.contains { $0.isNeeded(by: workload) } }
+        let workload: [ResourceView] = view.workload(on: node)
+        // A clone that is promoted on every node, as Galera's, has a preference without being moved.
+        let left: [ReplicatedResource] = view.replicated.filter { resource in
+            let isWorkload: Bool = workload.contains { $0.id == resource.id || $0.clone == resource.id }
+            return resource.dependents.map { moved.isDisjoint(with: $0.filter { isWorkload || $0 != resource.id }) }
+                == true
+        }
+        return workload.allSatisfy { workload in left.contains { $0.isNeeded(by: workload) } }
     }
 
     /// Why a replica on `node` is not current yet; nil if all are. Of several PostgreSQL standbys only one is synchronous.
