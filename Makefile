@@ -180,7 +180,8 @@ program-checks: process-tests
 	@echo "== a simulated BMC starts again while its chassis is busy"
 	@if lab/tools/possible "the restart check"; then lab/checks/bmc-restart-check; else [ $$? -eq 2 ]; fi
 	@echo "== vendor BMC profiles and recorded BMCs through probe and daemon$(if $(FULL),; a repair on one of them)"
-	@if lab/tools/possible "the profile check"; then $(if $(FULL),lab/bmc/repair_drill.py $(BUILT),true) & repair=$$!; \
+	@if lab/tools/possible "the profile check"; then \
+		$(if $(FULL),lab/bmc/repair_drill.py $(BUILT) && lab/bmc/parts_drill.py $(BUILT),true) & repair=$$!; \
 		lab/bmc/check_recorded.py $(BUILT) & recorded=$$!; failed=0; lab/bmc/check_profiles.py $(BUILT) || failed=1; \
 		wait $$recorded || failed=1; wait $$repair && [ $$failed = 0 ]; else [ $$? -eq 2 ]; fi
 

@@ -5,162 +5,15 @@ The BMC is ipmi_sim, read by the real probe. The drives cannot exist here, so th
 would. Mail goes through a real SMTP server, and Chromium shows the page. Needs root, and uses loopback only.
 """
 
-import contextlib
 import dataclasses
-import importlib
-import json
-import os
-import socket
-import subprocess
 import sys
-import tempfile
-import threading
-import time
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from apply_profile import fit, set_value
-from profile_server import CONFIGURATION, CheckError, Server
-from profiles import PROFILES, PSU
+from repair_site import DELL, QUICK, SUPPLY, TAG, Drive, Site, run
 
-LAB: Path = Path(__file__).absolute().parent.parent
-DELL = PROFILES["dell"]
-SUPPLY = next(sensor for sensor in DELL.sensors if (sensor.entity, sensor.instance) == (PSU, 2))
-TAG: str = "service tag 7XK4Q93"
 MARKUP: str = "<img src=x>NEW"
-SETTINGS: str = """poll_interval = "2s"
-[notify]
-group_wait = "1s"
-min_interval = "1s"
-alarm_delay = "5s"
-[monitor]
-listen = "127.0.0.1:{page}"
-state_directory = "{{directory}}"
-[[channel]]
-type = "mail"
-url = "smtp://127.0.0.1:{smtp}"
-from = "forewarn@example.org"
-to = ["ops@example.org"]
-[[channel]]
-type = "heartbeat"
-url = "http://127.0.0.1:{http}/ping"
-"""
-
-
-@dataclasses.dataclass
-class Drive:
-    name: str
-    serial: str
-    pending: int = 0
-    states: tuple[str, ...] = ()
-
-    def readings(self) -> list[dict[str, Any]]:
-        component = {"kind": "drive", "id": f"serial-{self.serial}", "name": f"{self.name} (ST4000NM0035)"}
-        counts = {"pending-sectors": self.pending, "power-cycles": 12}
-        measurement = {
-            "component": component,
-            "condition": "answered",
-            "identity": {
-                "model": "ST4000NM0035",
-                "serial": self.serial,
-                "firmware": "TN04",
-                "slot": f"bay {ord(self.name[-1]) - 97}",
-            },
-            "quantities": [
-                {"name": name, "value": value, "unit": "count", "kind": "counter"} for name, value in counts.items()
-            ],
-            "states": self.states,
-            "notes": [],
-        }
-        mirror = {"kind": "array", "name": "md0", "redundancy": {"members": 2, "working": 2, "needed": 1}}
-        use = {"component": component, "carries": [mirror, {"kind": "mount", "name": "/"}]}
-        return [{"kind": "measurement", "measurement": measurement}, {"kind": "use", "use": use}]
-
-
-class Site:
-    """The server with its mailbox. It also stands in for the lab's Drill, which Page needs."""
-
-    def __init__(self, build: Path, directory: Path, cleanup: contextlib.ExitStack) -> None:
-        self.build, self.directory = build, directory
-        self.drives = [Drive("sda", "ZC1A0001"), Drive("sdb", "ZC1A0002")]
-        self.mails_read = 0
-        self.server = Server(directory, f"127.239.{os.getpid() % 256}", cleanup)
-        self.server.spawn("/usr/bin/python3", LAB / "app/receiver.py", directory)
-        ports = json.loads(self.until("the mail server", (directory / "ports").read_text))
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.port: int = free.getsockname()[1]
-        self.server.start(build, DELL, CONFIGURATION + SETTINGS.format(page=self.port, **ports))
-        threading.Thread(target=self.report_drives, daemon=True).start()
-
-    def report_drives(self) -> None:
-        while True:
-            with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as daemon:
-                time.sleep(1)
-                daemon.connect(str(self.directory / "probe.sock"))
-                now = time.clock_gettime_ns(time.CLOCK_BOOTTIME)
-                report = {
-                    "schema": "forewarn.probe/1",
-                    "probe": "disk",
-                    "source": "drill",
-                    "sequence": now,
-                    "observedAt": now,
-                }
-                report |= {"wallTime": time.time(), "durationMilliseconds": 1, "outcome": {"status": "complete"}}
-                report["readings"] = [reading for drive in self.drives for reading in drive.readings()]
-                daemon.sendall(json.dumps(report).encode() + b"\n")
-
-    def restart(self, program: str, *words: str) -> None:
-        self.server.kill(program)
-        self.server.spawn(self.build / program, *words, "--config", self.directory / "forewarn.toml")
-
-    def until(self, what: str, condition: Callable[[], Any], seconds: float = 90, period: float = 0.5) -> Any:
-        deadline, cause = time.monotonic() + seconds, ""
-        while time.monotonic() < deadline:
-            try:
-                if result := condition():
-                    return result
-            except Exception as error:
-                cause = str(error)
-            time.sleep(period)
-        raise CheckError(f"timed out waiting for {what}. {cause}")
-
-    def check(self, holds: object, complaint: str) -> None:
-        if not holds:
-            raise CheckError(complaint)
-
-    def mark(self, text: str) -> None:
-        print(text, flush=True)
-
-    def says(self, command: str, *words: str, code: int = 0) -> str:
-        """Repeats a command until it has this exit code and prints these words."""
-
-        def attempt() -> str:
-            argv = [str(self.build / "forewarn"), "--socket", "api.sock", *command.split()]
-            done = subprocess.run(argv, cwd=self.directory, stdin=subprocess.DEVNULL, capture_output=True, text=True)
-            text = done.stdout + done.stderr
-            self.check(done.returncode == code and all(word in " ".join(text.split()) for word in words), text)
-            return text
-
-        text: str = self.until(f"forewarn {command} to print {words}", attempt)
-        self.mark(f"$ forewarn {command}\n{text}")
-        return text
-
-    def received(self, key: str) -> list[dict[str, str]]:
-        return [
-            entry for entry in map(json.loads, (self.directory / "received").read_text().splitlines()) if key in entry
-        ]
-
-    def next_mail(self, subject: str, *words: str) -> dict[str, str]:
-        """Every mail is expected, so a false or repeated one fails the drill."""
-        mail: dict[str, str] = self.until(f"the mail {subject}", lambda: self.received("subject")[self.mails_read])
-        self.mails_read += 1
-        self.mark(f"Subject: {mail['subject']}\n{mail['body']}")
-        self.check(
-            subject in mail["subject"] and all(word in mail["body"] for word in (TAG, *words)),
-            f"expected {subject} with {words}",
-        )
-        return mail
 
 
 def install(site: Site) -> None:
@@ -195,6 +48,7 @@ def fail(site: Site, page: Any) -> None:
     )
     site.says("explain", "root acknowledged", "root muted")
     site.says("unmute", "unmuted")
+    site.next_mail("a mute has ended", "Still open: power supply 2")
     drive.pending = 2
     first = site.next_mail("WARNING server: sdb", "pending sectors 2")
     drive.states = ("smart-failed",)
@@ -224,13 +78,11 @@ def repair(site: Site, page: Any) -> None:
     site.restart("forewarn-probe", "bmc")
     site.next_mail("RESOLVED server: power supply 2", "CNLOD0092B0002")
     site.drives[1] = Drive("sdb", "ZC1A0003")
-    site.next_mail("sdb (ST4000NM0035) is missing", "ZC1A0002", "If it was replaced")
-    site.says("clear", "Cleared: sdb")
-    site.next_mail("CLEARED server: sdb", "ZC1A0002")
+    site.next_mail("REPLACED server: sdb", "ZC1A0002")
     site.check("ZC1A0002" not in site.says("inventory", MARKUP, "ZC1A0003"), "the old drive is still listed")
-    site.says("events", "acknowledged", "resolved", "cleared", "Status (power supply 2)")
+    site.says("events", "acknowledged", "resolved", "replaced", "Status (power supply 2)")
     page.shows("#verdict", "server: Healthy")
-    page.shows("#incidents .event", "sdb", "cleared", "ZC1A0002")
+    page.shows("#incidents .event", "sdb", "replaced", "ZC1A0002")
     page.capture("repaired")
     page.browser.execute_script(f"document.querySelector('#subsystems a[href$=\"Status%23{SUPPLY.number}\"]').click()")
     page.shows("dialog[open]", MARKUP)
@@ -253,21 +105,8 @@ def break_monitoring(site: Site, page: Any) -> None:
 
 
 def main(build: Path) -> int:
-    sys.path.append(str(LAB))
-    with tempfile.TemporaryDirectory(prefix="forewarn-repair-") as directory, contextlib.ExitStack() as cleanup:
-        # Where the services keep the last accepted configuration; systemd sets it.
-        os.environ["STATE_DIRECTORY"] = directory
-        try:
-            site = Site(build, Path(directory), cleanup)
-            install(site)
-            browser = importlib.import_module("tests.cluster.browser")
-            page = browser.Page(site, f"http://127.0.0.1:{site.port}/")
-            cleanup.callback(page.close)
-            for step in (fail, repair, break_monitoring):
-                step(site, page)
-        except CheckError as error:
-            print(f"FAILED: {error}\n{Path(directory, 'log').read_text()[-2000:]}")
-            return 1
+    if not run(build, QUICK, install, (fail, repair, break_monitoring)):
+        return 1
     print("ok: a supply and a drive were followed from the first warning to their replacement")
     return 0
 

@@ -109,7 +109,10 @@ extension XMLTree {
                 buffer.baseAddress?.assumingMemoryBound(to: CChar.self), Int32(buffer.count), nil, "UTF-8",
                 Int32(bitPattern: options))
         }
-        guard let document else { throw XMLTreeError(description: "the document is not well-formed XML") }
+        guard let document else {
+            let place: String = xmlGetLastError().map { " (line \($0.pointee.line))" } ?? ""
+            throw XMLTreeError(description: "the document is not well-formed XML\(place)")
+        }
         // The document's only owner is this scope.
         defer { xmlFreeDoc(document) }
         guard document.pointee.intSubset == nil else {

@@ -95,6 +95,11 @@ package struct NodeDocument: Codable, Equatable, Sendable {
     /// nil if Pacemaker remembers none, and from an older agent.
     package var lastFencing: FencingRecord?
 
+    /// By an operator's `forewarn drain` or `leave`.
+    package var isDrained: Bool {
+        standby && ![nil, StandbyMark.agentOwner, StandbyMark.upsOwner].contains(standbyOwner)
+    }
+
     package init(_ node: NodeView) {
         name = node.name
         lastFencing = node.lastFencing

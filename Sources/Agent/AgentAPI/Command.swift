@@ -68,7 +68,10 @@ package struct Command: Sendable {
         }
         if let filter {
             sensors.components.removeAll { entry in
-                ![entry.name, entry.kind.rawValue, entry.id].contains { $0.lowercased().contains(filter.lowercased()) }
+                !entry.names.includes(filter)
+                    && ![entry.names.title, entry.kind.rawValue, entry.id].contains {
+                        $0.lowercased().contains(filter.lowercased())
+                    }
             }
             guard !sensors.components.isEmpty else {
                 throw APIError(.refused, "No component matches \"\(filter)\". Run forewarn sensors to list them.")

@@ -22,6 +22,9 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
         package var until: Int64
         package var owner: String
         package var reason: String
+        /// Of a mute of one part: its name, and the keys of its components.
+        package var part: String?
+        package var components: [String]?
 
         package init(until: Int64, owner: String, reason: String) {
             (self.until, self.owner, self.reason) = (until, owner, reason)
@@ -29,6 +32,8 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
     }
 
     package static let reportPath: String = "/v1/channels"
+    /// The query with which it says that it has refused the configuration file.
+    package static let refusedQuery: String = "configuration-refused"
     /// The monitor reports at least this often.
     package static let reportInterval: Duration = .seconds(10)
 
@@ -36,6 +41,8 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
     package var monitorRunning: Bool?
     package var channels: [Channel]
     package var mute: Mute?
+    /// nil from an older agent.
+    package var partMutes: [Mute]?
 
     package init(monitorRunning: Bool?, channels: [Channel], mute: Mute?) {
         (self.monitorRunning, self.channels, self.mute) = (monitorRunning, channels, mute)

@@ -18,7 +18,7 @@ package struct OperatorRequest: Codable, Equatable, Sendable {
     package var skipChecks: [String]?
     /// For a drain or undrain: how long to wait in all ("10m"), instead of `cluster.vacate_deadline`.
     package var timeout: String?
-    /// For `ack`: a component's name, ID or serial number.
+    /// For `ack`, `unack`, `clear`, `mute` and `unmute`: a part's name, ID or serial number.
     package var component: String?
 
     package init(node: String, reason: String? = nil, duration: String? = nil, dryRun: Bool? = nil) {

@@ -30,10 +30,35 @@ package final class OperatorSession {
         text = ProgressText(on: terminal, listsChecks: listsChecks)
     }
 
-    /// For clear, hold, unhold and verdict.
+    /// For the commands that take effect at once.
     package func run(_ path: String) async throws(APIError) -> CommandOutcome {
-        if path == "/v1/clear" { try await resolveNode() }
+        // A daemon of 0.3.0 would apply the command to the whole node.
+        if request.component != nil, path != "/v1/ack",
+            try await command.client.status().notifications?.partMutes == nil
+        {
+            throw APIError(.refused, "The running daemon cannot address one part. Run systemctl restart forewarnd.")
+        }
         return finish(try await send(path))
+    }
+
+    /// - Parameter confirms: asks a question on a terminal; nil without one.
+    package func clear(confirms: ((String) -> Bool)?) async throws(APIError) -> CommandOutcome {
+        if confirms != nil || node == OperatorRequest.thisNode {
+            let status: StatusDocument = try await command.client.status()
+            if node == OperatorRequest.thisNode { request.node = status.node }
+            let dangerous: [FindingDocument] = status.assessment.findings.filter {
+                $0.consequence == .corruptsData && $0.latched
+            }
+            if let confirms, node == status.node, !dangerous.isEmpty {
+                let names: [String] = dangerous.map { "\($0.title ?? $0.component) (\($0.rule))" }
+                let question: String =
+                    "This also clears a fault that can corrupt data: \(names.joined(separator: ", ")). Has it been repaired?"
+                guard confirms(question.withoutControls) else {
+                    throw APIError(.refused, "Nothing was cleared. To clear one part, run forewarn clear PART.")
+                }
+            }
+        }
+        return finish(try await send("/v1/clear"))
     }
 
     // MARK: - Drain

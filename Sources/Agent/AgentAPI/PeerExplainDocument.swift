@@ -1,3 +1,4 @@
+internal import HealthModel
 internal import TerminalText
 
 /// What `GET /v1/explain?node=PEER` answers: what this node knows of another one.
@@ -58,7 +59,9 @@ package struct PeerExplainDocument: Codable, Equatable, Sendable {
         self.fenced = fenced
         self.journal = journal
         rest =
-            "This is the view from \(askedNode). For the findings and decisions of \(peer.node), run forewarn explain there."
+            node.map { !$0.online && !$0.unclean } == true
+            ? "To power \(peer.node) on and follow its return, run forewarn recover \(peer.node.shellWord)."
+            : "This is the view from \(askedNode). For the findings and decisions of \(peer.node), run forewarn explain there."
     }
 }
 
@@ -68,8 +71,12 @@ package enum PeerExplainText {
         let peer = explain.peer
         var lines = [DetailText.peer(peer)]
         if let node = explain.node { lines.append(DetailText.node(node)) }
-        lines.append(
-            explain.announced.map { "announced a move with health value \($0)" } ?? "announced no move")
+        if let record: FencingRecord = explain.node?.lastFencing {
+            lines.append(
+                "fenced    \(CivilDate.text(record.completed)) UTC (\(record.action))\(record.succeeded ? "" : ", FAILED")"
+            )
+        }
+        if let value: Int = explain.announced { lines.append("announced a move with health value \(value)") }
         if let why = explain.why { lines.append("reports   \(why)") }
         if let reason = explain.powerOffReason { lines.append("requests  power-off: \(reason)") }
         if !explain.environment.isEmpty {

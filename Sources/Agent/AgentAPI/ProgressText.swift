@@ -74,8 +74,8 @@ package struct ProgressText {
             case .ok: ""
             case .refused: "Refused: "
             case .failed: "Failed: "
-            case .unknown, nil: line.message.hasPrefix("Refused: ") ? "Refused: " : "Unknown: "
+            case .unknown, nil: "Unknown: "
             }
-        return terminal.paragraph(String(line.message.trimmingPrefix(label)).asSentence, label: label, style: .red)
+        return terminal.paragraph(line.message.asSentence, label: label, style: .red)
     }
 }

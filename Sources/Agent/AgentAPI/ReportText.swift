@@ -6,7 +6,7 @@ package enum ReportText {
     /// - Parameter seconds: how far back.
     package static func lines(_ ledger: LedgerDocument, since seconds: Int64) -> [String] {
         let entries = ledger.entries.filter { ledger.wall - $0.wall <= seconds || $0.number == ledger.waiting }
-        let evacuations = entries.filter { $0.follows == nil }
+        let evacuations = entries.filter { $0.follows == nil && $0.wasEmpty != true }
         let tried = evacuations.count(where: \.carriedOut)
         let unfinished = evacuations.count { $0.unfinished == true }
         let stopped = evacuations.count { $0.stoppedBy != nil }
@@ -30,7 +30,9 @@ package enum ReportText {
             )
         }
         lines += entries.flatMap { entry in
-            let evacuated = entry.unfinished == true ? "evacuation unfinished" : "evacuated"
+            let evacuated =
+                entry.unfinished == true
+                ? "evacuation unfinished" : entry.wasEmpty == true ? "marked while empty" : "evacuated"
             return Self.lines(entry, done: entry.follows == nil ? evacuated : "power-off requested")
         }
         let withoutMove = (ledger.withoutMove ?? []).filter { ledger.wall - $0.wall <= seconds }

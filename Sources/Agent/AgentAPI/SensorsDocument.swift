@@ -34,6 +34,16 @@ package struct SensorsDocument: Codable, Equatable, Sendable {
         /// IDs of the component's findings, worst first.
         package var findings: [String]
         package var part: Part?
+        /// `name` after its entity, if other sensors have the same name; otherwise nil.
+        package var title: String?
+        /// Of a drive, if known.
+        package var sizeBytes: Int64?
+        /// Of a drive: its arrays, replicas and mounts.
+        package var uses: [String]?
+
+        package var names: PartNames {
+            PartNames(Component(kind: kind, id: id, name: name), title: title, serial: part?.serial)
+        }
 
         package init(
             id: String, name: String, kind: ComponentKind, probe: String, verdict: String, fresh: Bool = true,

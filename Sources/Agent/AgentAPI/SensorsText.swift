@@ -19,9 +19,7 @@ package enum SensorsText {
             let style: TextStyle =
                 entry.verdict == "failing" ? .red : entry.verdict == "healthy" && !isStale ? .green : .yellow
             let first: [String] = Array(((readings.first ?? []) + ["", "", ""]).prefix(3))
-            let isShared: Bool = sensors.components.count { $0.name == entry.name } > 1
-            let name: String = [isShared ? entry.part?.location : nil, entry.name].compactMap(\.self).joined(
-                separator: " ")
+            let name: String = entry.names.title
             table.row([name, entry.verdict + (isStale ? " (stale)" : "")] + first + [entry.id], styles: [1: style])
             for reading in readings.dropFirst() { table.row(["", ""] + reading) }
             if let serial: String = entry.part?.serial { table.row(["  serial", "", serial]) }

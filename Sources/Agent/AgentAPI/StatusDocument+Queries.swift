@@ -11,6 +11,28 @@ extension StatusDocument {
         cluster.resources.filter { $0.workload && $0.nodes.contains(node) }.map(\.id)
     }
 
+    /// Where the workload runs, as sentences.
+    package var placement: String {
+        let places: [[String]: [ResourceDocument]] = Dictionary(
+            grouping: cluster.resources.filter { $0.workload && $0.disabled != true }, by: \.nodes)
+        return places.map { nodes, resources in
+            let ids: [String] = resources.map(\.id).removingDuplicates
+            let names: String =
+                ids.prefix(5).joined(separator: ", ") + (ids.count > 5 ? " and \(ids.count - 5) more" : "")
+            return nodes.isEmpty
+                ? "\(names) \(ids.count == 1 ? "is" : "are") not running."
+                : "\(names) \(ids.count == 1 ? "runs" : "run") on \(nodes.joined(separator: " and "))."
+        }.sorted().joined(separator: " ")
+    }
+
+    /// For a cluster in which nothing but time stands in the way of an evacuation.
+    package var protectionReturns: String? {
+        guard let pacingEndsAt, AgentMode(rawValue: mode) == .act, AgentReadiness(self).lastingObstacles.isEmpty else {
+            return nil
+        }
+        return "Protected again at \(CivilDate.text(pacingEndsAt + 59).dropLast(3)) UTC; nothing to do."
+    }
+
     func serves(_ node: String) -> Bool { cluster.nodes.contains { $0.name == node && $0.online && !$0.standby } }
 
     /// Why `node` could not be fenced now; nil if it could.

@@ -55,6 +55,13 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var notifications: NotificationsDocument?
     /// Since the daemon started. nil from an older agent.
     package var uptimeMilliseconds: Int64?
+    /// nil for none.
+    package var acknowledgements: [AcknowledgementDocument]?
+    /// The cluster is unreachable because of `forewarn leave`. nil is no.
+    package var hasLeft: Bool?
+    /// When this node's recovery dwell and the move interval will both have ended, in seconds since 1970; nil if neither
+    /// runs, or if something else is waited for.
+    package var pacingEndsAt: Int64?
 
     package init(
         node: String, mode: String, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],

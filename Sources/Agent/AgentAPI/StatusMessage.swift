@@ -33,8 +33,9 @@ package struct StatusMessage: Encodable {
     /// Most severe first, and each problem once.
     static func all(in status: StatusDocument, _ protection: Protection) -> [StatusMessage] {
         var consequence: String? = FaultResponse(status).consequence
-        let faults: [ProblemDocument] = status.openProblems.filter { $0.severity > .advisory }
-        let messages: [StatusMessage] = faults.map { problem($0, node: status.node, consequence: consequence.take()) }
+        let messages: [StatusMessage] = status.faults.map {
+            problem($0, node: status.node, consequence: consequence.take())
+        }
         return (messages + besidesFaults(in: status, protection)).sorted { $0.level > $1.level }
     }
 
@@ -52,7 +53,7 @@ package struct StatusMessage: Encodable {
             !($0.code == AgentReadiness.code && $0.affects == .evacuation && !$0.isPlanned
                 && explained.contains($0.subject))
         }.map { StatusMessage($0.isPlanned ? .warning : .critical, $0.message) }
-        let silent: [String] = status.typedAlarms.filter { $0.code.rawValue == "peer-silent" }.map(\.subject)
+        let silent: [String] = status.typedAlarms.filter { $0.code == .peerSilent }.map(\.subject)
         messages += AgentReadiness(status).lostSpares.filter {
             $0.isPlanned || !(explained + silent).contains($0.subject)
         }
@@ -94,6 +95,7 @@ package struct StatusMessage: Encodable {
 
     /// The first evidence of each finding, with the part's name once.
     private static func cause(_ problem: ProblemDocument) -> String {
+        guard problem.isRebuilding != true else { return problem.summary }
         let more: [String] = problem.evidence.prefix(problem.findings.count).dropFirst()
             .map { String($0.trimmingPrefix("\(problem.component): ")) }
         let text: String = ([problem.evidence.first ?? problem.rule] + more)
@@ -115,17 +117,21 @@ package struct StatusMessage: Encodable {
     }
 
     private static func notes(_ status: StatusDocument, _ protection: Protection) -> [String] {
-        var notes: [String] = status.decision.underWay.map { ["In progress: \($0)"] } ?? []
+        var notes: [String] = []
+        if status.decision.underWay != nil, ![.observe, .avoid].contains(status.wanted) {
+            notes.append("In progress: \(status.decision.reason.asSentence)")
+        }
+        notes += [status.protectionReturns].compactMap(\.self)
         notes += (status.cluster.actions ?? []).prefix(5).compactMap(\.progress).map { "Pacemaker is working: \($0)." }
         notes += (status.notices ?? []) + PlacementText.notes(status.cluster)
         notes += status.peer.filter { $0.lacksAgent == true }.map {
             "Nothing is evacuated to \($0.node), which runs no Forewarn agent."
         }
-        if let mute: NotificationsDocument.Mute = status.notifications?.mute {
-            notes.append(
-                "Notifications are muted until \(CivilDate.text(mute.until)) UTC (\(mute.reason), by \(mute.owner)). Run forewarn unmute to end that."
-            )
+        notes += ([status.notifications?.mute].compactMap(\.self) + (status.notifications?.partMutes ?? [])).map {
+            mute in
+            "Notifications\(mute.part.map { " about \($0)" } ?? "") are muted until \(CivilDate.text(mute.until)) UTC (\(mute.reason), by \(mute.owner)). Run forewarn unmute to end that."
         }
+        notes += (status.acknowledgements ?? []).map(\.note)
         if protection.state == .monitoringOnly {
             notes.append(
                 "Pacemaker still fails over after a crash. To move services before one, set policy.mode = \"act\" on \(status.peer.count > 1 ? "every node" : "both nodes")."

@@ -31,10 +31,11 @@ struct APIRoutes: Sendable {
         case (.GET, "/metrics"): return await metrics()
         case (.GET, "/v1/config-summary"): return APIRoutes.answer(await summary().document)
         case (.GET, "/v1/ledger"): return APIRoutes.answer(await loop.ledgerDocument())
-        case (.POST, NotificationsDocument.reportPath): return await channels(request)
+        case (.POST, NotificationsDocument.reportPath):
+            return await channels(request, hasRefused: target?.query == NotificationsDocument.refusedQuery)
         case (.POST, "/v1/mute"), (.POST, "/v1/unmute"):
             return await authorised(request) { wanted, owner in
-                APIRoutes.answer(await loop.mute(path == "/v1/mute" ? wanted : nil, on: wanted.node, owner: owner))
+                APIRoutes.answer(await loop.setMuted(path == "/v1/mute", wanted, owner: owner))
             }
         case (.POST, _):
             guard let verb = OperatorVerb.allCases.first(where: { path == "/v1/\($0.rawValue)" }) else { break }
@@ -73,13 +74,13 @@ struct APIRoutes: Sendable {
     // MARK: - Orders
 
     /// The monitor's report is only displayed. Other readers must not hide a failing channel with one of their own.
-    private func channels(_ request: WebRequest) async -> WebResponse {
+    private func channels(_ request: WebRequest, hasRefused: Bool) async -> WebResponse {
         guard let peer = request.peer, peer.uid == monitorUser || rule.permits(peer) else {
             return APIRoutes.refusal(.forbidden, "Only forewarn-monitor reports its channels")
         }
         guard let channels = try? JSONDecoder().decode([NotificationsDocument.Channel].self, from: Data(request.body))
         else { return APIRoutes.refusal(.badRequest, "The body must be a JSON list of channels") }
-        await loop.channelsReported(channels)
+        await loop.channelsReported(channels, hasRefusedConfiguration: hasRefused)
         return WebResponse(type: "application/json", body: [])
     }
 

@@ -62,7 +62,10 @@ package struct Agent: Sendable {
 
     /// For `forewarnd check-config`: "ok" and a summary.
     package static func checkConfiguration(path: String) throws(AgentFailure) -> String {
-        let summary = "ok: \(ConfigurationSummary.line(try loadConfiguration(path)))"
+        let configuration: Configuration = try loadConfiguration(path)
+        let summary: String =
+            (["ok: \(ConfigurationSummary.line(configuration))"] + configuration.warnings.map { "warning: \($0)" })
+            .joined(separator: "\n")
         // Who checks is mostly root, and may read anything.
         let file = URL(filePath: path).resolvingSymlinksInPath().path
         let mode = try? FileManager.default.attributesOfItem(atPath: file)[.posixPermissions] as? UInt
@@ -158,7 +161,8 @@ package struct Agent: Sendable {
             // Longer than the actuator's deadline, whose error names the command that hangs.
             patience: OrderPatience(total: min(configuration.cluster.callDeadline + .seconds(2), .seconds(20))),
             keeper: RecordsKeeper(
-                records, file: file, channels: configuration.channels.map(\.name), at: MonotonicClock.now()),
+                records, file: file, channels: configuration.channels.map(\.name),
+                departureRecord: Configuration.departureRecord, at: MonotonicClock.now()),
             hints: FencingHintFile(besideSocket: configuration.paths.apiSocket)
         ) { stored in
             var memory: AssessorMemory = stored.awaiting(Installation.senses)

@@ -3,6 +3,7 @@ package import AgentCore
 package import HealthModel
 package import HealthPolicy
 package import History
+internal import LinuxAccess
 package import Logging
 internal import PartRecords
 
@@ -66,9 +67,14 @@ package actor AgentRuntime {
         send(.wake)
         await wait { !self.agent.machine.isEvaluating }
         hints?.update(agent.machine, at: time.now())
+        keeper.read(agent.machine.cluster.view)
+        defer { storeRecords() }
         guard keeper.records.hasOpenProblems || !agent.machine.assessment.findings.isEmpty else { return }
         keeper.update(agent.machine, at: time.moment)
-        storeRecords()
+        let replaced: [Component] = keeper.replacedDrives(agent.machine, at: time.now())
+        guard !replaced.isEmpty else { return }
+        send(.drivesReplaced(replaced))
+        keeper.update(agent.machine, after: .replaced(replaced), at: time.moment)
     }
 
     /// Returns when the heartbeat has been read back or has failed.
@@ -85,19 +91,50 @@ package actor AgentRuntime {
     package func command(
         _ verb: OperatorVerb, _ request: OperatorRequest, owner: String, _ emit: @escaping ProgressSink
     ) async {
-        var id: CommandID = 0
-        run { id = $0.begin(verb, request, owner: owner, emit) }
+        var (id, request, parts): (CommandID, OperatorRequest, [Component]?) = (0, request, nil)
+        let view: ClusterView? = agent.machine.cluster.lastView
+        // `clear` takes a node or a part.
+        let isNoNode: Bool =
+            verb == .clear && request.component == nil && request.node != agent.machine.node && request.defect == nil
+            && view?.node(named: request.node) == nil
+        if isNoNode { (request.component, request.node) = (request.node, agent.machine.node) }
+        do {
+            if [.clear, .ack, .unack].contains(verb) { parts = try part(in: request)?.components }
+        } catch {
+            let name: String = Printable.clean(request.component ?? "")
+            let nodes: String? = isNoNode && !error.isAmbiguous ? view?.lacks(name) : nil
+            let message: String = [nodes, error.message].compactMap(\.self).joined(separator: ". ")
+            let detail: JSONValue = ["verb": .string(verb.rawValue), "target": .string(name), "owner": .string(owner)]
+            run { $0.note(.refused, "\(verb): \(message)", detail) }
+            return emit(
+                ProgressLine(.done, node: agent.machine.node, message, elapsedMilliseconds: 0, result: .refused))
+        }
+        run { id = $0.begin(verb, request, parts: parts, owner: owner, emit) }
         await wait { [id] in !self.agent.isRunning(id) }
     }
 
-    /// Returns once the mute is stored.
-    /// - Parameter request: nil ends the mute.
-    func mute(_ request: OperatorRequest?, on node: String, owner: String) async -> ProgressLine {
+    private func part(in request: OperatorRequest) throws(PartChoice.Refusal) -> PartChoice? {
+        guard let name: String = request.component else { return nil }
+        return try keeper.records.part(named: Printable.clean(name), readings)
+    }
+
+    /// Returns once the change is stored.
+    func setMuted(_ isMuted: Bool, _ request: OperatorRequest, owner: String) async -> ProgressLine {
         let local: String = agent.machine.node
-        var (result, message): (ProgressLine.Result, String) =
-            [local, OperatorRequest.thisNode].contains(node)
-            ? keeper.mute(request, owner: owner, at: time.moment)
-            : (.refused, "Each node keeps its own mute, and this is \(local)")
+        var (result, message): (ProgressLine.Result, String) = (
+            .refused, "Each node keeps its own mute, and this is \(local)"
+        )
+        if [local, OperatorRequest.thisNode].contains(request.node) {
+            do {
+                let part: PartChoice? = try part(in: request)
+                (result, message) =
+                    isMuted
+                    ? keeper.mute(part, request, owner: owner, at: time.moment)
+                    : (.ok, keeper.unmute(part, owner: owner, at: time.moment))
+            } catch {
+                message = error.message
+            }
+        }
         if result == .ok {
             run { $0.note(.mute, message, ["owner": .string(owner)]) }
             await wait { !self.keeper.isWriting }
@@ -106,7 +143,11 @@ package actor AgentRuntime {
         return ProgressLine(.done, node: local, message, elapsedMilliseconds: 0, result: result)
     }
 
-    func channelsReported(_ channels: [NotificationsDocument.Channel]) {
+    func channelsReported(_ channels: [NotificationsDocument.Channel], hasRefusedConfiguration: Bool = false) {
+        let refusal: String =
+            "forewarn-monitor has refused the configuration file, so the previous channels stay active. Run forewarnd check-config, "
+            + "correct the file, and run systemctl restart forewarn-monitor"
+        setAlarm(.configurationRefused, subject: "forewarn-monitor", hasRefusedConfiguration ? refusal : nil)
         keeper.channels?.received(channels, at: time.now())
         let state: NotificationsDocument? = keeper.channels?.document(
             mute: keeper.records.mute, at: time.now(), wall: Int64(time.wall()))

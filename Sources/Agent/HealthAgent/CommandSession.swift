@@ -8,7 +8,7 @@ internal import LinuxAccess
 package typealias ProgressSink = @Sendable (ProgressLine) -> Void
 
 package enum OperatorVerb: String, CaseIterable, Sendable {
-    case drain, undrain, hold, unhold, clear, verdict, ack
+    case drain, undrain, hold, unhold, clear, verdict, ack, unack
 }
 
 /// How long an operator's command waits for `forewarn-actuator`.
@@ -49,6 +49,8 @@ struct CommandSession {
     }
 
     let emit: ProgressSink
+    /// The components of the part that the request names.
+    let parts: [Component]?
     private let verb: OperatorVerb
     private let request: OperatorRequest
     private let owner: String
@@ -68,16 +70,18 @@ struct CommandSession {
     private var wasEvacuated: Bool = false
 
     init(
-        _ verb: OperatorVerb, _ request: OperatorRequest, owner: String, localNode: String, time: AgentTime,
+        _ verb: OperatorVerb, _ request: OperatorRequest, parts: [Component]? = nil, owner: String, localNode: String,
+        time: AgentTime,
         patience: OrderPatience, emit: @escaping ProgressSink
     ) {
         self.verb = verb
+        self.parts = parts
         self.request = request
         self.owner = owner
         self.time = time
         self.patience = patience
         self.emit = emit
-        let isLocal: Bool = [.hold, .unhold, .ack].contains(verb)
+        let isLocal: Bool = [.hold, .unhold, .ack, .unack].contains(verb) || parts != nil
         node = verb == .verdict || (isLocal && request.node == OperatorRequest.thisNode) ? localNode : request.node
         startedAt = time.now()
         markID = time.nonce()
@@ -110,12 +114,15 @@ struct CommandSession {
             return submit(.hold(owner: login, reason: reason.isEmpty ? "no reason given" : reason, duration: duration))
         case .unhold: return submit(.unhold)
         case .clear:
-            faults = machine.assessor.assess(at: time.now()).findings.filter {
-                $0.confidence == .confirmed && $0.severity > .advisory
+            faults = machine.assessor.assess(at: time.now()).findings.filter { finding in
+                finding.confidence == .confirmed && finding.severity > .advisory
+                    && parts?.contains { $0.key == finding.component.key } != false
             }
-            wasEvacuated = machine.engine.state.held.isEvacuation
-            return submit(.clear)
-        case .ack: return submit(.acknowledge(component: Printable.clean(request.component ?? "")))
+            wasEvacuated =
+                machine.engine.state.held.isEvacuation && (parts == nil || faults.contains { $0.severity >= .failing })
+            return submit(parts.map(OperatorCommand.clearParts) ?? .clear)
+        case .ack: return submit(.acknowledge(component: parts?.first?.id ?? Printable.clean(request.component ?? "")))
+        case .unack: return submit(.revokeAcknowledgement(parts ?? []))
         case .verdict:
             guard let entry = Int(request.node), let verdict = DecisionLedger.Verdict(rawValue: request.reason ?? "")
             else { return done(.refused, "A verdict needs an entry number from forewarn report, and true or false") }
@@ -140,7 +147,7 @@ struct CommandSession {
             ? (.refused, "Each node keeps its own findings: run forewarn clear \(node) on \(node)")
             : (
                 .refused,
-                "Each node keeps its own \(verb == .ack ? "findings" : "hold"): run forewarn \(verb) on \(node)"
+                "Each node keeps its own \([.ack, .unack].contains(verb) ? "findings" : "hold"): run forewarn \(verb) on \(node)"
             )
     }
 
@@ -191,6 +198,13 @@ struct CommandSession {
             return holdChanged(hold, "\(login) lifted the hold set by \(hold.owner): \(hold.reason)")
         case .holdLifted(nil): return done(.ok, "No hold is set; nothing to do")
         case .acknowledged(.accepted(let component, let values)): return acknowledged(component, values)
+        case .revoked(false):
+            return done(.refused, "That part has no acknowledged counts. forewarn status lists those that do")
+        case .revoked(true):
+            let message: String =
+                "\(login) ended the acknowledgement of \(parts?.first?.name ?? ""); its counts apply again from its next readings"
+            phase = .applied(.ok, message)
+            return [.journal(.ack, message, ["owner": .string(login), "component": .string(parts?.first?.id ?? "")])]
         case .cleared(.refused(let reason)), .acknowledged(.refused(let reason)): return done(.refused, reason)
         case .cleared(.cleared(let lifted, let remaining)): return cleared(lifted, remaining: remaining, machine)
         case .judged(nil):
@@ -292,7 +306,7 @@ struct CommandSession {
         switch outcome.status {
         case .confirmed, .already: return nil
         case .refused: return (.refused, "\(unchanged): \(outcome.message)")
-        case .failed: return (.failed, "Failed: \(outcome.message)")
+        case .failed: return (.failed, outcome.message)
         case .unconfirmed:
             let remedy: String =
                 verb == .drain

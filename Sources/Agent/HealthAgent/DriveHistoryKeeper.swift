@@ -1,4 +1,5 @@
 internal import AgentCore
+internal import HealthModel
 package import HealthPolicy
 internal import HealthStore
 internal import ServiceLifecycle

@@ -147,7 +147,7 @@ enum ReportLine {
 
     static func decode(_ line: [UInt8]) -> Result<ProbeReport, Refusal> {
         struct Schema: Decodable { var schema: String }
-        let data = Data(line)
+        let data = Data(PrintableLine.clean(line))
         let report = try? JSONDecoder().decode(ProbeReport.self, from: data)
         guard let schema = report?.schema ?? (try? JSONDecoder().decode(Schema.self, from: data))?.schema else {
             return .failure(Refusal(why: "it is not a JSON object with a schema"))

@@ -73,7 +73,9 @@ package struct RecordedAgent {
             // This answer can submit the next command, whose effects must follow the present ones.
             case .answer(let id, .finished(let outcome)): answers.append((id, .finished(outcome)))
             case .answer(let id, let answer):
-                if case .cleared(.cleared) = answer { dismissal = .cleared }
+                if case .cleared(.cleared) = answer {
+                    dismissal = sessions[id]?.parts.map(Dismissal.partsCleared) ?? .cleared
+                }
                 if case .acknowledged(.accepted(let component, _)) = answer { dismissal = .acknowledged(component) }
                 advance(id) { $0.received(answer, $1) }
             case .evaluated: journal.update(alarms, node: machine.node, at: now)
@@ -153,11 +155,13 @@ package struct RecordedAgent {
     // MARK: - Operator commands
 
     package mutating func begin(
-        _ verb: OperatorVerb, _ request: OperatorRequest, owner: String, _ emit: @escaping ProgressSink
+        _ verb: OperatorVerb, _ request: OperatorRequest, parts: [Component]? = nil, owner: String,
+        _ emit: @escaping ProgressSink
     ) -> CommandID {
         lastCommand += 1
         sessions[lastCommand] = CommandSession(
-            verb, request, owner: owner, localNode: machine.node, time: time, patience: patience, emit: emit)
+            verb, request, parts: parts, owner: owner, localNode: machine.node, time: time, patience: patience,
+            emit: emit)
         advance(lastCommand) { $0.start($1) }
         return lastCommand
     }

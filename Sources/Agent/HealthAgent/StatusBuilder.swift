@@ -34,6 +34,7 @@ struct StatusBuilder {
         (status.readiness, status.replicas) = (machine.cluster.view.map(readiness), current.replicas)
         status.recovering = machine.cluster.view.flatMap(recovering)
         if let view = machine.cluster.view, view.hasSeveralPeers { describeTargets(in: view, &status) }
+        status.pacingEndsAt = pacingEnd(status)
         status.protection = Protection(status)
         return status
     }
@@ -44,6 +45,22 @@ struct StatusBuilder {
             engine.gateKeeper(machine.input(at: moment), view, source: $0.name).recovering
         }
         return nodes.isEmpty ? nil : Set(nodes).sorted()
+    }
+
+    /// Only the repaired node knows the length of its dwell.
+    private func pacingEnd(_ status: StatusDocument) -> Int64? {
+        let closed: [GateDocument] = (status.readiness?[localNode] ?? []).filter { $0.verdict != .yes }
+        guard (status.recovering ?? []).allSatisfy({ $0 == localNode }),
+            !closed.contains(where: { $0.question == GateQuestion.budget.rawValue })
+        else { return nil }
+        var waits: [Duration] = closed.filter { $0.question == GateQuestion.moveInterval.rawValue }.map {
+            machine.settings.decision.moveInterval - .milliseconds($0.ageMilliseconds ?? 0)
+        }
+        if status.recovering != nil {
+            guard let dwell: Duration = engine.remainingDwell(machine.input(at: moment)) else { return nil }
+            waits.append(dwell)
+        }
+        return waits.max().map { Int64(moment.wall) + $0.components.seconds }
     }
 
     private func describeTargets(in view: ClusterView, _ status: inout StatusDocument) {

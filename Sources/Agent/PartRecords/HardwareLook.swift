@@ -5,11 +5,19 @@ internal import HealthPolicy
 /// An operator's command that has just ended findings.
 package enum Dismissal: Sendable {
     case cleared
+    case partsCleared([Component])
+    /// No command: their arrays have been rebuilt on other drives.
+    case replaced([Component])
     case acknowledged(Component)
 
     func outcome(for component: Component) -> ProblemDocument.Outcome? {
-        guard case .acknowledged(let accepted) = self else { return .cleared }
-        return (accepted.kind, accepted.id) == (component.kind, component.id) ? .acknowledged : nil
+        func isAmong(_ parts: [Component]) -> Bool { parts.contains { $0.key == component.key } }
+        return switch self {
+        case .cleared: .cleared
+        case .partsCleared(let parts): isAmong(parts) ? .cleared : nil
+        case .replaced(let parts): isAmong(parts) ? .replaced : nil
+        case .acknowledged(let part): isAmong([part]) ? .acknowledged : nil
+        }
     }
 }
 

@@ -6,7 +6,7 @@ package import HealthPolicy
 /// Its JSON is `problems.json`, so new stored members must be optional.
 package struct NodeRecords: Codable, Sendable {
     private enum CodingKeys: CodingKey {
-        case version, book, catalog, log, mute
+        case version, book, catalog, log, mute, partMutes, fencings
     }
 
     /// Grows whenever the records have to be stored.
@@ -14,6 +14,10 @@ package struct NodeRecords: Codable, Sendable {
     package var mute: NotificationsDocument.Mute? {
         didSet { revision += 1 }
     }
+    package var partMutes: PartMutes? {
+        didSet { revision += 1 }
+    }
+    private var fencings: [EventsDocument.Fencing]?
     private var version: Int = 1
     private var book: ProblemBook = ProblemBook()
     private var catalog: PartCatalog = PartCatalog()
@@ -42,20 +46,46 @@ package struct NodeRecords: Codable, Sendable {
         if book.update(HardwareLook(assessor, catalog, after: dismissal, at: now, wall: wall)) { revision += 1 }
     }
 
+    /// Pacemaker forgets its fencings when the cluster restarts.
+    package mutating func read(_ view: ClusterView) {
+        for node in view.nodes {
+            guard let record: FencingRecord = node.lastFencing, record.succeeded,
+                !(fencings ?? []).contains(where: { $0.node == node.name && $0.time == record.completed })
+            else { continue }
+            fencings =
+                (fencings ?? []).suffix(99) + [
+                    EventsDocument.Fencing(node: node.name, action: record.action, time: record.completed)
+                ]
+            revision += 1
+        }
+    }
+
+    /// The faulty drives that are gone, and whose arrays are whole again.
+    package func replacedDrives(_ assessor: Assessor, at now: MonotonicInstant) -> [Component] {
+        book.replacedDrives(assessor.evidence(at: now))
+    }
+
+    package func part(named name: String, _ readings: [ComponentReading]) throws(PartChoice.Refusal) -> PartChoice {
+        try PartChoice(name, among: readings.map(names), faulty: book.names)
+    }
+
+    package func names(of reading: ComponentReading) -> PartNames {
+        PartNames(reading.component, title: reading.title, serial: part(of: reading)?.serial)
+    }
+
     // MARK: - Documents
 
     /// Adds problems and parts, and fits the advice to where the workload is.
     package func complete(_ status: inout StatusDocument, wall: Int64) {
-        let problems: [ProblemDocument] = book.problems + log.advisories(at: wall)
-        (status.problems, status.server) = (problems, catalog.server)
+        (status.problems, status.server) = (book.problems, catalog.server)
         if status.standalone == true { status.protection = Protection(status) }
-        let response: FaultResponse = FaultResponse(status)
-        for (index, problem) in problems.enumerated() {
-            status.problems?[index].advice = response.fitted(problem.advice)
-        }
+        let operatorMoves: Bool = FaultResponse(status).operatorMoves
+        let problems: [ProblemDocument] = book.problems(operatorMoves: operatorMoves) + log.advisories(at: wall)
+        status.problems = problems
         for (index, finding) in status.assessment.findings.enumerated() {
-            status.assessment.findings[index].advice = response.fitted(finding.advice)
-            status.assessment.findings[index].part = problems.first { $0.findings.contains(finding.id) }?.part
+            let problem: ProblemDocument? = problems.first { $0.findings.contains(finding.id) }
+            status.assessment.findings[index].part = problem?.part
+            if let problem, problem.rule == finding.rule { status.assessment.findings[index].advice = problem.advice }
         }
     }
 
@@ -71,8 +101,10 @@ package struct NodeRecords: Codable, Sendable {
         let places: [Component: String?] = Dictionary(readings.map { ($0.component, part(of: $0)?.location) }) {
             first, _ in first
         }
-        return EventsDocument(
+        var events: EventsDocument = EventsDocument(
             node: node, problems: book.past + book.problems,
             sel: log.entries?.map { EventsDocument.LogEntry($0, entity: places[$0.component] ?? nil) })
+        events.fencings = fencings
+        return events
     }
 }

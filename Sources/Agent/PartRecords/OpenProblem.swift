@@ -19,6 +19,9 @@ struct OpenProblem: Codable, Sendable {
     private(set) var peak: ProblemDocument
     private var faults: [String: Fault] = [:]
     private var faulty: FaultyPart = FaultyPart()
+    /// nil in the files of 0.3.0, as is `advice`.
+    private var growth: CounterGrowth?
+    private var advice: Advice?
     /// Thresholds that are overridden later silence it; these do not.
     private let overridesAtStart: [String]
 
@@ -32,7 +35,32 @@ struct OpenProblem: Codable, Sendable {
 
     /// Changes when the record has to be stored.
     var signature: Set<String> {
-        Set(faults.map { "\($0) \($1.isConfirmed) \($1.finding.severity.order)" } + [document.part?.serial ?? ""])
+        Set(
+            faults.map { "\($0) \($1.isConfirmed) \($1.finding.severity.order)" } + [
+                document.part?.serial ?? "", "\(growth?.doublings ?? 0)",
+            ] + (faulty.arrays ?? []))
+    }
+
+    var names: PartNames? {
+        shown.first.map { PartNames($0.finding.component, title: document.title, serial: document.part?.serial) }
+    }
+
+    /// With advice for this situation, and a command that names this part.
+    func document(operatorMoves: Bool) -> ProblemDocument {
+        var fitted: ProblemDocument = document
+        if let advice, let names {
+            fitted.advice = advice.text(operatorMoves: operatorMoves, clearCommand: Self.clearCommand(names))
+        }
+        return fitted
+    }
+
+    /// A fault of the BMC or of a whole probe belongs to no part.
+    private static func clearCommand(_ names: PartNames) -> String {
+        names.component.kind == .bmc ? "forewarn clear" : "forewarn clear \(names.argument)"
+    }
+
+    func replacedDrive(_ evidence: FaultEvidence) -> Component? {
+        faults.values.first.map(\.finding.component).flatMap { evidence.isReplacedInArrays($0, faulty) ? $0 : nil }
     }
 
     /// Call once when the daemon starts.
@@ -159,24 +187,53 @@ struct OpenProblem: Codable, Sendable {
                 fault.finding.latched || (fault.isConfirmed && fault.finding.component.kind == .bmc)
                     || look.evidence.state(of: fault.finding, faulty) != .unobserved
             }
-        // Its name and slot may belong to its replacement by now, which nobody must be told to pull.
+        var advice: Advice = Advice(for: worst)
+        if !isConfirmed || isAbsent, next.severity > .advisory, advice.clear == nil { advice.clear = .afterRepair }
         if RuleFacts.missing.contains(where: {
             look.findings["\($0)/\(next.id)"] != nil || faults["\($0)/\(next.id)"] != nil
         }) {
-            next.isMissing = true
-            next.advice =
-                "If it was replaced or removed on purpose, run forewarn clear. Otherwise reseat or replace it."
+            advice = describeMissing(&next)
+        } else if worst.component.kind == .array, next.severity == .degraded,
+            look.evidence.says(.arrayRebuilding, worst.component)
+        {
+            next.isRebuilding = true
+            next.rebuildPercent = look.evidence.value(.rebuildProgress, of: worst.component).flatMap {
+                Int(exactly: $0.rounded(.down))
+            }
+            advice = "No action is needed. This ends by itself when the rebuild is complete."
         }
-        if !isConfirmed || isAbsent, next.severity > .advisory, !next.advice.contains("forewarn clear") {
-            next.advice += " After the repair, run forewarn clear."
+        var growth: CounterGrowth = growth ?? CounterGrowth()
+        let counts: [String: Double] = shown.filter(\.isConfirmed).reduce(into: [:]) {
+            $0.merge(look.evidence.counts(behind: $1.finding), uniquingKeysWith: max)
         }
-        document = next
+        let hasGrown: Bool = growth.read(counts)
+        if growth.doublings > 0 { next.levels["doublings"] = growth.doublings }
+        next.advice = advice.text()
+        (document, self.growth, self.advice) = (next, growth, advice)
+
         let isSamePart: Bool = next.isMissing != true && next.part?.serial == peak.part?.serial
-        if (next.partSeverity, next.severity, isSamePart ? RuleFacts(next.rule).rank : 0) > (
-            peak.partSeverity, peak.severity, RuleFacts(peak.rule).rank
-        ) {
+        let (rank, peakRank): ((Finding.Severity, Finding.Severity, Int), (Finding.Severity, Finding.Severity, Int)) = (
+            (next.partSeverity, next.severity, isSamePart ? RuleFacts(next.rule).rank : 0),
+            (peak.partSeverity, peak.severity, RuleFacts(peak.rule).rank)
+        )
+        if next.isMissing == true ? next.severity > peak.severity : rank > peakRank || (hasGrown && rank == peakRank) {
             peak = next
         }
         if peak.part?.serial == nil { peak.part = next.part }
+    }
+
+    /// Pulling a faulty part is the first step of its repair, so only a greater risk to the workload makes it worse. Its
+    /// name and slot may belong to its replacement by now, which nobody must be told to pull.
+    private func describeMissing(_ next: inout ProblemDocument) -> Advice {
+        next.isMissing = true
+        if peak.isMissing == true || peak.rule != next.rule {
+            next.levels = document.levels.merging(["severity": next.severity.order]) { $1 }
+        }
+        guard let arrays: [String] = faulty.arrays else {
+            return .thenClear("Reseat or replace it, unless it was removed on purpose.")
+        }
+        return .unlessRemoved(
+            "Reseat or replace it. After a replacement, this ends by itself when \(arrays.joined(separator: " and ")) has been rebuilt."
+        )
     }
 }

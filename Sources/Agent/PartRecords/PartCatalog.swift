@@ -39,8 +39,8 @@ struct PartCatalog: Codable, Equatable, Sendable {
             firmware: identity["firmware"])
         var matches: [Part] = []
         if component.kind == .memory {
-            let slot: String = Self.slotName(place ?? component.name)
-            matches = all.filter { $0.location.map(Self.slotName) == slot }
+            let slot: String = Part.slotName(place ?? component.name)
+            matches = all.filter { $0.location.map(Part.slotName) == slot }
         } else if let entity {
             matches = all.filter { $0.location == entity }
         }
@@ -60,10 +60,5 @@ struct PartCatalog: Codable, Equatable, Sendable {
             return InventoryDocument.Entry(name: reading.component.name, probe: reading.probe, part: part)
         }
         return InventoryDocument(node: node, server: server, parts: listed + measured)
-    }
-
-    /// "DIMM_A1", "DIMM A1" and "A1" are one slot.
-    private static func slotName(_ text: String) -> String {
-        text.lowercased().replacing("dimm", with: "").filter { $0.isLetter || $0.isNumber }
     }
 }

@@ -18,6 +18,30 @@ struct ProblemBook: Codable, Sendable {
         open.values.map(\.document).sorted { ($1.severity, $0.id) < ($0.severity, $1.id) }
     }
 
+    var names: [PartNames] { open.values.compactMap(\.names) }
+
+    /// The same with advice for this situation, and with each repetition of a fault marked.
+    func problems(operatorMoves: Bool) -> [ProblemDocument] {
+        let all: [ProblemDocument] = problems.compactMap { open[$0.id]?.document(operatorMoves: operatorMoves) }
+        func kind(_ problem: ProblemDocument) -> Substring { problem.id.prefix { $0 != "/" } }
+        return all.enumerated().map { index, problem in
+            var marked: ProblemDocument = problem
+            if RuleFacts.isAboutGroup(problem.rule) {
+                marked.repeats =
+                    all.first {
+                        kind($0) == kind(problem) && !RuleFacts.isAboutGroup($0.rule) && $0.severity >= problem.severity
+                    }?.id
+            } else if kind(problem) == ComponentKind.memory.rawValue, let slot: String = problem.part?.location {
+                marked.repeats = all[..<index].first { kind($0) == kind(problem) && $0.part?.location == slot }?.id
+            }
+            return marked
+        }
+    }
+
+    func replacedDrives(_ evidence: FaultEvidence) -> [Component] {
+        open.values.compactMap { $0.replacedDrive(evidence) }
+    }
+
     mutating func resume(at now: MonotonicInstant, wall: Int64) -> [CarriedFinding] {
         Array(problems.flatMap { open[$0.id]?.resume(at: now, wall: wall) ?? [] }.prefix(Self.carriedLimit))
     }

@@ -142,7 +142,8 @@ struct SurvivalCheck {
                     ? "" : " The devices name \(strangers.listed), which the cluster does not know; correct that."),
             run: refused.isEmpty && strangers.isEmpty
                 ? [cib.isLarge ? "forewarn setup   # on every node" : "forewarn setup"]
-                : refused.flatMap { $0.device?.listRepair ?? [] })
+                : refused.flatMap { $0.device?.listRepair ?? [] }
+        ).grouped(by: reasons + strangers.joined(separator: " "))
     }
 
     /// Arrangements that report success too easily, or leave a node locked out.
@@ -181,8 +182,8 @@ struct SurvivalCheck {
             return Diagnosis(.ok, "second-level", node, "\(node) can be fenced without its BMC.")
         }
         return Diagnosis(
-            .warn, "second-level", node,
-            "If \(node) loses its power, its BMC cannot confirm that it is off, and its services start nowhere. Add a "
+            .warn, "second-level", if: node,
+            "loses its power, its BMC cannot confirm that it is off, and its services start nowhere. Add a "
                 + "switched PDU or sbd as a second fencing level.",
             run: ["forewarn setup --help   # see --outlet and --sbd"])
     }

@@ -39,9 +39,9 @@ enum TextForm: Sendable {
         case .stacking: "two kernel names (\"drbd0=sdb1\")"
         case .group: "\"power-supplies=2\", \"fans=4\", \"gpus=8\" or \"uplinks=1:eth0,eth1\""
         case .listenAddress: "\"IP:PORT\", \"[IPv6]:PORT\" or \"\""
-        case .url: "a URL without a user or password"
+        case .url: "a URL with its scheme, as in \"smtp://localhost\", and without a user or password"
         case .ups: "a UPS as upsc names it: \"NAME\", \"NAME@HOST\" or \"NAME@HOST:PORT\""
-        case .mailAddress: "a bare mail address"
+        case .mailAddress: "a bare mail address with its domain, as in \"root@localhost\""
         }
     }
 

@@ -2,6 +2,8 @@ import HealthModel
 import LinuxAccess
 
 extension Configuration {
+    /// It exists from `forewarn leave` until `rejoin` has succeeded.
+    package static let departureRecord: String = "/etc/forewarn/left-cluster"
     /// In bytes; the largest that makes sense has some thousand.
     static let sizeLimit = 1 << 20
     /// Of the file's format. It grows when a key changes its name or meaning, and the two formats before are still read then.
@@ -17,7 +19,8 @@ extension Configuration {
 
     static func read(_ path: String) throws(ConfigurationError) -> [UInt8] {
         do {
-            return try TextFile.read(path, limit: sizeLimit, trust: .ownerOnly)
+            let bytes: [UInt8] = try TextFile.read(path, limit: sizeLimit, trust: .ownerOnly)
+            return TextFile.fromUTF16(bytes) ?? bytes
         } catch {
             throw ConfigurationError(
                 file: path, problems: [ConfigurationProblem(position: .start, message: advice(error, path))])
@@ -48,11 +51,12 @@ extension Configuration {
             throw ConfigurationError(file: file, problems: [problem])
         }
         // The parser limits the depth of values but not of dotted keys, and goes down them by recursion.
-        guard text.utf8.count(where: { $0 == UInt8(ascii: ".") }) <= 4096 else {
+        guard dotsOutsideComments(in: text) <= 4096 else {
             let problem = ConfigurationProblem(
                 position: SourcePosition(line: 1, column: 1),
                 message:
-                    "There are more than 4096 dots in this file, which no configuration needs: is it the right file?")
+                    "There are more than 4096 dots outside the comments of this file, which no configuration needs: is it the right file?"
+            )
             throw ConfigurationError(file: file, problems: [problem])
         }
         var document: [String: ConfigurationValue]
@@ -105,6 +109,16 @@ extension Configuration {
     /// What an empty file means.
     package static func defaults() throws(ConfigurationError) -> Configuration {
         try parse("", file: "the defaults")
+    }
+
+    /// A number sign before a quotation mark may be inside a key, so only a line that begins with it counts as a comment then.
+    private static func dotsOutsideComments(in text: String) -> Int {
+        Array(text.utf8).split(separator: UInt8(ascii: "\n")).reduce(0) { count, line in
+            guard line.first(where: { !" \t".utf8.contains($0) }) != UInt8(ascii: "#") else { return count }
+            let tail: Int = line.lastIndex(where: "\"'".utf8.contains) ?? line.startIndex
+            let end: Int = line[tail...].firstIndex(of: UInt8(ascii: "#")) ?? line.endIndex
+            return count + line[..<end].count { $0 == UInt8(ascii: ".") }
+        }
     }
 
     private static func complaint(aboutVersion value: ConfigurationValue?) -> String? {

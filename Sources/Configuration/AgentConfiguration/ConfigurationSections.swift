@@ -166,6 +166,9 @@ extension Configuration.Paths {
             "`history_mebibytes` is 0, which records nothing, or at least 16.")
         probeSocket = reader.value(PathKeys.probeSocket)
         apiSocket = reader.value(PathKeys.apiSocket)
+        reader.require(
+            Self.readOnlySocket(beside: apiSocket).utf8.count <= 107, [PathKeys.apiSocket.path],
+            "`api_socket` can have at most 104 bytes, because the read-only socket adds .ro to it.")
         actuatorSocket = reader.value(PathKeys.actuatorSocket)
         let sockets = [
             (PathKeys.probeSocket.path, probeSocket), (PathKeys.apiSocket.path, apiSocket),

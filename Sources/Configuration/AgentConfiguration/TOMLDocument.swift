@@ -16,10 +16,27 @@ enum TOMLDocument {
             let position = SourcePosition(line: error.source.begin.line, column: error.source.begin.column)
             let reason = Printable.clean(error.description, limit: 400)
             return .failure(
-                ConfigurationProblem(position: position, message: "This is not valid TOML: \(reason)"))
+                ConfigurationProblem(
+                    position: position, message: "This is not valid TOML: \(reason)\(hint(text, line: position.line))"))
         } catch {
             return .failure(ConfigurationProblem(position: .start, message: "This is not valid TOML."))
         }
+    }
+
+    /// The corrected line, if its value is a text without quotation marks.
+    private static func hint(_ text: String, line number: Int) -> String {
+        let line: Substring? = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).dropFirst(
+            max(0, number - 1)
+        ).first
+        let halves: [[Substring]] = (line ?? "").prefix { $0 != "#" }.split(separator: "=", maxSplits: 1).map {
+            $0.split(whereSeparator: \.isWhitespace)
+        }
+        guard halves.map(\.count) == [1, 1], case (let key, let value) = (halves[0][0], halves[1][0]),
+            !value.contains(where: "\"'[]{}@".contains), !["true", "false"].contains(value.lowercased()),
+            Double(value) == nil,
+            !key.contains("password")
+        else { return "" }
+        return Printable.clean(". A text needs quotation marks: \(key) = \"\(value)\"")
     }
 
     private static func convert(_ table: TOMLTable) -> [String: ConfigurationValue] {

@@ -42,6 +42,8 @@ package enum AgentEvent: Sendable {
     case fencingTestsDue
     case fencingTested(FencingTest)
     case driveHistoryRestored(DriveLedger)
+    /// These drives are gone, and their arrays have been rebuilt on others.
+    case drivesReplaced([Component])
 }
 
 /// The result of a `Request`.

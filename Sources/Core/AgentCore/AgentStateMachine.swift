@@ -220,6 +220,10 @@ package struct AgentStateMachine {
             guard fencing.took(test) else { return }
             received(FencingBook.report([test], at: Moment(test.testedAt, wall: moment.wall), isSweep: false))
         case .driveHistoryRestored(let drives): assessor.driveLedger = drives
+        case .drivesReplaced(let drives):
+            guard case .cleared = assessor.clear(parts: drives, at: now) else { return }
+            out.record(.checkpoint(checkpoint))
+            out.add(.wakeSoon)
         }
     }
 
@@ -576,7 +580,11 @@ package struct AgentStateMachine {
         case .unhold:
             setHold(nil)
             answer = .holdLifted(previous)
-        case .clear: answer = .cleared(clear())
+        case .clear: answer = .cleared(clear(nil))
+        case .clearParts(let parts): answer = .cleared(clear(parts))
+        case .revokeAcknowledgement(let parts):
+            answer = .revoked(assessor.revokeCounters(of: parts))
+            out.record(.checkpoint(checkpoint))
         case .acknowledge(let component):
             answer = .acknowledged(assessor.acceptCounters(of: component, at: now))
             out.record(.checkpoint(checkpoint))
@@ -628,17 +636,27 @@ package struct AgentStateMachine {
         out.record(.holdExpired(hold))
     }
 
-    private mutating func clear() -> ClearResult {
+    private mutating func clear(_ parts: [Component]?) -> ClearResult {
         if underWay?.kind.marksNode == true {
             return .refused("The node is being evacuated at this moment. Run the command again in a few seconds.")
         }
-        let result: ClearResult = assessor.clear(at: now)
+        let before: Assessment = assessor.assess(at: now)
+        let result: ClearResult =
+            if let parts { assessor.clear(parts: parts, at: now) } else { assessor.clear(at: now) }
         guard case .cleared(let lifted, _) = result else { return result }
         let remaining: [Finding] = assessor.assess(at: now).findings
+        // A command about one part ends the recovery dwell only if that part kept the node unhealthy.
+        let isRepaired: Bool =
+            before.health == .red
+            && !remaining.contains { $0.confidence == .confirmed && $0.severity >= .failing && $0.scope == .node }
+        guard parts == nil || isRepaired else {
+            out.record(.checkpoint(checkpoint))
+            return result
+        }
         engine.cleared(keeping: remaining)
         let isDangerous: Bool = remaining.contains { $0.consequence == .corruptsData && $0.confidence == .confirmed }
         if !lifted.isEmpty, !isDangerous { ledger.cleared() }
-        out.record(.cleared(result))
+        out.record(parts == nil ? .cleared(result) : .checkpoint(checkpoint))
         return result
     }
 

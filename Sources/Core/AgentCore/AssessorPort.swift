@@ -7,7 +7,9 @@ package protocol AssessorPort: Sendable {
     func assess(at now: MonotonicInstant) -> Assessment
     func readings(at now: MonotonicInstant) -> [ComponentReading]
     mutating func clear(at now: MonotonicInstant) -> ClearResult
+    mutating func clear(parts: [Component], at now: MonotonicInstant) -> ClearResult
     mutating func acceptCounters(of name: String, at now: MonotonicInstant) -> AcceptResult
+    mutating func revokeCounters(of parts: [Component]) -> Bool
     /// Findings of these rules only advise.
     mutating func demote(_ rules: [String])
     mutating func setOverrides(_ entries: [HealthOverride])
@@ -40,6 +42,10 @@ extension AssessorPort {
     package mutating func setOverrides(_ entries: [HealthOverride]) {}
     package mutating func acceptCounters(of name: String, at now: MonotonicInstant) -> AcceptResult {
         .refused("This assessor has no counters.")
+    }
+    package mutating func revokeCounters(of parts: [Component]) -> Bool { false }
+    package mutating func clear(parts: [Component], at now: MonotonicInstant) -> ClearResult {
+        .refused("This assessor knows no parts.")
     }
     package mutating func demote(_ rules: [String]) {}
     package mutating func workloadUses(_ paths: WorkloadPaths?) {}

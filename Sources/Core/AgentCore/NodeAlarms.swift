@@ -15,7 +15,9 @@ struct NodeAlarms {
             let consequence
         else { return nil }
         let causes: String = choice.causes.map(\.label).joined(separator: ", ")
-        return Alarm(.nodeUnhealthy, .critical, "\(node) is unhealthy (\(causes))\(consequence)")
+        var alarm: Alarm = Alarm(.nodeUnhealthy, .critical, "\(node) is unhealthy (\(causes))\(consequence)")
+        alarm.brief = "\(node) is unhealthy\(consequence)"
+        return alarm
     }
 
     /// nil while the evacuation is under way.

@@ -8,7 +8,9 @@ package enum OperatorCommand: Sendable {
     case hold(owner: String, reason: String, duration: Duration?)
     case unhold
     case clear
+    case clearParts([Component])
     case acknowledge(component: String)
+    case revokeAcknowledgement([Component])
     case verdict(entry: Int, DecisionLedger.Verdict, owner: String)
     case cluster(ClusterCommand)
 }
@@ -34,6 +36,8 @@ package enum CommandAnswer: Sendable {
     case holdLifted(DecisionState.OperatorHold?)
     case cleared(ClearResult)
     case acknowledged(AcceptResult)
+    /// False if nothing was acknowledged.
+    case revoked(Bool)
     /// nil if there is no such entry.
     case judged(DecisionLedger.Entry?)
     /// The state has been saved, or that has failed. nil if the cluster was not changed.

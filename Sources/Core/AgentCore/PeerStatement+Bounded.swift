@@ -24,10 +24,12 @@ extension PeerStatement {
             (word.critical, word.unaffected, word.version, word.prefers) = (nil, nil, nil, nil)
             (word.relayed, word.notifies, word.link, word.scoreWithoutBMC, word.hostsUPS) = (nil, nil, nil, nil, nil)
             // There is room for two of the three.
-            word.why = nextValue == nil ? why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) } : nil
+            word.why =
+                nextValue == nil
+                ? why.map { StatementReason.plain($0, limit: PeerStatement.longestWhyBesideReason) } : nil
         }
         if word.scoreWithoutBMC != nil {
-            word.why = why.map { String($0.prefix(PeerStatement.longestWhyBesideReason)) }
+            word.why = why.map { StatementReason.plain($0, limit: PeerStatement.longestWhyBesideReason) }
         }
         let flags: Int = [intent?.urgent, moved?.urgent, word.relayed?.urgent].count { $0 != nil }
         word.why = word.why.map {

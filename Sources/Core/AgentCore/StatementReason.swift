@@ -30,9 +30,15 @@ package enum StatementReason {
 
     /// Printable ASCII of bounded length, of which JSON makes no more than it is: quotation marks and backslashes would count
     /// twice.
+    /// A longer text ends with its last whole word.
     package static func plain(_ text: String, limit: Int = PeerStatement.longestWhy) -> String {
-        String(
-            text.unicodeScalars.prefix(limit).map { scalar in
+        var kept: [Unicode.Scalar] = Array(text.unicodeScalars.prefix(limit + 1))
+        if kept.count > limit {
+            kept = Array(kept[..<(kept.lastIndex(of: " ") ?? limit)])
+            while kept.last == ";" || kept.last == "," { kept.removeLast() }
+        }
+        return String(
+            kept.map { scalar in
                 switch scalar {
                 case "\"": "'"
                 case "\\": "/"

@@ -1,8 +1,8 @@
 /// A condition that an operator has to know about. Its code and subject identify it for as long as it lasts; the message
 /// may change meanwhile, and nothing is decided on it.
 package struct Alarm: Codable, Equatable, Sendable {
-    /// A stable name in lower case with hyphens, listed in docs/reference/alarms.md. Each module declares the codes that
-    /// it raises, and a code from a newer version is kept as it is.
+    /// A stable name in lower case with hyphens, listed in docs/reference/alarms.md. A code from
+    /// a newer version is kept as it is.
     package struct Code: RawRepresentable, Codable, Hashable, Sendable {
         package let rawValue: String
 
@@ -33,8 +33,11 @@ package struct Alarm: Codable, Equatable, Sendable {
     package var remedy: String?
     /// What a critical alarm prevents; nil for evacuation alone.
     package var affects: ReadinessCheck.Effect?
+    /// `message` without the findings that cause it, where their own messages name them; nil if that is the same.
+    package var brief: String?
 
     package var id: ID { ID(code: code, subject: subject) }
+    package var facts: AlarmFacts { AlarmFacts(code) }
 
     /// `message` without the remedy.
     package var cause: String { remedy.map { String(message.dropLast(Self.ending($0).count)) + "." } ?? message }
@@ -52,8 +55,4 @@ package struct Alarm: Codable, Equatable, Sendable {
         self.remedy = remedy
         self.affects = affects
     }
-}
-
-extension Alarm.Code {
-    package static let peerShed: Alarm.Code = Alarm.Code(rawValue: "peer-shed")
 }

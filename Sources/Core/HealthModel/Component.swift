@@ -12,6 +12,9 @@ package struct Component: Hashable, Codable, Sendable {
         self.name = name
     }
 
+    /// Unique on one node, and the ID of the component's problem.
+    package var key: String { "\(kind.rawValue)/\(id)" }
+
     /// The device names in a drive's name: "sda" and "sdc" of "sda, sdc (ST4000NM0035)".
     package var kernelNames: [String] {
         guard kind == .drive else { return [] }

@@ -32,6 +32,9 @@ package struct Finding: Codable, Hashable, Sendable {
     /// A service has no working link because of it. nil is no.
     package var cutsService: Bool?
 
+    /// The SEL records that the evidence of a single reading cites; nil for none, and in the daemon.
+    package var selRecords: [Int]?
+
     /// How much attention it needs: a faulty part is at least a warning, even if nothing depends on it.
     package var attention: Severity { max(severity, min(partSeverity ?? severity, .degraded)) }
     /// The component's name, made unambiguous.

@@ -19,6 +19,8 @@ package struct HealthOverride: Codable, Hashable, Sendable {
     package var rule: NamePattern?
     package var effect: Effect
     package var reason: String
+    /// The keys of the components that `component` names by serial number or with their entity; nil for none.
+    package var aliases: [String]?
 
     package init(component: String? = nil, rule: String? = nil, effect: Effect, reason: String) {
         self.component = component.map { NamePattern($0) }
@@ -31,7 +33,18 @@ package struct HealthOverride: Codable, Hashable, Sendable {
     package func selects(_ candidate: Component) -> Bool {
         component.map {
             $0.text == candidate.id || $0.matches(candidate.name) || candidate.kernelNames.contains($0.text)
+                || aliases?.contains(candidate.key) == true
         } ?? true
+    }
+
+    /// A kernel name such as "sdc" can pass to another drive at a reboot.
+    package var usesKernelName: Bool {
+        guard let text: String = component?.text.lowercased() else { return false }
+        let name: Substring = text.prefix { $0 != " " }
+        return ["sd", "vd"].contains {
+            name.hasPrefix($0) && name.dropFirst(2).count { $0.isLetter } <= 2 && !name.contains(where: \.isNumber)
+        }
+            || name.hasPrefix("nvme") && name.dropFirst(4).first?.isNumber == true
     }
 
     package func selects(rule id: String) -> Bool { rule?.matches(id) ?? true }

@@ -26,6 +26,13 @@ package struct Part: Codable, Equatable, Sendable {
 
     package var isIdentified: Bool { model != nil || partNumber != nil || serial != nil }
 
+    /// "DIMM_A1", "DIMM A1" and "A1" are one slot.
+    package static func slotName(_ text: String) -> String {
+        let scalars: [Character] = Array(text.lowercased()).filter { $0.isLetter || $0.isNumber }
+        let start: Int? = scalars.indices.first { scalars[$0...].starts(with: "dimm") }
+        return String(start.map { Array(scalars[..<$0] + scalars[($0 + 4)...]) } ?? scalars)
+    }
+
     /// Takes what it lacks from another description of the same part.
     package func completed(by other: Part?) -> Part {
         Part(

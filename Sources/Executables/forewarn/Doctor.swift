@@ -1,5 +1,6 @@
 internal import AgentAPI
 internal import ArgumentParser
+internal import Assessing
 internal import Operations
 
 extension Forewarn {
@@ -17,14 +18,16 @@ extension Forewarn {
                 """)
 
         @OptionGroup var options: Options
-        @Option(help: .init("Check the saved output of cibadmin --query.", valueName: "file"), completion: .file())
+        @Option(
+            help: .init("Check a saved CIB or scheduler input; - for standard input.", valueName: "file"),
+            completion: .file())
         var cib: String?
         @Option(help: "The agent's configuration.", completion: .file())
         var config: String = "/etc/forewarn/forewarn.toml"
         @Flag(help: "Exit with 1 on warnings too.") var strict: Bool = false
 
         func run() async throws {
-            let doctor = PairDoctor(socket: options.parent.socket, configurationPath: config)
+            let doctor = PairDoctor(socket: options.parent.socket, configurationPath: config, readFile: SavedFile.read)
             throw ExitCode(await doctor.run(file: cib, asJSON: options.output == .json, isStrict: strict))
         }
     }

@@ -13,7 +13,7 @@ extension Forewarn {
                   forewarn history sda --quantity pending-sectors --since 1y -o csv
                 """)
 
-        @Argument(help: "A component's name, ID or kind, or part of a name. Without it, all are listed.")
+        @Argument(help: "A component's name, serial number, ID or kind, or part of a name. Without it, all are listed.")
         var component: String?
         @Option(help: "How far back: \(Period.syntax).")
         var since: String = "1d"

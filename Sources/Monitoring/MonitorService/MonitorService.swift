@@ -16,8 +16,12 @@ package enum MonitorService {
         ProcessSignals.ignoreBrokenPipe()
         let terminations: AsyncStream<Int32> = ProcessSignals.terminations()
         let configuration: Configuration
+        var hasRefusedFile: Bool = false
         do {
-            configuration = try AcceptedConfiguration.load(path: path, say: log)
+            configuration = try AcceptedConfiguration.load(path: path) {
+                hasRefusedFile = true
+                log($0)
+            }
         } catch {
             log(error.description)
             return 78
@@ -34,7 +38,7 @@ package enum MonitorService {
             log("forewarn notify test is unavailable: \(error)")
         }
         defer { listener?.close() }
-        let notifier: Notifier = Notifier(configuration, log: log)
+        let notifier: Notifier = Notifier(configuration, hasRefusedFile: hasRefusedFile, log: log)
         await withDiscardingTaskGroup { [listener] group in
             group.addTask { await notifier.run() }
             group.addTask { await Observation.run(observation(configuration), log: log) }

@@ -45,6 +45,8 @@ package enum ChannelTest {
                     "forewarn-monitor has not loaded the changes to \(path): run systemctl restart forewarn-monitor.")
         }
         var reply: Reply = Reply(outcomes: await notifier.test())
+        // The operator's next command may be doctor, which asks the daemon.
+        await notifier.reportChannels()
         do {
             _ = try await APIClient(socket: Configuration.Paths.readOnlySocket(beside: running.paths.apiSocket))
                 .status()

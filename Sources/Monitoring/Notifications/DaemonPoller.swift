@@ -36,13 +36,16 @@ struct DaemonPoller: Sendable {
     }
 
     /// A failure shows in the daemon's status as a monitor that does not run.
-    mutating func report(_ channels: [NotificationsDocument.Channel]) async {
+    mutating func report(_ channels: [NotificationsDocument.Channel], hasRefusedFile: Bool) async {
         let now: MonotonicInstant = MonotonicClock.now()
         if let reported, reported.channels == channels, reported.at.age(at: now) < NotificationsDocument.reportInterval
         {
             return
         }
         reported = (channels, now)
-        try? await daemon.order(NotificationsDocument.reportPath, channels) { _ in }
+        try? await daemon.order(
+            NotificationsDocument.reportPath + (hasRefusedFile ? "?\(NotificationsDocument.refusedQuery)" : ""),
+            channels
+        ) { _ in }
     }
 }

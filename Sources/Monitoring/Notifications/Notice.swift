@@ -31,7 +31,7 @@ struct Notice: Codable, Equatable, Sendable {
         case unobserved
         /// It has returned soon after it was resolved.
         case flapping
-        /// Its evacuation goes as planned.
+        /// Its evacuation, fencing or rebuild goes as planned.
         case progress
     }
 
@@ -46,7 +46,7 @@ struct Notice: Codable, Equatable, Sendable {
     var summary: String
     var evidence: [String]
     /// What Forewarn did, or would have done.
-    let action: String
+    var action: String
     let advice: String
     /// Seconds since 1970.
     var startedAt: Int64
@@ -61,6 +61,10 @@ struct Notice: Codable, Equatable, Sendable {
     var outcome: ProblemDocument.Outcome?
     /// Of the override that silenced it.
     var reason: String?
+    /// It reports an operator's own work. nil is no.
+    var isPlanned: Bool?
+    /// Of a resolved problem: what follows for the cluster.
+    var next: String?
 
     init(
         _ kind: Kind, key: String, _ severity: Severity, node: String, component: String = "", summary: String,
@@ -85,7 +89,8 @@ struct Notice: Codable, Equatable, Sendable {
 
     var headline: String {
         guard state != .resolved else { return "\((outcome ?? .resolved).words.uppercased()) \(node): \(summary)" }
-        let label: String = change == .progress ? "UPDATE" : severity.rawValue.uppercased()
+        let label: String =
+            change == .progress ? "UPDATE" : isPlanned == true ? "NOTICE" : severity.rawValue.uppercased()
         let remarks: [Change?: String] = [
             .worse: ", worse than before", .unobserved: ", no longer visible", .flapping: ", flapping",
         ]
@@ -95,7 +100,7 @@ struct Notice: Codable, Equatable, Sendable {
     private var explanation: String {
         switch (outcome, change) {
         case (.resolved, _): kind == .finding ? "Current readings no longer show this fault." : ""
-        case (.replaced, _): "A part with another serial number is in its place."
+        case (.replaced, _): "Another part has taken its place."
         case (.cleared, _): "An operator reported the repair with forewarn clear."
         case (.acknowledged, _): "Not repaired: an operator accepted its error counts. Growth is reported again."
         case (.silenced, _): "Not repaired: an override hides it (\(reason ?? "no reason given"))."
@@ -112,7 +117,10 @@ struct Notice: Codable, Equatable, Sendable {
         }
         rows.append((state == .event ? "Time" : "Since", Self.timestamp(startedAt)))
         if let endedAt {
-            rows += [("Ended", Self.timestamp(endedAt)), ("Was", evidence.first ?? ""), ("Outcome", explanation)]
+            rows += [
+                ("Ended", Self.timestamp(endedAt)), ("Was", evidence.first ?? ""), ("Outcome", explanation),
+                ("Next", next ?? ""),
+            ]
         } else {
             rows +=
                 evidence.map { ("Evidence", $0) } + [

@@ -9,18 +9,26 @@ package actor Notifier {
     private static let shutdownTime: Duration = .seconds(5)
 
     private let configuration: Configuration
+    private let hasRefusedFile: Bool
     private let senders: [Sender]
     private let file: StateFile
     private let log: @Sendable (String) -> Void
     private var state: NotifierState
     private var sending: Set<String> = []
+    /// The channels whose files have not been found usable yet.
+    private var unchecked: Set<String>
     private var isUnsaved: Bool = false
     private var writer: Task<Void, Never>?
 
-    package init(_ configuration: Configuration, log: @escaping @Sendable (String) -> Void) {
+    /// - Parameter hasRefusedFile: `configuration` is an earlier one.
+    package init(
+        _ configuration: Configuration, hasRefusedFile: Bool = false, log: @escaping @Sendable (String) -> Void
+    ) {
+        self.hasRefusedFile = hasRefusedFile
         self.configuration = configuration
         self.log = log
         senders = configuration.channels.map(Sender.init)
+        unchecked = Set(configuration.channels.map(\.name))
         file = StateFile(directory: configuration.monitor.stateDirectory, log: log)
         let host: String? = configuration.node.name ?? KernelFile.line("/proc/sys/kernel/hostname")
         state = file.load() ?? NotifierState(node: host ?? "localhost", at: .now)
@@ -41,11 +49,25 @@ package actor Notifier {
                 guard !Task.isCancelled else { break }
                 handle(poll, at: .now)
             }
-            await daemon.report(configuration.channels.map(state.health))
+            for sender in senders where unchecked.remove(sender.channel.name) != nil {
+                Task { checked(sender.channel.name, fault: await sender.fileFault()) }
+            }
+            await daemon.report(configuration.channels.map(state.health), hasRefusedFile: hasRefusedFile)
             try? await Task.sleep(for: Self.pollInterval)
         }
         // In a task that is not cancelled.
         await Task { await flush(within: Self.shutdownTime, at: .now) }.value
+    }
+
+    func reportChannels() async {
+        var daemon: DaemonPoller = DaemonPoller(
+            socket: Configuration.Paths.readOnlySocket(beside: configuration.paths.apiSocket))
+        await daemon.report(configuration.channels.map(state.health), hasRefusedFile: hasRefusedFile)
+    }
+
+    func checked(_ channel: String, fault: String?) {
+        state.checkedFiles(of: channel, fault: fault)
+        if fault != nil { unchecked.insert(channel) }
     }
 
     /// Sends and stores what is queued without waiting for its turn: the node may be shutting down because of it.
@@ -87,11 +109,13 @@ package actor Notifier {
         let message: Message = Message([notice], sender: state.node, dropped: 0)
         var outcomes: [ChannelTest.Outcome] = []
         for (name, attempt) in senders.map({ sender in (sender.channel.name, Task { await sender.send(message) }) }) {
+            state.tested(name, failure: await attempt.value)
             outcomes.append(
                 ChannelTest.Outcome(
                     channel: name, error: await attempt.value?.description,
                     queued: state.outboxes[name]?.pending.count ?? 0))
         }
+        save()
         return outcomes
     }
 

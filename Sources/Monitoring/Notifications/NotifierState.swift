@@ -8,7 +8,7 @@ struct NotifierState: Codable, Sendable {
     typealias Poll = Result<(status: StatusDocument, ledger: LedgerDocument), APIError>
 
     private enum CodingKeys: CodingKey {
-        case node, outboxes, problems, peers, events, server, mutedUntil
+        case node, outboxes, problems, peers, events, server, mutedUntil, muteSummary
     }
 
     private(set) var node: String
@@ -20,7 +20,13 @@ struct NotifierState: Codable, Sendable {
     private var events: EventTracker
     /// Kept here too, because the daemon may be stopped for the same maintenance.
     private var mutedUntil: Int64?
+    /// nil in the files of 0.3.0.
+    private var muteSummary: MuteSummary?
+    /// The notice ids of muted parts.
+    private var mutedParts: Set<String> = []
     private var isDaemonUp: Bool = false
+    /// Channels that carry notifications.
+    private var notifying: [String] = []
 
     init(node: String, at now: Moment) {
         self.node = node
@@ -46,12 +52,27 @@ struct NotifierState: Codable, Sendable {
             // A daemon that has never read its cluster does not know the node's name.
             if status.cluster.reachable || status.standalone == true { node = status.node }
             (server, mutedUntil) = (status.server, status.notifications?.mute?.until)
+            let keys: [String] = (status.notifications?.partMutes ?? []).flatMap { $0.components ?? [] }
+            let repeating: [String] = status.openProblems.filter { keys.contains($0.repeats ?? "") }.map(\.id)
+            mutedParts = Set(
+                (keys + repeating).flatMap { [$0, "advisory/\($0)"] }.map { Notice.id(.finding, key: $0) })
         }
+        notifying = configuration.channels.filter { $0.kind != .heartbeat }.map(\.name)
+        var summary: MuteSummary = muteSummary ?? MuteSummary()
+        let afterMute: Notice? = status.flatMap {
+            summary.update(
+                $0, isMuted: { isMuted(at: now) || mutedParts.contains($0) }, active: problems.active, at: now.wall)
+        }
+        let hasSummaryChanged: Bool = summary != muteSummary ?? MuteSummary()
+        muteSummary = summary
         // The first poll after a mute finds whatever has changed during it.
         let changes: [Notice] =
-            isMuted(at: now) ? [] : changes(in: poll, delay: configuration.notify.alarmDelay, at: now)
-        let active: [Notice] = problems.active.values.filter { $0.state != .event }.sorted { $0.id < $1.id }
-        var isChanged: Bool = !changes.isEmpty || before != (events, peers, problems.courses, mutedUntil)
+            isMuted(at: now)
+            ? [] : changes(in: poll, delay: configuration.notify.alarmDelay, at: now) + [afterMute].compactMap(\.self)
+        let active: [Notice] = problems.active.values.filter { $0.state != .event && !mutedParts.contains($0.id) }
+            .sorted { $0.id < $1.id }
+        var isChanged: Bool =
+            !changes.isEmpty || hasSummaryChanged || before != (events, peers, problems.courses, mutedUntil)
         for channel in configuration.channels {
             let isQueued: Bool = outboxes[channel.name, default: Outbox()].update(
                 changes: changes.filter(channel.takes).map(withServer),
@@ -70,6 +91,7 @@ struct NotifierState: Codable, Sendable {
             peers.update(status)
             var found: Problems = Problems(status, peers: peers, isBlockSent: events.isBlockSent, at: now.wall)
             found.present += failingChannels(at: now)
+            found.hide(mutedParts)
             let changes: [Notice] = problems.update(found, delay: delay, at: now)
             return changes + events.update(ledger, status, peers: earlier, active: problems.active)
         case .failure(let error):
@@ -104,7 +126,9 @@ struct NotifierState: Codable, Sendable {
 
     func due(on lane: Configuration.Channel, at now: Moment) -> Message? {
         guard let outbox: Outbox = outboxes[lane.name], outbox.isDue(at: now) else { return nil }
-        if lane.kind == .heartbeat { return isDaemonUp ? Message([], sender: node, dropped: 0) : nil }
+        // Its absence is the only way left to say that nobody can be notified.
+        let canNotify: Bool = notifying.isEmpty || notifying.contains { outboxes[$0]?.isBroken != true }
+        if lane.kind == .heartbeat { return isDaemonUp && canNotify ? Message([], sender: node, dropped: 0) : nil }
         // Alertmanager would resolve an alert that is not refreshed.
         guard !outbox.pending.isEmpty, !isMuted(at: now) || lane.kind == .alertmanager else { return nil }
         return Message(
@@ -128,6 +152,14 @@ struct NotifierState: Codable, Sendable {
         for address in channel.to.filter({ !lane.to.contains($0) }) + (failure?.deferred ?? []) {
             outboxes[channel.backlogName(address), default: Outbox()].enqueue(message.notifications)
         }
+    }
+
+    mutating func tested(_ channel: String, failure: DeliveryFailure?) {
+        outboxes[channel, default: Outbox()].tested(failure)
+    }
+
+    mutating func checkedFiles(of channel: String, fault: String?) {
+        outboxes[channel, default: Outbox()].fileFault = fault
     }
 
     mutating func makeDue() {

@@ -26,8 +26,13 @@ struct Outbox: Codable, Sendable {
     /// Notices in one message; halved by each rejection, until the queue is empty.
     private var batchLimit: Int = Outbox.capacity
 
-    /// Why it does not reach everybody. One failed attempt is no fault yet.
-    var fault: String? { failures > 1 ? lastError : refusal }
+    /// Why a secret or the hook cannot be used.
+    var fileFault: String?
+
+    /// One failed attempt is no fault yet.
+    var isBroken: Bool { failures > 1 || fileFault != nil }
+    /// Why it does not reach everybody.
+    var fault: String? { fileFault ?? (failures > 1 ? lastError : refusal) }
 
     /// - Returns: whether anything was queued.
     mutating func update(changes: [Notice], active: [Notice], timing: Configuration.Notify, at now: Moment) -> Bool {
@@ -87,6 +92,16 @@ struct Outbox: Codable, Sendable {
         dropped -= message.dropped
         (failures, lastError, self.refusal) = (0, nil, refusal)
         notBefore = now.instant.advanced(by: timing.minimumInterval)
+    }
+
+    /// An operator's test counts at once.
+    mutating func tested(_ failure: DeliveryFailure?) {
+        guard let failure else { return (failures, lastError, refusal, notBefore) = (0, nil, nil, nil) }
+        if failure.deferred != nil {
+            refusal = failure.reason
+        } else {
+            (failures, lastError) = (max(2, failures), failure.reason)
+        }
     }
 
     mutating func makeDue() { notBefore = nil }

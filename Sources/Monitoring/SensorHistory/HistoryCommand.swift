@@ -1,6 +1,7 @@
 internal import AgentAPI
 internal import FoundationEssentials
 internal import Glibc
+internal import HealthModel
 internal import LinuxAccess
 
 /// `forewarn history`. It reads the file directly, so it also works on a copy and while the services are down.
@@ -64,9 +65,9 @@ package struct HistoryCommand {
         let candidates: [Series] = all.filter { quantity == nil || $0.quantity == quantity }
         guard let wanted: String = component?.lowercased() else { return candidates }
         let exact: [Series] = candidates.filter {
-            [$0.component, $0.id, $0.kind].contains { $0.lowercased() == wanted }
+            $0.names.includes(wanted) || $0.kind.lowercased() == wanted
         }
-        return exact.isEmpty ? candidates.filter { $0.component.lowercased().contains(wanted) } : exact
+        return exact.isEmpty ? candidates.filter { $0.names.title.lowercased().contains(wanted) } : exact
     }
 
     private func lines(_ history: HistoryDocument, isFirst: Bool) -> [String] {

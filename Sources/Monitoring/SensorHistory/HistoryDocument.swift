@@ -29,6 +29,13 @@ package struct Series: Codable, Equatable, Sendable {
     package var component: String
     package var unit: String
     package var thresholds: SensorThresholds?
+    /// As in `SensorsDocument.Entry`.
+    package var title: String?
+    package var serial: String?
+
+    var names: PartNames {
+        PartNames(Component(kind: ComponentKind(rawValue: kind), id: id, name: component), title: title, serial: serial)
+    }
 
     package var key: String { "\(probe)/\(kind)/\(id)/\(quantity)" }
 

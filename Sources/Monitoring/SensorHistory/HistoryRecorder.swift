@@ -37,7 +37,8 @@ package actor HistoryRecorder {
             for value in entry.values {
                 let series: Series = Series(
                     probe: entry.probe, kind: entry.kind.rawValue, id: entry.id, quantity: value.name,
-                    component: entry.name, unit: value.unit.rawValue, thresholds: value.thresholds)
+                    component: entry.name, unit: value.unit.rawValue, thresholds: value.thresholds, title: entry.title,
+                    serial: entry.part?.serial)
                 add(value.value, to: series)
             }
         }

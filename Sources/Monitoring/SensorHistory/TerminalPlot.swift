@@ -51,7 +51,9 @@ struct TerminalPlot {
         let series: Series = history.series
         let quantity: String = series.quantity == "input" ? "" : " \(series.quantity)"
         let unit: String = ["none", "count"].contains(series.unit) ? "" : " (\(series.unit))"
-        return Printable.clean(series.component + quantity + unit)
+        return Printable.clean(
+            series.names.title + (series.serial.map { ", serial \($0)," } ?? "").dropLast(quantity.isEmpty ? 1 : 0)
+                + quantity + unit)
     }
 
     private var mean: Double { history.points.reduce(0) { $0 + $1.mean / Double(history.points.count) } }

@@ -20,8 +20,6 @@ package struct SMTPClient {
     package var requiresTLS: Bool = true
     /// After a refusal in plain text by a server that offers STARTTLS, try that, without verifying its certificate.
     package var retriesWithTLS: Bool = false
-    /// If false, one accepted recipient is a success.
-    package var requiresEveryRecipient: Bool = true
     package var credentials: (username: String, password: Secret)?
 
     package init(url: String, trust: TLSTrust) {
@@ -40,7 +38,8 @@ package struct SMTPClient {
         handle.set(CURLOPT_USE_SSL, requiresTLS ? 3 : 0)
         handle.set(CURLOPT_MAIL_FROM, "<\(from)>")
         handle.set(CURLOPT_MAIL_RCPT, to.map { "<\($0)>" })
-        handle.set(Self.allowFailedRecipients, requiresEveryRecipient ? 0 : 1)
+        // One deleted mailbox must not silence the others.
+        handle.set(Self.allowFailedRecipients, 1)
         if let credentials {
             handle.set(CURLOPT_USERNAME, credentials.username)
             handle.set(CURLOPT_PASSWORD, credentials.password)

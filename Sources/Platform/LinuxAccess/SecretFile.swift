@@ -34,7 +34,10 @@ package enum SecretFile {
         }
         let filled = try fill(buffer, from: descriptor, path: path)
         guard filled <= sizeLimit else { throw SecretFileError(.tooLarge, path: path) }
-        let line = UnsafeRawBufferPointer(rebasing: buffer[0..<filled]).prefix { $0 != UInt8(ascii: "\n") }
+        var line = UnsafeRawBufferPointer(rebasing: buffer[0..<filled]).prefix { $0 != UInt8(ascii: "\n") }
+        // Editors on Windows add a byte order mark and a carriage return.
+        if line.starts(with: [0xEF, 0xBB, 0xBF]) { line = line.dropFirst(3) }
+        if line.last == UInt8(ascii: "\r") { line = line.dropLast() }
         guard !line.isEmpty else { throw SecretFileError(.empty, path: path) }
         guard line.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else { throw SecretFileError(.malformed, path: path) }
         return Secret(bytes: line)

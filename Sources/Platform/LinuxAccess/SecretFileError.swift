@@ -51,8 +51,8 @@ extension SecretFileError: CustomStringConvertible {
         case .empty:
             return "\(file) is empty or begins with an empty line: its first line should be the \(kind)."
         case .malformed:
-            return "\(file) has a control character in its first line (a NUL, a tab or a carriage return, for example):"
-                + " write the \(kind) as one line of plain text."
+            return "\(file) has a control character in its first line (a tab, or the NULs of a file saved as UTF-16):"
+                + " write the \(kind) as one line of plain UTF-8 text."
         default:
             let reason = underlying?.name.map { " (\($0))" } ?? ""
             guard underlying?.isNotFound == true else {

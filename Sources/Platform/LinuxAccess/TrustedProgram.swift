@@ -18,6 +18,7 @@ package enum TrustedProgram {
         // A link would lead to what was not checked; only its own place counts.
         guard lstat(path, &status) == 0 else { return "\(path) is not there" }
         let kind = status.st_mode & S_IFMT
+        guard kind != S_IFLNK else { return "\(path) is a symbolic link, which is not followed; name its target" }
         guard kind == (isDirectory ? S_IFDIR : S_IFREG) else {
             return "\(path) is not a \(isDirectory ? "directory" : "regular file")"
         }

@@ -80,6 +80,7 @@ package struct DriveDiscovery {
         identity["serial"] =
             DriveNaming.serial(unitSerialPage: tree.bytes("\(place)/device/vpd_pg80"))
             ?? tree.word("\(place)/serial") ?? known["ID_SERIAL_SHORT"]
+        identity["size"] = DriveNaming.bytes(ofSectors: [Double(size)])
         identity["transport"] = known["ID_BUS"] ?? (isSCSI ? "scsi" : DriveDiscovery.transport(of: name))
         let wide = (tree.word("\(place)/device/wwid") ?? tree.word("\(place)/wwid")).flatMap(DriveNaming.worldWideName)
         let id = DriveNaming.id(

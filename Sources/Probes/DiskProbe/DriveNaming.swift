@@ -2,6 +2,11 @@ internal import LinuxAccess
 
 /// How drives are told apart across restarts, when "sda" may be another one.
 enum DriveNaming {
+    /// The kernel counts in units of 512 bytes, whatever the drive's sector size.
+    static func bytes(ofSectors counts: [Double]) -> String? {
+        Int64(exactly: counts.reduce(0, +) * 512).flatMap { $0 > 0 ? String($0) : nil }
+    }
+
     /// The hexadecimal digits of a world wide name in any of its forms ("naa.5000c500...", "eui....", "0x5000c500...");
     /// nil for another form (a T10 name is vendor, model and serial) and for one that says nothing (all zeros, all ones).
     static func worldWideName(_ text: String) -> String? {

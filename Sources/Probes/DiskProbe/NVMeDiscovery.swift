@@ -37,6 +37,8 @@ extension DriveDiscovery {
         identity["serial"] = tree.word("\(place)/serial").flatMap(DriveNaming.plain)
         identity["firmware"] = tree.word("\(place)/firmware_rev")
         identity["subsystem"] = tree.word("\(place)/subsysnqn")
+        identity["size"] = DriveNaming.bytes(
+            ofSectors: namespaces(of: name).compactMap { tree.number("/sys/block/\($0)/size") }.map { Double($0) })
         let path = DrivePath(
             name: name, node: "/dev/\(name)", state: tree.word("\(place)/state"),
             isSuspended: isSuspended("\(place)/device"))

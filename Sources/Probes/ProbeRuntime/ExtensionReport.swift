@@ -65,6 +65,10 @@ struct ExtensionReport: Equatable {
     }
 
     private mutating func bounded(_ given: Measurement) -> Measurement {
+        if given.quantities.count > Self.quantityLimit {
+            refuse("more than \(Self.quantityLimit) quantities in one measurement")
+        }
+        if given.states.count > Self.stateLimit { refuse("more than \(Self.stateLimit) states in one measurement") }
         var measurement = given
         measurement.component.id = clean(given.component.id, 64)
         measurement.component.name = clean(given.component.name, 64)

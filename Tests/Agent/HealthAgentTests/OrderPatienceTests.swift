@@ -109,7 +109,7 @@ import Testing
             }
         }
         #expect(said.last?.result == .refused)
-        #expect(said.last?.message == "There is no node nope in this cluster; it has a, b")
+        #expect(said.last?.message.hasPrefix("There is no node nope in this cluster; it has a, b") == true)
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("preview") })
     }
 }

@@ -40,6 +40,25 @@ import Testing
         return answer
     }
 
+    @Test func aReportCannotWriteToTheTerminal() throws {
+        let report =
+            #"{"smartctl":{"version":[7,3]},"device":{"name":"/dev/sda"},"model_name":"X\u001b[2J\nY","smart_status":{"passed":false}}"#
+        try inDirectory(["smart.json": report]) { path in
+            let lines = run([path + "/smart.json"]).lines
+            #expect(lines.contains { $0.contains("X\u{FFFD}[2J\u{FFFD}Y") })
+            #expect(!lines.contains { $0.contains("\u{1B}") })
+        }
+    }
+
+    @Test func aSensorFolderPastTheFileLimitIsNotHealthy() throws {
+        var files = ["hwmon0/name": "coretemp\n", "hwmon0/temp1_input": "45000\n", "hwmon0/temp1_crit": "100000\n"]
+        for index in 0..<SysfsTree.countLimit { files["hwmon0/z\(index)"] = "" }
+        try inDirectory(files) { path in
+            let answer = run([path + "/hwmon0"])
+            #expect(answer.outcome != .healthy && (answer.lines + answer.complaints).contains { $0.contains("20000") })
+        }
+    }
+
     @Test func theWorstOfSeveralFilesCounts() {
         #expect(AssessOutcome(verdicts: [.healthy, .warning], someNotJudged: false) == .warning)
         #expect(AssessOutcome(verdicts: [.warning, .unknown], someNotJudged: false) == .unknown)

@@ -11,8 +11,8 @@ import Testing
     func aRefusalIsPrintedOnce(gate: [GateDocument]) {
         var text = ProgressText()
         let lines = [
-            ProgressLine(.plan, node: "a", "Refused: evidence", elapsedMilliseconds: 0, gate: gate),
-            ProgressLine(.done, node: "a", "Refused: evidence", elapsedMilliseconds: 0, result: .refused),
+            ProgressLine(.plan, node: "a", "evidence", elapsedMilliseconds: 0, gate: gate),
+            ProgressLine(.done, node: "a", "evidence", elapsedMilliseconds: 0, result: .refused),
         ].flatMap { text.lines($0) }
         #expect(lines == ["Refused: evidence."])
     }

@@ -86,7 +86,7 @@ import Testing
     func withoutADaemonTheAdviceIsToEmptyTheLog(format: AssessRun.Format) async throws {
         let (code, text) = try await scan(memoryError(), cleared: .noDaemon, format: format)
         #expect(code == 2 && text.contains("2026-01-31 12:00:05"))
-        #expect(text.contains("then run forewarn bmc clear-sel") && !text.contains("forewarn clear"))
+        #expect(text.contains("After the repair, run forewarn bmc clear-sel") && !text.contains("forewarn clear"))
     }
 
     @Test(arguments: [(ClearedLog.unreadable("No access."), "No access."), (.otherServer, "on that server")])

@@ -39,7 +39,7 @@ import Testing
         expect("the cluster has no second node", .critical) { $0.cluster.nodes.removeLast() }
         expect("the cluster is in maintenance mode", .warning) { $0.cluster.maintenance = true }
         expect("b is offline", .critical) { $0.cluster.nodes[1].online = false }
-        expect("b is still running and must be fenced, as after a failed stop", .critical) {
+        expect("b is about to be fenced, after a failed stop or a lost connection", .critical) {
             $0.cluster.nodes[1].unclean = true
         }
         expect("b is lost and not fenced yet", .critical) {

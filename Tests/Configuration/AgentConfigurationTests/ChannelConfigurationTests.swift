@@ -9,7 +9,7 @@ import Testing
         ("", "1:3: A channel of type \"webhook\" needs either `url` or `url_file`"),
         ("type = 'email'\nto = ['a@b']", "2:1: `type` must be one of"),
         ("type = 'hook'", "2:1: A channel of type \"hook\" needs a `command`"),
-        ("url = 'https://u:p@h.example/'", "2:1: `url` must be a URL without a user"),
+        ("url = 'https://u:p@h.example/'", "2:1: `url` must be a URL with its scheme"),
         ("url = 'h.example'", "2:1: `url` must be a URL"),
         ("url = 'https://h.example:99999'", "2:1: `url` must be a URL"),
         ("url = 'ftp://h.example'", "2:1: The URL must begin with http:// or https://"),

@@ -15,6 +15,15 @@ func problems(_ text: String) -> [String] {
 }
 
 @Suite struct ConfigurationTests {
+    @Test func dotsInCommentsDoNotCount() {
+        #expect(problems(String(repeating: "# " + String(repeating: ".", count: 70) + "\n", count: 60)) == [])
+    }
+
+    @Test func theAPISocketLeavesRoomForTheReadOnlyOne() {
+        let found = problems("[paths]\napi_socket = '/\(String(repeating: "a", count: 105))'")
+        #expect(found.count == 1 && found[0].contains("at most 104 bytes"), "\(found)")
+    }
+
     @Test func anEmptyFileMeansTheShippedDefaults() throws {
         let configuration = try Configuration.parse("", file: "f")
         #expect(configuration.node.name == nil)

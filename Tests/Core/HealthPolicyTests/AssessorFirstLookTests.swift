@@ -34,7 +34,7 @@ import Testing
         #expect(finding.confidence == .confirmed)
         #expect(finding.consequence == .none)
         #expect(finding.latched)
-        #expect(finding.advice == "If it has been repaired run forewarn clear NODE, else replace the part.")
+        #expect(finding.advice == "Replace the part, unless that was done since. After the repair, run forewarn clear.")
         #expect(
             finding.evidence == [
                 "SEL record 7 (2023-11-14 22:13:20 BMC time) of DIMM ECC: Uncorrectable memory error, "
@@ -76,7 +76,7 @@ import Testing
         #expect(assessment.health == .red)
         #expect(assessment.findings.first?.consequence == .corruptsData)
         #expect(assessment.findings.first?.evidence.count == 2, "the new entry, and the old one that it confirms")
-        #expect(assessment.findings.first?.advice == "Replace the memory module, then run forewarn clear.")
+        #expect(assessment.findings.first?.advice == "Replace the memory module. After the repair, run forewarn clear.")
         var empty = try restarted(newcomer())
         #expect(empty.pass(entries: [old], status: .status(.first)).health == .red, "an empty log is a first look too")
     }

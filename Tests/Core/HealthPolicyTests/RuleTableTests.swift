@@ -11,7 +11,7 @@ import Testing
             #expect(!rule.source.isEmpty, "\(rule.id)")
             #expect(!rule.family.isEmpty, "\(rule.id)")
             #expect(rule.rank > 0, "\(rule.id)")
-            #expect(rule.advice.hasSuffix("."), "\(rule.id)")
+            #expect(rule.advice.repair.hasSuffix("."), "\(rule.id)")
             #expect(rule.id.allSatisfy { $0.isLowercase || $0.isNumber || $0 == "." || $0 == "-" }, "\(rule.id)")
         }
     }

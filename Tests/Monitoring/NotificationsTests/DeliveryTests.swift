@@ -74,7 +74,7 @@ private struct Receiver {
             #expect(try await send(mail("smtps")).contains("set ca_file"))
             #expect(try await send(mail("smtp"), receiver.authority, login).contains("STARTTLS"))
             #expect(try await send(mail("smtp"), kind: .test).contains("550"))
-            #expect(receiver.received == [])
+            #expect(receiver.received.map { $0["recipients"] } == ["ops@a.example"], "the others get the test")
             let partial = "gone@a.example was refused: 550 No such user"
             #expect(try await send(mail("smtp")) == partial)
             #expect(try await send(mail("smtps"), receiver.authority) == partial)
@@ -82,8 +82,8 @@ private struct Receiver {
             // A local relay that insists on STARTTLS needs no ca_file.
             #expect(try await send(mail("starttls")) == partial)
             #expect(try await send(mail("smtp").replacing("f@", with: "denied@")).hasSuffix("554 SendAsDenied"))
-            #expect(receiver.received.map { $0["login"] } == ["", "", "u:pass word", ""])
-            for mail in receiver.received {
+            #expect(receiver.received.map { $0["login"] } == ["", "", "", "u:pass word", ""])
+            for mail in receiver.received.dropFirst() {
                 #expect(mail["subject"] == message.title && mail["bcc"] == nil && mail["recipients"] == "ops@a.example")
                 #expect(mail["body"]?.replacing("\r\n", with: "\n") == message.text + "\n")
             }

@@ -20,7 +20,7 @@ import Testing
                 WARNING a: CPU is degraded (rule.degraded)
                   Since: 2027-01-15T08:03:22Z
                   Evidence: CPU reads 93
-                  Forewarn: the decision
+                  Forewarn: Nothing is moved for this.
                   What to do: Check the fans.
 
                 Sent by Forewarn on a.
@@ -99,7 +99,9 @@ import Testing
             action: "off", succeeded: true, completed: stage.now.wall)
         let notices = stage.run().flatMap(\.notifications)
         #expect(
-            notices.map(\.headline) == ["CRITICAL b: the node was fenced (off)", "CRITICAL b: the node is offline"])
+            notices.map(\.headline) == [
+                "CRITICAL b: the node was fenced and is offline", "UPDATE b: the node was fenced (off)",
+            ])
         #expect(notices.allSatisfy { $0.evidence == ["Last known state: red, DIMM 3 failed"] })
         stage.status.cluster = ClusterDocument(unreachable: "stopped")
         #expect(stage.headlines() == [])
@@ -116,9 +118,9 @@ import Testing
         #expect(stage.headlines().count == (otherNotifies ? 0 : 2))
         // The duty changes hands, which resolves nothing.
         stage.status.peer[1].notifies = !otherNotifies
-        #expect(stage.headlines() == (otherNotifies ? ["CRITICAL b: the node is offline"] : []))
+        #expect(stage.headlines() == (otherNotifies ? ["CRITICAL b: the node was fenced and is offline"] : []))
         stage.status.cluster.nodes[1].online = true
-        #expect(stage.headlines() == ["RESOLVED b: the node is offline"])
+        #expect(stage.headlines() == ["RESOLVED b: the node is back"])
     }
 
     @Test(arguments: [true, false]) func aMissingAgentIsReportedOnlyIfItHasRun(hasRun: Bool) throws {
@@ -187,7 +189,7 @@ import Testing
         if code == "only-good-copy" { stage.status.cluster.reachable = false } else { stage.status.health = .unknown }
         #expect(stage.headlines() == [])
         (stage.status.cluster.reachable, stage.status.health) = (true, .green)
-        #expect(stage.headlines() == ["RESOLVED a: alarm \(code)"])
+        #expect(stage.headlines() == ["RESOLVED a: \(AlarmFacts(Alarm.Code(rawValue: code)).title)"])
     }
 
     @Test func aFailingPartThatFailsIsNotifiedOnceMore() throws {
@@ -224,6 +226,7 @@ import Testing
                 Alarm.Code(rawValue: "node-unhealthy"), .critical,
                 "a is unhealthy (CPU: rule.failing) and runs no services")
         ]
+        stage.status.alarmDetails?[0].brief = "a is unhealthy and runs no services"
         let notices = stage.run().flatMap(\.notifications)
         #expect(
             notices.map(\.headline) == [

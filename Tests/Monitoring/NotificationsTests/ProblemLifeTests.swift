@@ -231,6 +231,10 @@ import Testing
         try server.stage.restart()
         #expect(server.run(300).isEmpty)
         server.stage.isDaemonUp = true
-        #expect(server.headlines(600) == ["WARNING a: sda (M) is degraded (drive.pending-sectors)"])
+        #expect(
+            server.headlines(600) == [
+                "CRITICAL a: a mute has ended, with 1 fault to report",
+                "WARNING a: sda (M) is degraded (drive.pending-sectors)",
+            ])
     }
 }

@@ -89,6 +89,11 @@ struct Server {
         if case .cleared = assessor.clear(at: now) { publish(after: .cleared) }
     }
 
+    mutating func clear(_ name: String) throws {
+        let parts = try records.part(named: name, assessor.readings(at: now)).components
+        if case .cleared = assessor.clear(parts: parts, at: now) { publish(after: .partsCleared(parts)) }
+    }
+
     mutating func ack(_ name: String) -> Bool {
         guard case .accepted(let component, _) = assessor.acceptCounters(of: name, at: now) else { return false }
         publish(after: .acknowledged(component))

@@ -58,13 +58,19 @@ import Testing
         }
     }
 
+    @Test(arguments: ["hunter2\r\n", "\u{FEFF}hunter2\r\nmore\r\n"]) func aFileSavedOnWindowsIsRead(_ text: String)
+        throws
+    {
+        #expect(try read(text) == "hunter2")
+    }
+
     @Test func emptyIsRefused() throws {
         #expect(try code([]) == .empty)
         #expect(try code(Array("\nhunter2\n".utf8)) == .empty)
     }
 
     @Test(arguments: [0, 1, 9, 13, 27, 127] as [UInt8]) func controlCharactersAreRefused(_ byte: UInt8) throws {
-        #expect(try code(Array("hunter".utf8) + [byte, 10]) == .malformed)
+        #expect(try code(Array("hunter".utf8) + [byte, 50, 10]) == .malformed)
         #expect(try code([byte] + Array("hunter".utf8)) == .malformed)
     }
 

@@ -25,7 +25,7 @@ import Testing
         #expect(
             refusals == [
                 "\(place)/Loud is not run: its name must consist of lowercase letters, digits and hyphens.",
-                "\(place)/link is not run: \(place)/link is not a regular file.",
+                "\(place)/link is not run: \(place)/link is a symbolic link, which is not followed; name its target.",
                 "\(place)/text is not run: \(place)/text is not executable.",
                 "\(place)/writable is not run: others may write to \(place)/writable.",
             ])
@@ -115,6 +115,15 @@ import Testing
         let report = try report(use, "{\"kind\":\"novel\"}")
         #expect(report.readings.isEmpty)
         #expect(report.refusals == ["a reading that is not a measurement"])
+    }
+
+    @Test func aStateOrQuantityPastTheLimitIsReported() throws {
+        let states = (0..<32).map { "\"s\($0)\"," }.joined() + "\"smart-failed\""
+        #expect(try report(measurement("drive", states: states)).refusals == ["more than 32 states in one measurement"])
+        let quantities = (0...64).map { "{\"name\":\"q\($0)\",\"value\":1,\"unit\":\"count\",\"kind\":\"gauge\"}" }
+        #expect(
+            try report(measurement("drive", quantities: quantities.joined(separator: ","))).refusals.contains(
+                "more than 64 quantities in one measurement"))
     }
 
     @Test func howMuchItMaySayIsBounded() throws {

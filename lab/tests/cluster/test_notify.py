@@ -40,7 +40,7 @@ def test_notify(drill: Drill) -> None:
             arrives(drill, "resolved", f"RESOLVED {source}: CPU Temp")
             count = len(receivers.mailed(f"CRITICAL {source}: CPU Temp"))
             drill.check(count == 1, f"the finding was mailed {count} times")
-            drill.check(not receivers.mailed("alarm node-unhealthy"), "the fault paged again as an alarm")
+            drill.check(not receivers.mailed("the node is unhealthy"), "the fault paged again as an alarm")
             check_channels(drill, source, 0, "delivered")
             arrives(drill, "firing", "test notification")
             survivor_reports(drill, source, target)
@@ -66,8 +66,7 @@ def survivor_reports(drill: Drill, node: str, survivor: str) -> None:
         monitor.stop(survivor)
         crash_and_fence(drill, node, survivor)
         monitor.start(survivor, SETTINGS)
-        arrives(drill, "firing", f"{node}: the node was fenced", "CPU Temp")
-        arrives(drill, "firing", f"{node}: the node is offline", "CPU Temp")
+        arrives(drill, "firing", f"{node}: the node was fenced and is offline", "CPU Temp", "forewarn recover")
 
 
 def arrives(drill: Drill, status: str, *words: str) -> None:

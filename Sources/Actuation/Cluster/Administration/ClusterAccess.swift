@@ -4,6 +4,9 @@ internal import LinuxAccess
 
 /// Direct access to Pacemaker for commands that root runs. The daemon has no route to this.
 package struct ClusterAccess: Sendable {
+    /// Begins the ID of the ban that keeps a database stopped while `forewarn rejoin` replaces its data.
+    package static let rejoinBanPrefix: String = "forewarn-rejoin-"
+
     package let runner: any CommandRunner
 
     package init(runner: any CommandRunner) {

@@ -22,6 +22,21 @@ package struct Rehearsal: PlacementChange, Sendable {
 
     package init(_ event: Event, on cib: CIBReading, runner: any CommandRunner) async throws(ClusterError) {
         let simulator = PlacementSimulator(runner: runner, now: MonotonicClock.now)
+        self.cib = cib
+        if case .crash(let node) = event, cib.primitives.count > ScheduledActions.smallCluster {
+            let plan: XMLTree = try await simulator.simulate(
+                LateElection.held(without: node, in: cib.stored), options: ["--node-fail=\(node)"], executes: false)
+            let fencings: [XMLTree] = plan.child("actions")?.children("fence_action") ?? []
+            var moves: XMLTree = plan
+            moves.edit(["actions"]) { $0.children.removeAll { $0.name == "fence_action" } }
+            if let status: XMLTree = plan.child("cluster_status"), fencings.map({ $0["node"] }) == [node],
+                case let initial = try PlacementSimulator.placements(in: status, of: cib),
+                let outcome: [Placement] = ScheduledActions.outcome(of: moves, from: initial, in: cib)
+            {
+                (self.status, before, after, restarts, fenced) = (status, initial, outcome, [], [node])
+                return
+            }
+        }
         var result: XMLTree =
             switch event {
             case .nothing: try await simulator.simulate(cib.stored)
@@ -41,7 +56,6 @@ package struct Rehearsal: PlacementChange, Sendable {
         guard let status = initial, let revised = result.child("revised_cluster_status") else {
             throw ClusterError(.simulationRefused, "crm_simulate printed no result.")
         }
-        self.cib = cib
         self.status = status
         before = try PlacementSimulator.placements(in: status, of: cib)
         after = try PlacementSimulator.placements(in: revised, of: cib)

@@ -102,6 +102,11 @@ package struct PlacementBlockers {
             return Blocker(
                 kind: .temporaryBan, text: "\(ban.id) was left from a manual move or ban", commands: [removal])
         }
+        if ban.id.hasPrefix(ClusterAccess.rejoinBanPrefix) {
+            return Blocker(
+                kind: .temporaryBan, text: "a rejoin of \(node) is unfinished",
+                commands: ["forewarn rejoin   # on \(node.shellWord)"])
+        }
         if ban.id == ConstraintView.drainBan(on: node) {
             return Blocker(
                 kind: .temporaryBan, text: "a drain of \(node) is unfinished",

@@ -18,12 +18,26 @@ package struct EventsDocument: Codable, Equatable, Sendable {
         }
     }
 
+    package struct Fencing: Codable, Equatable, Sendable {
+        package var node: String
+        /// "off" or "reboot".
+        package var action: String
+        /// Seconds since 1970.
+        package var time: Int64
+
+        package init(node: String, action: String, time: Int64) {
+            (self.node, self.action, self.time) = (node, action, time)
+        }
+    }
+
     package var schema: String = "forewarn.events/1"
     package var node: String
     /// Ended problems in the order of their end, each as it was at its worst, then the open ones.
     package var problems: [ProblemDocument]
     /// The newest entries of the BMC's event log, oldest first; nil until it has been read.
     package var sel: [LogEntry]?
+    /// The fencings that this node has seen, oldest first; nil for none.
+    package var fencings: [Fencing]?
 
     package init(node: String, problems: [ProblemDocument], sel: [LogEntry]?) {
         (self.node, self.problems, self.sel) = (node, problems, sel)
@@ -33,6 +47,7 @@ package struct EventsDocument: Codable, Equatable, Sendable {
     mutating func keep(since time: Int64) {
         problems.removeAll { $0.endedAt ?? time < time }
         sel?.removeAll { $0.time ?? time < time }
+        fencings?.removeAll { $0.time < time }
     }
 
     var lines: [String] {
@@ -57,8 +72,14 @@ package struct EventsDocument: Codable, Equatable, Sendable {
             rows.isEmpty
             ? [sel == nil ? "Not read." : "No entries."]
             : TextTable(header: ["ID", "BMC TIME", "SENSOR", "EVENT"], rows: rows).lines()
+        let fenced: [String] = (fencings ?? []).map {
+            "\(CivilDate.text($0.time))  \($0.node) was fenced (\($0.action))"
+        }
+        let cluster: [String] = fenced.isEmpty ? [] : ["", "Fencings (UTC)"] + fenced
         return
-            (["Faults on \(node) (UTC)"] + (faults.isEmpty ? ["None recorded."] : faults) + ["", "BMC event log (SEL)"]
+            (["Faults on \(node) (UTC)"] + (faults.isEmpty ? ["None recorded."] : faults) + cluster + [
+                "", "BMC event log (SEL)",
+            ]
             + log)
             .map(\.withoutControls)
     }

@@ -46,6 +46,12 @@ package struct ProblemDocument: Codable, Equatable, Sendable {
     package var isEvent: Bool?
     /// The part is no longer in the server, or no longer detected. nil is no.
     package var isMissing: Bool?
+    /// An array is being rebuilt. nil is no.
+    package var isRebuilding: Bool?
+    /// How far, if that is known.
+    package var rebuildPercent: Int?
+    /// The ID of the problem that already reports this fault, as another sensor sees it; nil if there is none.
+    package var repeats: String?
     package var endedAt: Int64?
     package var outcome: Outcome?
     /// Of the override that silenced it.
@@ -62,7 +68,7 @@ package struct ProblemDocument: Codable, Equatable, Sendable {
         var seen: Set<String> = []
         // What was measured comes before what follows from it.
         evidence = (all.compactMap(\.evidence.first) + all.flatMap(\.evidence)).filter { seen.insert($0).inserted }
-        advice = worst.advice + (worst.latched && !worst.advice.contains("clear") ? " Then run forewarn clear." : "")
+        advice = worst.advice
         levels = ["severity": severity.order, "part": partSeverity.order]
         ageMilliseconds = worst.firstSeenMilliseconds
     }
@@ -74,6 +80,7 @@ package struct ProblemDocument: Codable, Equatable, Sendable {
 
     /// "sda (ST4000NM0035) is failing (drive.smart-failed)".
     package var summary: String {
+        if isRebuilding == true { return "\(title) is rebuilding" + (rebuildPercent.map { ", \($0) %" } ?? "") }
         let state: String =
             switch partSeverity {
             case .advisory: isEvent == true ? "logged an event" : "needs attention"
@@ -85,6 +92,9 @@ package struct ProblemDocument: Codable, Equatable, Sendable {
 }
 
 extension StatusDocument {
+    /// The open faults, each once.
+    package var faults: [ProblemDocument] { openProblems.filter { $0.severity > .advisory && $0.repeats == nil } }
+
     /// Worst first. An older agent keeps no records, so its confirmed findings stand in.
     package var openProblems: [ProblemDocument] {
         if let problems { return problems.filter { $0.outcome == nil } }

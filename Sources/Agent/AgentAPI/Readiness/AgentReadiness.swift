@@ -5,8 +5,6 @@ package struct AgentReadiness {
     /// The code of the checks that only an agent can make.
     package static let code: String = "readiness"
 
-    private static let ownHealthAlarms: [String] = ["node-unhealthy", "health-unknown", "restarted-with-fault"]
-
     private let status: StatusDocument
 
     package init(_ status: StatusDocument) {
@@ -18,8 +16,15 @@ package struct AgentReadiness {
         // An unhealthy node that is empty reaches the same verdict as its peers.
         let isSpare: Bool = lostSpares.contains { $0.subject == status.node }
         let alarms: [ReadinessCheck] = status.typedAlarms.filter {
-            $0.severity == .critical && !(isSpare && Self.ownHealthAlarms.contains($0.code.rawValue))
+            $0.severity == .critical && !(isSpare && $0.facts.has(.ownHealth))
         }.map(ReadinessCheck.init)
+        if status.hasLeft == true {
+            let left: ReadinessCheck = ReadinessCheck(
+                Self.code, subject: status.node, affects: .both, isPlanned: true,
+                "\(status.node) has left the cluster for maintenance",
+                remedy: "Run forewarn rejoin when the work is done.")
+            return [left] + alarms
+        }
         guard status.cluster.reachable else {
             let unreachable: ReadinessCheck = ReadinessCheck(
                 Self.code, .unknown, affects: .both, "the cluster is unreachable",
@@ -115,8 +120,8 @@ package struct AgentReadiness {
         case .green, .yellow:
             if status.recovering?.contains(name) == true {
                 return obstacle(
-                    name, "\(name) is in its recovery dwell",
-                    "Services move to it only after a crash or an urgent fault. To end the dwell, run forewarn clear \(name)"
+                    name, "\(name) is repaired, and in its recovery dwell",
+                    "Until that ends, services move to it only after a crash or an urgent fault. To end it now, run forewarn clear \(name)"
                         + (isLocal ? "." : " there."), isPlanned: true)
             }
             let isEvacuated: Bool = [.evacuate, .standby, .powerOff].contains(isLocal ? status.rung : peer?.rung)

@@ -64,7 +64,8 @@ package struct ClusterReadiness {
         }
         if node.unclean {
             return obstacle(
-                node.online ? "still running and must be fenced, as after a failed stop" : "lost and not fenced yet",
+                node.online
+                    ? "about to be fenced, after a failed stop or a lost connection" : "lost and not fenced yet",
                 "See stonith_admin --history \(name). If fencing keeps failing: \(ManualFencing.steps(for: name)).",
                 "stonith_admin --history \(word)")
         }
@@ -81,8 +82,9 @@ package struct ClusterReadiness {
             }
             guard owner != StandbyMark.agentOwner else {
                 return obstacle(
-                    "out of service", detail: node.standbyReason, "Repair it, then run forewarn clear there.",
-                    "forewarn clear \(word)   # after the repair")
+                    "out of service", detail: node.standbyReason,
+                    "Repair it, then run \(node.online ? "forewarn clear there" : "forewarn recover \(word)").",
+                    "forewarn \(node.online ? "clear" : "recover") \(word)   # after the repair")
             }
             return obstacle(
                 "drained",
@@ -94,7 +96,7 @@ package struct ClusterReadiness {
         }
         if !node.online {
             return obstacle(
-                "offline", "Check its power, then start Pacemaker there.", "systemctl start pacemaker   # on \(word)")
+                "offline", "Run forewarn recover \(word).", "forewarn recover \(word)")
         }
         if node.standby {
             return obstacle(

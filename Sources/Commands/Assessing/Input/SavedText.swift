@@ -1,3 +1,4 @@
+internal import LinuxAccess
 package import ReportFormats
 
 /// Decodes saved text to plain UTF-8: PowerShell writes UTF-16, `script` keeps colours and carriage returns, web pages
@@ -11,7 +12,7 @@ package enum SavedText {
         guard document.tree.isEmpty else { return (document, 0) }
         var plain = document
         var lostBytes = 0
-        if let text = utf16(document.bytes) { plain.bytes = text }
+        if let text = TextFile.fromUTF16(document.bytes) { plain.bytes = text }
         if plain.bytes.count >= 16, plain.bytes[...].has("\0"), plain.bytes[...].has("\n"),
             !SMARTBlob.recognises(document)
         {
@@ -53,21 +54,6 @@ package enum SavedText {
     }
 
     // MARK: - Encoding
-
-    /// As UTF-8, if the text has the mark of UTF-16 (RFC 2781, section 3.2) or starts with 16 ASCII characters in it.
-    private static func utf16(_ bytes: [UInt8]) -> [UInt8]? {
-        func isASCII(lowByte: Int) -> Bool {
-            bytes.count >= 32
-                && (0..<32).allSatisfy { $0 % 2 == lowByte ? (0x09...0x7E).contains(bytes[$0]) : bytes[$0] == 0 }
-        }
-        let isLittle = bytes.starts(with: [0xFF, 0xFE]) || isASCII(lowByte: 0)
-        guard isLittle || bytes.starts(with: [0xFE, 0xFF]) || isASCII(lowByte: 1) else { return nil }
-        let units = (0..<(bytes.count / 2)).lazy.map { index -> UInt16 in
-            let (first, second) = (UInt16(bytes[2 * index]), UInt16(bytes[2 * index + 1]))
-            return isLittle ? second << 8 | first : first << 8 | second
-        }
-        return Array(String(decoding: units, as: UTF16.self).utf8)
-    }
 
     /// Each run of zeros ends its line. One zero at the very end is a string terminator and not a loss.
     private static func withoutZeros(_ bytes: [UInt8]) -> (bytes: [UInt8], lost: Int) {

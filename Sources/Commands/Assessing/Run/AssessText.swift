@@ -19,7 +19,7 @@ enum AssessText {
             lines += component(judgement)
         }
         if healthy.count > healthyLimit { lines.append("  \(healthy.count) other components: healthy") }
-        return lines + assessment.unreadSummary.map { "  not read: \($0)" }
+        return (lines + assessment.unreadSummary.map { "  not read: \($0)" }).map { Printable.clean($0, limit: 4096) }
     }
 
     private static func component(_ judgement: ComponentJudgement) -> [String] {

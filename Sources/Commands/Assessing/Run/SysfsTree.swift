@@ -60,11 +60,12 @@ struct SysfsTree {
     private mutating func read(_ path: String, prefix: String, depth: Int) {
         let names: [String]
         do {
-            names = try ForeignFile.names(in: path, limit: Self.countLimit)
+            names = try ForeignFile.names(in: path, limit: Self.countLimit + 1)
         } catch {
             unread.add(gap: "its folder \(prefix) could not be listed")
             return
         }
+        if names.count > Self.countLimit { unread.add(gap: "it holds more than \(Self.countLimit) files") }
         for name in names where !Self.leadingOut.contains(name) {
             let child = "\(path)/\(name)"
             // A bond's `lower_eth0` is eth0, which would be taken for a part of the bond and not for a link of its own.

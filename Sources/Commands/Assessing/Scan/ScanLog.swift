@@ -1,9 +1,8 @@
-internal import FoundationEssentials
 internal import HealthModel
 internal import HealthPolicy
 internal import ReportFormats
 
-/// Explains the findings of a scan that come from the BMC's event log: when each entry was logged, and how to dismiss it.
+/// Explains the findings of a scan that come from the BMC's event log: how to dismiss each entry.
 struct ScanLog {
     private let report: ScanReport
     private let cleared: ClearedLog
@@ -17,7 +16,7 @@ struct ScanLog {
         }
     }
 
-    /// With the date of each entry, and without advice that needs a daemon if there is none.
+    /// Without advice that needs a daemon if there is none.
     func explained(_ judgements: [ComponentJudgement]) -> [ComponentJudgement] {
         judgements.map { judgement in
             var result: ComponentJudgement = judgement
@@ -56,20 +55,16 @@ struct ScanLog {
     }
 
     private func explained(_ finding: Finding) -> Finding {
+        guard cleared == .noDaemon, finding.selRecords != nil else { return finding }
         var result: Finding = finding
-        result.evidence = finding.evidence.map { entry(citedBy: $0).map(Self.describe) ?? $0 }
-        if cleared == .noDaemon, finding.evidence.contains(where: { entry(citedBy: $0) != nil }) {
-            result.advice = finding.advice.replacing("forewarn clear", with: "forewarn bmc clear-sel")
-        }
+        result.advice = Advice(for: finding).text(clearCommand: "forewarn bmc clear-sel")
         return result
     }
 
     private func cited(by judgements: [ComponentJudgement]) -> [SELEntry] {
-        judgements.flatMap(\.findings).flatMap(\.evidence).compactMap(entry(citedBy:))
-    }
-
-    private func entry(citedBy evidence: String) -> SELEntry? {
-        entries.first { evidence.hasPrefix("SEL record \($0.recordID) ") }
+        judgements.flatMap(\.findings).flatMap { $0.selRecords ?? [] }.compactMap { id in
+            entries.first { $0.recordID == id }
+        }
     }
 
     /// The time has no zone, because a BMC's clock may be set to UTC or to local time.

@@ -36,7 +36,7 @@ struct ClusterExamination {
         var found: [Diagnosis] = try await diagnoses(of: view, rest: rest)
         guard cib.isLarge else { return found }
         found = Condensation.withoutConsequences(found, in: view, needsQuorum: cib.respectsQuorum)
-        return Condensation.joiningCauses(Condensation.joiningNodes(found))
+        return Condensation.joiningNodes(found)
     }
 
     private func diagnoses(of view: ClusterView, rest: Rehearsal) async throws -> [Diagnosis] {
@@ -79,7 +79,13 @@ struct ClusterExamination {
             FencingVerdict(of: node, paths: view.fencePaths, test: tests.first { $0.target == node })
         }.map { check in
             let failures: [FencingTest.Way] = tests.first { $0.target == check.subject }?.failures ?? []
-            guard check.verdict == .passed, !failures.isEmpty else { return Diagnosis(check) }
+            guard check.verdict == .passed else {
+                let unproved: [FencePath] = view.fencePaths.filter { $0.target == check.subject && !$0.proved }
+                let devices: [String] = unproved.map(\.device) + failures.map(\.device)
+                return devices.isEmpty
+                    ? Diagnosis(check) : Diagnosis(check).grouped(by: devices.sorted().joined(separator: " "))
+            }
+            guard !failures.isEmpty else { return Diagnosis(check) }
             return Diagnosis(
                 .warn, check.code, check.subject,
                 "\(check.subject) can be fenced, but not by every device: "

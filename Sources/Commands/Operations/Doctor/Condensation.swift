@@ -2,39 +2,20 @@ internal import HealthModel
 
 /// Makes the results for a larger cluster state each problem once.
 enum Condensation {
-    /// Joins the rows that differ only in their node, for the checks that usually say the same of every node.
+    /// Joins the rows that say the same of several nodes.
     static func joiningNodes(_ rows: [Diagnosis]) -> [Diagnosis] {
-        func text(_ row: Diagnosis, for nodes: String) -> String {
-            row.text.replacing("If \(row.subject) ", with: "If \(nodes) ")
-        }
-        return rows.map { row in
-            guard ["second-level", "outage"].contains(row.check) else { return row }
-            let nodes: [String] = rows.filter { $0.check == row.check && text($0, for: "") == text(row, for: "") }.map(
-                \.subject)
-            guard nodes.count > 1 else { return row }
-            return Diagnosis(
-                row.status, row.check, "", text(row, for: "any of \(nodes.joined(separator: ", "))"),
-                affects: row.affects, run: row.commands)
-        }.removingDuplicates
-    }
-
-    /// Joins the fencing problems that several nodes have for one cause, such as a shared device.
-    static func joiningCauses(_ rows: [Diagnosis]) -> [Diagnosis] {
-        func cause(_ row: Diagnosis) -> [String] {
-            [row.check] + row.commands
-                + row.text.split(separator: " ").map(String.init).filter {
-                    $0 != row.subject && $0 != row.subject + ":"
-                }
-        }
-        return rows.compactMap { row in
-            guard !row.isGood, ["fence-device", "fencing"].contains(row.check) else { return row }
-            let nodes: [String] = rows.filter { $0.status == row.status && cause($0) == cause(row) }.map(\.subject)
+        rows.compactMap { row in
+            guard let key: String = row.groupKey else { return row }
+            let nodes: [String] = rows.filter {
+                ($0.check, $0.status, $0.groupKey, $0.commands) == (row.check, row.status, key, row.commands)
+            }.map(\.subject).removingDuplicates
             guard nodes.count > 1 else { return row }
             guard nodes.first == row.subject else { return nil }
-            return Diagnosis(
-                row.status, row.check, "",
-                "\(row.text) The same applies to \(nodes.dropFirst().joined(separator: ", ")).",
-                affects: row.affects, run: row.commands)
+            let text: String =
+                row.isConditional
+                ? "If any of \(nodes.joined(separator: ", ")) \(key)"
+                : "\(row.text) The same applies to \(nodes.dropFirst().joined(separator: ", "))."
+            return Diagnosis(row.status, row.check, "", text, affects: row.affects, run: row.commands)
         }
     }
 

@@ -31,6 +31,10 @@ struct Diagnosis: Equatable, Encodable {
     let affects: ReadinessCheck.Effect
     /// An operator's command or a rate limit is in the way, not a fault.
     private(set) var isPlanned: Bool = false
+    /// Equal for the rows of one check that say the same of different nodes; nil if the row stands alone.
+    private(set) var groupKey: String?
+    /// `text` is "If NODE " and then `groupKey`.
+    private(set) var isConditional: Bool = false
 
     init(
         _ status: Status, _ check: String, _ subject: String = "", _ text: String,
@@ -44,6 +48,17 @@ struct Diagnosis: Equatable, Encodable {
         self.affects = affects
         self.settings = settings
         self.commands = settings.map(\.command) + commands
+    }
+
+    init(_ status: Status, _ check: String, if node: String, _ rest: String, run commands: [String] = []) {
+        self.init(status, check, node, "If \(node) \(rest)", run: commands)
+        (groupKey, isConditional) = (rest, true)
+    }
+
+    func grouped(by key: String) -> Diagnosis {
+        var row: Diagnosis = self
+        row.groupKey = key
+        return row
     }
 
     /// A hold or a rate limit is only a warning, since crash recovery works.

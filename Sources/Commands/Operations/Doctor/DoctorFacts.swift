@@ -65,6 +65,11 @@ struct DoctorFacts {
                 !$0.isGood && ($0.check == row.check || cib.isLarge && $0.check == "node") && $0.subject == row.subject
             }
         }
+        // The simulation knows nothing of holds and rate limits.
+        let paused: [String] = reported.filter { $0.isPlanned && $0.affects == .evacuation }.map(\.subject)
+        if !paused.isEmpty {
+            found.removeAll { $0.check == "evacuation" && $0.isGood && (paused.contains($0.subject) || !cib.isLarge) }
+        }
         if let file: CorosyncSection = node.corosync {
             found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file)
             found += PreferredRingCheck(cib: cib, corosync: file).diagnoses()

@@ -78,8 +78,8 @@ struct OutageEstimate {
         if quorum > noticed { advice.append("lower the quorum device's timeout") }
         if noticed > .seconds(3) { advice.append("lower Corosync's token, if the network never pauses that long") }
         return Diagnosis(
-            .ok, "outage", node,
-            "If \(node) crashes while it runs \(fencing.cib.isLarge ? "" : "the ")services, they start elsewhere after \(total.time) ("
+            .ok, "outage", if: node,
+            "crashes while it runs \(fencing.cib.isLarge ? "" : "the ")services, they start elsewhere after \(total.time) ("
                 + phases.map { "\($0.name) \($0.time)" }.joined(separator: ", ") + ")."
                 + (skipped > .zero
                     ? " That takes \(skipped.components.seconds) s longer if it still answers on a network, or if the standby "

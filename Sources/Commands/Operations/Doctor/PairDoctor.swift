@@ -11,7 +11,13 @@ package struct PairDoctor {
     private let socket: String
     private let configurationPath: String
 
-    package init(socket: String, configurationPath: String) {
+    private let readFile: (_ path: String, _ limit: Int) throws -> [UInt8]
+
+    package init(
+        socket: String, configurationPath: String,
+        readFile: @escaping (_ path: String, _ limit: Int) throws -> [UInt8] = { try TextFile.read($0, limit: $1) }
+    ) {
+        self.readFile = readFile
         self.socket = socket
         self.configurationPath = configurationPath
     }
@@ -32,14 +38,7 @@ package struct PairDoctor {
     }
 
     func offline(_ path: String) async throws -> [Diagnosis] {
-        let bytes = try TextFile.read(path, limit: XMLTree.sizeLimit)
-        let cib: CIBReading
-        do {
-            cib = try CIBReading(XMLTree(parsing: bytes))
-        } catch {
-            let cause = (error as? XMLTreeError)?.description ?? "it has no cib element with a configuration"
-            throw OperationsError("\(path) is not a CIB in UTF-8: \(cause). Save one with: cibadmin --query >FILE")
-        }
+        let cib: CIBReading = try SavedCIB.parse(readFile(path, XMLTree.sizeLimit), name: path)
         return try await DoctorFacts(survival: SurvivalCheck(cib), stopTimeouts: StopTimeouts(cib, runner: node.runner))
             .diagnoses(scheduler: node.runner)
     }

@@ -1,3 +1,4 @@
+internal import AgentConfiguration
 internal import Cluster
 internal import HealthModel
 internal import LinuxAccess
@@ -8,7 +9,7 @@ struct ClusterServices {
     private static let units: [String] = ["corosync", "corosync-qdevice", "dlm", "pacemaker"]
 
     /// Lines of "enable UNIT" and "start UNIT". It exists from `leave` until `rejoin` has succeeded.
-    var record: String = "/etc/forewarn/left-cluster"
+    var record: String = Configuration.departureRecord
     var run: ProgramRunner = ProgramRunner()
 
     var hasLeft: Bool { FileName.exists(record) }

@@ -62,6 +62,10 @@ package struct NodeMaintenance {
                 let isOnline: Bool = status.cluster.nodes.contains {
                     $0.name == status.node && $0.online && !$0.unclean
                 }
+                // Right after leave, the daemon still has the view from before it.
+                guard try await node.readCIB()?.onlineMembers.contains(status.node) == true else {
+                    return "this node is not online"
+                }
                 return !isOnline
                     ? "this node is not online" : status.cluster.quorate ? nil : "the cluster has no quorum"
             }.node

@@ -19,6 +19,7 @@ package struct Assessor: Sendable {
     private var replicas: ReplicaTracker
     private var carried: [CarriedFinding]
     private var linkGrace: LinkGrace = LinkGrace()
+    private var aliases: OverrideAliases = OverrideAliases()
 
     package init(
         configuration: AssessorConfiguration = AssessorConfiguration(), latches: [LatchedFinding] = [],
@@ -48,6 +49,7 @@ package struct Assessor: Sendable {
 
     package var latches: [LatchedFinding] { latchStore.all }
     package var acknowledged: SELAcknowledgement { eventLog.acknowledged }
+    package var acceptedCounters: [AcceptedCounters] { measurements.accepted }
     package var relied: Set<String> { probes.relied }
 
     package var memory: AssessorMemory {
@@ -78,8 +80,10 @@ package struct Assessor: Sendable {
     package mutating func dayIs(_ day: NodeDay?) { measurements.forecaster.today = day }
 
     package mutating func setOverrides(_ entries: [HealthOverride]) {
-        sensors.overridesChanged(from: configuration.overrideSet, to: OverrideSet(all: entries))
-        configuration.overrides = entries.isEmpty ? nil : entries
+        let resolved: [HealthOverride] = aliases.resolve(entries, sensors, measurements)
+        guard resolved != configuration.overrides ?? [] else { return }
+        sensors.overridesChanged(from: configuration.overrideSet, to: OverrideSet(all: resolved))
+        configuration.overrides = resolved.isEmpty ? nil : resolved
     }
 
     /// A repeated or late report is no second reading. Its log entries still count, because they are sent only once.
@@ -103,6 +107,8 @@ package struct Assessor: Sendable {
             probes.received(report, as: pass, isPlausible: isPlausible, coverage, configuration)
         }
         eventLog.received(pass, isNew: isNew, sensors, latches: &latchStore)
+        aliases.received(report)
+        if let entries: [HealthOverride] = configuration.overrides { setOverrides(entries) }
         guard !carried.isEmpty else { return }
         let evidence: FaultEvidence = evidence(at: now)
         carried.removeAll { $0.isOver(by: evidence, at: now) }
@@ -220,6 +226,13 @@ package struct Assessor: Sendable {
         var all = sensors.readings(freshness, configuration) + measurements.readings(freshness, configuration)
         for index in all.indices {
             all[index].findings = findings[ComponentKey(all[index].component)] ?? []
+            let component: Component = all[index].component
+            if let entity: String = all[index].identity["entity"], sensors.isNameShared(component) {
+                all[index].title = "\(entity) \(component.name)"
+            }
+            if component.kind == .drive {
+                all[index].carries = measurements[all[index].probe].uses[ComponentKey(component)]?.use.carries ?? []
+            }
             all[index].isIgnored = configuration.overrideSet.ignoresEntirely(all[index].component)
         }
         return all.sorted { (ComponentKey($0.component), $0.probe) < (ComponentKey($1.component), $1.probe) }
@@ -261,31 +274,50 @@ package struct Assessor: Sendable {
 
     /// The operator reports a repair. Resets latches, acknowledges the event log, and accepts that missing components and
     /// silent probes were removed. Faults that are still measured stay. Needs a fresh, complete pass.
-    package mutating func clear(at now: MonotonicInstant) -> ClearResult {
+    package mutating func clear(at now: MonotonicInstant) -> ClearResult { clear(nil, at: now) }
+
+    /// The same for these components only.
+    package mutating func clear(parts: [Component], at now: MonotonicInstant) -> ClearResult { clear(parts, at: now) }
+
+    private mutating func clear(_ parts: [Component]?, at now: MonotonicInstant) -> ClearResult {
         if let reason = reasonNotToClear(at: now) { return .refused("Nothing was cleared, because \(reason)") }
+        let scope: ClearScope = ClearScope(parts)
         let active = (sensors.trackSets + measurements.records.filter { $0.missed == 0 }.map(\.tracks))
             .flatMap(\.tracks).filter { $0.confirmed && $0.lastWasBad }.map(\.id)
-        var remaining = latches.map(\.id).filter(active.contains)
-        var lifted = latches.map(\.id).filter { !active.contains($0) }
+        let latched: [String] = latches.filter { scope.covers($0.finding.component) }.map(\.id)
+        var remaining = latched.filter(active.contains)
+        var lifted = latched.filter { !active.contains($0) }
         for id in lifted { forget(finding: id) }
-        lifted += measurements.clearIncidents()
+        // Other parts' latches are stored, so they do not depend on the log.
+        eventLog.acknowledge(scope, movesOn: parts == nil || !lifted.isEmpty)
+        lifted += measurements.clearIncidents(scope)
         let evidence: FaultEvidence = evidence(at: now)
-        carried.removeAll { !evidence.outlastsClear($0.finding, $0.part) }
-        eventLog.acknowledge()
-        sensors.acceptRemovals(configuration)
-        measurements.acceptRemovals(configuration)
-        probes.forgetRejection()
-        // Known replicas stay: a hardware repair says nothing about them.
-        for probe in freshness(at: now).silent where !configuration.requiredProbes.contains(probe) && isMissed(probe) {
-            forget(probe: probe)
-            lifted.append("the silent probe \(probe)")
-        }
+        carried.removeAll { scope.covers($0.finding.component) && !evidence.outlastsClear($0.finding, $0.part) }
+
+        sensors.acceptRemovals(scope, configuration)
+        measurements.acceptRemovals(scope, configuration)
+        if parts == nil { lifted += forgetSilentProbes(at: now) }
         for finding in assess(at: now).findings
-        where finding.confidence == .confirmed && finding.severity > .advisory && !remaining.contains(finding.id) {
+        where finding.confidence == .confirmed && finding.severity > .advisory && scope.covers(finding.component)
+            && !remaining.contains(finding.id)
+        {
             remaining.append(finding.id)
         }
         return .cleared(lifted: lifted, remaining: remaining)
     }
+
+    /// Known replicas stay: a hardware repair says nothing about them.
+    private mutating func forgetSilentProbes(at now: MonotonicInstant) -> [String] {
+        probes.forgetRejection()
+        let silent: [String] = freshness(at: now).silent.filter {
+            !configuration.requiredProbes.contains($0) && isMissed($0)
+        }
+        for probe in silent { forget(probe: probe) }
+        return silent.map { "the silent probe \($0)" }
+    }
+
+    /// - Returns: false if none of the components has acknowledged counts.
+    package mutating func revokeCounters(of parts: [Component]) -> Bool { measurements.revoke(parts) }
 
     /// The operator accepts the present error counts of the component with this name, ID or serial number.
     package mutating func acceptCounters(of name: String, at now: MonotonicInstant) -> AcceptResult {

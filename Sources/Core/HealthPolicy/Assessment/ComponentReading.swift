@@ -21,6 +21,10 @@ package struct ComponentReading: Equatable, Sendable {
     package let states: [String]
     /// `Measurement.identity`; of a BMC sensor, its "entity".
     package let identity: [String: String]
+    /// Its name, after its entity if other sensors have the same name.
+    package internal(set) var title: String?
+    /// Of a drive: the layers above it.
+    package internal(set) var carries: [Carried] = []
     /// Worst first.
     package internal(set) var findings: [Finding] = []
     /// An override hides all its findings.

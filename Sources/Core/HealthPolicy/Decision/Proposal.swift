@@ -32,10 +32,12 @@ struct Proposal {
 
     func raising(
         _ code: Alarm.Code, subject: String = "", severity: Alarm.Severity = .critical, if condition: Bool = true,
-        _ message: @autoclosure () -> String
+        brief: String? = nil, _ message: @autoclosure () -> String
     ) -> Proposal {
         var result = self
-        if condition { result.alarms.append(Alarm(code, subject: subject, severity, message())) }
+        guard condition else { return result }
+        result.alarms.append(Alarm(code, subject: subject, severity, message()))
+        result.alarms[result.alarms.count - 1].brief = brief
         return result
     }
 

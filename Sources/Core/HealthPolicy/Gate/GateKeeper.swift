@@ -285,7 +285,7 @@ package struct GateKeeper: Sendable {
         case .unhealthy: (health, heard)
         case .environment(let cause): ("on \(node) the \(cause.criticalWords)", heard)
         case .corruptsData: (danger(of: node) ?? "", viewAge)
-        case .evacuated(let level): ("\(node) is itself evacuated (\(level))", viewAge)
+        case .evacuated: ("\(node) is itself evacuated", viewAge)
         case .evacuating: ("\(node) is itself evacuating", heard)
         case .recovering:
             ("\(node) is in its recovery dwell, which forewarn clear \(node) ends there", heard)

@@ -33,6 +33,8 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         package var isUnfinished: Bool?
         /// While it is unfinished: how much workload ran in the whole cluster at the order.
         package var expectedWorkload: Int?
+        /// The node ran no workload, so it was only marked. nil is no.
+        package var wasEmpty: Bool?
     }
 
     /// Why it was decided, in short: the file has a fixed size, and the journal has every word.
@@ -174,6 +176,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         guard let index = currentIndex else { return }
         entries[index].isUnfinished = moves || !outcome.succeeded ? true : nil
         entries[index].expectedWorkload = moves ? running : nil
+        entries[index].wasEmpty = !moves && running != nil && entries[index].follows == nil ? true : nil
     }
 
     private var lastTried: Int? { entries.lastIndex { $0.carriedOut && $0.follows == nil } }

@@ -8,7 +8,7 @@ enum ArrayRules {
     static let rows: [MeasurementRule] = [
         row(
             "array.failed", .failing, [.array], .says(.arrayFailed), family: "array", rank: 4,
-            advice: "Move the workload away; restore this volume from its mirror or backup.", source: md
+            advice: .move("Restore this volume from its mirror or backup."), source: md
         ).citingNotes,
         row(
             "array.degraded", .degraded, [.array], .says(.arrayDegraded), family: "array", rank: 3,
@@ -26,7 +26,7 @@ enum ArrayRules {
             advice: "Check the kernel log and reassemble this array; it stopped while in use.", source: md),
         row(
             "controller.failed", .failing, [.storageController], .says(.deviceFailed), family: "controller", rank: 3,
-            advice: "Move the workload away and replace the controller.", source: tools),
+            advice: .move("Replace the controller."), source: tools),
         row(
             "controller.memory-uncorrectable", .failing, [.storageController], .atLeast(.uncorrectedErrors, 1),
             family: "controller.memory", rank: 2, advice: "Replace the controller; its cache has uncorrectable errors.",
@@ -64,7 +64,7 @@ enum ArrayRules {
 
     static func row(
         _ id: String, _ severity: Severity, _ kinds: Set<ComponentKind>, _ condition: MeasurementCondition,
-        family: String, rank: Int, advice: String, source: String, scope: Finding.Scope = .node, warns: Bool = false,
+        family: String, rank: Int, advice: Advice, source: String, scope: Finding.Scope = .node, warns: Bool = false,
         latches: Bool = false, consequence: Finding.Consequence = .none
     ) -> MeasurementRule {
         MeasurementRule(

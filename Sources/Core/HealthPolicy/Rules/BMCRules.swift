@@ -17,7 +17,7 @@ enum BMCRules {
         source: "IPMI 2.0 section 36.3: raw values 0 and FFh", family: "sensor.implausible", rank: 1)
     static let vanishedSensor = Rule(
         id: "sensor.vanished", trigger: .derived, severity: .advisory,
-        advice: "Check this part, or run forewarn clear if it was removed on purpose.",
+        advice: .unlessRemoved("Check this part."),
         source: "IPMI 2.0 section 35.14 byte 3 bit 5: reading unavailable", family: "sensor.vanished", rank: 1)
     static let contradictedSensor = Rule(
         id: "sensor.contradicted", trigger: .derived, severity: .degraded,

@@ -48,7 +48,7 @@ enum DriveRules {
 
     static func row(
         _ id: String, _ severity: Finding.Severity, _ condition: MeasurementCondition, family: String, rank: Int,
-        warns: Bool = false, condemns: Bool = false, advice: String, source: String,
+        warns: Bool = false, condemns: Bool = false, advice: Advice, source: String,
         confirmation: MeasurementRule.Confirmation? = nil
     ) -> MeasurementRule {
         MeasurementRule(

@@ -23,7 +23,7 @@ enum DriveSlotRules {
     ]
 
     private static func event(
-        _ offset: Int, _ name: String, _ severity: Severity, rank: Int, advice: String,
+        _ offset: Int, _ name: String, _ severity: Severity, rank: Int, advice: Advice,
         family: String = "drive-slot.fault"
     ) -> Rule {
         Rule(

@@ -14,7 +14,7 @@ enum DriveStateRules {
         DriveRules.row(
             "drive.path-lost", .degraded, .says(.pathLost), family: "drive.paths", rank: 1,
             advice:
-                "Restore the lost path (cable, port, adapter); run forewarn clear if the path was removed on purpose.",
+                .unlessRemoved("Restore the lost path (cable, port, adapter)."),
             source:
                 "multipath(8), multipath.conf(5): failed paths of a map; docs/reference/rules.md: loss of redundancy"
         ).citingNotes,

@@ -9,7 +9,7 @@ enum ErrorCounterRules {
         ArrayRules.row(
             "memory.edac-uncorrected", .failed, [.memory], .atLeast(.uncorrectedErrors, 1), family: "memory.edac",
             rank: 4,
-            advice: "Replace this memory module, then run forewarn clear.", source: ras, latches: true,
+            advice: .thenClear("Replace this memory module."), source: ras, latches: true,
             consequence: .corruptsData),
         ArrayRules.row(
             "memory.edac-corrected-many", .degraded, [.memory],
@@ -90,7 +90,7 @@ enum ErrorCounterRules {
             source: "ras-mc-ctl(8): MCE records", warns: true),
         ArrayRules.row(
             "pci.fatal", .failing, [.pciDevice], .inFile(.atLeast(.fatalErrors, 1)), family: "pci", rank: 4,
-            advice: "Move the workload away; replace the card or its slot.", source: aer),
+            advice: .move("Replace the card or its slot."), source: aer),
         // Counted since the start, and by the port above as well: what was lost by it has a finding of its own.
         ArrayRules.row(
             "pci.fatal-counted", .degraded, [.pciDevice], .atLeast(.fatalErrors, 1), family: "pci", rank: 3,

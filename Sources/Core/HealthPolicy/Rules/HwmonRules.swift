@@ -23,13 +23,13 @@ enum HwmonRules {
         row(
             "hwmon.temperature-emergency", .failing, [.temperature],
             .any([.beyond(.input, .upperEmergency), .says(.emergencyAlarm)]), family: "hwmon.temperature-high", rank: 3,
-            advice: "Move the workload away at once; the part is about to switch itself off.",
+            advice: .move("Restore the cooling at once; the part is about to switch itself off."),
             consequence: .imminentStop),
         row(
             "hwmon.temperature-critical", .failing, [.temperature],
             .any([.all([isCritical, .not(isProcessor)]), .inFile(isCritical)]), family: "hwmon.temperature-high",
             rank: 2,
-            advice: "Move the workload away and check heat sink, fans and airflow of this node."),
+            advice: .move("Check heat sink, fans and airflow of this node.")),
         row(
             "hwmon.temperature-high", .degraded, [.temperature],
             .any([.beyond(.input, .upperWarning), .says(.alarm), isCritical, isHotWithoutLimits]),
@@ -72,7 +72,7 @@ enum HwmonRules {
 
     private static func row(
         _ id: String, _ severity: Severity, _ kinds: Set<ComponentKind>, _ condition: MeasurementCondition,
-        family: String, rank: Int, advice: String, scope: Finding.Scope = .node,
+        family: String, rank: Int, advice: Advice, scope: Finding.Scope = .node,
         consequence: Finding.Consequence = .none
     ) -> MeasurementRule {
         MeasurementRule(

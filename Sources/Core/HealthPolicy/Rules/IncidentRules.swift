@@ -19,61 +19,61 @@ enum IncidentRules {
     static let rows: [MeasurementRule] = [
         row(
             "drive.medium-errors-repeated", .failing, [.drive], repeating(.kernelMediumErrors), rank: 7,
-            "Replace this drive, then run forewarn clear; it keeps failing to read or write data."),
+            .thenClear("Replace this drive; it keeps failing to read or write data.")),
         row(
             repeatedIOErrors, .degraded, [.drive], .all([.says(.ioErrorsRepeating), .atLeast(.kernelIOErrors, 3)]),
             rank: 6,
-            "Check the cable, backplane, adapter and power of this drive, or replace it; then run forewarn clear."),
+            .thenClear("Check the cable, backplane, adapter and power of this drive, or replace it.")),
         row(
             "drive.medium-errors", .degraded, [.drive], .atLeast(.kernelMediumErrors, 1), rank: 5,
-            "Scrub the array or file system on this drive, or replace the drive; then run forewarn clear."),
+            .thenClear("Scrub the array or file system on this drive, or replace the drive.")),
         row(
             "drive.io-errors", .degraded, [.drive], .atLeast(.kernelIOErrors, 1), rank: 4,
-            "Check the cable, backplane, adapter and power of this drive, then run forewarn clear."),
+            .thenClear("Check the cable, backplane, adapter and power of this drive.")),
         row(
             "device.driver-fault", .degraded, [.drive, .storageController, .nic], .atLeast(.kernelFaults, 1), rank: 3,
-            "Update the firmware and driver of this device, or replace it; then run forewarn clear."),
+            .thenClear("Update the firmware and driver of this device, or replace it.")),
         row(
             "device.resets", .degraded, [.drive, .storageController], .atLeast(.kernelResets, 2), rank: 2,
-            "Check the cables, backplane, power and firmware of this device, then run forewarn clear."),
+            .thenClear("Check the cables, backplane, power and firmware of this device.")),
         row(
             "device.reset", .advisory, [.drive, .storageController], .atLeast(.kernelResets, 1), rank: 1,
             "Watch this device; a command timed out, or it was reset once."),
         row(
             keepsHanging, .failing, [.nic], repeating(.transmitHangs), rank: 6,
-            "Turn off segmentation offload (ethtool -K), update the firmware, or replace this card; then run forewarn clear."
+            .thenClear("Turn off segmentation offload (ethtool -K), update the firmware, or replace this card.")
         ),
         row(
             "link.transmit-hang", .degraded, [.nic], .atLeast(.transmitHangs, 1), rank: 4,
-            "Update the firmware and driver of this card, then run forewarn clear."),
+            .thenClear("Update the firmware and driver of this card.")),
         row(
             "device.overheated", .degraded, [.nic, .storageController, .gpu, .pciDevice], .atLeast(.overheatEvents, 1),
-            rank: 3, "Check the fans and the airflow over this card, then run forewarn clear."),
+            rank: 3, .thenClear("Check the fans and the airflow over this card.")),
         row(
             gpuFailed, .degraded, [.gpu], failedInThisBoot, rank: 6,
-            "Reset this GPU or reboot, and replace it if it fails again; then run forewarn clear."),
+            .thenClear("Reset this GPU or reboot, and replace it if it fails again.")),
         row(
             "gpu.errors", .degraded, [.gpu], .any([.atLeast(.kernelFailures, 1), .atLeast(.kernelFaults, 1)]), rank: 4,
-            "Run the vendor's diagnostics on this GPU, then run forewarn clear."),
+            .thenClear("Run the vendor's diagnostics on this GPU.")),
         row(
             "gpu.contained-errors", .advisory, [.gpu], .atLeast(.kernelCorrectedErrors, 1), rank: 1,
             "Watch this GPU; it corrected or contained a memory error."),
         row(
             "memory.logged-uncorrected", .failing, [.memory], failedInThisBoot, rank: 6,
-            "Replace this memory module, then run forewarn clear."),
+            .thenClear("Replace this memory module.")),
         row(
             "memory.logged-errors", .degraded, [.memory],
             .any([.atLeast(.kernelFailures, 1), .atLeast(.kernelCorrectedErrors, 10)]), rank: 4,
-            "Plan to replace this memory module, then run forewarn clear."),
+            .thenClear("Plan to replace this memory module.")),
         row(
             "memory.logged-corrected", .advisory, [.memory], .atLeast(.kernelCorrectedErrors, 1), rank: 1,
             "Watch this memory module; corrected errors often come before uncorrected ones."),
         row(
             "pci.link-narrowed", .degraded, [.pciDevice], .atLeast(.missingLanes, 1), rank: 2,
-            "Reseat this card and its riser, or run forewarn clear if its slot was changed on purpose."),
+            .thenClear("Reseat this card and its riser, unless its slot was changed on purpose.")),
         row(
             "pci.logged-uncorrected", .degraded, [.pciDevice], .atLeast(.kernelFaults, 1), rank: 3,
-            "Reseat or replace the card at or below this address (lspci -tv), then run forewarn clear."),
+            .thenClear("Reseat or replace the card at or below this address (lspci -tv).")),
         row(
             "pci.logged-corrected", .advisory, [.pciDevice], .atLeast(.kernelCorrectedErrors, 1), rank: 1,
             "Watch this card; its PCIe link retransmits packets."),
@@ -82,10 +82,10 @@ enum IncidentRules {
             "Stop what floods the kernel log, or raise log_buf_len; a hardware error may have been missed."),
         row(
             "boot.unclean-restarts", .degraded, [.chassis], .atLeast(.uncleanRestarts, 3), rank: 1,
-            "Look for the cause in the SEL, journalctl -b -1 and stonith_admin --history, then run forewarn clear."),
+            .thenClear("Look for the cause in the SEL, journalctl -b -1 and stonith_admin --history.")),
         row(
             hardwareMissing, .degraded, [.chassis], .atLeast(.missingParts, 1), rank: 2,
-            "Reseat or replace the missing part, or run forewarn clear if it was removed on purpose."),
+            .unlessRemoved("Reseat or replace the missing part.")),
     ]
 
     static func contains(_ rule: String) -> Bool { RuleFacts(rule).family == family }
@@ -97,7 +97,7 @@ enum IncidentRules {
 
     private static func row(
         _ id: String, _ severity: Severity, _ kinds: Set<ComponentKind>, _ condition: MeasurementCondition, rank: Int,
-        _ advice: String
+        _ advice: Advice
     ) -> MeasurementRule {
         let rule: Rule = Rule(
             id: id, trigger: .derived, severity: severity, advice: advice, source: "docs/reference/probes/kernel.md",

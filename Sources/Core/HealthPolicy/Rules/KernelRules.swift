@@ -7,7 +7,7 @@ enum KernelRules {
     static let rows: [MeasurementRule] = [
         ArrayRules.row(
             "file-system.read-only", .failing, [.fileSystem], .says(.remountedReadOnly), family: "file-system", rank: 3,
-            advice: "Move the workload away, look for the drive's errors, and check the file system.",
+            advice: .move("Look for the drive's errors, and check the file system."),
             source: "ext4(5): errors=remount-ro; xfs(5): shutdown"),
         ArrayRules.row(
             "file-system.made-read-only", .degraded, [.fileSystem], .says(.madeReadOnly), family: "file-system",

@@ -14,7 +14,7 @@ enum LinkRules {
         // It hides none of the next two: it is only a doubt at first, and the node would be better for it.
         row(
             bondDown, .failing, .says(.bondDown), family: bondDown, rank: 1,
-            advice: "Move the workload away; check both switches and the cables of this bond.",
+            advice: .move("Check both switches and the cables of this bond."),
             source: "Linux Documentation/networking/bonding.rst: MII Status of the bond"),
         row(
             "bond.member-down", .degraded, .any([.says(.bondMemberDown), .says(.bondDown)]), family: "bond", rank: 2,
@@ -89,7 +89,7 @@ enum LinkRules {
             source: "Linux net/sched/sch_generic.c: NETDEV WATCHDOG"),
         row(
             "link.device-failed", .failing, .says(.deviceFailed), family: "link.device", rank: 1,
-            advice: "Move the workload away and replace the card.",
+            advice: .move("Replace the card."),
             source: "Linux drivers/net/ethernet: the driver gave the device up"),
         row(
             "link.removed", .failing, .says(.removed), family: "link.device", rank: 2,
@@ -109,7 +109,7 @@ enum LinkRules {
 
     static func row(
         _ id: String, _ severity: Severity, _ condition: MeasurementCondition, family: String, rank: Int,
-        advice: String,
+        advice: Advice,
         source: String
     ) -> MeasurementRule {
         MeasurementRule(

@@ -11,7 +11,7 @@ enum MemoryRules {
         Rule(
             id: "memory.uncorrectable-error",
             trigger: .event(types: [.memory], eventType: .sensorSpecific, offset: 0x01), severity: .failed,
-            advice: "Replace the memory module, then run forewarn clear.",
+            advice: .thenClear("Replace the memory module."),
             source: "IPMI 2.0 table 42-3 type 0Ch offset 01h", consequence: .corruptsData, latches: true,
             logSuffices: true, family: "memory.uncorrectable", rank: 1),
         event(
@@ -35,13 +35,13 @@ enum MemoryRules {
             advice: "Check airflow over the memory.", family: "memory.temperature", isTransient: true),
         event(
             0x0A, "critical-overtemperature", .failing, rank: 2,
-            advice: "Move the workload away and restore the airflow over the memory.", family: "memory.temperature"),
+            advice: .move("Restore the airflow over the memory."), family: "memory.temperature"),
     ]
 
     static let derivedRows: [Rule] = [("high", 1), ("critical", 2)].map { name, rank in
         Rule(
             id: "memory.error-rate-\(name)", trigger: .derived, severity: .degraded,
-            advice: "Plan to replace this memory module, then run forewarn clear; it has many corrected errors.",
+            advice: .thenClear("Plan to replace this memory module; it has many corrected errors."),
             source: "IPMI 2.0 table 42-2 event type 07h, on a sensor of corrected errors", logSuffices: true,
             family: "memory.error-rate", rank: rank)
     }
@@ -58,7 +58,7 @@ enum MemoryRules {
     }
 
     private static func event(
-        _ offset: Int, _ name: String, _ severity: Severity, rank: Int, advice: String,
+        _ offset: Int, _ name: String, _ severity: Severity, rank: Int, advice: Advice,
         family: String = "memory.correctable", warns: Bool = false, latches: Bool = false, isTransient: Bool = false
     ) -> Rule {
         Rule(

@@ -52,7 +52,7 @@ enum OpticRules {
 
     private static func rule(
         _ id: String, _ severity: Severity, _ condition: MeasurementCondition, rank: Int,
-        advice: String = "Clean or replace the fibre, then the optic at either end; the optical power is marginal.",
+        advice: Advice = "Clean or replace the fibre, then the optic at either end; the optical power is marginal.",
         source: String
     ) -> MeasurementRule {
         // At a port that was switched off nobody expects light.

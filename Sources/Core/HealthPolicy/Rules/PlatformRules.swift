@@ -6,7 +6,7 @@ enum PlatformRules {
 
     private static let fatalPOSTError: Rule = Rule(
         id: "firmware.hardware-error", trigger: .derived, severity: .degraded,
-        advice: "Repair the part that failed its power-on self-test, then run forewarn clear.",
+        advice: .thenClear("Repair the part that failed its power-on self-test."),
         source: "IPMI 2.0 table 42-3 type 0Fh offset 00h, event data 2", logSuffices: true,
         family: "firmware.hardware-error", rank: 1)
 
@@ -30,10 +30,10 @@ enum PlatformRules {
             .firmware, "firmware", advice: "Look up the POST code in the BMC's own log.",
             [Fault(0, "error", .advisory), Fault(1, "hang", .degraded, logSuffices: true)]),
         table(
-            .systemEvent, "system", advice: "Find the failed part in the BMC's own log, then run forewarn clear.",
+            .systemEvent, "system", advice: .thenClear("Find the failed part in the BMC's own log."),
             [Fault(2, "hardware-failure", .degraded, logSuffices: true)]),
         table(
-            .chipset, "chipset", advice: "Check the board and its cooling, then run forewarn clear.",
+            .chipset, "chipset", advice: .thenClear("Check the board and its cooling."),
             [Fault(0, "power-control-failed", .degraded), Fault(1, "thermal-trip", .failing, logSuffices: true)]),
         table(
             .cable, "cable", advice: "Check that this cable is seated in the right connector.",
@@ -45,7 +45,7 @@ enum PlatformRules {
             .osStop, "os", advice: "Read the kernel log or crash dump of the previous boot.",
             [Fault(0, "stop-during-load", .advisory), Fault(1, "critical-stop", .advisory)]),
         table(
-            .slot, "slot", advice: "Reseat or replace the card in this slot, then run forewarn clear.",
+            .slot, "slot", advice: .thenClear("Reseat or replace the card in this slot."),
             [Fault(0, "fault", .degraded, logSuffices: true)]),
         table(
             .watchdog, "watchdog", advice: "Find out why the node stopped responding.",
@@ -84,7 +84,7 @@ enum PlatformRules {
         }
     }
 
-    private static func table(_ type: SensorType, _ prefix: String, advice: String, _ faults: [Fault]) -> [Rule] {
+    private static func table(_ type: SensorType, _ prefix: String, advice: Advice, _ faults: [Fault]) -> [Rule] {
         faults.map { fault in
             let id = "\(prefix).\(fault.name)"
             return Rule(

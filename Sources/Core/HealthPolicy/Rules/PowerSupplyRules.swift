@@ -6,7 +6,7 @@ enum PowerSupplyRules {
     static let rows: [Rule] = [
         Rule(
             id: "power-supply.presence-lost", trigger: .presenceLost(.powerSupply), severity: .degraded,
-            advice: "Reinsert the power supply, or run forewarn clear if it was removed on purpose.",
+            advice: .unlessRemoved("Reinsert the power supply."),
             source: "IPMI 2.0 table 42-3 type 08h offset 00h", family: "power-supply.lost", rank: 1),
         event(
             0x01, "failed", .degraded, rank: 3,
@@ -56,7 +56,7 @@ enum PowerSupplyRules {
     static let predictive = "power-supply.predictive-failure"
 
     private static func event(
-        _ offset: Int, _ name: String, _ severity: Severity, rank: Int, advice: String, family: String
+        _ offset: Int, _ name: String, _ severity: Severity, rank: Int, advice: Advice, family: String
     ) -> Rule {
         Rule(
             id: "power-supply.\(name)",

@@ -6,12 +6,12 @@ enum ProcessorRules {
         // One log entry is enough for a failure: the processor stops with the event, so that nothing can assert it twice.
         Rule(
             id: "processor.internal-error", trigger: processor(0x00), severity: .failing,
-            advice: "Find out whether processor, board or firmware failed, then run forewarn clear.",
+            advice: .thenClear("Find out whether processor, board or firmware failed."),
             source: "IPMI 2.0 table 42-3 type 07h offset 00h (IERR)", latches: true, logSuffices: true,
             family: "processor.internal-error", rank: 1),
         Rule(
             id: "processor.thermal-trip", trigger: processor(0x01), severity: .failing,
-            advice: "Restore the cooling of this processor, then run forewarn clear.",
+            advice: .thenClear("Restore the cooling of this processor."),
             source: "IPMI 2.0 table 42-3 type 07h offset 01h", consequence: .corruptsData, latches: true,
             logSuffices: true, family: "processor.thermal-trip", rank: 1),
         event(0x02, "self-test-failed", .failing, advice: "Replace this processor."),
@@ -45,7 +45,7 @@ enum ProcessorRules {
     }
 
     private static func event(
-        _ offset: Int, _ name: String, _ severity: Severity, advice: String, isTransient: Bool = false
+        _ offset: Int, _ name: String, _ severity: Severity, advice: Advice, isTransient: Bool = false
     ) -> Rule {
         Rule(
             id: "processor.\(name)", trigger: processor(offset), severity: severity, advice: advice,

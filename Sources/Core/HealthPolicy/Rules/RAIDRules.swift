@@ -9,7 +9,7 @@ enum RAIDRules {
         ArrayRules.row(
             "raid.last-copy-failing", .failing, [.drive], .says(.raidLastCopyFailing), family: "raid.drive", rank: 3,
             advice:
-                "Move the workload away and back up the volume. Do not pull this drive before the volume is rebuilt.",
+                .move("Back up the volume. Do not pull this drive before the volume is rebuilt."),
             source: source),
         ArrayRules.row(
             "raid.drive-failed", .degraded, [.drive], .says(.raidDriveFailed), family: "raid.drive", rank: 2,

@@ -16,9 +16,9 @@ enum ReadRules {
                 "Linux Documentation/scsi/scsi_eh.rst: a command that times out is retried, then the device is reset"),
         row(
             "controller.refused", .refused, .degraded, kinds: [.storageController],
-            advice:
+            advice: Advice(
                 "Enable the RAID probe (docs/reference/probes/raid.md) or let smartctl read these drives (docs/reference/probes/disk.md), or, if "
-                + "they are monitored another way, name it in disk.ignore.",
+                    + "they are monitored another way, name it in disk.ignore."),
             source: "docs/reference/probe-protocol.md: condition refused"),
         row(
             "read.silent", .silent, .advisory,
@@ -45,9 +45,9 @@ enum ReadRules {
     /// lying about unconnected.
     static let vanishedPart = derived(
         "read.part-vanished", .degraded, rank: 4,
-        "Reseat or replace this part, or run forewarn clear if it was removed on purpose.")
+        .unlessRemoved("Reseat or replace this part."))
     static let vanished = derived(
-        "read.vanished", .advisory, rank: 3, "Check this component, or run forewarn clear if it was removed on purpose."
+        "read.vanished", .advisory, rank: 3, .unlessRemoved("Check this component.")
     )
     static let overdue = derived(
         "read.overdue", .advisory, rank: 2, "Check the probe's journal; its reports omit this component.")
@@ -58,7 +58,7 @@ enum ReadRules {
         "Follow the advice for each drive, or, if the drives are monitored another way, name them in disk.ignore.")
     static let unreadSinceFault = derived(
         "drive.unread-since-fault", .degraded, rank: 6,
-        "Run forewarn-probe disk --once --pretty to see why this drive is unreadable, or forewarn clear if it was repaired."
+        .thenClear("Run forewarn-probe disk --once --pretty to see why this drive is unreadable.")
     )
 
     static let derivedRows = [vanishedPart, vanished, overdue, tooMany, noDriveRead, unreadSinceFault]
@@ -69,7 +69,7 @@ enum ReadRules {
         .drive, .array, .storageController, .nic, .pciDevice, .memory, .powerSupply,
     ]
 
-    private static func derived(_ id: String, _ severity: Severity, rank: Int, _ advice: String) -> Rule {
+    private static func derived(_ id: String, _ severity: Severity, rank: Int, _ advice: Advice) -> Rule {
         Rule(
             id: id, trigger: .derived, severity: severity, advice: advice,
             source: "docs/reference/probe-protocol.md: sweep", family: family, rank: rank)
@@ -77,7 +77,7 @@ enum ReadRules {
 
     private static func row(
         _ id: String, _ condition: ReadCondition, _ severity: Severity, kinds: Set<ComponentKind> = [],
-        advice: String, source: String
+        advice: Advice, source: String
     ) -> MeasurementRule {
         MeasurementRule(
             Rule(

@@ -22,12 +22,12 @@ enum RedundancyRules {
 
     static let fansLost = Rule(
         id: "fan.cooling-lost", trigger: .derived, severity: .failing,
-        advice: "Move the workload away and replace the fans.",
+        advice: .move("Replace the fans."),
         source: "vendors' service manuals: a chassis is specified for the loss of one fan", family: "fan.cooling",
         rank: 1)
     static let suppliesLost = Rule(
         id: "power-supply.no-reserve", trigger: .derived, severity: .failing,
-        advice: "Move the workload away and replace the power supplies.",
+        advice: .move("Replace the power supplies."),
         source: "IPMI 2.0 table 42-2 event type 0Bh: non-redundant, and another one lost", family: "power-supply.all",
         rank: 1)
     static let mainsLost = Rule(

@@ -10,7 +10,7 @@ enum ReportRules {
         row("reported.warning", .degraded, .says(.reportedWarning), rank: 1),
         ArrayRules.row(
             "power-supply.only-one-failed", .failing, [.powerSupply], .says(.supplyFailed), family: "reported", rank: 4,
-            advice: "Move the workload away and replace the power supply; no redundant supply is known.",
+            advice: .move("Replace the power supply; no redundant supply is known."),
             source: "vendors' service manuals: a node without a working supply stops"),
     ]
 

@@ -6,7 +6,7 @@ struct Rule: Sendable {
     let id: String
     let trigger: Trigger
     var severity: Finding.Severity
-    let advice: String
+    let advice: Advice
     /// The public source of the row: a table or section of a specification, or a manual.
     let source: String
     var scope: Finding.Scope = .node

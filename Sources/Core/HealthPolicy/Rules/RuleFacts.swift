@@ -7,6 +7,7 @@ package struct RuleFacts: Sendable {
     package let rank: Int
     /// How long a part must be watched after a restart before the rule's silence means anything.
     package let window: Duration
+    let advice: Advice?
 
     private static let all: [String: RuleFacts] = {
         let slow: [String] = (TrendRules.derivedRows + ForecastRules.derivedRows).map(\.id)
@@ -22,12 +23,16 @@ package struct RuleFacts: Sendable {
     package init(_ id: String) {
         let known: RuleFacts? = Self.all[id]
         (family, rank, window) = (known?.family ?? id, known?.rank ?? 0, known?.window ?? .zero)
+        advice = known?.advice
     }
 
     /// These say that a part is not there.
     package static let missing: [String] = [ReadRules.vanishedPart.id, "drive.removed"]
     /// Only repeats a fault from before a restart.
     package static let unreadSinceFault: String = ReadRules.unreadSinceFault.id
+
+    /// The BMC's own summary of a group, which repeats the fault of a member.
+    package static func isAboutGroup(_ rule: String) -> Bool { rule.hasPrefix("redundancy.") }
 
     /// The finding is that its part cannot be read.
     package var isAboutAbsence: Bool { family == ReadRules.family || family == "drive.presence" }
@@ -42,10 +47,11 @@ package struct RuleFacts: Sendable {
                 ($0.id, "Check the BMC's own log for details.")
             }
         }
-        return rule.severity == .advisory ? (rule.id, rule.advice) : nil
+        return rule.severity == .advisory ? (rule.id, rule.advice.text()) : nil
     }
 
     private init(_ rule: Rule, window: Duration) {
         (family, rank, self.window) = (rule.family.isEmpty ? rule.id : rule.family, rule.rank, window)
+        advice = rule.advice
     }
 }

@@ -23,7 +23,7 @@ enum SensorRules {
     ]
 
     private static func rule(
-        _ id: String, _ severity: Severity, _ advice: String, source: String = "IPMI 2.0 section 35.14",
+        _ id: String, _ severity: Severity, _ advice: Advice, source: String = "IPMI 2.0 section 35.14",
         warns: Bool = false
     ) -> Rule {
         Rule(

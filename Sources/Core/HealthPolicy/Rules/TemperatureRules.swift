@@ -12,12 +12,12 @@ enum TemperatureRules {
         Rule(
             id: "temperature.upper-critical",
             trigger: .threshold(.temperature, .upperCritical), severity: .failing,
-            advice: "Move the workload away and check heat sink, fans and airflow of this node.",
+            advice: .move("Check heat sink, fans and airflow of this node."),
             source: "IPMI 2.0 table 42-2 offset 09h", family: "temperature.high", rank: 2),
         Rule(
             id: "temperature.upper-non-recoverable",
             trigger: .threshold(.temperature, .upperNonRecoverable), severity: .failing,
-            advice: "Expect the node to cut its own power; move the workload away at once and let it cool.",
+            advice: .move("Let the node cool; it is about to cut its own power."),
             source: "IPMI 2.0 table 42-2 offset 0Bh", consequence: .imminentStop, family: "temperature.high", rank: 3),
         Rule(
             id: "temperature.lower-non-critical",
@@ -51,12 +51,12 @@ enum TemperatureRules {
         Rule(
             id: "temperature.inlet-upper-non-critical",
             trigger: .threshold(.inletTemperature, .upperNonCritical), severity: .degraded,
-            advice: "Check the cooling of the room; both nodes may be affected.",
+            advice: "Check the cooling of the room; other servers may be affected.",
             source: "IPMI 2.0 table 42-2 offset 07h", scope: .environment, family: "inlet.high", rank: 1),
         Rule(
             id: "temperature.inlet-upper-critical",
             trigger: .threshold(.inletTemperature, .upperCritical), severity: .failing,
-            advice: "Restore the cooling of the room; both nodes may be affected.",
+            advice: "Restore the cooling of the room; other servers may be affected.",
             source: "IPMI 2.0 table 42-2 offset 09h", scope: .environment, family: "inlet.high", rank: 2),
         Rule(
             id: "temperature.inlet-upper-non-recoverable",

@@ -5,7 +5,7 @@ enum TrendRules {
     static let temperature = rule(
         "temperature", "Check fans, filters and heat sinks before the threshold is reached.")
     static let inlet = rule(
-        "inlet", "Check the cooling of the room; both nodes may be affected.", scope: .environment)
+        "inlet", "Check the cooling of the room; other servers may be affected.", scope: .environment)
     static let fan = rule("fan", "Plan to replace this fan.")
     static let voltage = rule("voltage", "Plan to replace power supply or board; a rail drifts.")
 
@@ -20,7 +20,7 @@ enum TrendRules {
         }
     }
 
-    private static func rule(_ name: String, _ advice: String, scope: Finding.Scope = .node) -> Rule {
+    private static func rule(_ name: String, _ advice: Advice, scope: Finding.Scope = .node) -> Rule {
         Rule(
             id: "\(name).trend", trigger: .derived, severity: .advisory, advice: advice,
             source: "P. K. Sen, Estimates of the regression coefficient based on Kendall's tau, JASA 63 (1968)",

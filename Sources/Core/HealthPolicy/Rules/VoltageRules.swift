@@ -30,7 +30,7 @@ enum VoltageRules {
 
     /// The same three steps on either side: a warning, out of specification, about to stop.
     private static func both(
-        _ subject: SensorSubject, name: String, low: String, high: String, advice: String
+        _ subject: SensorSubject, name: String, low: String, high: String, advice: Advice
     ) -> [Rule] {
         ThresholdLevel.allCases.map { level in
             Rule(

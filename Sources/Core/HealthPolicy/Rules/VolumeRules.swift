@@ -13,7 +13,7 @@ enum VolumeRules {
         row(
             "array.last-copy-errors", .failing, .array,
             .atLeast(.lastCopyErrors, 10), .atOnce,
-            "Move the workload away and back up this volume; it has new errors that no other copy can repair."
+            .move("Back up this volume; it has new errors that no other copy can repair.")
         ),
         row(
             slowDrive, .degraded, .drive, .atLeast(.latencyRatio, 5), .atOnce,
@@ -30,7 +30,7 @@ enum VolumeRules {
 
     private static func row(
         _ id: String, _ severity: Severity, _ kind: ComponentKind, _ condition: MeasurementCondition,
-        _ confirmation: MeasurementRule.Confirmation, _ advice: String
+        _ confirmation: MeasurementRule.Confirmation, _ advice: Advice
     ) -> MeasurementRule {
         let rule: Rule = Rule(
             id: id, trigger: .derived, severity: severity, advice: advice, source: "docs/reference/probes/disk.md",

@@ -44,6 +44,16 @@ struct PlacementCheck: Sendable {
     /// A sentence for each workload that would stay.
     var reasonsToStay: [String] { plan.staying.map(explanation) }
 
+    /// The same, with each cause once.
+    var groupedReasonsToStay: [String] {
+        plan.staying.compactMap { move in
+            guard let why: String = cause(move) else { return explanation(move) }
+            let alike: [String] = plan.staying.filter { cause($0) == why }.map(\.resource)
+            guard alike.count > 1 else { return explanation(move) }
+            return alike[0] == move.resource ? "\(alike.commaList) stay on \(move.from), because \(why)" : nil
+        }
+    }
+
     private var destinations: [String] {
         Dictionary(grouping: plan.moving) { keeper.view.hasSeveralPeers ? $0.to : "a peer" }
             .sorted { $0.key < $1.key }.map { "\($1.summary) would run on \($0)" }

@@ -19,7 +19,11 @@ struct Message: Encodable, Sendable {
         // The end of a problem also says what it was, so a beginning that was still queued is not announced.
         let shown: [Notice] = notices.enumerated().filter { index, notice in
             notice.state == .resolved || !notices[index...].contains { $0.id == notice.id && $0.state == .resolved }
-        }.map(\.element)
+        }.map(\.element).filter { notice in
+            // The notice of a node that is off tells of its fencing too.
+            notice.kind != .fencing || notice.change != .progress
+                || !notices.contains { $0.kind == .peer && $0.state == .firing && $0.incident == notice.incident }
+        }
         let lead: Notice? = Self.lead(of: shown)
         self.sender = sender
         self.dropped = dropped

@@ -49,14 +49,25 @@ actor Sender {
         }
     }
 
+    /// Why no delivery could succeed, as far as local files show it.
+    func fileFault() -> String? {
+        do {
+            if channel.kind == .hook {
+                return TrustedProgram.objection(to: channel.command ?? "").map { "The hook would not be run: \($0)." }
+            }
+            _ = try (endpoint(), credentials(), channel.tokenFile.map { try Self.word(in: $0, key: "token_file") })
+            return nil
+        } catch {
+            return (error as? DeliveryFailure)?.reason ?? "\(error)"
+        }
+    }
+
     private func mail(_ message: Message, to recipients: [String]) throws {
         let endpoint: Endpoint = try endpoint()
         let from: String = channel.from ?? ""
         var client: SMTPClient = SMTPClient(url: endpoint.origin + endpoint.path, trust: trust)
         // A local relay rarely has a certificate that can be verified.
         client.requiresTLS = !channel.allowsPlaintext && (!endpoint.isLoopback || channel.caFile != nil)
-        // One deleted mailbox must not silence the others, but a test has to reveal it.
-        client.requiresEveryRecipient = message.notifications.first?.kind == .test
         client.credentials = try credentials()
         client.retriesWithTLS = endpoint.isLoopback
         let refusals: [SMTPClient.Refusal] = try client.send(

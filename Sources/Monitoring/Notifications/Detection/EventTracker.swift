@@ -52,8 +52,8 @@ struct EventTracker: Codable, Equatable, Sendable {
             }
             if let cause: Notice = causes.first(where: { $0.severity == .critical }) {
                 (event.incident, event.part) = (cause.incident, cause.part)
-                // The fault has paged already. Only an evacuation that goes wrong pages again.
-                if event.kind == .evacuation, ![.blocked, .failed].contains(phase) {
+                // The fault has paged already. Only a response that goes wrong pages again.
+                if ![.blocked, .failed].contains(phase) {
                     (event.severity, event.change) = (.warning, .progress)
                 }
             }
@@ -63,9 +63,19 @@ struct EventTracker: Codable, Equatable, Sendable {
             guard let record: FencingRecord = node.lastFencing else { continue }
             // Pacemaker retries a failed fencing every few seconds: one notification an hour.
             let mark: String = record.succeeded ? "\(record.completed)" : "failed \(record.completed / 3600)"
-            guard fencings.updateValue(mark, forKey: node.name) != mark, ReportingDuty(status).reports(node: node.name)
-            else { continue }
-            events.append(Self.notice(record, of: node.name, status, peers))
+            let isReporter: Bool = ReportingDuty(status).reports(node: node.name)
+            let absence: Notice? = active[Notice.id(.peer, key: node.name)]
+            // The notice of the absence comes within the alarm delay, and says where the services run.
+            if record.succeeded, !node.online, absence == nil, isReporter,
+                status.peer.contains(where: { $0.node == node.name })
+            {
+                continue
+            }
+            guard fencings.updateValue(mark, forKey: node.name) != mark, isReporter else { continue }
+            var event: Notice = Self.notice(record, of: node.name, status, peers)
+            event.incident = absence?.incident
+            if record.succeeded, absence?.severity == .critical { event.change = .progress }
+            events.append(event)
         }
         return events.filter { $0.startedAt >= horizon }
     }
@@ -91,7 +101,12 @@ struct EventTracker: Codable, Equatable, Sendable {
         let blockers: [String] = (entry.stoppedBy ?? [:]).map { "\($0.key): \($0.value)" }.sorted()
         let (outcome, action): (String, String) =
             switch phase {
-            case .blocked: ("is blocked", "Blocked by \(blockers.joined(separator: "; ")).")
+            case .blocked:
+                (
+                    "is blocked",
+                    FaultResponse(status).blocks.isEmpty
+                        ? "Blocked by \(blockers.joined(separator: "; "))." : FaultResponse(status).consequence ?? ""
+                )
             case .recorded where AgentMode(rawValue: status.mode) == .act:
                 ("was decided but not carried out", "The \(subject) was called off, or decided in another mode.")
             case .recorded:
@@ -101,7 +116,9 @@ struct EventTracker: Codable, Equatable, Sendable {
                 )
             case .failed: ("is not confirmed", "Attempted the \(subject); result: \(entry.outcome ?? "unknown").")
             case .started: ("has started", "Asked Pacemaker to move the workload.")
-            case .done: ("is complete", "Carried out the \(subject).")
+            case .done where entry.wasEmpty == true && isEvacuation:
+                ("is not needed", "The node ran no services, and gets none until it is repaired.")
+            case .done: ("is complete", isEvacuation ? "" : "Carried out the \(subject).")
             }
         let cause: FindingDocument? = status.assessment.findings.first { entry.causes.contains($0.id) }
         let explain: String = "Run forewarn explain --at \(Notice.timestamp(entry.wall + 1)) on \(status.node)."
@@ -109,7 +126,8 @@ struct EventTracker: Codable, Equatable, Sendable {
             isEvacuation ? .evacuation : .fencing, key: "\(entry.number)", .critical, node: status.node,
             component: cause?.component ?? "", summary: "\(subject) \(outcome)",
             evidence: entry.evidence ?? entry.causes.map(Finding.label),
-            action: "\(action) \(status.placement)", advice: (cause.map { "\($0.advice) " } ?? "") + explain,
+            action: [action, status.placement].filter { !$0.isEmpty }.joined(separator: " "),
+            advice: cause?.advice ?? explain,
             at: entry.wall)
     }
 
@@ -123,7 +141,7 @@ struct EventTracker: Codable, Equatable, Sendable {
             action:
                 "Pacemaker \(record.succeeded ? "confirmed" : "could not confirm") the fencing. \(status.placement)",
             advice: record.succeeded
-                ? "Find the cause before the node rejoins: run forewarn explain \(node) on \(status.node)."
+                ? "Find the cause, then run forewarn recover \(node.shellWord) on \(status.node)."
                 : "Its resources cannot be recovered until it is fenced: run forewarn test-fence \(node) on \(status.node). "
                     + "If it cannot be fenced: \(ManualFencing.steps(for: node)).",
             at: record.completed)

@@ -15,6 +15,8 @@ struct ProblemTracker: Codable, Sendable {
         /// How often it has returned soon after it was resolved.
         var returns: Int = 0
         var resolvedAt: Int64?
+        /// The start of a rebuild. nil is no.
+        var isRebuilding: Bool?
     }
 
     /// Seconds after its resolution in which a problem that returns is flapping.
@@ -47,14 +49,16 @@ struct ProblemTracker: Codable, Sendable {
     private mutating func begin(_ found: Notice, _ problems: Problems, delay: Duration, at now: Moment) -> Notice? {
         var problem: Notice = found
         guard !problems.withheld.contains(found.id),
-            let since: Int64 = found.kind == .finding
+            let since: Int64 = found.kind == .finding || problems.settled.contains(found.id)
                 ? found.startedAt : debounce.settled("begin \(found.id)", for: delay, at: now)
         else { return nil }
         let returns: Int = courses?[found.id].map { $0.returns + 1 } ?? 0
         (problem.startedAt, problem.incident, problem.change) = (
             since, "\(found.id)@\(since)", returns > 0 ? .flapping : nil
         )
-        courses?[found.id] = Course(levels: problems.levels(of: found.id), returns: returns)
+        courses?[found.id] = Course(
+            levels: problems.levels(of: found.id), returns: returns,
+            isRebuilding: problems.records[found.id]?.isRebuilding)
         active[found.id] = problem
         return problem
     }
@@ -66,6 +70,12 @@ struct ProblemTracker: Codable, Sendable {
         (problem.startedAt, problem.incident) = (known.startedAt, known.incident)
         // Critical until resolved: a reading that hovers at a threshold is notified once.
         problem.severity = max(found.severity, known.severity)
+        // A node that was off, and is now starting, is still the same incident.
+        if lost.contains(found.id), !problems.lost.contains(found.id), found.isPlanned != true,
+            debounce.settled("starting \(found.id)", for: delay * 10, at: now) == nil
+        {
+            return nil
+        }
         var levels: [String: Int] = problems.levels(of: found.id)
         // Longer than a restart of the daemon or a probe takes.
         let isObserved: Bool = problems.records[found.id]?.observed != false
@@ -83,11 +93,15 @@ struct ProblemTracker: Codable, Sendable {
                 course.levels[key] = levels[key]
             }
         }
+        let wasRebuilding: Bool = course.isRebuilding == true
+        course.isRebuilding = problems.records[found.id]?.isRebuilding
         courses?[found.id] = course
         if problem.severity > known.severity {
             problem.change = .escalated
         } else if risen.contains(where: { $0 != Self.unobserved }) {
             problem.change = .worse
+        } else if course.isRebuilding == true, !wasRebuilding {
+            problem.change = .progress
         } else if risen.isEmpty, !problems.lost.contains(found.id) || lost.contains(found.id) {
             return nil
         }
@@ -106,6 +120,12 @@ struct ProblemTracker: Codable, Sendable {
         guard known.state != .event else { return nil }
         var problem: Notice = known
         (problem.state, problem.endedAt, problem.outcome, problem.change) = (.resolved, since, outcome, nil)
+        if known.kind == .peer, lost.contains(known.id) || known.isPlanned == true {
+            problem.summary = "the node is back"
+        }
+        if known.kind == .peer || known.severity == .critical {
+            problem.next = problems.afterRepair.map { Printable.clean($0, limit: 600) }
+        }
         if let worst: ProblemDocument = problems.records[known.id] {
             (problem.summary, problem.part) = (Printable.clean(worst.summary), worst.part)
             problem.evidence = worst.evidence.prefix(8).map { Printable.clean($0, limit: 600) }

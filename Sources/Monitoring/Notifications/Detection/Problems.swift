@@ -5,17 +5,16 @@ internal import HealthModel
 struct Problems: Sendable {
     /// A restarted daemon waits up to five minutes before it raises an alarm again.
     private static let settlingSeconds: Int64 = 330
-    /// Alarms that the daemon can only raise, or only drop, while it knows the node's health.
-    private static let hardwareAlarms: [String] = [
-        "node-unhealthy", "health-unknown", "standalone-health-unknown", "evacuation-", "power-off-", "environment-",
-        "only-good-copy", "restarted-with-fault", "shutdown-imminent", "last-node-serving", "event-log-full",
-    ]
 
     var present: [Notice]
     /// The ids of present problems that this node does not begin to report. It still follows one that it has reported.
     private(set) var withheld: Set<String> = []
     /// The ids of offline peers, which are worse than silent ones.
     private(set) var lost: Set<String> = []
+    /// The ids of present problems that need no delay.
+    private(set) var settled: Set<String> = []
+    /// What follows for the cluster when a hardware problem ends.
+    private(set) var afterRepair: String?
     /// The daemon's newest record of each hardware problem, by notice id.
     private(set) var records: [String: ProblemDocument] = [:]
     private var otherLevels: [String: [String: Int]] = [:]
@@ -42,14 +41,20 @@ struct Problems: Sendable {
     init(_ status: StatusDocument, peers: PeerMemory, isBlockSent: Bool, at time: Int64) {
         let open: [ProblemDocument] = status.openProblems
         let response: FaultResponse = FaultResponse(status)
-        let folded: [Alarm] = response.alarms.filter { isBlockSent || $0 != response.blocked }
+        let folded: [Alarm] = response.alarms.filter { isBlockSent || !response.blocks.contains($0) }
         let action: String = response.consequence ?? Self.response(status)
         present = open.map {
             Self.notice($0, action: $0.severity >= .failing ? action : Self.noMove(status), status, at: time)
         }
-        present += status.peer.compactMap { Self.notice($0, status, peers, at: time) }
+        withheld = Set(open.filter { $0.repeats != nil }.map { Notice.id(.finding, key: $0.id) })
+        let absent: [PeerProblem] = status.peer.compactMap { PeerProblem($0, status, peers, at: time) }
+        present += absent.map(\.notice)
+        (lost, settled) = (
+            Set(absent.filter(\.isLost).map(\.notice.id)), Set(absent.filter(\.isSettled).map(\.notice.id))
+        )
+        afterRepair = status.protectionReturns.map { "\(status.placement) \($0)" }
         // A silent peer is reported above, with its last known state.
-        present += (status.alarmDetails ?? []).filter { $0.code.rawValue != "peer-silent" && !folded.contains($0) }
+        present += (status.alarmDetails ?? []).filter { $0.code != .peerSilent && !folded.contains($0) }
             .map { Self.notice($0, status, at: time) }
         let duty: ReportingDuty = ReportingDuty(status)
         for peer in status.peer where !duty.reports(node: peer.node) {
@@ -68,12 +73,18 @@ struct Problems: Sendable {
         if !status.cluster.reachable, status.standalone != true { unknownKinds.formUnion([.peer, .alarm]) }
         (keepsRecords, isHealthUnknown) = (status.problems != nil, status.health == .unknown)
         restartedAt = status.uptimeMilliseconds.flatMap { $0 / 1000 < Self.settlingSeconds ? time - $0 / 1000 : nil }
-        lost = Set(status.cluster.nodes.filter { !$0.online }.map { Notice.id(.peer, key: $0.name) })
         let protection: ProtectionProblems = ProtectionProblems(status, beside: present, at: time)
         present += protection.present
         withheld.formUnion(protection.withheld)
         unknownIDs.formUnion(protection.unknown)
         otherLevels = protection.levels
+    }
+
+    /// Muted problems neither begin, worsen nor end.
+    mutating func hide(_ ids: Set<String>) {
+        present.removeAll { ids.contains($0.id) }
+        for id in ids { records[id] = nil }
+        unknownIDs.formUnion(ids)
     }
 
     /// How bad each part of a problem is. A rise is notified.
@@ -84,9 +95,10 @@ struct Problems: Sendable {
         if let recorded: ProblemDocument.Outcome = records[problem.id]?.outcome { return recorded }
         guard !unknownKinds.contains(problem.kind), !unknownIDs.contains(problem.id) else { return nil }
         if problem.kind == .alarm {
-            if isHealthUnknown, Self.hardwareAlarms.contains(where: { problem.id.hasPrefix("alarm/\($0)") }) {
-                return nil
-            }
+            // The ID is "alarm/CODE/SUBJECT".
+            let code: Alarm.Code = Alarm.Code(
+                rawValue: String(problem.id.split(separator: "/").dropFirst().first ?? ""))
+            if isHealthUnknown, AlarmFacts(code).has(.needsHealth) { return nil }
             if let restartedAt, problem.startedAt < restartedAt { return nil }
         }
         // The record was lost, or the problem was raised before an upgrade.
@@ -107,61 +119,25 @@ struct Problems: Sendable {
     }
 
     private static func noMove(_ status: StatusDocument) -> String {
-        status.standalone == true || status.wanted != .avoid ? response(status) : "Nothing is moved for this."
+        status.standalone == true ? response(status) : "Nothing is moved for this."
     }
 
     private static func notice(_ alarm: Alarm, _ status: StatusDocument, at time: Int64) -> Notice {
-        let code: String = alarm.code.rawValue
-        return Notice(
-            .alarm, key: "\(code)/\(alarm.subject)", alarm.severity == .critical ? .critical : .warning,
+        Notice(
+            .alarm, key: "\(alarm.code.rawValue)/\(alarm.subject)", alarm.severity == .critical ? .critical : .warning,
             node: status.node, component: alarm.subject,
-            summary: "alarm \(code)" + (alarm.subject.isEmpty ? "" : " (\(alarm.subject))"), evidence: [alarm.message],
-            action: response(status), advice: "Run forewarn status on \(status.node); man forewarnd explains \(code).",
-            at: time)
-    }
-
-    private static func notice(
-        _ peer: PeerDocument, _ status: StatusDocument, _ peers: PeerMemory, at time: Int64
-    ) -> Notice? {
-        guard let node: NodeDocument = status.cluster.nodes.first(where: { $0.name == peer.node }),
-            !node.online || peer.freshness != .fresh && (peer.lacksAgent != true || peers.hasReported(peer.node))
-        else { return nil }
-        let isDrained: Bool = node.standby && node.standbyOwner != StandbyMark.agentOwner
-        let shed: Alarm? = status.alarmDetails?.first {
-            $0.code == .peerShed && $0.subject == node.name && !node.unclean
-        }
-        let offlineAdvice: String =
-            shed.map { $0.message + "." }
-            ?? "Check its power and console, and run forewarn explain \(peer.node) on \(status.node)."
-        var evidence: [String] = [peers.lastKnown(of: peer.node, in: status)]
-        if node.standby { evidence.append("It is in standby: \(node.standbyReason ?? "no reason recorded")") }
-        if node.unclean { evidence.append("It has not been fenced, so its resources cannot start elsewhere") }
-        if node.online, let message: String = peer.message { evidence.append(message) }
-        return Notice(
-            .peer, key: peer.node, isDrained || shed != nil ? .warning : .critical, node: peer.node,
-            summary: node.online ? "its Forewarn agent is silent" : "the node is offline", evidence: evidence,
-            action: "Nothing can be evacuated from \(status.node) to it. \(status.placement)",
-            advice: node.online
-                ? "Run systemctl status forewarnd forewarn-actuator on \(peer.node)."
-                : offlineAdvice
-                    + (node.unclean && status.cluster.quorate
-                        ? " If fencing keeps failing: \(ManualFencing.steps(for: peer.node))." : ""),
-            at: time)
+            summary: alarm.facts.title + (alarm.subject.isEmpty ? "" : " (\(alarm.subject))"), evidence: [alarm.cause],
+            action: alarm.severity == .critical ? status.placement : "",
+            advice: alarm.remedy.map { "Run \($0)" } ?? alarm.facts.advice, at: time)
     }
 
     private static func response(_ status: StatusDocument) -> String {
         if status.standalone == true { return "This server is standalone, so nothing is moved." }
         let isActing: Bool = AgentMode(rawValue: status.mode) == .act
-        return (isActing ? "" : "Mode \(status.mode) moves nothing. Decision: ") + status.decision.reason
-    }
-}
-
-extension StatusDocument {
-    /// Where the workload runs, as a sentence.
-    var placement: String {
-        let places: [String] = cluster.resources.filter(\.workload).map {
-            "\($0.id) \($0.nodes.isEmpty ? "stopped" : "on " + $0.nodes.joined(separator: " and "))"
-        }
-        return places.isEmpty ? "" : "Resources when this was noticed: \(places.joined(separator: ", "))."
+        guard isActing else { return "Mode \(status.mode) moves nothing. \(status.placement)" }
+        return status.wanted == .powerOff
+            ? "It moves this node's services away, and then has the node powered off, because the fault can corrupt data."
+            : [.observe, .avoid].contains(status.wanted)
+                ? "Nothing is moved for this now." : "It moves this node's services away."
     }
 }

@@ -34,9 +34,10 @@ struct ProtectionProblems {
         let unreported: [ReadinessCheck] = obstacles.filter {
             !outages.contains($0) && !readiness.isReportedElsewhere($0)
         }
-        // A drained or held node reports that itself.
+        // A held node reports that itself. A drained one may be powered off, so its peer does.
+        let drained: [String] = status.cluster.nodes.filter(\.isDrained).map(\.name)
         let paused: [ReadinessCheck] = unreported.filter { check in
-            check.isPlanned && !status.peer.contains { $0.node == check.subject }
+            check.isPlanned && !status.peer.contains { $0.node == check.subject } && !drained.contains(check.subject)
         }
         let names: String = down.prefix(5).map(\.subject).joined(separator: ", ")
         add(.outage, .critical, down, summary: down.count > 1 ? "\(down.count) services are down: \(names)" : nil)

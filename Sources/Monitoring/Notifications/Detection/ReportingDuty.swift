@@ -4,12 +4,6 @@ internal import HealthModel
 /// Which node reports what every node sees, so that it is sent once. A node leaves that to a peer only while the peer says
 /// that its channels work, which no node of a pair does.
 struct ReportingDuty {
-    /// Alarms about the cluster or another node, which every agent raises.
-    private static let sharedAlarms: Set<String> = [
-        "bundle-unguarded", "cluster-option", "drain-reminder", "drain-unfinished", "migration-unsafe",
-        "quorum-device-down",
-    ]
-
     private let local: String
     private let reporters: [String]
 
@@ -25,5 +19,5 @@ struct ReportingDuty {
 
     var reportsForCluster: Bool { reporters.min() == local }
 
-    func reports(_ alarm: Alarm) -> Bool { !Self.sharedAlarms.contains(alarm.code.rawValue) || reportsForCluster }
+    func reports(_ alarm: Alarm) -> Bool { !alarm.facts.has(.shared) || reportsForCluster }
 }

@@ -57,6 +57,10 @@ export const icon = (tone) =>
 /** @type {(tone: Tone, text: string) => Element} */
 export const badge = (tone, text) => html(`span.badge.${tone}`, icon(tone), text);
 
+/** The word that messages use.
+ * @type {(verdict: string) => string} */
+export const verdictWord = (verdict) => (verdict === "warning" ? "degraded" : verdict);
+
 /** @type {(part: any) => string} */
 export function partText({ location, vendor, model, partNumber, serial } = {}) {
   const product = model?.startsWith(vendor) ? model : [vendor, model].filter(Boolean).join(" ");

@@ -41,7 +41,7 @@ function showVerdict(...cards) {
 }
 
 /** @type {(status: any) => any[]} */
-const faultsOf = (status) => status.problems.filter((problem) => problem.severity !== "advisory");
+const faultsOf = (status) => status.problems.filter((problem) => problem.severity !== "advisory" && !problem.repeats);
 
 /** An open problem counts even if it moves nothing, or cannot be seen now.
  * @type {(status: any) => Element} */
@@ -143,8 +143,8 @@ function event(id, when, message, detail) {
 
 /** Waiting is worth a line only when safety checks explain it.
  * @type {(entry: any) => boolean} */
-const isNotable = ({ kind, detail: { step, gate } }) =>
-  EVENTS.includes(kind) && (!PASSIVE_STEPS.includes(step) || (step === "wait" && gate?.length > 0));
+const isNotable = ({ kind, detail: { step, gate, wanted } }) =>
+  EVENTS.includes(kind) && wanted !== "observe" && (!PASSIVE_STEPS.includes(step) || (step === "wait" && gate?.length > 0));
 
 /** @type {(overview: any, sensors: any, journal: any[]) => void} */
 function render(overview, sensors, journal) {
@@ -155,7 +155,8 @@ function render(overview, sensors, journal) {
   show("nodes",
     [status, ...status.peer].sort((a, b) => a.node.localeCompare(b.node)).map((agent) => nodeCard(agent, overview)));
   show("findings", problems(overview));
-  show("decisions", event("now", "Now", status.decision.underWay ?? status.decision.reason, status.decision),
+  show("decisions", status.wanted === "observe" && status.rung === "observe" && status.health !== "unknown"
+    ? event("now", "Now", "This node needs no action", {}) : event("now", "Now", status.decision.reason, status.decision),
     journal.filter(isNotable).slice(-12).reverse()
       .map((entry) => event(`${entry.wallTime}`, date(entry.wallTime), entry.message, entry.detail)));
   show("probes", status.assessment.senses.map(({ probe, freshness, message }) => {
@@ -179,7 +180,8 @@ function markStale(reason) {
 async function poll() {
   try {
     const [overview, sensors, journal] = await Promise.all(["v1/overview", "v1/sensors", "v1/journal"].map(get));
-    const open = JSON.stringify([Math.floor(overview.time / 300), faultsOf(overview.status).map((problem) => problem.id)]);
+    const open = JSON.stringify([Math.floor(overview.time / 300), faultsOf(overview.status).map((problem) => problem.id),
+      overview.status.cluster.nodes.map((node) => node.lastFencing)]);
     if (open !== past.open) Object.assign(past, { events: await get("v1/events"), open });
     render(overview, sensors, journal.entries);
     updatePlots(overview, sensors);

@@ -1,5 +1,5 @@
-// The hardware by subsystem, the detail view of one part, and past incidents.
-import { badge, date, duration, html, partText, show } from "./common.js";
+// The hardware by subsystem, the drives, the detail view of one part, past incidents and the event log.
+import { badge, date, duration, html, partText, show, verdictWord } from "./common.js";
 import { figuresOf, readingText } from "./plots.js";
 
 // Title, kinds of component, and whether every server has it.
@@ -14,10 +14,12 @@ const SUBSYSTEMS = [
 const VERDICTS = { failing: "bad", warning: "warn", unknown: "unknown", healthy: "good", ignored: "info" };
 const REPAIRS = ["resolved", "replaced", "cleared"];
 const INCIDENTS_SHOWN = 20;
+const LOG_SHOWN = 10;
+const DRIVE_COLUMNS = ["Drive", "State", "Serial number", "Size", "Temperature", "Age", "Wear", "Used by"];
 const [filter, dialog] = ["filter", "detail"].map((id) => document.getElementById(id));
 
-/** @type {{parts: any[], open: any[], past: any[]}} */
-const view = { parts: [], open: [], past: [] };
+/** @type {{parts: any[], open: any[], past: any[], fencings: any[], log?: any[]}} */
+const view = { parts: [], open: [], past: [], fencings: [] };
 
 /** @type {(a: any, b: any) => number} */
 const worstFirst = (a, b) => Object.keys(VERDICTS).indexOf(a.verdict) - Object.keys(VERDICTS).indexOf(b.verdict);
@@ -26,11 +28,9 @@ const worstFirst = (a, b) => Object.keys(VERDICTS).indexOf(a.verdict) - Object.k
 export function updateParts(status, { components }, events) {
   view.open = status.problems.filter((problem) => problem.severity !== "advisory");
   view.past = events.problems.filter((problem) => problem.outcome && problem.severity !== "advisory").reverse();
-  const uses = new Map();
-  for (const { name } of components) uses.set(name, (uses.get(name) ?? 0) + 1);
+  Object.assign(view, { fencings: events.fencings ?? [], log: events.sel });
   const parts = components.map((component) => ({
-    ...component, key: `${component.kind}/${component.id}`,
-    title: [uses.get(component.name) > 1 && component.part?.location, component.name].filter(Boolean).join(" "),
+    ...component, key: `${component.kind}/${component.id}`, title: component.title ?? component.name,
   }));
   // A part that has vanished, or that only the event log names, has a problem and no reading.
   const unread = view.open.filter(({ id }) => !parts.some(({ key }) => key === id)).map(({ id, title, part, severity }) => ({
@@ -38,6 +38,16 @@ export function updateParts(status, { components }, events) {
   }));
   view.parts = [...parts, ...unread];
   draw();
+}
+
+/** Several probes can read one drive, and a memory module has a BMC sensor and a kernel counter. The worst reading stands for it.
+ * @type {(parts: any[]) => any[]} */
+function distinct(parts) {
+  const repeating = view.open.filter((problem) => problem.repeats && problem.part?.location === undefined).map(({ id }) => id);
+  const identity = ({ kind, key, part }) =>
+    (kind === "memory" && part?.location) || (["drive", "power-supply"].includes(kind) && part?.serial) || key;
+  return parts.filter(({ key }) => !repeating.includes(key)).sort(worstFirst)
+    .filter((part, index, all) => all.findIndex((other) => identity(other) === identity(part)) === index);
 }
 
 /** @type {(key: string, ...children: any[]) => Element} */
@@ -50,7 +60,8 @@ function link(key, ...children) {
 /** @type {(problem: any, consequence?: string) => Element} */
 export function problemCard(problem, consequence) {
   return html("article",
-    html("div.bar", badge(problem.severity === "degraded" ? "warn" : "bad", problem.partSeverity),
+    html("div.bar", badge(problem.severity === "degraded" ? "warn" : "bad", problem.isRebuilding
+      ? `rebuilding${problem.rebuildPercent == null ? "" : `, ${problem.rebuildPercent} %`}` : problem.partSeverity),
       link(problem.id, html("b", problem.title)), !problem.observed && badge("unknown", "no longer visible"),
       html("small", problem.rule), html("small.end", `for ${duration(problem.ageMilliseconds / 1000)}`)),
     problem.part && html("p", html("b", "Part: "), partText(problem.part)),
@@ -69,30 +80,66 @@ function incident({ title, part, rule, evidence, startedAt, endedAt, outcome, re
 /** @type {(subsystem: any[], wanted: string) => Element | false} */
 function row([title, kinds, isExpected], wanted) {
   const belongs = ({ kind }) => (kinds.length ? kinds.includes(kind) : !SUBSYSTEMS.some((other) => other[1].includes(kind)));
-  const all = view.parts.filter(belongs).sort(worstFirst);
+  const all = distinct(view.parts.filter(belongs));
   const shown = all.filter((part) => `${part.title} ${part.kind} ${title} ${partText(part.part)}`.toLowerCase().includes(wanted));
   if (!shown.length && (wanted || !isExpected)) return false;
   const worst = all[0]?.verdict;
   const count = all.filter(({ verdict }) => verdict === worst).length;
   return html("tr", html("th", title),
-    html("td", worst ? badge(VERDICTS[worst], `${count} of ${all.length} ${worst}`) : badge("unknown", "not monitored")),
-    html("td", html("div.chips", shown.map((part) => link(part.key,
+    html("td", worst ? badge(VERDICTS[worst], `${count} of ${all.length} ${verdictWord(worst)}`) : badge("unknown", "not monitored")),
+    html("td", html("div.chips", shown.filter(({ kind, verdict }) => kind !== "drive" || verdict !== "healthy" || wanted).map((part) => link(part.key,
       part.verdict === "healthy" ? part.title : badge(VERDICTS[part.verdict], part.title), html("small", readingText(part)))))));
+}
+
+/** @type {(drive: any) => Element} */
+function driveRow({ key, title, verdict, part, sizeBytes, uses, values }) {
+  const value = (name, text) => values.filter((entry) => entry.name === name).map((entry) => text(entry.value))[0];
+  const cells = [
+    link(key, title), badge(VERDICTS[verdict], verdictWord(verdict)), part?.serial,
+    sizeBytes && (sizeBytes >= 1e12 ? `${+(sizeBytes / 1e12).toFixed(2)} TB` : `${+(sizeBytes / 1e9).toPrecision(3)} GB`),
+    value("temperature", (celsius) => `${Math.round(celsius)} °C`),
+    value("power-on-hours", (hours) => (hours >= 8766 ? `${(hours / 8766).toFixed(1)} years` : duration(hours * 3600))),
+    value("endurance-used", (percent) => `${Math.round(percent)} %`), uses?.join(", "),
+  ];
+  return html("tr", cells.map((cell) => html("td", cell || "–")));
+}
+
+/** @type {(entry: any) => Element} */
+const logEntry = ({ recordID, time, sensor, entity, event, direction }) => html("div.event",
+  html("time", time ? new Date(time * 1000).toISOString().slice(0, 19).replace("T", " ") : "undated"),
+  html("div", html("b", [entity, sensor].filter(Boolean).join(" ")), `: ${event}${direction === "deassertion" ? " (ended)" : ""} `,
+    html("small", `record ${recordID}`)));
+
+/** @type {() => void} */
+function drawRecords() {
+  const past = [
+    ...view.past.map((problem) => [problem.endedAt, incident(problem)]),
+    ...view.fencings.map(({ node, action, time }) =>
+      [time, html("div.event", html("time", date(time)), html("div", html("b", node), ` was fenced (${action})`))]),
+  ].sort(([a], [b]) => b - a).map(([, element]) => element);
+  const list = (id, rows, limit) => show(id, rows.length ? rows.slice(0, limit) : html("div.muted", "None recorded."),
+    rows.length > limit && html("div.muted", "Run forewarn events for older ones."));
+  list("incidents", past, INCIDENTS_SHOWN);
+  list("log", (view.log ?? []).slice(-LOG_SHOWN - 1).reverse().map(logEntry), LOG_SHOWN);
+  document.getElementById("log-section").hidden = !view.log;
 }
 
 /** @type {() => void} */
 function draw() {
   const wanted = filter.value.trim().toLowerCase();
   show("subsystems", SUBSYSTEMS.map((subsystem) => row(subsystem, wanted)));
-  show("incidents", view.past.length ? view.past.slice(0, INCIDENTS_SHOWN).map(incident) : html("div.muted", "None recorded."),
-    view.past.length > INCIDENTS_SHOWN && html("div.muted", "Run forewarn events for older ones."));
+  const drives = distinct(view.parts.filter(({ kind }) => kind === "drive"))
+    .sort((a, b) => a.title.localeCompare(b.title, [], { numeric: true }));
+  show("drives", html("tr", DRIVE_COLUMNS.map((name) => html("th", name))), drives.map(driveRow));
+  document.getElementById("drive-section").hidden = !drives.length;
+  drawRecords();
   const key = new URLSearchParams(location.hash.slice(1)).get("part");
   const selected = view.parts.find((part) => part.key === key);
   if (!selected) return dialog.close();
   const { title, verdict, part, states, id, probe } = selected;
   const facts = [["Part", partText(part)], ["Firmware", part?.firmware], ["State", states.join(", ")], ["ID", id], ["Probe", probe]];
   const own = (problems) => problems.filter((problem) => problem.id === key);
-  show("part", html("div.bar", html("h2", title, " ", badge(VERDICTS[verdict], verdict))),
+  show("part", html("div.bar", html("h2", title, " ", badge(VERDICTS[verdict], verdictWord(verdict)))),
     html("dl", facts.filter(([, value]) => value).map(([name, value]) => [html("dt", name), html("dd", value)])),
     html("div.list", own(view.open).map((problem) => problemCard(problem)), own(view.past).map(incident)),
     html("div.plots", figuresOf(selected)));

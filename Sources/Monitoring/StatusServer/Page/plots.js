@@ -1,5 +1,5 @@
 // Plots of the recorded history, continued with the readings that arrive while the page is open.
-import { badge, date, duration, get, html, show, svg } from "./common.js";
+import { badge, date, duration, get, html, show, svg, verdictWord } from "./common.js";
 
 /** @typedef {{time: number, min: number, mean: number, max: number, step: number}} Point */
 
@@ -66,7 +66,7 @@ export function updatePlots({ status, time }, sensors) {
   view.readings = [score, ...sensors.components].flatMap((component) => component.values.map((value) => ({
     ...value, component, verdict: showsFault(value, component, status) && component.verdict,
     key: [component.probe, component.kind, component.id, value.name].join("/"),
-    title: value.name === "input" ? component.name : `${component.name} ${value.name}`,
+    title: [component.title ?? component.name, value.name !== "input" && value.name].filter(Boolean).join(" "),
   }))).sort((a, b) => rank(a) - rank(b));
   for (const { key, value, component } of view.readings) {
     const points = (live.get(key) ?? []).filter((point) => point.time > time - LIVE_SECONDS && point.time < time);
@@ -117,7 +117,7 @@ function figure(reading) {
   const points = join(past, live.get(key));
   const tone = VERDICTS[reading.verdict];
   return html("figure.card",
-    html("figcaption.bar", html("b", title), tone && badge(tone, component.verdict),
+    html("figcaption.bar", html("b", title), tone && badge(tone, verdictWord(component.verdict)),
       !component.fresh && badge("unknown", "stale"),
       html("span.value.end", component.fresh ? number(value) : "–", html("small", ` ${UNITS[unit] ?? unit}`))),
     points.length && plot(reading, points), error && html("small", error));

@@ -229,8 +229,11 @@ struct EventLogTracker: Sendable {
     // MARK: - Operator commands
 
     /// Entries up to the newest one raise no findings any more.
-    mutating func acknowledge() {
-        (suspicions, modules) = ([:], AssertedModules())
+    /// - Parameter movesOn: false only ends the suspicions.
+    mutating func acknowledge(_ scope: ClearScope, movesOn: Bool) {
+        suspicions = suspicions.filter { !scope.covers($1.component) }
+        if scope.isWholeNode { modules = AssertedModules() }
+        guard movesOn else { return }
         let newest =
             position.newest.recordID >= acknowledged.recordID ? position.newest.timestamp : acknowledged.timestamp
         acknowledged = SELAcknowledgement(

@@ -6,6 +6,9 @@ package struct FaultyPart: Codable, Equatable, Sendable {
     /// Its BMC sensor had the presence bit set; some never set it.
     fileprivate(set) var wasFitted: Bool = false
     fileprivate var gaveHealthData: Bool = false
+    /// Of a drive: the redundant arrays that it was in, and how many drives the node had with it.
+    package fileprivate(set) var arrays: [String]?
+    fileprivate var driveCount: Int?
 
     package init() {}
 }
@@ -36,6 +39,51 @@ package struct FaultEvidence {
         if measurements.records(of: ComponentKey(component)).contains(where: { $0.readAt != nil }) {
             part.gaveHealthData = true
         }
+        let disks: MeasuredSense = measurements[KnownDrive.probe]
+        let arrays: [String] = (disks.uses[ComponentKey(component)]?.use.carries ?? []).filter {
+            $0.kind == .array && $0.isSpare != true && $0.redundancy.map { $0.members > $0.needed } == true
+        }.map(\.name)
+        guard component.kind == .drive, !arrays.isEmpty else { return }
+        part.arrays = Set(arrays + (part.arrays ?? [])).sorted()
+        part.driveCount = part.driveCount ?? presentDrives.count { $0.component.id != component.id } + 1
+    }
+
+    private var presentDrives: [MeasurementRecord] {
+        measurements[KnownDrive.probe].records.filter {
+            $0.component.kind == .drive && $0.missed == 0 && !$0.states.contains(.removed)
+        }
+    }
+
+    /// The drive is gone, another has come, and every array that it was in is whole again.
+    package func isReplacedInArrays(_ component: Component, _ part: FaultyPart) -> Bool {
+        guard let arrays: [String] = part.arrays, freshness.isFresh(KnownDrive.probe) else { return false }
+        let drives: [MeasurementRecord] = presentDrives
+        guard drives.count >= part.driveCount ?? .max, !drives.contains(where: { $0.component.id == component.id })
+        else { return false }
+        let disks: MeasuredSense = measurements[KnownDrive.probe]
+        let layers: [Carried] = drives.flatMap { disks.uses[ComponentKey($0.component)]?.use.carries ?? [] }
+        return arrays.allSatisfy { name in
+            let states: [Redundancy] = layers.filter { $0.kind == .array && $0.name == name }.compactMap(\.redundancy)
+            return !states.isEmpty && states.allSatisfy { $0.working >= $0.members }
+        }
+    }
+
+    /// The error counts that a finding rests on, by name.
+    package func counts(behind finding: Finding) -> [String: Double] {
+        measurements.byProbe.values.compactMap { $0.record(of: ComponentKey(finding.component)) }.reduce(into: [:]) {
+            counts, record in
+            let names: [QuantityName] = record.rows.first { $0.rule.id == finding.rule }?.condition.counted ?? []
+            for quantity in record.quantities
+            where names.contains(quantity.name) && quantity.unit == .count && quantity.value >= 1
+                && quantity.value.isFinite
+            {
+                counts[quantity.name.rawValue] = max(counts[quantity.name.rawValue] ?? 0, quantity.value)
+            }
+        }
+    }
+
+    package func says(_ state: StateName, _ component: Component) -> Bool {
+        measurements.records(of: ComponentKey(component)).contains { $0.missed == 0 && $0.states.contains(state) }
     }
 
     /// `forewarn clear` reports that something was repaired. It cannot mean a part that is still there with its errors.

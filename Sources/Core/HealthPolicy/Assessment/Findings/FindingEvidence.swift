@@ -26,7 +26,7 @@ enum Evidence {
 
     /// "SEL record 17 (2023-11-14 22:13:20 BMC time) of DIMM 3: Uncorrectable memory error".
     static func log(_ entry: SELEntry) -> String {
-        let time = entry.timestamp.map { " (\(CivilDate.text($0)) BMC time)" } ?? ""
+        let time = entry.timestamp.map { " (\(CivilDate.text($0)) BMC time)" } ?? " (undated)"
         return "SEL record \(entry.recordID)\(time) of \(entry.component.name): \(entry.event)"
     }
 }

@@ -19,7 +19,7 @@ package struct LatchedFinding: Codable, Equatable, Sendable {
         finding.severity = rule.severity > .degraded ? .degraded : .advisory
         finding.consequence = .none
         finding.penalty = ScoreTable.penalty(finding.severity, finding.scope)
-        finding.advice = "If it has been repaired run forewarn clear NODE, else replace the part."
+        finding.advice = Advice.forHistory.text()
     }
 
     package var id: String { finding.id }

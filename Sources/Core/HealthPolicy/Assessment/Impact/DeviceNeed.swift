@@ -197,6 +197,6 @@ extension Carried {
     }
 
     fileprivate var words: String {
-        kind == .mount || kind == .array || kind == .bond ? name : "\(kind.rawValue) \(name)"
+        [.mount, .array, .bond, .ring].contains(kind) ? name : "\(kind.rawValue) \(name)"
     }
 }

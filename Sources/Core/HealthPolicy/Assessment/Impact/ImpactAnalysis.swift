@@ -62,14 +62,24 @@ struct ImpactAnalysis {
         return chargedOnce(result)
     }
 
+    /// Lifetime counters of past errors are not among them: those may be years old.
+    private static let unreadableData: [String] = [
+        IncidentRules.repeatedIOErrors, "drive.pending-sectors", "drive.pending-sectors-many",
+        "drive.offline-uncorrectable",
+    ]
+
     private func raisedOnLastCopy(_ entry: JudgedFinding) -> JudgedFinding {
-        guard entry.finding.rule == IncidentRules.repeatedIOErrors, let key = entry.key else { return entry }
-        let isLastCopy: Bool = (uses[key]?.carries ?? []).contains { layer in
-            layer.kind == .array && layer.isSpare != true
-                && layer.redundancy.map { $0.left == 0 && $0.working < $0.members } == true
-        }
+        guard Self.unreadableData.contains(entry.finding.rule), let key = entry.key,
+            !measurements.records(of: key).contains(where: \.isDown),
+            let array: Carried = uses[key]?.carries.first(where: { layer in
+                layer.kind == .array && layer.isSpare != true
+                    && layer.redundancy.map { $0.left == 0 && $0.working < $0.members } == true
+            })
+        else { return entry }
         var result: JudgedFinding = entry
-        if isLastCopy, !measurements.records(of: key).contains(where: \.isDown) { result.finding.raise(to: .failing) }
+        result.finding.raise(to: .failing)
+        result.finding.evidence.append("it holds the last copy of the data in \(array.name)")
+        result.finding.advice = Advice.forLastCopy.text()
         return result
     }
 

@@ -9,7 +9,7 @@ package struct AcceptedCounters: Codable, Equatable, Sendable {
     package let kind: ComponentKind
     package let id: String
     /// Another drive in the same slot starts from zero.
-    let serial: String?
+    package let serial: String?
     /// By quantity name.
     package private(set) var values: [String: Double]
 

@@ -44,9 +44,9 @@ struct DrivePaths: Sendable {
     }
 
     /// - Returns: the drives that now have no lost path.
-    mutating func acceptRemovals() -> [String] {
-        defer { incomplete = [:] }
-        for id in incomplete.keys { expected[id] = nil }
-        return incomplete.filter(\.value).map(\.key)
+    mutating func acceptRemovals(of isMeant: (String) -> Bool) -> [String] {
+        let accepted: [String: Bool] = incomplete.filter { isMeant($0.key) }
+        for id in accepted.keys { (expected[id], incomplete[id]) = (nil, nil) }
+        return accepted.filter(\.value).map(\.key)
     }
 }

@@ -195,18 +195,25 @@ struct MeasurementTracker: Sendable {
         }
     }
 
+    mutating func revoke(_ parts: [Component]) -> Bool {
+        let count: Int = accepted.count
+        accepted.removeAll { parts.contains(where: $0.covers) }
+        return accepted.count < count
+    }
+
     /// - Returns: the IDs of the findings that end.
-    mutating func clearIncidents() -> [String] {
+    mutating func clearIncidents(_ scope: ClearScope) -> [String] {
         guard var sense: MeasuredSense = byProbe[Incidents.probe] else { return [] }
-        let tracks: [FindingTrack] = sense.records.flatMap(\.tracks.tracks)
-        sense.updateAll { clearedIncidents.clear(&$0) }
+        let tracks: [FindingTrack] = sense.records.filter { scope.covers($0.component) }.flatMap(\.tracks.tracks)
+        sense.updateAll { if scope.covers($0.component) { clearedIncidents.clear(&$0) } }
         byProbe[Incidents.probe] = sense
         return tracks.filter { $0.rule.family == IncidentRules.family && $0.rule.severity > .advisory }.map(\.id)
     }
 
-    mutating func acceptRemovals(_ configuration: AssessorConfiguration) {
-        let complete: [String] = drivePaths.acceptRemovals()
+    mutating func acceptRemovals(_ scope: ClearScope, _ configuration: AssessorConfiguration) {
+        let complete: [String] = drivePaths.acceptRemovals { scope.covers(Component(kind: .drive, id: $0, name: $0)) }
         byProbe[KnownDrive.probe]?.updateAll { record in
+            guard scope.covers(record.component) else { return }
             if !record.quantities.contains(where: { $0.name == .latencyRatio }) {
                 record.tracks.remove { $0.rule.id == VolumeRules.slowDrive }
             }
@@ -215,11 +222,12 @@ struct MeasurementTracker: Sendable {
         for probe in byProbe.keys {
             // A drive that was pulled, or replaced while the node was off, needs no second sweep.
             byProbe[probe]?.forget {
-                $0.missed
-                    >= ($0.former == nil && !$0.isVolume && $0.tracks["drive.removed"] == nil
-                        ? configuration.confirmReadings : 1)
+                scope.covers($0.component)
+                    && $0.missed
+                        >= ($0.former == nil && !$0.isVolume && $0.tracks["drive.removed"] == nil
+                            ? configuration.confirmReadings : 1)
             }
-            byProbe[probe]?.updateAll { $0.former?.fault = nil }
+            byProbe[probe]?.updateAll { if scope.covers($0.component) { $0.former?.fault = nil } }
         }
     }
 

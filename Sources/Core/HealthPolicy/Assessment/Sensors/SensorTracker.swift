@@ -161,9 +161,10 @@ struct SensorTracker: Sendable {
         }
     }
 
-    mutating func acceptRemovals(_ configuration: AssessorConfiguration) {
-        records = records.filter { $1.missed < configuration.confirmReadings }
-        update { $0.acceptRemoval() }
+    mutating func acceptRemovals(_ scope: ClearScope, _ configuration: AssessorConfiguration) {
+        records = records.filter { $1.missed < configuration.confirmReadings || !scope.covers($1.component) }
+        update { if scope.covers($0.component) { $0.acceptRemoval() } }
+        guard scope.isWholeNode else { return }
         for probe in expectedCounts.keys { expectedCounts[probe] = readCount(of: probe) }
         unread = [:]
     }

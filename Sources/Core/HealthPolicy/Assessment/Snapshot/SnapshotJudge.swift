@@ -113,10 +113,14 @@ private struct JudgementDraft {
         }
     }
 
+    /// By rule.
+    var selRecords: [String: [Int]] = [:]
+
     mutating func logged(_ assertion: SnapshotLog.Assertion) {
         // A sensor that reads nominal now has outlived what was logged, unless the log alone is proof.
         if known, !assertion.rule.logSuffices { return }
         findings.append((assertion.rule, assertion.evidence))
+        selRecords[assertion.rule.id, default: []].append(assertion.recordID)
     }
 
     /// A finding of quality, so that the good readings beside this one do not make their document healthy.
@@ -135,9 +139,11 @@ private struct JudgementDraft {
         }
         let instant = MonotonicInstant(nanoseconds: 0)
         let judged = byRule.values.map { rule, evidence in
-            Finding(
+            var finding: Finding = Finding(
                 rule: rule, component: component, confidence: .confirmed, firstSeen: instant, lastSeen: instant,
                 evidence: Array(evidence.prefix(LatchedFinding.evidenceLimit)))
+            finding.selRecords = selRecords[rule.id]
+            return finding
         }
         .sorted { ($1.severity, $0.id) < ($0.severity, $1.id) }
         let verdict = verdict(of: byRule.values.map(\.rule))

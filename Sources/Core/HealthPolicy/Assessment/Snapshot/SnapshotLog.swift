@@ -6,6 +6,7 @@ struct SnapshotLog {
         let rule: Rule
         let component: Component
         let evidence: String
+        let recordID: Int
         fileprivate let sensor: ComponentKey
     }
 
@@ -38,7 +39,10 @@ struct SnapshotLog {
                 if entry.module == nil { open = open.filter { $0.rule != rule.id || $1.assertion.sensor != key } }
             } else {
                 open[place] = (
-                    order, Assertion(rule: rule, component: component, evidence: Evidence.log(entry), sensor: key)
+                    order,
+                    Assertion(
+                        rule: rule, component: component, evidence: Evidence.log(entry), recordID: entry.recordID,
+                        sensor: key)
                 )
             }
         }

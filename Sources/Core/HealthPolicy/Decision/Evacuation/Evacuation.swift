@@ -153,11 +153,12 @@ struct Evacuation: Equatable, Sendable {
         let isPinned: Bool = context.view.faults?.contains { $0.code == "crash" && $0.subject == context.node } == true
         let remedy = isPinned ? "" : "; forewarn drain \(context.node) does not wait"
         // An empty node matters too if its power-off is held up.
+        let obstacle: String =
+            (names.isEmpty ? "is not marked as evacuated: \(failed)" : reason) + (isOnlyRateLimited ? remedy : "")
         return Proposal.wait(reason).raising(
             .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
-            "\(context.node) is unhealthy (\(choice.causes.map(\.label).commaList)) and "
-                + (names.isEmpty ? "is not marked as evacuated: \(failed)" : reason)
-                + (isOnlyRateLimited ? remedy : ""))
+            brief: "\(context.node) is unhealthy and \(obstacle)",
+            "\(context.node) is unhealthy (\(choice.causes.map(\.label).commaList)) and \(obstacle)")
     }
 
     // MARK: - Watching
@@ -246,13 +247,15 @@ struct Evacuation: Equatable, Sendable {
         if route.isOpen { return .underWay(route.proposal.then(handshake.advance(route, choice, context))) }
         guard route.proposal.isWaiting else { return .underWay(route.proposal) }
         if let withdrawal = withdraw(route) { return .underWay(withdrawal) }
-        var causes: [String] = []
+        var (causes, explained): ([String], Int) = ([], 0)
         switch gate.preview {
         case .needed(let request): return .underWay(.preview(request, "Simulating why workload has stayed"))
-        case .ready(let preview): causes = PlacementCheck(preview, gate.keeper).reasonsToStay
+        case .ready(let preview):
+            let check: PlacementCheck = PlacementCheck(preview, gate.keeper)
+            (causes, explained) = (check.groupedReasonsToStay, check.reasonsToStay.count)
         case .failed: break
         }
-        if causes.count < context.workload.count {
+        if explained < context.workload.count {
             causes.append("another move is blocked by \(route.proposal.gate.closedInWords)")
         }
         let names: String = context.workload.map(\.id).commaList

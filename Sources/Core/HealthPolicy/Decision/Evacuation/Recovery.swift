@@ -26,6 +26,14 @@ struct Recovery: Equatable, Sendable {
             afterEvacuations: evacuations.count { input.age(of: $0) < DecisionConfiguration.relapseWindow })
     }
 
+    /// nil if the node is not healthy, or waits for an operator.
+    func remainingDwell(_ input: DecisionInput) -> Duration? {
+        guard let age: Duration = healthy.age(at: input.now), isCleared || configuration.recoversByItself else {
+            return nil
+        }
+        return isCleared ? .zero : max(.zero, dwell(input) - age)
+    }
+
     func isOver(_ input: DecisionInput) -> Bool {
         healthy.age(at: input.now).map { isCleared || configuration.recoversByItself && $0 >= dwell(input) } == true
     }

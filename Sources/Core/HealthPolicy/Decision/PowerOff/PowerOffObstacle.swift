@@ -58,7 +58,9 @@ struct PowerOffObstacle {
         }
         // A node is unknown for a moment while it checks a suspicion.
         if !status.isFitToFence {
-            return Self(status.health == .unknown ? .transient : .lasting, "\(name) is \(status.health.rawValue)")
+            return Self(
+                status.health == .unknown ? .transient : .lasting,
+                "\(name) is \(status.health.rawValue)" + (status.why.map { " (\($0))" } ?? ""))
         }
         return status.hold == true
             ? Self(.lasting, "an operator holds \(name); forewarn unhold on \(name) lifts it") : nil

@@ -162,7 +162,8 @@ struct SelfPowerOff: Equatable, Sendable {
         }
         let remedy =
             context.view.quorumRisk(without: node) == nil
-            ? "fix that, or" : "only if corosync-quorumtool -s shows more total votes than the quorum,"
+            ? "it is powered off as soon as that is repaired, or you can"
+            : "only if corosync-quorumtool -s shows more total votes than the quorum,"
         let byHand: String =
             [context.keeper.fencePathProved(to: node)].closed.isEmpty
             ? "stonith_admin --fence \(node)" : "run systemctl poweroff on \(node)"
@@ -345,6 +346,8 @@ extension Proposal {
         _ obstacle: String
     ) -> Proposal {
         let label: String = context.assessment.findings.first { $0.id == cause }?.label ?? Finding.label(ofID: cause)
-        return raising(code, if: condition, "\(context.node) should be powered off (\(label)), \(obstacle)")
+        return raising(
+            code, if: condition, brief: "\(context.node) should be powered off, \(obstacle)",
+            "\(context.node) should be powered off (\(label)), \(obstacle)")
     }
 }

@@ -1,0 +1,129 @@
+import AgentAPI
+import AgentConfiguration
+import HealthModel
+import HealthPolicy
+import HealthTestKit
+import PartRecords
+import Testing
+
+@testable import Notifications
+
+/// A command or a message about one part, at the shipped timings.
+@Suite struct PartNoticeTests {
+    private func twoFaultyDrives() throws -> Server {
+        var server = try Server()
+        server.measurements["disk"] = ["sda": "S1", "sdb": "S2"].map {
+            Server.part(.drive, $0, [.pendingSectors: 3], serial: $1)
+        }
+        server.run()
+        return server
+    }
+
+    @Test(arguments: ["sdb", "/dev/sdb", "sdb (M)", "s2", "id-sdb"])
+    func clearingOneMissingDriveKeepsTheOther(name: String) throws {
+        var server = try twoFaultyDrives()
+        server.measurements["disk"] = [Server.part(.drive, "sdc", serial: "S3")]
+        #expect(server.headlines() == [])
+        #expect(server.stage.status.faults.map { $0.advice.contains("forewarn clear S") } == [true, true])
+        try server.clear(name)
+        #expect(server.headlines() == ["CLEARED a: sdb (M) is degraded (drive.pending-sectors)"])
+        #expect(server.stage.status.faults.map(\.title) == ["sda (M)"])
+    }
+
+    @Test func anOverrideFollowsItsSerialNumber() throws {
+        var server = try twoFaultyDrives()
+        server.assessor.setOverrides([HealthOverride(component: "S2", effect: .ignore, reason: "test")])
+        server.run()
+        #expect(server.stage.status.faults.map(\.title) == ["sda (M)"])
+        server.measurements["disk"] = ["sda": "S2", "sdb": "S1"].map {
+            Server.part(.drive, $0, [.pendingSectors: 3], serial: $1)
+        }
+        server.run()
+        #expect(server.stage.status.faults.map(\.title) == ["sdb (M)"])
+    }
+
+    @Test func eachDoublingIsSentAndTheWorstCountIsKept() throws {
+        var server = try Server()
+        let sent = [3.0, 5, 6, 11, 24, 30].map { count in
+            server.drive([.pendingSectors: count])
+            return server.run().count
+        }
+        #expect(sent == [1, 0, 1, 0, 1, 0])
+        try server.restartDaemon()
+        #expect(server.run().isEmpty)
+        #expect(server.ack("sda") == true)
+        #expect(server.run().first?.text.contains("pending sectors 30") == true)
+    }
+
+    @Test func unreadableSectorsOnTheLastCopyAreCritical() throws {
+        var server = try Server("min_severity = 'critical'")
+        server.mirrorDrive()
+        server.drive([.pendingSectors: 40])
+        #expect(server.run().isEmpty)
+        server.uses[0].carries[0].redundancy?.working = 1
+        let text = try #require(server.run().first).text
+        #expect(text.contains("last copy of the data in md0") && text.contains("Back up the data now"))
+    }
+
+    @Test func aMutedPartHidesNoOtherAndIsSummarised() throws {
+        var server = try twoFaultyDrives()
+        var mute = NotificationsDocument.Mute(until: .max, owner: "root", reason: "swap")
+        mute.components = ["drive/id-sda"]
+        server.stage.status.notifications = NotificationsDocument(monitorRunning: true, channels: [], mute: nil)
+        server.stage.status.notifications?.partMutes = [mute]
+        server.measurements["disk"] = ["sda": "S1", "sdb": "S2"].map {
+            Server.part(.drive, $0, [.pendingSectors: $0 == "sda" ? 4 : 12], serial: $1)
+        }
+        #expect(server.run().flatMap(\.notifications).map(\.component) == ["sdb (M)"])
+        server.stage.status.notifications?.partMutes = []
+        #expect(
+            server.run().flatMap(\.notifications).map(\.evidence) == [
+                ["Still open: sda (M) is degraded (drive.pending-sectors)"]
+            ])
+    }
+
+    @Test func aFaultThatCameAndWentDuringAMuteIsSummarised() throws {
+        var server = try Server()
+        let mute = NotificationsDocument.Mute(until: Stage.epoch + 500, owner: "root", reason: "swap")
+        server.stage.status.notifications = NotificationsDocument(monitorRunning: true, channels: [], mute: mute)
+        server.heat(101)
+        #expect(server.run().isEmpty)
+        server.heat(40)
+        #expect(server.run().isEmpty)
+        try server.stage.restart()
+        let summary = try #require(server.run().first)
+        #expect(summary.severity == "critical" && summary.text.contains("Came and went: CPU Temp"))
+    }
+
+    @Test func theHeartbeatStopsWhileNoChannelDelivers() throws {
+        var stage = try Stage(
+            "[[channel]]\nurl = 'http://localhost'\n[[channel]]\ntype = 'heartbeat'\nurl = 'http://localhost'")
+        #expect(!stage.run().isEmpty)
+        stage.state.tested("webhook", failure: DeliveryFailure(reason: "wrong password"))
+        try stage.restart()
+        #expect(stage.run(300).isEmpty)
+        #expect(stage.state.health(of: stage.configuration.channels[0]).error == "wrong password")
+        stage.state.tested("webhook", failure: nil)
+        #expect(!stage.run().isEmpty && stage.state.health(of: stage.configuration.channels[0]).error == nil)
+    }
+
+    @Test func aCrashIsOneMessageAndItsEndAnother() throws {
+        var stage = try Stage()
+        stage.run()
+        (stage.status.cluster.nodes[1].online, stage.status.cluster.nodes[1].unclean) = (false, true)
+        stage.status.peer[0].freshness = .stale
+        #expect(stage.run(10).isEmpty)
+        stage.status.cluster.nodes[1].unclean = false
+        stage.status.cluster.nodes[1].lastFencing = FencingRecord(
+            action: "off", succeeded: true, completed: stage.now.wall)
+        stage.status.cluster.transition = .idle
+        let pages = stage.run(300)
+        #expect(pages.map(\.title) == ["[Forewarn] CRITICAL b: the node was fenced and is offline"])
+        #expect(pages.flatMap(\.notifications).map(\.kind) == [.peer, .fencing])
+        #expect(pages.first?.text.contains("forewarn recover b") == true)
+        stage.status.cluster.nodes[1].online = true
+        #expect(stage.run(60).isEmpty)
+        stage.status.peer[0].freshness = .fresh
+        #expect(stage.headlines() == ["RESOLVED b: the node is back"])
+    }
+}
