@@ -88,6 +88,11 @@ package enum ChannelTest {
             let queued: String = outcome.queued > 0 ? " (\(outcome.queued) queued)" : ""
             StandardStream.output.line(Printable.clean("\(outcome.channel): \(result)\(queued)", limit: 1000))
         }
+        if reply.outcomes.contains(where: { $0.error != nil }) {
+            StandardStream.output.line(
+                "Correct that and test again. A channel counts as failing until it delivers, and a heartbeat stops while all do."
+            )
+        }
         if let problem: String = reply.problem { return fail(1, Printable.clean(problem, limit: 1000)) }
         return reply.outcomes.allSatisfy { $0.error == nil } ? 0 : 1
     }

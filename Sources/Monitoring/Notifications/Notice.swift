@@ -47,7 +47,7 @@ struct Notice: Codable, Equatable, Sendable {
     var evidence: [String]
     /// What Forewarn did, or would have done.
     var action: String
-    let advice: String
+    var advice: String
     /// Seconds since 1970.
     var startedAt: Int64
     var endedAt: Int64?

@@ -91,7 +91,11 @@ struct NotifierState: Codable, Sendable {
             peers.update(status)
             var found: Problems = Problems(status, peers: peers, isBlockSent: events.isBlockSent, at: now.wall)
             found.present += failingChannels(at: now)
-            found.hide(mutedParts)
+            // A part's mute does not cover its first critical fault.
+            let critical: [Notice] = found.present.filter {
+                $0.severity == .critical && problems.active[$0.id]?.severity != .critical
+            }
+            found.hide(mutedParts.subtracting(critical.map(\.id)))
             let changes: [Notice] = problems.update(found, delay: delay, at: now)
             return changes + events.update(ledger, status, peers: earlier, active: problems.active)
         case .failure(let error):

@@ -57,6 +57,12 @@ struct EventTracker: Codable, Equatable, Sendable {
                     (event.severity, event.change) = (.warning, .progress)
                 }
             }
+            // The notice of the peer's absence pages.
+            if requests.contains(entry), phase == .done {
+                (event.severity, event.change, event.advice) = (
+                    .warning, .progress, "Repair that node before you power it on."
+                )
+            }
             events.append(event)
         }
         for node in status.cluster.nodes where node.name != status.node {

@@ -36,7 +36,14 @@ struct ProblemTracker: Codable, Sendable {
         debounce.nextPoll()
         courses = (courses ?? [:]).filter { abs(now.wall - ($1.resolvedAt ?? now.wall)) < Self.flapWindow }
         var changes: [Notice] = problems.present.compactMap { problem in
-            guard let known: Notice = active[problem.id] else { return begin(problem, problems, delay: delay, at: now) }
+            // A fault that returns after its repair is news, even before the first one's end has been sent.
+            guard let known: Notice = active[problem.id],
+                known.startedAt == problem.startedAt
+                    || problems.dismissed[problem.id]?.contains(known.startedAt) != true
+            else {
+                if active[problem.id] != nil { courses?[problem.id] = nil }
+                return begin(problem, problems, delay: delay, at: now)
+            }
             return follow(problem, known: known, problems, delay: delay, at: now)
         }
         let present: Set<String> = Set(problems.present.map(\.id))

@@ -17,6 +17,8 @@ struct Problems: Sendable {
     private(set) var afterRepair: String?
     /// The daemon's newest record of each hardware problem, by notice id.
     private(set) var records: [String: ProblemDocument] = [:]
+    /// By ID, when those problems began that a repair or an operator has ended.
+    private(set) var dismissed: [String: [Int64?]] = [:]
     private var otherLevels: [String: [String: Int]] = [:]
     private var keepsRecords: Bool = false
     private var isHealthUnknown: Bool = false
@@ -62,6 +64,9 @@ struct Problems: Sendable {
         }
         withheld.formUnion(
             (status.alarmDetails ?? []).filter { !duty.reports($0) }.map { Self.notice($0, status, at: time).id })
+        for record in status.problems ?? [] where [.cleared, .replaced, .acknowledged].contains(record.outcome) {
+            dismissed[Notice.id(.finding, key: record.id), default: []].append(record.startedAt)
+        }
         for record in (status.problems ?? []) + open { records[Notice.id(.finding, key: record.id)] = record }
         unknownIDs = Set(
             status.assessment.findings.map {
