@@ -23,6 +23,7 @@ let package = Package(
         .executable(name: "forewarn-probe", targets: ["forewarn-probe"]),
         .executable(name: "forewarn-actuator", targets: ["forewarn-actuator"]),
         .executable(name: "forewarn-monitor", targets: ["forewarn-monitor"]),
+        .executable(name: "forewarn-kubernetes", targets: ["forewarn-kubernetes"]),
         .executable(name: "fence_forewarn", targets: ["fence_forewarn"]),
     ],
     dependencies: [
@@ -54,9 +55,10 @@ let package = Package(
         // Pure: no I/O and no clock.
         .target(name: "HealthModel", swiftSettings: strict),
         .target(
-            name: "HealthPolicy",
+            name: "HealthAssessment",
             dependencies: ["HealthModel", .product(name: "RealModule", package: "swift-numerics")],
             swiftSettings: strict),
+        .target(name: "HealthPolicy", dependencies: ["HealthAssessment", "HealthModel"], swiftSettings: strict),
         .target(name: "AgentCore", dependencies: ["HealthModel", "HealthPolicy"], swiftSettings: strict),
 
         // What entered a decision, kept to be run through the policy again.
@@ -115,7 +117,8 @@ let package = Package(
             ],
             swiftSettings: strict),
         .target(
-            name: "HealthStore", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
+            name: "HealthStore", dependencies: ["HealthAssessment", "HealthModel", "LinuxAccess"], swiftSettings: strict
+        ),
 
         .target(name: "ActuatorClient", dependencies: ["HealthModel", "LinuxAccess"], swiftSettings: strict),
 
@@ -160,7 +163,8 @@ let package = Package(
         .target(
             name: "Assessing",
             dependencies: [
-                "CArchive", "DriveData", "HealthModel", "HealthPolicy", "LinuxAccess", "ReportFormats", "TerminalText",
+                "CArchive", "DriveData", "HealthAssessment", "HealthModel", "LinuxAccess", "ReportFormats",
+                "TerminalText",
             ],
             swiftSettings: strict),
         .target(
@@ -171,7 +175,9 @@ let package = Package(
             swiftSettings: strict),
         .target(
             name: "Measuring",
-            dependencies: ["Assessing", "HealthModel", "HealthPolicy", "ReportFormats", "TerminalText"],
+            dependencies: [
+                "Assessing", "HealthAssessment", "HealthModel", "HealthPolicy", "ReportFormats", "TerminalText",
+            ],
             swiftSettings: strict),
 
         // Tell.
@@ -182,7 +188,8 @@ let package = Package(
                 .product(name: "NIOPosix", package: "swift-nio"), .product(name: "NIOHTTP1", package: "swift-nio"),
             ],
             swiftSettings: strict),
-        .target(name: "PartRecords", dependencies: ["AgentAPI", "HealthModel", "HealthPolicy"], swiftSettings: strict),
+        .target(
+            name: "PartRecords", dependencies: ["AgentAPI", "HealthAssessment", "HealthModel"], swiftSettings: strict),
         .target(
             name: "HealthAgent",
             dependencies: [
@@ -219,7 +226,14 @@ let package = Package(
                 .map { .embedInCode("Page/\($0)") },
             swiftSettings: strict),
 
+        // Other cluster managers.
+        .target(
+            name: "KubernetesAdapter", dependencies: ["Curl", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(name: "SlurmAdapter", dependencies: ["AgentAPI", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+
         // Executables: no logic.
+        .executableTarget(
+            name: "forewarn-kubernetes", dependencies: ["KubernetesAdapter", argumentParser], swiftSettings: strict),
         .executableTarget(
             name: "forewarn-monitor", dependencies: ["CServiceMemory", "MonitorService", argumentParser],
             swiftSettings: strict),
@@ -228,7 +242,8 @@ let package = Package(
         .executableTarget(
             name: "forewarn",
             dependencies: [
-                "AgentAPI", "Assessing", "Notifications", "Operations", "Replay", "SensorHistory", argumentParser,
+                "AgentAPI", "Assessing", "Notifications", "Operations", "Replay", "SensorHistory", "SlurmAdapter",
+                argumentParser,
             ],
             swiftSettings: strict),
         .executableTarget(
@@ -252,6 +267,7 @@ let package = Package(
         .target(
             name: "HealthTestKit", dependencies: ["ClusterModel", "HealthModel", "HealthPolicy", "LinuxAccess"],
             swiftSettings: strict),
+        .testTarget(name: "AdapterTests", dependencies: ["KubernetesAdapter", "SlurmAdapter"], swiftSettings: strict),
         .testTarget(name: "ArchitectureTests", swiftSettings: strict),
         .testTarget(
             name: "CommandLineTests", dependencies: ["AgentAPI", "Assessing", "HealthModel", "TerminalText"],
@@ -422,7 +438,8 @@ if let names: String = Context.environment["FOREWARN_TARGETS"], !names.isEmpty {
 // `make fuzz` only (lab/fuzz): no ordinary build knows of the fuzzers.
 if Context.environment["FOREWARN_FUZZ"] != nil {
     let decoders = [
-        "Assessing", "BMCProbe", "DeviceEvents", "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "History",
+        "Assessing", "BMCProbe", "DeviceEvents", "DiskProbe", "DriveData", "HealthAssessment", "HealthModel",
+        "HealthPolicy", "History",
         "KernelProbe", "LinuxAccess", "NICProbe", "ProbeRuntime", "ReportFormats", "SystemProbe", "TerminalText",
         "Operations", "RAIDProbe", "RedfishProbe", "UPSProbe",
     ]
@@ -433,8 +450,7 @@ if Context.environment["FOREWARN_FUZZ"] != nil {
 // Targets are grouped by role: Sources/ROLE/TARGET and Tests/ROLE/TARGET.
 let roles: [String] = [
     "Core", "Formats", "Probes", "Agent", "Configuration", "Actuation", "Commands", "Monitoring", "Platform",
-    "Executables",
-    "Development",
+    "Adapters", "Executables", "Development",
 ]
 for target in package.targets {
     target.path = roles.map { "\(target.type == .test ? "Tests" : "Sources")/\($0)/\(target.name)" }

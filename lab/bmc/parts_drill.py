@@ -66,11 +66,12 @@ def last_mails(site: Site, *words: str) -> str:
 def name_parts(site: Site, page: Any) -> None:
     module = DELL.sensor("DIMM A3")
     site.says("mute CNLOD0092B0002 --for 1h", "about power supply 2")
+    site.says("mute 'power supply 2' --for 2h", "about power supply 2 until")
     set_value(site.directory, SUPPLY, 0x03)
     set_value(site.directory, DELL.sensor("PS Redundancy"), 0x02)
     site.server.log_memory_error(module)
     site.drives[2].pending = 48
-    text = site.says("status", "power supply 2", "forewarn clear 'DIMM A3'", "pending sectors 48")
+    text = site.says("status", "Part: power supply 2", "forewarn clear 'DIMM A3'", "pending sectors 48")
     site.check("PS Redundancy" not in text, "one failed supply is two problems")
     site.check("power supply" not in site.until("a page", lambda: site.received("subject")[site.mails_read])["body"], "muted")
     page.shows("#log", "DIMM A3", "ncorrectable")

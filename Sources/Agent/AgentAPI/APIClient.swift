@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import Glibc
+package import HealthModel
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
@@ -20,6 +21,12 @@ package struct APIClient: Sendable {
 
     package func status() async throws(APIError) -> StatusDocument {
         try APIClient.decode(StatusDocument.self, try await get("/v1/status"))
+    }
+
+    /// Unknown if it has expired.
+    package func verdict() async throws(APIError) -> NodeVerdict {
+        try APIClient.decode(NodeVerdict.self, try await get("/v1/verdict")).current(
+            at: Int64(Date().timeIntervalSince1970))
     }
 
     package func explain() async throws(APIError) -> ExplainDocument {

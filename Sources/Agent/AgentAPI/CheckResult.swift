@@ -1,4 +1,4 @@
-internal import HealthModel
+package import HealthModel
 internal import TerminalText
 
 /// `forewarn check`: a status in the format of the Monitoring Plugins guidelines, for Nagios and Icinga.
@@ -9,15 +9,22 @@ package struct CheckResult: Equatable, Sendable {
         fileprivate var label: String { ["OK", "WARNING", "CRITICAL", "UNKNOWN"][Int(rawValue)] }
     }
 
+    package enum Scope: Sendable {
+        case status
+        /// The status, with sensor readings.
+        case sensors
+        case hardware
+    }
+
     package let state: State
     /// The summary with its performance data, then one line per further problem, and what would not work.
     package let lines: [String]
 
     /// Prints the result and returns the exit code. Errors go to standard output too, where the monitoring system reads them.
-    package static func run(socket: String, includesSensors: Bool, timeout: Duration? = nil) async -> Int32 {
+    package static func run(socket: String, scope: Scope, timeout: Duration? = nil) async -> Int32 {
         let late: CheckResult = CheckResult(APIError(.unreachable, "forewarnd did not answer within the timeout."))
         let result: CheckResult = await withTaskGroup { group in
-            group.addTask { await query(APIClient(socket: socket), includesSensors: includesSensors) }
+            group.addTask { await query(APIClient(socket: socket), scope) }
             if let timeout {
                 group.addTask {
                     try? await Task.sleep(for: timeout)
@@ -32,9 +39,10 @@ package struct CheckResult: Equatable, Sendable {
         return min(output.end(result.state.rawValue, program: "forewarn"), State.unknown.rawValue)
     }
 
-    private static func query(_ client: APIClient, includesSensors: Bool) async -> CheckResult {
+    private static func query(_ client: APIClient, _ scope: Scope) async -> CheckResult {
         do throws(APIError) {
-            return CheckResult(try await client.status(), sensors: includesSensors ? try await client.sensors() : nil)
+            if scope == .hardware { return CheckResult(try await client.verdict()) }
+            return CheckResult(try await client.status(), sensors: scope == .sensors ? try await client.sensors() : nil)
         } catch {
             return CheckResult(error)
         }
@@ -50,6 +58,17 @@ package struct CheckResult: Equatable, Sendable {
     package init(_ error: APIError) {
         state = .unknown
         lines = ["FOREWARN UNKNOWN - \(Self.text(error.message))"]
+    }
+
+    /// For node-problem-detector, which reads 1 as a problem and any higher code as unknown.
+    package init(_ verdict: NodeVerdict) {
+        lines = [verdict.summary.withoutControls]
+        state =
+            switch verdict.state {
+            case .healthy, .degraded: .ok
+            case .evacuate, .recovering: .warning
+            case .unknown: .unknown
+            }
     }
 
     package init(_ status: StatusDocument, sensors: SensorsDocument? = nil) {

@@ -62,6 +62,8 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     /// When this node's recovery dwell and the move interval will both have ended, in seconds since 1970; nil if neither
     /// runs, or if something else is waited for.
     package var pacingEndsAt: Int64?
+    /// nil from an older agent.
+    package var verdict: NodeVerdict?
 
     package init(
         node: String, mode: String, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],

@@ -1,5 +1,6 @@
 internal import AgentAPI
 internal import FoundationEssentials
+internal import HealthModel
 internal import LinuxAccess
 internal import NIOHTTP1
 internal import WebServing
@@ -23,6 +24,7 @@ struct APIRoutes: Sendable {
         }
         switch (request.head.method, path) {
         case (.GET, "/v1/status"): return APIRoutes.answer(await loop.status())
+        case (.GET, "/v1/verdict"): return await verdict(target?.queryItems ?? [])
         case (.GET, "/v1/explain"): return await explain(target?.queryItems ?? [])
         case (.GET, "/v1/sensors"): return APIRoutes.answer(await loop.sensors())
         case (.GET, "/v1/journal"): return APIRoutes.answer(RecentJournalDocument(entries: await loop.recentJournal()))
@@ -49,6 +51,19 @@ struct APIRoutes: Sendable {
     }
 
     // MARK: - Questions
+
+    /// With `?while=STATE` the answer waits until the state is another, for at most ten seconds.
+    private func verdict(_ query: [URLQueryItem]) async -> WebResponse {
+        if let state = query.first(where: { $0.name == "while" })?.value.flatMap(NodeVerdict.State.init(rawValue:)) {
+            await withTaskGroup { group in
+                group.addTask { await loop.verdictLeaves(state) }
+                group.addTask { try? await Task.sleep(for: .seconds(10)) }
+                await group.next()
+                group.cancelAll()
+            }
+        }
+        return APIRoutes.answer(await loop.verdict)
+    }
 
     private func metrics() async -> WebResponse {
         let text: String = await Metrics(status: loop.status(), sensors: loop.sensors()).text

@@ -184,6 +184,10 @@ package actor AgentRuntime {
         return status
     }
 
+    var verdict: NodeVerdict { agent.machine.verdict }
+
+    func verdictLeaves(_ state: NodeVerdict.State) async { await wait { self.verdict.state != state } }
+
     func inventory() -> InventoryDocument { keeper.records.inventory(node: agent.machine.node, readings) }
 
     func events() -> EventsDocument { keeper.records.events(node: agent.machine.node, readings) }

@@ -34,7 +34,7 @@ struct StatusBuilder {
         (status.readiness, status.replicas) = (machine.cluster.view.map(readiness), current.replicas)
         status.recovering = machine.cluster.view.flatMap(recovering)
         if let view = machine.cluster.view, view.hasSeveralPeers { describeTargets(in: view, &status) }
-        status.pacingEndsAt = pacingEnd(status)
+        (status.pacingEndsAt, status.verdict) = (pacingEnd(status), machine.verdict)
         status.protection = Protection(status)
         return status
     }

@@ -1,4 +1,4 @@
-package import HealthPolicy
+package import HealthAssessment
 internal import LinuxAccess
 
 /// The drives' days in a file of their own, replaced as a whole: a frame of 32 bytes, then the ledger's own bytes.

@@ -80,7 +80,7 @@ package struct Replayer: Sendable {
             assessor.dayIs(day)
             assessor.received(report, at: entry.at)
         case .assessed:
-            assessor.peersReported(Array(statements.values), in: cluster)
+            if let instant = cluster.peerLinkWorkedAt(statements.values) { assessor.peerLinkWorked(at: instant) }
             assessment = assessor.assess(at: entry.at)
         case .view(let view):
             cluster = .view(view)

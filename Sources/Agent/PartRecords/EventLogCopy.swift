@@ -1,6 +1,6 @@
 internal import AgentAPI
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 
 /// The newest entries of the BMC's event log, and the advisories among those that are new.
 struct EventLogCopy: Codable, Sendable {

@@ -1,6 +1,6 @@
 internal import AgentAPI
+internal import HealthAssessment
 package import HealthModel
-internal import HealthPolicy
 
 /// An operator's command that has just ended findings.
 package enum Dismissal: Sendable {

@@ -1,6 +1,6 @@
 package import AgentAPI
+package import HealthAssessment
 package import HealthModel
-package import HealthPolicy
 
 /// What the daemon keeps for operators rather than for decisions: problems, parts, the event log and a mute. It does no I/O.
 /// Its JSON is `problems.json`, so new stored members must be optional.
@@ -70,7 +70,8 @@ package struct NodeRecords: Codable, Sendable {
     }
 
     package func names(of reading: ComponentReading) -> PartNames {
-        PartNames(reading.component, title: reading.title, serial: part(of: reading)?.serial)
+        let part: Part? = part(of: reading)
+        return PartNames(reading.component, title: reading.title, serial: part?.serial, place: part?.location)
     }
 
     // MARK: - Documents

@@ -1,6 +1,6 @@
 internal import AgentAPI
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 
 /// The faults of one component that have not been shown to be over.
 struct OpenProblem: Codable, Sendable {
@@ -42,7 +42,11 @@ struct OpenProblem: Codable, Sendable {
     }
 
     var names: PartNames? {
-        shown.first.map { PartNames($0.finding.component, title: document.title, serial: document.part?.serial) }
+        shown.first.map {
+            PartNames(
+                $0.finding.component, title: document.title, serial: document.part?.serial,
+                place: document.part?.location)
+        }
     }
 
     /// With advice for this situation, and a command that names this part.

@@ -1,6 +1,6 @@
 internal import AgentAPI
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 
 /// Matches components to the physical parts in FRU data and SMBIOS. A doubtful match is no match: a wrong serial number
 /// gets the wrong part replaced.

@@ -1,6 +1,6 @@
 internal import AgentAPI
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 
 /// This node's open and past problems.
 struct ProblemBook: Codable, Sendable {

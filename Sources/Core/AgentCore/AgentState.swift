@@ -14,6 +14,8 @@ package struct AgentState: Codable, Equatable, Sendable {
     /// Why the state before this one was written over, until a person has reloaded the daemon; nil if none was. It stands here
     /// because this file can be written on a full disk, and no other.
     package var loss: String?
+    /// nil without a recent incident, and before 0.4.0.
+    package var verdict: VerdictTracker.Record?
 
     package init(
         decision: DecisionState = DecisionState(), assessor: AssessorMemory = AssessorMemory(), mode: String? = nil,

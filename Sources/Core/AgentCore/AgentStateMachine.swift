@@ -53,6 +53,7 @@ package struct AgentStateMachine {
     private let hooks: Hooks
     private var modes: ModeControl
     private var startup: StartupGuard
+    private var verdicts: VerdictTracker
     private var channel: StatementChannel = StatementChannel()
     private var notifiesUntil: MonotonicInstant?
     private var quiet: QuietPeriod = QuietPeriod()
@@ -88,6 +89,7 @@ package struct AgentStateMachine {
         persistence = StatePersistence(stored)
         modes = ModeControl(configured: settings.mode, recorded: state.mode)
         startup = StartupGuard(state, release: run.release, at: now.instant)
+        verdicts = VerdictTracker(state.verdict)
         powerOffs = PowerOffAlarms(state.decision.fenced)
         evaluatedAt = now.instant
         moment = now
@@ -113,6 +115,14 @@ package struct AgentStateMachine {
 
     /// The cluster mutation of the agent's own that has been requested and cannot be recalled.
     package var underWay: Action? { pending.flatMap { $0.isSent && !$0.action.kind.isStatement ? $0.action : nil } }
+
+    package var verdict: NodeVerdict {
+        var verdict: NodeVerdict = verdicts.verdict
+        if startup.isWaiting(at: now) { verdict.blockedBy = .startup }
+        if engine.state.hold != nil { verdict.blockedBy = .hold }
+        if mode != .act { verdict.blockedBy = .mode }
+        return verdict
+    }
 
     package var checkpoint: Checkpoint {
         Checkpoint(
@@ -331,13 +341,17 @@ package struct AgentStateMachine {
             return .stating
         }
         review()
+        if settings.isStandalone {
+            standalone.observe(assessment.health, of: node, at: now)
+            decision = Decision(standalone: assessment, held: engine.state.held, at: now)
+            return .stating
+        }
         let input: DecisionInput = nextInput()
         let next: Decision = hooks.step(&engine, input)
-        if startup.blocks(next, input, mode: mode, node: node) || settings.isStandalone
+        if startup.blocks(next, at: now, mode: mode, node: node)
             || memo?.covers(ShadowMemo(assessment, engine, cluster, at: now)) == true
         {
             out.record(.step(next, input, .unchanged))
-            if settings.isStandalone { decision = standalone.decision(from: next, input, node: node) }
             return .stating
         }
         switch next.step {
@@ -365,6 +379,7 @@ package struct AgentStateMachine {
     /// Brings up to date what a step is decided on.
     private mutating func review() {
         assess()
+        startup.observe(assessment)
         let (release, local, releases) = (run.release, node, cluster.statements.releases)
         changeMode { $0.compare(version: release, of: local, with: releases) }
         expireHold()
@@ -654,6 +669,7 @@ package struct AgentStateMachine {
             return result
         }
         engine.cleared(keeping: remaining)
+        verdicts.cleared()
         let isDangerous: Bool = remaining.contains { $0.consequence == .corruptsData && $0.confidence == .confirmed }
         if !lifted.isEmpty, !isDangerous { ledger.cleared() }
         out.record(parts == nil ? .cleared(result) : .checkpoint(checkpoint))
@@ -705,8 +721,13 @@ package struct AgentStateMachine {
     // MARK: - Shared steps
 
     private mutating func assess() {
-        assessor.peersReported(cluster.statements.all, in: cluster.knowledge)
+        if let instant = cluster.knowledge.peerLinkWorkedAt(cluster.statements.all) {
+            assessor.peerLinkWorked(at: instant)
+        }
         assessment = assessor.assess(at: now)
+        verdicts.observe(
+            assessment, settings.decision.dwellRule, validFor: settings.decision.peerTimeToLive, at: now,
+            wall: Int64(moment.wall))
         out.record(.assessed)
     }
 
@@ -719,7 +740,7 @@ package struct AgentStateMachine {
         var state: AgentState = AgentState(
             decision: pending?.stateToSave(engine) ?? engine.state, assessor: assessor.memory, mode: modes.recorded,
             ledger: ledger, release: startup.provedRelease, loss: persistence.loss)
-        state.assessor.carried = nil
+        (state.assessor.carried, state.verdict) = (nil, verdicts.record)
         persistence.save(state, &out)
     }
 

@@ -16,7 +16,7 @@ package protocol AssessorPort: Sendable {
     /// The cluster was read.
     mutating func workloadUses(_ paths: WorkloadPaths?)
     var paths: WorkloadPaths? { get }
-    mutating func peersReported(_ statements: [NodeStatement], in cluster: ClusterKnowledge)
+    mutating func peerLinkWorked(at instant: MonotonicInstant)
     /// What must outlive the daemon.
     var memory: AssessorMemory { get }
     /// What a drive's own tests said; nil of anything else.
@@ -49,7 +49,7 @@ extension AssessorPort {
     }
     package mutating func demote(_ rules: [String]) {}
     package mutating func workloadUses(_ paths: WorkloadPaths?) {}
-    package mutating func peersReported(_ statements: [NodeStatement], in cluster: ClusterKnowledge) {}
+    package mutating func peerLinkWorked(at instant: MonotonicInstant) {}
     package var paths: WorkloadPaths? { nil }
 }
 

@@ -19,13 +19,17 @@ package struct StartupGuard: Sendable {
         deadline = now.advanced(by: Self.timeout)
     }
 
-    mutating func blocks(_ decision: Decision, _ input: DecisionInput, mode: AgentMode, node: String) -> Bool {
-        if input.assessment.complete { (deadline, provedRelease) = (nil, release) }
-        let isUpgraded: Bool = provedRelease != release
+    private var isUpgraded: Bool { provedRelease != release }
+
+    mutating func observe(_ assessment: Assessment) {
+        if assessment.complete { (deadline, provedRelease) = (nil, release) }
+    }
+
+    func isWaiting(at now: MonotonicInstant) -> Bool { deadline.map { isUpgraded || now < $0 } == true }
+
+    mutating func blocks(_ decision: Decision, at now: MonotonicInstant, mode: AgentMode, node: String) -> Bool {
         alarm = nil
-        guard let deadline, isUpgraded || input.now < deadline, case .act(let action) = decision.step,
-            mode.allows(action)
-        else { return false }
+        guard isWaiting(at: now), case .act(let action) = decision.step, mode.allows(action) else { return false }
         switch action.kind {
         case .standby, .requestPowerOff: break
         default: guard action.movesWorkload else { return false }

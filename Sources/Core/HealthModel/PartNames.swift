@@ -4,9 +4,11 @@ package struct PartNames: Sendable {
     /// What messages call it.
     package let title: String
     package let serial: String?
+    /// Its slot, such as "power supply 2". Several components can share it.
+    package let place: String?
 
-    package init(_ component: Component, title: String? = nil, serial: String? = nil) {
-        (self.component, self.title, self.serial) = (component, title ?? component.name, serial)
+    package init(_ component: Component, title: String? = nil, serial: String? = nil, place: String? = nil) {
+        (self.component, self.title, self.serial, self.place) = (component, title ?? component.name, serial, place)
     }
 
     package func includes(_ name: String) -> Bool {

@@ -1,5 +1,5 @@
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 
 /// How many readings an assessor takes in and judges in one second of one core.
 enum AssessorThroughput {

@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// `forewarn-measure throughput`: how many readings a second one core takes in and judges, and how soon after an
 /// assessment of 500 components it is decided.

@@ -15,7 +15,7 @@ struct Forewarn: AsyncParsableCommand {
             EXAMPLES:
               forewarn scan      Check this machine's hardware
               forewarn status    See whether the pair is protected
-              forewarn drain     Empty this node for maintenance
+              forewarn leave     Take this node out for maintenance
             """,
         version: AgentVersion.text,
         groupedSubcommands: [
@@ -27,15 +27,15 @@ struct Forewarn: AsyncParsableCommand {
                 ]),
             CommandGroup(
                 name: "Maintenance",
-                subcommands: [
-                    Drain.self, Undrain.self, Leave.self, Rejoin.self, Recover.self, Hold.self, Unhold.self, Clear.self,
-                    Ack.self, Mute.self, Unmute.self,
-                    SelfTest.self, CheckHost.self, AbortMigration.self,
-                ]),
+                subcommands: [Leave.self, Rejoin.self, Drain.self, Undrain.self, Hold.self, Unhold.self]),
+            CommandGroup(
+                name: "Repair",
+                subcommands: [Recover.self, Clear.self, Ack.self, Mute.self, Unmute.self, SelfTest.self]),
             CommandGroup(name: "Review", subcommands: [Explain.self, Report.self, Verdict.self, Replay.self]),
             CommandGroup(
                 name: "Setup",
                 subcommands: [Setup.self, Protect.self, Doctor.self, BMC.self, TestFence.self, Notify.self]),
+            CommandGroup(name: "Automatic", subcommands: [CheckHost.self, AbortMigration.self, SlurmCheck.self]),
         ])
 
     @Option(help: "The daemon's socket.", completion: .file())

@@ -89,18 +89,21 @@ final class CurlHandle {
     /// - Parameters:
     ///   - upload: what is sent under `CURLOPT_UPLOAD`.
     ///   - limit: most bytes to receive, headers included.
-    func perform(upload: [UInt8] = [], limit: Int, dialogue: SMTPDialogue? = nil) throws(TransferError) -> Reply {
+    ///   - consume: is given the body so far, and removes what it has used. It returns false to end the transfer.
+    func perform(
+        upload: [UInt8] = [], limit: Int, dialogue: SMTPDialogue? = nil, consume: ((inout [UInt8]) -> Bool)? = nil
+    ) throws(TransferError) -> Reply {
         let buffers: Buffers = Buffers(upload: upload, limit: limit)
         defer { withExtendedLifetime(buffers) { reset() } }
         attach(buffers)
-        buffers.dialogue = dialogue
+        (buffers.dialogue, buffers.consume) = (dialogue, consume)
         if dialogue != nil { set(CURLOPT_VERBOSE, 1) }
         message.pointee = 0
         check(ccurl_set_pointer(handle, CURLOPT_ERRORBUFFER, message))
         if let optionError { throw optionError }
         let code: CURLcode = ccurl_perform(handle)
         guard buffers.room >= 0 else { throw TransferError(.oversized, "the response is larger than \(limit) bytes") }
-        guard code == CURLE_OK else {
+        guard code == CURLE_OK || buffers.isEnded else {
             throw TransferError(
                 code, message: Printable.clean(String(cString: message), limit: 256), serverKey: buffers.serverKey)
         }
@@ -111,7 +114,7 @@ final class CurlHandle {
         for option in [CURLOPT_WRITEDATA, CURLOPT_HEADERDATA, CURLOPT_READDATA, CURLOPT_DEBUGDATA] {
             check(ccurl_set_pointer(handle, option, Unmanaged.passUnretained(buffers).toOpaque()))
         }
-        check(ccurl_set_callback(handle, CURLOPT_WRITEFUNCTION) { Buffers.at($3).receive($0, $1 * $2, into: \.body) })
+        check(ccurl_set_callback(handle, CURLOPT_WRITEFUNCTION) { Buffers.at($3).receiveBody($0, $1 * $2) })
         check(
             ccurl_set_callback(handle, CURLOPT_HEADERFUNCTION) { Buffers.at($3).receive($0, $1 * $2, into: \.headers) })
         check(ccurl_set_callback(handle, CURLOPT_READFUNCTION) { Buffers.at($3).send($0, $1 * $2) })
@@ -142,6 +145,8 @@ private final class Buffers {
     var headers: [UInt8] = []
     var body: [UInt8] = []
     var dialogue: SMTPDialogue?
+    var consume: ((inout [UInt8]) -> Bool)?
+    private(set) var isEnded: Bool = false
     private(set) var room: Int
     private(set) var serverKey: String?
     private var upload: ArraySlice<UInt8>
@@ -160,6 +165,15 @@ private final class Buffers {
         guard room >= 0 else { return 0 }
         self[keyPath: part] += UnsafeRawBufferPointer(start: data, count: count)
         return count
+    }
+
+    func receiveBody(_ data: UnsafeRawPointer, _ count: Int) -> Int {
+        let taken: Int = receive(data, count, into: \.body)
+        guard taken > 0, let consume else { return taken }
+        let before: Int = body.count
+        isEnded = !consume(&body)
+        room += before - body.count
+        return isEnded ? 0 : taken
     }
 
     func send(_ data: UnsafeMutableRawPointer, _ capacity: Int) -> Int {

@@ -13,6 +13,8 @@ package final class HTTPClient: HTTPSender {
         /// Basic authentication, sent without waiting for a challenge.
         package var credentials: (username: String, password: Secret)?
         package var proxy: String?
+        /// Connects here instead of to the URL's host.
+        package var unixSocket: String?
         /// Most bytes to receive, headers included.
         package var limit: Int = 1 << 20
 
@@ -47,6 +49,23 @@ package final class HTTPClient: HTTPSender {
 
     /// Returns the response, whatever its status.
     package func send(_ request: Request, timeout: Duration) throws(TransferError) -> Response {
+        try exchange(request, timeout: timeout, consume: nil)
+    }
+
+    /// Passes on each line of the body as it arrives, until `take` returns false. `limit` applies to one line.
+    package func stream(_ request: Request, timeout: Duration, lines take: @escaping ([UInt8]) -> Bool)
+        throws(TransferError) -> Response
+    {
+        try exchange(request, timeout: timeout) { body in
+            guard let end: Int = body.lastIndex(of: UInt8(ascii: "\n")) else { return true }
+            defer { body.removeSubrange(...end) }
+            return body[..<end].split(separator: UInt8(ascii: "\n")).allSatisfy { take(Array($0)) }
+        }
+    }
+
+    private func exchange(_ request: Request, timeout: Duration, consume: ((inout [UInt8]) -> Bool)?)
+        throws(TransferError) -> Response
+    {
         handle.begin(url: request.url, protocols: "http,https", trust: trust, timeout: timeout)
         handle.set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1))
         handle.set(CURLOPT_USERAGENT, "forewarn")
@@ -54,11 +73,12 @@ package final class HTTPClient: HTTPSender {
         handle.set(CURLOPT_HTTPHEADER, request.headers + ["Expect:"])
         if let body = request.body { handle.set(body: body) }
         if let proxy = request.proxy { handle.set(CURLOPT_PROXY, proxy) }
+        if let path = request.unixSocket { handle.set(CURLOPT_UNIX_SOCKET_PATH, path) }
         if let credentials = request.credentials {
             handle.set(CURLOPT_USERNAME, credentials.username)
             handle.set(CURLOPT_PASSWORD, credentials.password)
         }
-        let reply: CurlHandle.Reply = try handle.perform(limit: request.limit)
+        let reply: CurlHandle.Reply = try handle.perform(limit: request.limit, consume: consume)
         var headers: [String: String] = [:]
         for line in String(decoding: reply.headers, as: UTF8.self).split(whereSeparator: \.isNewline) {
             let parts: [Substring] = line.split(separator: ":", maxSplits: 1)

@@ -16,6 +16,16 @@ package enum Hardening {
         try SystemCall.run("renounce new privileges of", "this process") { clinux_set_no_new_privileges() }
     }
 
+    /// Changes from root to the user nobody, in the group that may use a socket. It does nothing until the socket exists
+    /// and is open to its group. A container needs this because that group has another number on each host.
+    package static func leaveRoot(forSocket path: String) throws(SystemCallError) {
+        var status: stat = stat()
+        guard geteuid() == 0, stat(path, &status) == 0, status.st_mode & S_IWGRP != 0 else { return }
+        try SystemCall.run("drop the groups of", "this process") { setgroups(0, nil) }
+        try SystemCall.run("join the group of", path) { [group = status.st_gid] in setgid(group) }
+        try SystemCall.run("change the user of", "this process") { setuid(65534) }
+    }
+
     /// Whether this process could still leave a core dump.
     package static var canDumpCore: Bool {
         var limit = rlimit()

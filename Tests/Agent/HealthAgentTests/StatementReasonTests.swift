@@ -2,6 +2,7 @@ import HealthModel
 import Testing
 
 @testable import AgentCore
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 @Suite struct StatementReasonTests {

@@ -1,6 +1,7 @@
 import HealthModel
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// That a controller is there does not mean that anything behind it was read.

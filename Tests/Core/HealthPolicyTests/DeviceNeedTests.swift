@@ -1,6 +1,7 @@
 import HealthModel
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// Who needs a part, and what else of its group still works.

@@ -1,6 +1,7 @@
 import HealthModel
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// The rows for drives whose counters grow, under the daemon's assessor.

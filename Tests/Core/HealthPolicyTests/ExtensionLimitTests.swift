@@ -2,6 +2,7 @@ import HealthModel
 import HealthTestKit
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// An extension may never report a class that leads to a power-off (design: privilege separation).

@@ -2,6 +2,7 @@ import HealthModel
 import HealthTestKit
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// A node that is to be switched off is still a node: found by the simulation (docs/development/simulation.md), told here alone.

@@ -1,6 +1,7 @@
 import HealthModel
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// What a link counted since the node began says in a file what it was; the daemon asks what it is now.

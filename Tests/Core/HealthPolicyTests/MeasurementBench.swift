@@ -1,6 +1,7 @@
 import HealthModel
 import HealthTestKit
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// One assessor with rows of our own, one probe that measures, one clock that stands still.

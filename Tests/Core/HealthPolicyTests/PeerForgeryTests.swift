@@ -1,6 +1,7 @@
 import HealthModel
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// Whoever may write the peer's attribute can make it unknown for a moment, and not for good.

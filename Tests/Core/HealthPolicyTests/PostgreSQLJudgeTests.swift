@@ -1,6 +1,7 @@
 import HealthModel
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// Both PostgreSQL agents offer a standby for promotion while its replay is paused or its WAL receiver is stalled.

@@ -2,6 +2,7 @@ import HealthModel
 import HealthTestKit
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// A finding ends when what raised it is well again, also on a part that has not everything which its row asks for.

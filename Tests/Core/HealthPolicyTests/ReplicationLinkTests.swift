@@ -2,6 +2,7 @@ import HealthModel
 import HealthTestKit
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// The link that carries replication: what the senses say of it, and what the gate makes of that.

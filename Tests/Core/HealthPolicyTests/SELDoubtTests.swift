@@ -2,6 +2,7 @@ import HealthModel
 import HealthTestKit
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// The doubt about what an ill BMC wrote leaves room for real errors.

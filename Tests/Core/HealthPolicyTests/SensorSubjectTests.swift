@@ -1,5 +1,6 @@
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 @Suite struct SensorSubjectTests {

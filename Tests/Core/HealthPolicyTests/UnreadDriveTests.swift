@@ -3,6 +3,7 @@ import HealthModel
 import HealthTestKit
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// A node does not get better because its drives cannot be read, or because its daemon starts anew.

@@ -1,6 +1,7 @@
 import HealthModel
 import HealthTestKit
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// A node with a real assessor and a real engine on a simulated pair, and a way to make happen what is only supposed.
@@ -121,7 +122,7 @@ struct WhatIfStage {
 
 extension SensorReading {
     /// As it reads when it is broken in this way.
-    fileprivate func broken(_ manner: Hypothesis.Manner) -> SensorReading {
+    fileprivate func broken(_ manner: SupposedPart.Manner) -> SensorReading {
         switch manner {
         case .supplyFails: .powerSupply(name, bits: 0b11, number: sensorNumber)
         case .fanStops: .fan(name, 100, number: sensorNumber)

@@ -11,12 +11,15 @@ import Testing
     static let actuation: Set<String> = ["ActuatorClient", "Cluster", "PowerControl", "CFreeIPMI", "Operations"]
 
     static let forbidden: [(String, Set<String>)] = [
-        ("forewarn-probe", actuation.union(["HealthPolicy", "AgentCore", "Assessing", "CArchive"])),
+        ("forewarn-probe", actuation.union(["HealthAssessment", "AgentCore", "Assessing", "CArchive"])),
         ("forewarnd", ["Cluster", "CXML", "Curl", "PowerControl", "CFreeIPMI", "ProbeRuntime", "ReportFormats"]),
-        ("forewarn-monitor", actuation.union(["HealthPolicy", "ProbeRuntime"])),
-        ("forewarn-actuator", ["HealthPolicy", "PowerControl", "Curl", "ProbeRuntime"]),
-        ("fence_forewarn", ["HealthPolicy", "Cluster", "AgentConfiguration"]),
+        ("forewarn-monitor", actuation.union(["HealthAssessment", "ProbeRuntime"])),
+        ("forewarn-actuator", ["HealthAssessment", "PowerControl", "Curl", "ProbeRuntime"]),
+        ("fence_forewarn", ["HealthAssessment", "Cluster", "AgentConfiguration"]),
         ("forewarn", ["HealthAgent", "ProbeRuntime"]),
+        ("forewarn-kubernetes", actuation.union(["HealthAssessment", "NIOCore"])),
+        ("SlurmAdapter", actuation.union(["HealthAssessment"])),
+        ("Assessing", ["HealthPolicy"]),
     ]
 
     @Test(arguments: forbidden)
@@ -36,7 +39,9 @@ import Testing
     @Test func modelAndPolicyImportTheStandardLibraryOnly() throws {
         let tree = try SourceTree.read("Sources")
         #expect(tree.imports(of: "HealthModel").isEmpty)
-        #expect(tree.imports(of: "HealthPolicy") == ["HealthModel", "RealModule"])
+        #expect(tree.imports(of: "HealthAssessment") == ["HealthModel", "RealModule"])
+        #expect(tree.imports(of: "HealthPolicy") == ["HealthAssessment", "HealthModel"])
+        #expect(!tree.modules(reachedFrom: "PartRecords").contains("HealthPolicy"))
         #expect(tree.imports(of: "AgentCore") == ["HealthModel", "HealthPolicy"])
         // Seeds run on several threads; each by itself is alone.
         #expect(

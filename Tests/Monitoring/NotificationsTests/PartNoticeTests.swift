@@ -65,6 +65,79 @@ import Testing
         #expect(text.contains("last copy of the data in md0") && text.contains("Back up the data now"))
     }
 
+    @Test(arguments: [[StateName.smartFailed], []])
+    func nobodyIsToldToReplaceTheLastCopy(states: [StateName]) throws {
+        var server = try Server()
+        server.mirrorDrive()
+        server.uses[0].carries[0].redundancy?.working = 1
+        server.drive([.reallocatedSectors: 900], states)
+        #expect(try #require(server.run().first).text.contains("Do not pull this drive"))
+    }
+
+    @Test func acknowledgedSectorsCountAgainOnTheLastCopy() throws {
+        var server = try Server("min_severity = 'critical'")
+        server.mirrorDrive()
+        server.drive([.pendingSectors: 4])
+        server.run()
+        #expect(server.ack("sda") == true)
+        #expect(server.run().isEmpty)
+        server.uses[0].carries[0].redundancy?.working = 1
+        #expect(try #require(server.run().first).text.contains("Back up the data now"))
+    }
+
+    @Test func aFaultThatReturnsRightAfterItsClearIsSentAgain() throws {
+        var server = try Server()
+        server.drive([.pendingSectors: 3])
+        #expect(server.run().count == 1)
+        #expect(server.ack("sda") == true)
+        server.drive([.pendingSectors: 4])
+        #expect(server.headlines().contains { $0.hasPrefix("WARNING a: sda") })
+    }
+
+    @Test func aSharedSerialNumberJoinsNoDrives() throws {
+        var server = try Server()
+        server.measurements["disk"] = ["sda", "sdb"].map { Server.part(.drive, $0, serial: "USB") }
+        server.run()
+        let readings = server.assessor.readings(at: server.now)
+        #expect(try server.records.part(named: "sda", readings).components.map(\.id) == ["id-sda"])
+        let refusal = #expect(throws: PartChoice.Refusal.self) { try server.records.part(named: "USB", readings) }
+        #expect(refusal?.message.hasSuffix("Use one of id-sda, id-sdb") == true)
+    }
+
+    @Test func aKickedMemberEndsWithItsRebuildWhateverElseIsMissing() throws {
+        var server = try Server()
+        func member(_ name: String, working: Int, isSpare: Bool? = nil) -> DeviceUse {
+            let redundancy = Redundancy(members: 2, working: working, needed: 1)
+            return DeviceUse(
+                component: Server.part(.drive, name).component,
+                carries: [Carried(kind: .array, name: "md0", redundancy: redundancy, isSpare: isSpare)])
+        }
+        func drives(_ names: String...) -> [Measurement] {
+            names.map { Server.part(.drive, $0, $0 == "sda" ? [.pendingSectors: 3] : [:], serial: $0) }
+        }
+        (server.measurements["disk"], server.uses) = (
+            drives("sda", "sdb", "sdz"), [member("sda", working: 1, isSpare: true), member("sdb", working: 1)]
+        )
+        server.run()
+        (server.measurements["disk"], server.uses) = (
+            drives("sdb", "sdc"), ["sdb", "sdc"].map { member($0, working: 2) }
+        )
+        server.run()
+        #expect(server.records.replacedDrives(server.assessor, at: server.now).map(\.id) == ["id-sda"])
+    }
+
+    @Test func aMutedPartThatBecomesCriticalIsSentOnce() throws {
+        var server = try twoFaultyDrives()
+        var mute = NotificationsDocument.Mute(until: .max, owner: "root", reason: "ordered")
+        mute.components = ["drive/id-sda"]
+        server.stage.status.notifications = NotificationsDocument(monitorRunning: true, channels: [], mute: nil)
+        server.stage.status.notifications?.partMutes = [mute]
+        server.measurements["disk"] = ["sda": "S1", "sdb": "S2"].map {
+            Server.part(.drive, $0, [.pendingSectors: 3], $0 == "sda" ? [.smartFailed] : [], serial: $1)
+        }
+        #expect(server.headlines(4000).count { $0.hasPrefix("CRITICAL a: sda") } == 1)
+    }
+
     @Test func aMutedPartHidesNoOtherAndIsSummarised() throws {
         var server = try twoFaultyDrives()
         var mute = NotificationsDocument.Mute(until: .max, owner: "root", reason: "swap")

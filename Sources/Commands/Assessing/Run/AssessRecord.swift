@@ -1,6 +1,6 @@
 internal import FoundationEssentials
+package import HealthAssessment
 package import HealthModel
-package import HealthPolicy
 internal import ReportFormats
 
 /// One line of `forewarn assess -o json`: one component of one file, or a file without any. docs/reference/assess.md is the

@@ -1,5 +1,5 @@
+package import HealthAssessment
 internal import HealthModel
-package import HealthPolicy
 internal import LinuxAccess
 internal import ReportFormats
 

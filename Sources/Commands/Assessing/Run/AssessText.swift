@@ -1,5 +1,5 @@
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 internal import LinuxAccess
 internal import ReportFormats
 

@@ -1,5 +1,5 @@
+package import HealthAssessment
 package import HealthModel
-package import HealthPolicy
 package import ReportFormats
 
 /// What one document says.

@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 internal import LinuxAccess
 internal import ReportFormats
 

@@ -1,5 +1,5 @@
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 internal import ReportFormats
 
 /// Gathers the files of recorded Redfish services from a directory or archive, so that each is assessed as one server.

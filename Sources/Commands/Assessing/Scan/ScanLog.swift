@@ -1,5 +1,5 @@
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 internal import ReportFormats
 
 /// Explains the findings of a scan that come from the BMC's event log: how to dismiss each entry.

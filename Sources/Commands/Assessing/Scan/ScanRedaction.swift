@@ -1,5 +1,5 @@
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 internal import ReportFormats
 
 /// Removes serial numbers, addresses and free text from a scan, and keeps what its verdicts depend on.

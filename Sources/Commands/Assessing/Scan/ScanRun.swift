@@ -1,7 +1,7 @@
 internal import FoundationEssentials
 internal import Glibc
+package import HealthAssessment
 internal import HealthModel
-package import HealthPolicy
 internal import LinuxAccess
 internal import ReportFormats
 internal import TerminalText

@@ -1,5 +1,5 @@
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 internal import ReportFormats
 internal import TerminalText
 

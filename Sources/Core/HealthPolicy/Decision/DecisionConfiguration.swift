@@ -72,15 +72,7 @@ extension DecisionConfiguration {
         return upsServers?.contains { ["localhost", "127", "::1", short(node)].contains(short($0)) }
     }
 
-    /// Evacuations within so long make the recovery dwell longer.
-    package static let relapseWindow = Duration.seconds(7 * 86_400)
-    /// Times the first dwell: 10 and 30 minutes, 1, 2 and 6 hours (ScanCore's steps after thermal shutdowns:
-    /// https://github.com/ClusterLabs/anvil, Anvil/Tools/ScanCore.pm).
-    private static let relapseFactors = [1, 3, 6, 12, 36]
-
-    /// - Parameter evacuations: of the node within the window, the present one included.
-    package func recoveryDwell(afterEvacuations evacuations: Int) -> Duration {
-        let place = min(max(evacuations, 1), Self.relapseFactors.count) - 1
-        return min(recoveryDwell * Self.relapseFactors[place], recoveryDwellLimit)
+    package var dwellRule: RecoveryDwell.Rule {
+        RecoveryDwell.Rule(first: recoveryDwell, limit: recoveryDwellLimit, endsByItself: recoversByItself)
     }
 }

@@ -307,10 +307,10 @@ package struct DecisionEngine: Equatable, Sendable {
         peers.knowledge(of: node, at: now)
     }
 
-    /// The gate for moving what runs on `source`.
     /// Until this node's recovery dwell ends; nil if it does not end by itself.
     package func remainingDwell(_ input: DecisionInput) -> Duration? { evacuation.recovery.remainingDwell(input) }
 
+    /// The gate for moving what runs on `source`.
     package func gateKeeper(_ input: DecisionInput, _ view: ClusterView, source: String) -> GateKeeper {
         gateFacts.keeper(input, view, source: source)
     }

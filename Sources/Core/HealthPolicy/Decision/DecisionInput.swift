@@ -37,6 +37,18 @@ package enum ClusterKnowledge: Codable, Equatable, Sendable {
     indirect case view(ClusterView)
     /// The last attempt failed, one sentence.
     case unreachable(String)
+
+    /// When a peer's status was last read with a working service link. nil for an empty node, which gains nothing by haste
+    /// and would be no target for its whole recovery dwell.
+    package func peerLinkWorkedAt(_ statements: some Sequence<NodeStatement>) -> MonotonicInstant? {
+        guard case .view(let view) = self,
+            view.resources.contains(where: { $0.nodes.contains(view.localNode) && $0.isWorkload })
+        else { return nil }
+        return statements.compactMap { entry in
+            guard entry.node != view.localNode, case .statement(let peer) = entry.reading else { return nil }
+            return peer.link == true ? entry.readAt : nil
+        }.max()
+    }
 }
 
 package enum PreviewKnowledge: Codable, Equatable, Sendable {

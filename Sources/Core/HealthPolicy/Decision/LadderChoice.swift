@@ -44,10 +44,6 @@ package struct LadderChoice: Equatable, Sendable {
     }
 }
 
-extension Finding {
-    var isUrgent: Bool { consequence != .none || isSharedStop || cutsService == true }
-}
-
 extension Assessment {
     /// It calls for the node's power-off.
     var corruptsData: Bool { LadderChoice.wanted(by: self)?.rung == .powerOff }

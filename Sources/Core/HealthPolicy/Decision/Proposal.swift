@@ -1,4 +1,4 @@
-import HealthModel
+package import HealthModel
 
 /// One component's contribution to a decision. The empty proposal waits and reports nothing.
 struct Proposal {
@@ -56,6 +56,12 @@ struct Proposal {
 }
 
 extension Decision {
+    /// What a server without Pacemaker reports in place of a decision.
+    package init(standalone assessment: Assessment, held: Rung, at now: MonotonicInstant) {
+        let proposal: Proposal = .wait("This server is standalone: its hardware is monitored and nothing is moved")
+        self.init(proposal, for: LadderChoice.wanted(by: assessment), held: held, at: now)
+    }
+
     init(_ proposal: Proposal, for choice: LadderChoice?, held: Rung, at now: MonotonicInstant) {
         self.init(
             decidedAt: now, wanted: proposal.wanted ?? choice?.rung ?? held, held: held,

@@ -283,10 +283,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     /// Those of them that only advise: what can corrupt data is acted on whatever its record.
     package var demoted: [String] {
-        belowFloor.filter { id in
-            let rule = RuleBook.rule(id) ?? MeasurementBook.standard.rows.first { $0.rule.id == id }?.rule
-            return rule?.consequence != .corruptsData
-        }
+        belowFloor.filter { !RuleFacts.corruptsData($0) }
     }
 }
 

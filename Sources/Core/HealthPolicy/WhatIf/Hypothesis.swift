@@ -1,9 +1,9 @@
-package import HealthModel
+internal import HealthModel
 
 /// One thing that could be otherwise than it is. What would follow from it is never said here: it is found out by
 /// deciding anew (`Situation`).
 package enum Hypothesis: Hashable, Sendable {
-    case fails(Part)
+    case fails(SupposedPart)
     /// A suspicion is confirmed by further readings.
     case confirmed(finding: String, component: String)
     /// A finding is no longer found; one that is latched was cleared by a person as well.
@@ -33,30 +33,6 @@ package enum Hypothesis: Hashable, Sendable {
     /// Everything stays as it is for so long.
     case later(Duration)
 
-    /// A component that can fail, and how.
-    package struct Part: Hashable, Sendable {
-        package var probe: String
-        package var kind: ComponentKind
-        package var id: String
-        package var name: String
-        package var manner: Manner
-        /// Another one of its group is lost already.
-        package var isAnother: Bool
-    }
-
-    package enum Manner: String, Hashable, Sendable, CaseIterable {
-        case supplyFails = "failed"
-        case fanStops = "stopped"
-        case warms = "reached its upper non-critical threshold"
-        case overheats = "reached its upper critical threshold"
-        case trips = "reached its upper non-recoverable threshold"
-        case losesBits = "had an uncorrectable error"
-        case railFails = "fell below its lower critical threshold"
-        case slotFails = "reported a fault"
-        case driveFails = "went offline"
-        case linkFails = "lost its carrier"
-    }
-
     /// After it nothing is as fresh as before: it has to be the last one.
     var isLater: Bool { if case .later = self { true } else { false } }
 
@@ -68,7 +44,7 @@ package enum Hypothesis: Hashable, Sendable {
         }
     }
 
-    var part: Part? { if case .fails(let part) = self { part } else { nil } }
+    var part: SupposedPart? { if case .fails(let part) = self { part } else { nil } }
 }
 
 extension Hypothesis {

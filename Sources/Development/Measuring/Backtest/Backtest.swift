@@ -1,5 +1,5 @@
 internal import FoundationEssentials
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// `forewarn-measure backtest`: every time series of a data folder.
 package enum Backtest {

@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// Measures the predictor and the baselines on one file of a time series.
 struct FileBacktest {

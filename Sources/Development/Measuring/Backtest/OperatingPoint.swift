@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// The predictor's thresholds. Fixed here; nothing is chosen on the files that are measured.
 enum OperatingPoint {

@@ -1,6 +1,6 @@
 internal import Assessing
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 internal import ReportFormats
 internal import TerminalText
 

@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// Fits the curve from score to chance, and cross-validates that fit by drive.
 struct Recalibration: Codable, Equatable, Sendable {

@@ -1,6 +1,6 @@
 internal import Assessing
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 internal import ReportFormats
 
 /// `forewarn-measure judge`: every file of a data folder through the same reading and judging as `forewarn assess`, and

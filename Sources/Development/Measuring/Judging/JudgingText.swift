@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 
 extension Judging.Report {
     /// As a person reads it.

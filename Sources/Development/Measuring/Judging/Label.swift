@@ -1,6 +1,6 @@
 internal import FoundationEssentials
+internal import HealthAssessment
 internal import HealthModel
-internal import HealthPolicy
 
 /// One row of labels.csv: what an engineer reads from one component of one file.
 struct Label: Equatable, Sendable {

@@ -1,4 +1,4 @@
-package import HealthPolicy
+package import HealthAssessment
 
 /// One drive's days in a time series file.
 package struct DriveHistory: Sendable {

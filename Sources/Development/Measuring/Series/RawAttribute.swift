@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// The meaning of a raw value in a file that carries attribute numbers and a model name, and no attribute names.
 enum RawAttribute {

@@ -1,5 +1,5 @@
 internal import FoundationEssentials
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// Reads a time series file drive by drive. Only one drive's days are in memory; a drive's rows stand together.
 struct SeriesReader {

@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// One row of a time series file.
 struct SeriesRow {

@@ -1,4 +1,4 @@
-internal import HealthPolicy
+internal import HealthAssessment
 
 /// What the rows of a file show of how its drives were drawn.
 struct SeriesShape: Equatable, Sendable {

@@ -2,6 +2,7 @@ import Cluster
 import HealthModel
 import Testing
 
+@testable import HealthAssessment
 @testable import HealthPolicy
 
 /// Every cell, asked of the real scheduler.

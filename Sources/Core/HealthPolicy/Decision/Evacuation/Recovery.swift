@@ -4,44 +4,37 @@ import HealthModel
 /// healthy dwell that grows with each recent evacuation.
 struct Recovery: Equatable, Sendable {
     private let configuration: DecisionConfiguration
-    private var healthy: ConditionTimer
+    private var dwell: RecoveryDwell
     private var evacuations: [Stamp]
-    private var isCleared: Bool
 
     init(_ record: EngineCheckpoint, _ configuration: DecisionConfiguration) {
         self.configuration = configuration
-        healthy = ConditionTimer(since: record.wellSince)
-        (evacuations, isCleared) = (record.state.evacuations ?? [], record.state.mayRecover == true)
+        dwell = RecoveryDwell(healthySince: record.wellSince, isCleared: record.state.mayRecover == true)
+        evacuations = record.state.evacuations ?? []
     }
 
     func save(to record: inout EngineCheckpoint) {
-        record.wellSince = healthy.since
-        (record.state.evacuations, record.state.mayRecover) = (evacuations.nilIfEmpty, isCleared ? true : nil)
+        record.wellSince = dwell.healthySince
+        (record.state.evacuations, record.state.mayRecover) = (evacuations.nilIfEmpty, dwell.isCleared ? true : nil)
     }
 
     var hasStamps: Bool { !evacuations.isEmpty }
 
-    private func dwell(_ input: DecisionInput) -> Duration {
-        configuration.recoveryDwell(
-            afterEvacuations: evacuations.count { input.age(of: $0) < DecisionConfiguration.relapseWindow })
+    private func recent(_ input: DecisionInput) -> Int {
+        evacuations.count { input.age(of: $0) < RecoveryDwell.Rule.relapseWindow }
     }
 
     /// nil if the node is not healthy, or waits for an operator.
     func remainingDwell(_ input: DecisionInput) -> Duration? {
-        guard let age: Duration = healthy.age(at: input.now), isCleared || configuration.recoversByItself else {
-            return nil
-        }
-        return isCleared ? .zero : max(.zero, dwell(input) - age)
+        dwell.remaining(configuration.dwellRule, incidents: recent(input), at: input.now)
     }
 
-    func isOver(_ input: DecisionInput) -> Bool {
-        healthy.age(at: input.now).map { isCleared || configuration.recoversByItself && $0 >= dwell(input) } == true
-    }
+    func isOver(_ input: DecisionInput) -> Bool { remainingDwell(input) == .zero }
 
     /// A healthy node gives up the urgent level at once, so that a peer with an urgent fault can go below it.
     func endUrgency(_ context: DecisionContext) -> Proposal? {
         guard context.held == .evacuate, context.local.transientHealth.level == .urgent, context.workload.isEmpty,
-            healthy.since != nil, context.keeper.answers(to: LadderStep.of(.avoid).gate).isOpen
+            dwell.healthySince != nil, context.keeper.answers(to: LadderStep.of(.avoid).gate).isOpen
         else { return nil }
         return switch context.preview(.level(.evacuate, on: context.node)) {
         case .needed(let request): Proposal(step: .preview(request))
@@ -53,34 +46,27 @@ struct Recovery: Equatable, Sendable {
 
     /// Gives a waiting proposal the reason why the node stays evacuated.
     func explain(_ proposal: Proposal, _ context: DecisionContext) -> Proposal {
-        let start = "The node has been healthy for \((healthy.age(at: context.now) ?? .zero).inSeconds)"
-        let dwell = dwell(context.input)
+        let start = "The node has been healthy for \((dwell.healthySince?.age(at: context.now) ?? .zero).inSeconds)"
+        let length = configuration.dwellRule.length(after: recent(context.input))
         return proposal.then(
-            !configuration.recoversByItself && !isCleared
+            !configuration.recoversByItself && !dwell.isCleared
                 ? .wait("\(start) and stays evacuated until forewarn clear \(context.node)")
                 : .wait(
-                    "\(start) of its recovery dwell of \(dwell.inSeconds); it stays evacuated until then, or until forewarn clear \(context.node)",
-                    until: healthy.since?.advanced(by: dwell)))
+                    "\(start) of its recovery dwell of \(length.inSeconds); it stays evacuated until then, or until forewarn clear \(context.node)",
+                    until: dwell.healthySince?.advanced(by: length)))
     }
 
-    mutating func observe(_ input: DecisionInput) {
-        if input.assessment.health == .red { return relapse() }
-        healthy.update(input.assessment.health != .unknown && input.assessment.complete, at: input.now)
-    }
+    mutating func observe(_ input: DecisionInput) { dwell.observe(input.assessment, at: input.now) }
 
-    mutating func restartDwell() { healthy.reset() }
+    mutating func restartDwell() { dwell.restart() }
 
-    /// A clear does not cover a fault that outlasts or follows it.
-    mutating func relapse() {
-        healthy.reset()
-        isCleared = false
-    }
+    mutating func relapse() { dwell.relapse() }
 
-    mutating func cleared() { (isCleared, evacuations) = (true, []) }
+    mutating func cleared() { (dwell.isCleared, evacuations) = (true, []) }
 
     mutating func evacuated(at stamp: Stamp, forOwnFault: Bool) {
         if forOwnFault { evacuations = evacuations.suffix(7) + [stamp] }
-        isCleared = false
+        dwell.isCleared = false
     }
 
     mutating func redate(_ earlier: Stamp, to stamp: Stamp) {

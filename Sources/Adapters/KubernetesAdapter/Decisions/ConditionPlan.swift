@@ -1,0 +1,24 @@
+internal import HealthModel
+
+/// When a node writes its two conditions, and with what.
+enum ConditionPlan {
+    /// - Parameter trouble: why the daemon cannot be read; nil if it can.
+    /// - Returns: nil if those that are published will do.
+    static func step(_ verdict: NodeVerdict, trouble: String?, published: [HardwareCondition], at now: Int64)
+        -> [HardwareCondition]?
+    {
+        let current: NodeVerdict = verdict.current(at: now)
+        let message: String = (current.state == .unknown ? trouble : nil) ?? current.summary
+        var isDue: Bool = false
+        let conditions: [HardwareCondition] = [HardwareCondition.degraded, HardwareCondition.failing].map { type in
+            var next: HardwareCondition = HardwareCondition(type, current, message: message, at: now)
+            let last: HardwareCondition? = published.first { $0.type == type && $0.status == next.status }
+            next.changedAt = last?.changedAt ?? now
+            isDue =
+                isDue || last?.reason != next.reason || last?.message != message
+                || abs(now - (last?.writtenAt ?? 0)) >= HardwareCondition.heartbeat
+            return next
+        }
+        return isDue ? conditions : nil
+    }
+}

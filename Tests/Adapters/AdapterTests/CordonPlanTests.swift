@@ -1,0 +1,148 @@
+import HealthModel
+import Testing
+
+@testable import KubernetesAdapter
+
+@Suite struct CordonPlanTests {
+    /// Applies the plans' real patches.
+    private struct Cluster {
+        var objects = Dictionary(uniqueKeysWithValues: ["a", "b", "c"].map { ($0, nodeObject($0)) })
+        var budget = DrainBudget.standard
+
+        var nodes: [KubeNode] { objects.values.map(KubeNode.init).sorted { $0.name < $1.name } }
+        var cordoned: [String] { nodes.filter(\.isCordoned).map(\.name) }
+
+        mutating func edit(_ name: String, _ patch: JSONValue) { objects[name] = objects[name]?.merged(patch) }
+
+        mutating func cordon(_ name: String, _ isOn: Bool) { edit(name, ["spec": ["unschedulable": .bool(isOn)]]) }
+
+        @discardableResult mutating func report(_ name: String, _ state: NodeVerdict.State) -> CordonPlan {
+            edit(name, status(verdict(state)))
+            return settle()
+        }
+
+        @discardableResult mutating func settle() -> CordonPlan {
+            for _ in 0..<3 {
+                for change in CordonPlan(nodes, budget: budget, at: now).changes {
+                    edit(change.node.name, change.patch(at: now))
+                }
+            }
+            let plan = CordonPlan(nodes, budget: budget, at: now)
+            #expect(plan.changes.isEmpty, "it comes to rest")
+            return plan
+        }
+    }
+
+    @Test func aFailingNodeIsCordonedUntilItsDwellEnds() {
+        var cluster = Cluster()
+        #expect(cluster.report("a", .degraded).draining.isEmpty && cluster.cordoned == [])
+        #expect(cluster.report("a", .evacuate).draining.map(\.name) == ["a"])
+        for state in [NodeVerdict.State.recovering, .unknown] {
+            #expect(cluster.report("a", state).draining.isEmpty && cluster.cordoned == ["a"])
+        }
+        cluster.report("a", .healthy)
+        #expect(cluster.cordoned == [] && cluster.nodes[0].mark == nil)
+    }
+
+    @Test(arguments: [180, -180] as [Int64]) func aStaleConditionStartsAndEndsNothing(age: Int64) {
+        var cluster = Cluster()
+        cluster.budget = .nodes(3)
+        cluster.report("a", .evacuate)
+        cluster.edit("a", status(verdict(.healthy), age: age))
+        cluster.edit("b", status(verdict(.evacuate), age: age))
+        #expect(cluster.settle().draining.isEmpty && cluster.cordoned == ["a"])
+    }
+
+    @Test(arguments: NodeVerdict.Block.allCases) func aBlockedVerdictStartsAndContinuesNoDrain(block: NodeVerdict.Block)
+    {
+        var cluster = Cluster()
+        cluster.edit("a", status(verdict(.evacuate, blockedBy: block)))
+        #expect(cluster.settle().notices.map(\.message) == ["The node is not drained: \(block.explanation)"])
+        #expect(cluster.cordoned == [])
+        cluster.report("a", .evacuate)
+        cluster.edit("a", status(verdict(.evacuate, blockedBy: block)))
+        #expect(cluster.settle().draining.isEmpty)
+    }
+
+    @Test func anAdministratorsCordonAndTaintsStay() {
+        var cluster = Cluster()
+        cluster.edit("a", json("{'spec': {'unschedulable': true, 'taints': [{'key': 'own', 'effect': 'NoSchedule'}]}}"))
+        #expect(cluster.report("a", .evacuate).draining.count == 1)
+        cluster.report("a", .healthy)
+        #expect(cluster.cordoned == ["a"] && cluster.nodes[0].taints.map(\.key) == ["own"])
+    }
+
+    @Test func aManualUncordonHoldsForTheIncident() {
+        var cluster = Cluster()
+        cluster.report("a", .evacuate)
+        cluster.cordon("a", false)
+        for state in [NodeVerdict.State.evacuate, .unknown, .recovering, .evacuate, .healthy] {
+            #expect(cluster.report("a", state).draining.isEmpty && cluster.cordoned == [])
+        }
+        #expect(cluster.report("a", .evacuate).draining.count == 1)
+    }
+
+    @Test func anUncordonDuringTheDwellCoversNoFurtherFailure() {
+        var cluster = Cluster()
+        cluster.report("a", .evacuate)
+        cluster.cordon("a", false)
+        cluster.report("a", .recovering)
+        #expect(cluster.report("a", .evacuate).draining.count == 1)
+    }
+
+    @Test func aNodePastTheBudgetIsAvoidedUntilItsTurn() {
+        var cluster = Cluster()
+        cluster.report("a", .evacuate)
+        #expect(cluster.report("b", .evacuate).notices.first?.message.contains("limit of 1") == true)
+        #expect(cluster.cordoned == ["a"] && cluster.nodes.map(\.isAvoided) == [false, true, false])
+        cluster.report("a", .healthy)
+        #expect(cluster.cordoned == ["b"] && !cluster.nodes.contains(where: \.isAvoided))
+    }
+
+    @Test func theLastWorkerIsNotCordoned() {
+        var cluster = Cluster()
+        cluster.budget = .percent(100)
+        cluster.edit("c", json("{'spec': {'taints': [{'key': 'control-plane', 'effect': 'NoSchedule'}]}}"))
+        cluster.report("a", .evacuate)
+        #expect(cluster.report("b", .evacuate).notices.first?.message.contains("no other node") == true)
+        #expect(cluster.cordoned == ["a"])
+    }
+
+    /// Every sequence of four verdicts and manual changes on two of the nodes.
+    @Test func itKeepsItsBudgetAndLiftsNoCordonOfAPerson() {
+        for number in 0..<1296 {
+            var (cluster, rest, manual) = (Cluster(), number, false)
+            for _ in 0..<4 {
+                switch rest % 6 {
+                case 0, 1, 2: cluster.edit("a", status(verdict([.evacuate, .recovering, .healthy][rest % 6])))
+                case 3: cluster.edit("b", status(verdict(.evacuate)))
+                case 4: cluster.edit("b", status(verdict(.healthy)))
+                default:
+                    manual = !cluster.nodes[0].isCordoned
+                    cluster.cordon("a", manual)
+                }
+                rest /= 6
+                let plan = cluster.settle()
+                #expect(plan.draining.count <= 1 && cluster.nodes.count { $0.mark == .cordoned && $0.isCordoned } <= 1)
+                #expect(!manual || cluster.nodes[0].isCordoned, "sequence \(number)")
+            }
+        }
+    }
+
+    @Test func anIdleNodeWritesOnceAMinuteAndKeepsItsTransitionTime() {
+        var (published, writes): ([HardwareCondition], Int) = ([], 0)
+        for time in now..<now + 3600 {
+            let current = NodeVerdict(.healthy, expiresAt: time + 45)
+            guard let next = ConditionPlan.step(current, trouble: nil, published: published, at: time) else { continue }
+            (published, writes) = (next.compactMap { HardwareCondition($0.json) }, writes + 1)
+        }
+        #expect(writes == 60 && published.map(\.changedAt) == [now, now])
+    }
+
+    @Test func theLastVerdictBridgesARestartOfTheDaemon() {
+        let states = [44, 45].map {
+            ConditionPlan.step(verdict(.evacuate), trouble: "down", published: [], at: now + $0)?.last
+        }
+        #expect(states.map { $0?.status } == ["True", "Unknown"] && states[1]?.message == "down")
+    }
+}
