@@ -6,7 +6,8 @@ ifndef SIDE_BY_SIDE
 .NOTPARALLEL:
 endif
 .PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate sweep latency footprint fuzz model oracle \
-	lint format clean release recovery demo demo-programs test-packages core-test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check
+	lint format clean release recovery demo demo-programs test-packages core-test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check \
+	image test-kubernetes test-slurm
 
 # `make test-full` is `make test` with more tests, so together they run each test once.
 FULL := $(filter test-full,$(MAKECMDGOALS))
@@ -33,7 +34,7 @@ MINUTES ?= 30
 FEW_AT_A_TIME := --experimental-maximum-parallelization-width 8
 # These compute and never suspend, so they hold every thread of Swift's pool: beside them a test that waits for a child or a
 # socket gets no turn until its deadline has passed.
-COMPUTING := ^(AgentConfiguration|Architecture|Assessing|DriveData|FaultSequence|HealthModel|HealthPolicy|Measuring)Tests
+COMPUTING := ^(Adapter|AgentConfiguration|Architecture|Assessing|DriveData|FaultSequence|HealthModel|HealthPolicy|Measuring)Tests
 # These block their threads on BMCs and child processes, with the same effect.
 BLOCKING := ^(Operations|PowerControl|RedfishServer)Tests
 # Only `make test-full` runs these: without optimisation they take too long.
@@ -47,6 +48,8 @@ DATA ?= ../shared/data
 MEASURE := .build/release/forewarn-measure
 # How many labs share the drills of `make test` and `make test-full`.
 LABS ?= 3
+# Of `make image`.
+IMAGE ?= localhost/forewarn
 # Of `make simulate`.
 SEEDS ?= 1000
 # The lab is torn down whatever happens, also when make is interrupted; one that is up already is somebody else's.
@@ -106,6 +109,11 @@ rpm: deb ## RPM packages with the same files, into rpm/packages/
 	rpm/build deb rpm/packages
 	rpmlint --strict --config rpm/rpmlint.toml rpm/packages/*.rpm
 	@ls -l rpm/packages/*.rpm
+
+image: ## the image of the Helm chart, in Buildah's store; IMAGE=NAME:TAG names it
+	@lab/tools/install-packages kubernetes
+	FOREWARN_TARGETS=forewarn-kubernetes $(SWIFT_BUILD) $(BUILD_FLAGS)
+	integrations/kubernetes/build-image $(BUILD)/release/forewarn-kubernetes '$(IMAGE)'
 
 release: ## as deb, from a separate build that gives the same bytes on every machine
 	@REPRODUCIBLE=1 $(MAKE) --no-print-directory deb
@@ -226,6 +234,17 @@ test-rpm: rpm ## the RPM packages installed, upgraded and removed in a temporary
 test-el9: deb ## the drills heat and crash with the packaged programs on EL9's C library (needs micromamba)
 	@lab/tools/install-packages el9
 	lab/checks/el9.py deb
+
+test-kubernetes: ## the Helm chart and its image on a real control plane (needs micromamba)
+	@lab/tools/install-packages kubernetes
+	@lab/tools/install-kubernetes
+	FOREWARN_TARGETS=$(PRODUCTS),forewarn-kubernetes $(SWIFT_BUILD) $(CONFIG_FLAGS)
+	lab/platform $(BUILT) python3 -m pytest --noconftest -v lab/tests/platforms/test_kubernetes.py
+
+test-slurm: ## the health check under real slurmctld, slurmd and munged
+	@lab/tools/install-packages slurm
+	FOREWARN_TARGETS=$(PRODUCTS) $(SWIFT_BUILD) $(CONFIG_FLAGS)
+	lab/platform $(BUILT) python3 -m pytest --noconftest -v lab/tests/platforms/test_slurm.py
 
 test-upgrade: deb ## against releases 0.1.0 and 0.2.0: a mixed pair in the lab, and the upgrade of the packages on an emulated server
 	@lab/tools/install-packages

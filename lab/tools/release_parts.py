@@ -39,6 +39,7 @@ def metal_groups() -> list[str]:
 PARTS: list[Part] = [
     # `make test-full` includes the separate checks that are not named here.
     *map(target, ("test-full", "model", "simulate", "fuzz", "soak", "endurance", "drill", "chaos")),
+    *map(target, ("test-kubernetes", "test-slurm")),
     with_programs("demo", f"lab/demo --fast --build {BUILD}"),
     with_programs("units", f"lab/checks/units-check.sh {BUILD}"),
     with_programs("kcs", f"lab/checks/kcs-check.sh {BUILD}/forewarn-probe"),

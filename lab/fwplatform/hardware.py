@@ -1,0 +1,64 @@
+"""A standalone server: a simulated BMC, and the real probe and daemon."""
+
+import contextlib
+import dataclasses
+import json
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from apply_profile import set_value
+from profile_server import CONFIGURATION, Server
+from profiles import PROFILES
+
+from .processes import BUILD, run, until
+
+BOARD = PROFILES["supermicro"]
+# Its empty fan headers would keep the server degraded.
+PROFILE = dataclasses.replace(BOARD, sensors=[s for s in BOARD.sensors if s.name not in ("FAN4", "FAN5", "FAN6")])
+# The dwell is the only shortened setting. VerdictTrackerTests has the shipped one.
+POLICY: str = '[policy]\nmode = "act"\nrecovery_dwell = "20s"\n'
+
+
+class Hardware:
+    def __init__(self, name: str, number: int, parent: Path, cleanup: contextlib.ExitStack) -> None:
+        self.directory = parent / name
+        self.directory.mkdir(0o755)
+        self.server = Server(self.directory, f"127.240.{number}", cleanup)
+        template = CONFIGURATION.replace('name = "server"', f'name = "{name}"\nstandalone = true')
+        self.server.start(BUILD, PROFILE, template + POLICY)
+
+    def command(self, *words: str) -> list[str | Path]:
+        return [BUILD / "forewarn", "--socket", self.directory / "api.sock", *words]
+
+    def forewarn(self, *words: str) -> str:
+        return run(*self.command(*words))
+
+    def check(self) -> tuple[int, str]:
+        done = subprocess.run(self.command("check", "--hardware"), capture_output=True, text=True)
+        return done.returncode, done.stdout.strip()
+
+    def verdict(self) -> dict[str, Any]:
+        verdict: dict[str, Any] = json.loads(self.forewarn("status", "--output", "json"))["verdict"]
+        return verdict
+
+    def wait_for(self, *states: str) -> None:
+        until(f"the verdict {states} of {self.directory.name}", lambda: self.verdict()["state"] in states)
+
+    def heat(self, celsius: float = 93) -> None:
+        set_value(self.directory, PROFILE.sensor("CPU Temp"), celsius)
+
+    def cool(self) -> None:
+        self.heat(41)
+
+    def repair(self) -> None:
+        self.cool()
+        self.wait_for("recovering", "healthy")
+        self.forewarn("clear")
+        self.wait_for("healthy")
+
+    def stop_daemon(self) -> None:
+        self.server.kill("forewarnd")
+
+    def start_daemon(self) -> None:
+        self.server.spawn(BUILD / "forewarnd", "--config", self.directory / "forewarn.toml")

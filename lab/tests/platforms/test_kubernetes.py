@@ -1,0 +1,238 @@
+"""`make test-kubernetes`: a real control plane, the chart and its image, with real daemons and simulated BMCs."""
+
+import base64
+import json
+import signal
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+from fwplatform.control_plane import ApiError
+from fwplatform.kubernetes import CHART, NODES, Cluster
+from fwplatform.processes import run, stays, until, workspace
+
+
+@pytest.fixture(scope="module")
+def started():
+    with workspace() as (directory, cleanup):
+        cluster = Cluster(directory, cleanup)
+        try:
+            cluster.install()
+            yield cluster
+        finally:
+            for log in sorted(directory.glob("pods/*.log")):
+                print(f"-- {log.name}\n{log.read_text()}")
+
+
+@pytest.fixture
+def shadow(started):
+    yield started
+    started.kubectl("delete", "deployments,statefulsets,pdb,pods,pvc,pv,events", "--all")
+    started.repair()
+    assert not started.cordoned()
+
+
+@pytest.fixture(scope="module")
+def acting(started):
+    started.install("mode=act")
+
+
+@pytest.fixture
+def cluster(acting, shadow):
+    return shadow
+
+
+def overheat(cluster, node="n1"):
+    cluster.hardware[node].heat()
+    until("the condition", lambda: cluster.condition(node)["status"] == "True")
+
+
+def block_evictions(cluster, app):
+    cluster.kubectl("create", "pdb", app, f"--selector=app={app}", "--min-available=100%")
+    until("the budget's status", lambda: '"currentHealthy": 0' not in cluster.kubectl("get", "pdb", app, "-o", "json"))
+
+
+def test_shadow_mode_is_the_default_and_only_reports(shadow):
+    shadow.deploy("web")
+    before = shadow.pods("web")
+    overheat(shadow)
+    shadow.wait_for_event("n1", "would cordon", "CPU Temp is failing")
+    shadow.wait_for_event("n1", "would evict pod default/web")
+    assert not shadow.cordoned() and shadow.pods("web") == before
+    with pytest.raises(ApiError, match="403"):
+        shadow.plane.request("PATCH", "/api/v1/nodes/n1", {"spec": {"unschedulable": True}}, shadow.leader().token)
+
+
+@pytest.mark.parametrize("values, words", [("mode=act", "Set image"), ("image=x,mode=on", "mode"), ("image=x,maxDrained=0", "maxDrained")])
+def test_the_chart_refuses_wrong_values(values, words):
+    with pytest.raises(RuntimeError, match=f"(?s)ended with 1.*{words}"):
+        run("helm", "template", CHART, "--kube-version", "1.34.0", "--set", values)
+
+
+def test_a_node_can_change_only_its_own_two_conditions(shadow):
+    adapter = shadow.adapter("n1")
+    status = Path(f"/proc/{adapter.pid}/status").read_text()
+    assert "Uid:\t65534\t65534\t65534" in status and "CapPrm:\t0000000000000000" in status
+    own = {"status": {"conditions": [{"type": "HardwareFailing", "message": "test"}]}}
+    shadow.plane.request("PATCH", "/api/v1/nodes/n1/status?dryRun=All", own, adapter.token)
+    for path, change, words in [
+        ("n2/status", own, "only the node on which"),
+        ("n1/status", {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}, "own two conditions"),
+        ("n1/status", {"status": {"conditions": [{"type": "Ready", "$patch": "delete"}]}}, "own two conditions"),
+        ("n1/status", {"status": {"allocatable": {"cpu": "64"}}}, "own two conditions"),
+        ("n1/status", {"metadata": {"labels": {"role": "secure"}}}, "own two conditions"),
+        ("n1/status", {"metadata": {"annotations": {"forewarn/drain": "cordoned"}}}, "own two conditions"),
+        ("n1", {"spec": {"unschedulable": True}}, "403"),
+    ]:
+        with pytest.raises(ApiError, match=words):
+            shadow.plane.request("PATCH", f"/api/v1/nodes/{path}", change, adapter.token)
+
+
+def test_an_overheating_and_its_recovery(cluster):
+    cluster.deploy("web", 2)
+    cluster.deploy("db", kind="StatefulSet")
+    cluster.deploy("cache", volumes=[{"name": "scratch", "emptyDir": {}}])
+    cache, adapter = cluster.pods("cache"), cluster.adapter("n1").pid
+    assert {*cluster.pods("web").values(), *cluster.pods("db").values(), *cache.values()} == {"n1"}
+    overheat(cluster)
+    cluster.wait_until_moved("web", 2)
+    cluster.wait_until_moved("db")
+    cluster.wait_for_event("n1", "default/cache", "local data in the volume scratch")
+    assert cluster.cordoned() == ["n1"] and cluster.pods("cache") == cache and cluster.adapter("n1").pid == adapter
+    described = cluster.kubectl("describe", "node", "n1")
+    print(described)
+    assert "Cordoned the node: CPU Temp is failing" in described and cluster.condition("n1", "Ready")["status"] == "True"
+    cluster.kubectl("annotate", "pods", "-l", "app=cache", "cluster-autoscaler.kubernetes.io/safe-to-evict=true")
+    cluster.wait_until_moved("cache")
+    cluster.wait_for_event("n1", "The node is drained")
+    cluster.hardware["n1"].cool()
+    until("the dwell", lambda: cluster.condition("n1")["reason"] == "Recovering")
+    stays("cordoned during the dwell", lambda: cluster.cordoned() == ["n1"], 12)
+    until("the uncordon", lambda: not cluster.cordoned())
+
+
+def test_a_disruption_budget_and_restarts_in_mid_drain(cluster):
+    cluster.deploy("web", 2)
+    cluster.deploy("free")
+    block_evictions(cluster, "web")
+    before = cluster.pods("web")
+    overheat(cluster)
+    cluster.wait_for_event("n1", "default/web", "stays", "disruption budget web needs 2 healthy pods")
+    cluster.wait_until_moved("free")
+    since = cluster.condition("n1")["lastTransitionTime"]
+    for container in [cluster.adapter("n1"), cluster.leader()]:
+        container.signal(signal.SIGKILL)
+    cluster.plane.api_server.kill()
+    time.sleep(5)
+    cluster.plane.api_server.start()
+    until("the API server", lambda: cluster.kubectl("get", "--raw", "/readyz"))
+    stays("the drain", lambda: cluster.pods("web") == before and cluster.cordoned() == ["n1"], 10)
+    cluster.kubectl("patch", "pdb", "web", "-p", '{"spec": {"minAvailable": 1}}')
+    cluster.wait_until_moved("web", 2)
+    assert len(cluster.events("n1", "Cordoned")) == 1 and cluster.condition("n1")["lastTransitionTime"] == since
+
+
+def test_a_pod_without_room_elsewhere_stays(cluster):
+    for node in NODES[1:]:
+        cluster.deploy(f"large-{node}", cpu="2", nodeSelector={"kubernetes.io/hostname": node})
+    cluster.deploy("large", cpu="3")
+    apart = {"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "DoNotSchedule"}
+    cluster.deploy("spread", 3, topologySpreadConstraints=[apart | {"labelSelector": {"matchLabels": {"app": "spread"}}}])
+    before = cluster.pods("large"), cluster.pods("spread")
+    overheat(cluster)
+    cluster.wait_for_event("n1", "default/large", "n2, n3: not enough cpu")
+    cluster.wait_for_event("n1", "default/spread", "topology spread")
+    assert (cluster.pods("large"), cluster.pods("spread")) == before
+    cluster.kubectl("delete", "deployment", "large-n3")
+    cluster.wait_until_moved("large")
+    # The real scheduler agrees that the other pod had nowhere to go.
+    cluster.kubectl("delete", "pods", "-l", "app=spread", "--field-selector=spec.nodeName=n1")
+    until("a pending pod", lambda: "topology spread" in cluster.kubectl("describe", "pods", "-l", "app=spread"))
+
+
+def test_a_volume_moves_only_where_it_is_available(cluster):
+    here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n1"]}]}
+    size = {"storage": "1Gi"}
+    for name, source in {
+        "shared": {"nfs": {"server": "192.0.2.1", "path": "/"}},
+        "local": {"local": {"path": "/srv"}, "nodeAffinity": {"required": {"nodeSelectorTerms": [here]}}},
+    }.items():
+        common = {"accessModes": ["ReadWriteOnce"], "storageClassName": name}
+        volume, claim = common | source | {"capacity": size}, common | {"resources": {"requests": size}}
+        cluster.plane.request("POST", "/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": volume})
+        claims = "/api/v1/namespaces/default/persistentvolumeclaims"
+        cluster.plane.request("POST", claims, {"metadata": {"name": name}, "spec": claim})
+        cluster.deploy(name, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": name}}])
+    overheat(cluster)
+    cluster.wait_until_moved("shared")
+    cluster.wait_for_event("n1", "default/local", "claim local is on this node's disk")
+
+
+def test_a_hot_room_drains_at_most_the_budget(cluster):
+    cluster.deploy("web", 3)
+    for server in cluster.hardware.values():
+        server.heat()
+    until("all failing", lambda: all(cluster.condition(node)["status"] == "True" for node in NODES))
+    until("the refusals", lambda: sum(bool(cluster.events(node, "NotDrained")) for node in NODES) >= 2)
+    until("running pods", lambda: [bool(node) for node in cluster.pods("web").values()] == [True] * 3)
+    pods = cluster.pods("web")
+    stays("rest", lambda: len(cluster.cordoned()) <= 1 and cluster.pods("web") == pods, 10)
+
+
+def test_manual_cordons_and_uncordons_are_respected(cluster):
+    overheat(cluster)
+    until("the cordon", cluster.cordoned)
+    cluster.kubectl("uncordon", "n1")
+    cluster.wait_for_event("n1", "a person has undone that", "kubectl annotate node n1 forewarn/drain-")
+    cluster.hardware["n1"].stop_daemon()
+    cluster.hardware["n1"].start_daemon()
+    stays("uncordoned", lambda: not cluster.cordoned(), 20)
+    cluster.kubectl("annotate", "node", "n1", "forewarn/drain-")
+    until("the cordon", cluster.cordoned)
+    # The same command makes the cordon the administrator's.
+    cluster.kubectl("annotate", "node", "n1", "forewarn/drain-")
+    cluster.repair()
+    assert cluster.cordoned() == ["n1"]
+    cluster.kubectl("uncordon", "n1")
+
+
+def test_a_hold_delays_the_drain_and_a_stopped_daemon_ends_nothing(cluster):
+    server = cluster.hardware["n1"]
+    server.forewarn("hold", "--reason", "test")
+    overheat(cluster)
+    cluster.wait_for_event("n1", "not drained", "on hold")
+    assert not cluster.cordoned()
+    server.forewarn("unhold")
+    until("the cordon", cluster.cordoned)
+    server.stop_daemon()
+    server.cool()
+    cluster.wait_for_event("n1", "forewarnd does not answer")
+    assert cluster.condition("n1")["status"] == "Unknown" and cluster.cordoned() == ["n1"]
+    server.start_daemon()
+    server.wait_for("recovering")
+
+
+def expired(token, key):
+    def encode(data):
+        return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+    header, claims, _ = token.split(".")
+    past = int(time.time()) - 3600
+    times = {"iat": past - 600, "nbf": past - 600, "exp": past}
+    text = f"{header}.{encode(json.dumps(json.loads(base64.urlsafe_b64decode(claims + '==')) | times).encode())}"
+    return f"{text}.{encode(subprocess.check_output(['openssl', 'dgst', '-sha256', '-sign', key], input=text.encode()))}"
+
+
+def test_an_expired_token_is_reported_and_its_replacement_is_used(cluster):
+    containers = [cluster.adapter("n1"), *cluster.kubelets.named("forewarn-controller")]
+    pids = [container.pid for container in containers]
+    for container in containers:
+        container.set_token(expired(container.token, cluster.plane.signing_key))
+    cluster.hardware["n1"].heat()
+    cluster.hardware["n1"].wait_for("evacuate")
+    until("the errors", lambda: all("refuses this pod's token" in container.log() for container in containers))
+    assert cluster.condition("n1")["status"] == "False" and [container.pid for container in containers] == pids
+    for container in containers:
+        container.renew_token()
+    until("the cordon", cluster.cordoned)
