@@ -277,6 +277,8 @@ bench: build ## the benchmarks of docs/development/benchmarks.md that have no ta
 	lab/bench/bench_scale_idle.py .build/release
 	lab/bench/bench_kernel.py .build/release
 	lab/bench/bench_maintenance.py .build/release
+	lab/tools/install-packages kubernetes && lab/tools/install-kubernetes
+	lab/platform .build/release lab/bench/bench_kubernetes.py
 	lab/bench/bench_databases.py .build/release
 	lab/bench/bench_guest_check.py .build/release
 	lab/bench/bench-assess.sh .build/release/forewarn

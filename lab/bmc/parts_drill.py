@@ -73,7 +73,9 @@ def name_parts(site: Site, page: Any) -> None:
     site.drives[2].pending = 48
     text = site.says("status", "Part: power supply 2", "forewarn clear 'DIMM A3'", "pending sectors 48")
     site.check("PS Redundancy" not in text, "one failed supply is two problems")
-    site.check("power supply" not in site.until("a page", lambda: site.received("subject")[site.mails_read])["body"], "muted")
+    site.check(
+        "power supply" not in site.until("a page", lambda: site.received("subject")[site.mails_read])["body"], "muted"
+    )
     page.shows("#log", "DIMM A3", "ncorrectable")
     page.capture("parts", height=2100)
     page.capture("parts-phone", 360, 1500, "dark")
@@ -111,7 +113,7 @@ def edit_files(site: Site, page: Any) -> None:
 
     def check_config(content: bytes, *words: str) -> None:
         (site.directory / "draft.toml").write_bytes(content)
-        argv = [site.build / "forewarnd", "check-config", site.directory / "draft.toml"]
+        argv = [str(site.build / "forewarnd"), "check-config", str(site.directory / "draft.toml")]
         text = subprocess.run(argv, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
         site.check(all(word in text for word in words), f"check-config said: {text}")
 

@@ -97,7 +97,9 @@ class Mirror:
             "component": {"kind": "array", "id": "md0", "name": "md0"},
             "condition": "answered",
             "identity": {"driver": "md"},
-            "quantities": [{"name": name, "value": value, "unit": unit, "kind": "gauge"} for name, value, unit in values],
+            "quantities": [
+                {"name": name, "value": value, "unit": unit, "kind": "gauge"} for name, value, unit in values
+            ],
             "states": states,
             "notes": [],
         }
@@ -194,7 +196,9 @@ class Site:
         return mail
 
 
-def run(build: Path, timings: str, install: Callable[[Site], None], steps: Iterable[Callable[[Site, Any], None]]) -> bool:
+def run(
+    build: Path, timings: str, install: Callable[[Site], None], steps: Iterable[Callable[[Site, Any], None]]
+) -> bool:
     """Each step also gets the status page in Chromium."""
     sys.path.append(str(LAB))
     with tempfile.TemporaryDirectory(prefix="forewarn-repair-") as directory, contextlib.ExitStack() as cleanup:

@@ -37,7 +37,9 @@ class Image:
 
     def __init__(self, directory: Path) -> None:
         settings = directory / "storage.conf"
-        settings.write_text(f'[storage]\ndriver = "vfs"\ngraphroot = "{directory}/images"\nrunroot = "{directory}/run"\n')
+        settings.write_text(
+            f'[storage]\ndriver = "vfs"\ngraphroot = "{directory}/images"\nrunroot = "{directory}/run"\n'
+        )
         os.environ["CONTAINERS_STORAGE_CONF"] = str(settings)
         run(ROOT / "integrations/kubernetes/build-image", BUILD / "forewarn-kubernetes", IMAGE)
         self.root = run("buildah", "mount", run("buildah", "from", "--pull-never", IMAGE).strip()).strip()
@@ -92,7 +94,8 @@ class Container:
 
     def renew_token(self) -> None:
         bound = {"apiVersion": "v1", "kind": "Pod", "name": self.metadata["name"], "uid": self.metadata["uid"]}
-        path = f"/api/v1/namespaces/{self.metadata['namespace']}/serviceaccounts/{self.spec['serviceAccountName']}/token"
+        namespace, account = self.metadata["namespace"], self.spec["serviceAccountName"]
+        path = f"/api/v1/namespaces/{namespace}/serviceaccounts/{account}/token"
         self.set_token(self.plane.request("POST", path, {"spec": {"boundObjectRef": bound}})["status"]["token"])
 
     def log(self) -> str:

@@ -74,7 +74,9 @@ class Cluster:
         pod = {
             "containers": [{"name": app, "image": "scripted", "resources": {"requests": {"cpu": cpu}}}],
             "affinity": {
-                "nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": first}]}
+                "nodeAffinity": {
+                    "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": first}]
+                }
             },
             # Without a constraint of its own, the scheduler would spread the replicas.
             "topologySpreadConstraints": [{"maxSkew": 9, "topologyKey": "none", "whenUnsatisfiable": "ScheduleAnyway"}],

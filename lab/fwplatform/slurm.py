@@ -55,7 +55,9 @@ class Cluster:
         run("mkdir", "-p", "/run/forewarn", "/var/lib/forewarn-slurm")
         run("ln", "-sf", BUILD / "forewarn", "/usr/bin/forewarn")
         run("install", "-D", ROOT / "integrations/slurm/slurm-check", "/usr/lib/forewarn/slurm-check")
-        Path("/etc/slurm/slurm.conf").write_text(SETTINGS.format(address=ADDRESS, directory=directory, interval=INTERVAL))
+        Path("/etc/slurm/slurm.conf").write_text(
+            SETTINGS.format(address=ADDRESS, directory=directory, interval=INTERVAL)
+        )
         with ThreadPoolExecutor() as pool:
             servers = pool.map(lambda name: Hardware(name, int(name[1:]), directory, cleanup), NODES)
             self.hardware = dict(zip(NODES, servers, strict=True))
@@ -78,7 +80,17 @@ class Cluster:
 
     def on(self, node: str) -> list[str | Path]:
         """The start of a command that runs on the node."""
-        return ["unshare", "--mount", "sh", "-ec", ON_NODE, "sh", self.directory / node, "env", f"SLURMD_NODENAME={node}"]
+        return [
+            "unshare",
+            "--mount",
+            "sh",
+            "-ec",
+            ON_NODE,
+            "sh",
+            self.directory / node,
+            "env",
+            f"SLURMD_NODENAME={node}",
+        ]
 
     def state(self, node: str) -> str:
         return run("sinfo", "-h", "-p", "all", "-n", node, "-o", "%T|%E").strip()

@@ -3,23 +3,23 @@ internal import HealthModel
 internal import KubernetesAdapter
 
 @main
-struct ForewarnKubernetes: AsyncParsableCommand {
+struct ForewarnKubernetes: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "forewarn-kubernetes",
         abstract: "Drains Kubernetes nodes whose hardware fails. The Helm chart runs it.",
         subcommands: [Node.self, Controller.self])
 
-    struct Node: AsyncParsableCommand {
+    struct Node: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "node", abstract: "Publishes this node's hardware conditions.")
 
         @Option(help: "The node's name in Kubernetes.") var name: String
         @Option(help: "The daemon's read-only socket.") var socket: String = "/run/forewarn/api.sock.ro"
 
-        func run() async { await KubernetesAdapter.publishConditions(node: name, socket: socket) }
+        func run() throws { try KubernetesAdapter.publishConditions(node: name, socket: socket) }
     }
 
-    struct Controller: AsyncParsableCommand {
+    struct Controller: ParsableCommand {
         enum Mode: String, ExpressibleByArgument, CaseIterable {
             case shadow, act
         }
@@ -31,7 +31,7 @@ struct ForewarnKubernetes: AsyncParsableCommand {
         @Option(help: "In shadow mode it only reports what it would do.") var mode: Mode = .shadow
         @Option(help: "The most nodes drained at once, such as 2 or 10%.") var maxDrained: DrainBudget = .standard
 
-        func run() async { await KubernetesAdapter.control(acts: mode == .act, budget: maxDrained, identity: identity) }
+        func run() throws { try KubernetesAdapter.control(acts: mode == .act, budget: maxDrained, identity: identity) }
     }
 }
 

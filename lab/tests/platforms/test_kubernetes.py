@@ -64,7 +64,9 @@ def test_shadow_mode_is_the_default_and_only_reports(shadow):
         shadow.plane.request("PATCH", "/api/v1/nodes/n1", {"spec": {"unschedulable": True}}, shadow.leader().token)
 
 
-@pytest.mark.parametrize("values, words", [("mode=act", "Set image"), ("image=x,mode=on", "mode"), ("image=x,maxDrained=0", "maxDrained")])
+@pytest.mark.parametrize(
+    "values, words", [("mode=act", "Set image"), ("image=x,mode=on", "mode"), ("image=x,maxDrained=0", "maxDrained")]
+)
 def test_the_chart_refuses_wrong_values(values, words):
     with pytest.raises(RuntimeError, match=f"(?s)ended with 1.*{words}"):
         run("helm", "template", CHART, "--kube-version", "1.34.0", "--set", values)
@@ -102,7 +104,9 @@ def test_an_overheating_and_its_recovery(cluster):
     assert cluster.cordoned() == ["n1"] and cluster.pods("cache") == cache and cluster.adapter("n1").pid == adapter
     described = cluster.kubectl("describe", "node", "n1")
     print(described)
-    assert "Cordoned the node: CPU Temp is failing" in described and cluster.condition("n1", "Ready")["status"] == "True"
+    assert (
+        "Cordoned the node: CPU Temp is failing" in described and cluster.condition("n1", "Ready")["status"] == "True"
+    )
     cluster.kubectl("annotate", "pods", "-l", "app=cache", "cluster-autoscaler.kubernetes.io/safe-to-evict=true")
     cluster.wait_until_moved("cache")
     cluster.wait_for_event("n1", "The node is drained")
@@ -128,6 +132,7 @@ def test_a_disruption_budget_and_restarts_in_mid_drain(cluster):
     cluster.plane.api_server.start()
     until("the API server", lambda: cluster.kubectl("get", "--raw", "/readyz"))
     stays("the drain", lambda: cluster.pods("web") == before and cluster.cordoned() == ["n1"], 10)
+    assert len(cluster.events("n1", "PodStays")) <= 6, "a standing refusal is repeated"
     cluster.kubectl("patch", "pdb", "web", "-p", '{"spec": {"minAvailable": 1}}')
     cluster.wait_until_moved("web", 2)
     assert len(cluster.events("n1", "Cordoned")) == 1 and cluster.condition("n1")["lastTransitionTime"] == since
@@ -138,7 +143,9 @@ def test_a_pod_without_room_elsewhere_stays(cluster):
         cluster.deploy(f"large-{node}", cpu="2", nodeSelector={"kubernetes.io/hostname": node})
     cluster.deploy("large", cpu="3")
     apart = {"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "DoNotSchedule"}
-    cluster.deploy("spread", 3, topologySpreadConstraints=[apart | {"labelSelector": {"matchLabels": {"app": "spread"}}}])
+    cluster.deploy(
+        "spread", 3, topologySpreadConstraints=[apart | {"labelSelector": {"matchLabels": {"app": "spread"}}}]
+    )
     before = cluster.pods("large"), cluster.pods("spread")
     overheat(cluster)
     cluster.wait_for_event("n1", "default/large", "n2, n3: not enough cpu")
@@ -221,7 +228,8 @@ def expired(token, key):
     past = int(time.time()) - 3600
     times = {"iat": past - 600, "nbf": past - 600, "exp": past}
     text = f"{header}.{encode(json.dumps(json.loads(base64.urlsafe_b64decode(claims + '==')) | times).encode())}"
-    return f"{text}.{encode(subprocess.check_output(['openssl', 'dgst', '-sha256', '-sign', key], input=text.encode()))}"
+    signature = subprocess.check_output(["openssl", "dgst", "-sha256", "-sign", key], input=text.encode())
+    return f"{text}.{encode(signature)}"
 
 
 def test_an_expired_token_is_reported_and_its_replacement_is_used(cluster):

@@ -24,20 +24,20 @@ final class Evictor {
     /// - Returns: the evictions that were accepted.
     func round(_ nodes: [KubeNode], draining: [KubeNode], mayWrite: () throws -> Bool) throws -> [Notice] {
         let plan: EvictionPlan = EvictionPlan(try facts(nodes, draining), at: Int64(WallClock.now()))
-        var (standing, done, denied): ([Notice], [Notice], Set<String>) = (plan.notices, [], [])
+        var (standing, done): ([Notice], [Notice]) = (plan.notices, [])
         for pod in plan.evictions where try mayWrite() {
             let node: String = pod.node ?? ""
             if !acts {
                 standing.append(Notice(node, "WouldEvict", "Shadow mode: would evict pod \(pod.title)"))
             } else if let refusal: String = try evict(pod) {
-                denied.insert(pod.uid)
+                refused.insert(pod.uid)
                 standing.append(Notice(node, "PodStays", "Pod \(pod.title) stays: \(refusal)", isWarning: true))
             } else {
                 done.append(Notice(node, "Evicted", "Evicted pod \(pod.title)"))
             }
         }
         if !done.isEmpty || Set(standing) != Set(notices) { progressAt = MonotonicClock.now() }
-        (notices, refused, roundAt) = (standing, denied, MonotonicClock.now())
+        (notices, roundAt) = (standing, MonotonicClock.now())
         return done
     }
 

@@ -6,7 +6,7 @@ struct EvictionPlan {
         var pods: [KubePod]
         /// Those of the pods on the draining nodes, by `namespace/claim`.
         var volumes: [String: KubeVolume] = [:]
-        /// The pods whose last eviction was refused. They come last, so that they keep no room from the others.
+        /// The pods whose eviction has been refused. They come last, so that they keep no room from the others.
         var refused: Set<String> = []
     }
 
@@ -68,7 +68,7 @@ struct EvictionPlan {
             return notices.append(
                 Notice(node.name, "PodWaits", "Pod \(pod.title) waits until \(sibling.name) is ready"))
         }
-        guard !evictions.contains(where: { $0.owner == pod.owner }) else { return }
+        if pod.isReady, evictions.contains(where: { $0.owner == pod.owner && $0.isReady }) { return }
         let obstacles: [String?] = present.obstacles(for: pod, on: targets)
         guard obstacles.contains(nil) else { return stay(explain(obstacles)) }
         guard zip(obstacles, crowded.obstacles(for: pod, on: targets)).contains(where: { $0 == nil && $1 == nil })
