@@ -46,7 +46,7 @@ def replace_drive(site: Site, page: Any) -> None:
     page.shows("#findings", "rebuilding, 63 %")
     site.restart("forewarnd")
     site.mirror = Mirror()
-    site.until("both ends", lambda: site.says("check", "FOREWARN OK"))
+    site.until("both ends", lambda: site.says("check", "FOREWARN OK", "findings=0"))
     ends = site.until("the last mails", lambda: last_mails(site, "REPLACED server: sdb", "RESOLVED server: md0"))
     site.check("pending sectors 24" in ends, "the record lost the worst count")
 

@@ -62,7 +62,11 @@ package struct NodeRecords: Codable, Sendable {
 
     /// The faulty drives that are gone, and whose arrays are whole again.
     package func replacedDrives(_ assessor: Assessor, at now: MonotonicInstant) -> [Component] {
-        book.replacedDrives(assessor.evidence(at: now))
+        let drives: [Component] = book.replacedDrives(assessor.evidence(at: now))
+        // Until every probe has reported, the assessor would keep the finding of a problem that had ended.
+        var trial: Assessor = assessor
+        guard !drives.isEmpty, case .cleared = trial.clear(parts: drives, at: now) else { return [] }
+        return drives
     }
 
     package func part(named name: String, _ readings: [ComponentReading]) throws(PartChoice.Refusal) -> PartChoice {

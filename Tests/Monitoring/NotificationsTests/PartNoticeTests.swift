@@ -124,6 +124,11 @@ import Testing
         )
         server.run()
         #expect(server.records.replacedDrives(server.assessor, at: server.now).map(\.id) == ["id-sda"])
+        server.deadProbes = ["bmc"]
+        try server.restartDaemon()
+        server.run(10)
+        #expect(
+            server.records.replacedDrives(server.assessor, at: server.now) == [], "its finding could not be cleared")
     }
 
     @Test func aMutedPartThatBecomesCriticalIsSentOnce() throws {
