@@ -1,5 +1,17 @@
 /* Two nodes, their Pacemaker, and Forewarn's protocol: state, announce, evacuate, ask to be switched off, fence.
- * README.md beside this file says what is modelled, what is not, and which file of the code each step stands for.
+ * README.md beside this file says what is modelled and what is not. The steps stand for these types of the code:
+ *
+ *   say, look, WORTH                    StatementWriter, PeerTracker
+ *   GATE                                GateKeeper
+ *   ANNOUNCE to WITHDRAW                Handshake, Evacuation, HealthPublisher
+ *   shunned, LEVEL                      PreferenceWriter, PreferenceUpkeep
+ *   IMPROVE, GIVE_WAY                   Avoidance, LastServingNode
+ *   below                               LesserRisk, Recovery
+ *   marked, mayLift                     DangerMark
+ *   ENTER, asked, answered, FENCER      SelfPowerOff, PowerOffObstacle
+ *   CHECK, SHOOT, spent, LIFT_OTHER     PeerPowerOff, FencingCheck, FencingLedger
+ *   LIFT_OWN, DRAIN, UNDRAIN            OwnedStandby, DrainPlan, StandbyKeeper
+ *   fence, CONFIRMED                    PowerConfirmation
  *
  * Every option of a `do` is one step that the rest of the pair sees as a whole; between two of them anything may happen.
  * What is read in one step and written in a later one is therefore as old as it can be.
