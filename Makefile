@@ -306,7 +306,7 @@ fuzz: packages ## fuzz every decoder, each for SECONDS=60 (the findings: .build-
 model: ## the pair's protocol checked exhaustively with SPIN, and each protection taken away once (docs/model)
 	docs/model/check
 
-oracle: packages ## the placement matrix asked of crm_simulate anew, written to docs/design/node-health.md
+oracle: packages ## the placement matrix asked of crm_simulate anew, written to Fixtures/placement-matrix.md
 	FOREWARN_WRITE_PLACEMENT=1 swift test $(BUILD_FLAGS) --filter OracleTests
 
 lint: core-test-packages ## formatting and style, without changing anything

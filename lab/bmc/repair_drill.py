@@ -43,9 +43,8 @@ def fail(site: Site, page: Any) -> None:
     site.next_mail("ACKNOWLEDGED server: sdb", "Not repaired")
     site.says("mute --for 1h30m", "muted")
     site.restart("forewarnd")
-    site.check(
-        "sdb" not in site.says("status", "muted until", "power supply 2"), "the restart lost the acknowledgement"
-    )
+    status = site.says("status", "muted until", "power supply 2", "Acknowledged on sdb")
+    site.check("server: sdb" not in status, "the restart lost the acknowledgement")
     site.says("explain", "root acknowledged", "root muted")
     site.says("unmute", "unmuted")
     site.next_mail("a mute has ended", "Still open: power supply 2")

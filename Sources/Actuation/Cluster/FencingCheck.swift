@@ -34,7 +34,7 @@ enum FencingCheck {
         }
         let active = view.resources.filter { $0.isWorkload && $0.nodes.contains(target) }.map(\.id)
         guard active.isEmpty else {
-            return "\(target) is not vacated: \(active.sorted().joined(separator: ", ")) is active there."
+            return "\(target) still runs \(active.sorted().joined(separator: ", "))."
         }
         return nil
     }

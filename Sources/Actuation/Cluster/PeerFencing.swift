@@ -89,7 +89,7 @@ package struct PeerFencing: Sendable {
         guard history.proves(order, of: node) else {
             return clock.outcome(
                 .refused,
-                "The one power-off of \(node) for the cause \(nonce) was already attempted, and the fence history shows no success"
+                "Power-off request \(nonce) for \(node) was already attempted, and the fence history shows no success"
                     + (view.node(named: node)?.online == false
                         ? "; leaving the cluster does not prove that it is off." : "."))
         }

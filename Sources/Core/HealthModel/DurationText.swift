@@ -8,7 +8,8 @@ package enum DurationText {
 
     /// nil if the text is anything else, or longer than a hundred years.
     package static func parse(_ text: String) -> Duration? {
-        var allowed: ArraySlice<(suffix: String, duration: Duration)> = (units + [("d", day)])[...]
+        var allowed: ArraySlice<(suffix: String, duration: Duration)> =
+            (units + [("d", day), ("w", day * 7), ("y", day * 365)])[...]
         var rest: Substring = text[...]
         var total: Duration = .zero
         repeat {

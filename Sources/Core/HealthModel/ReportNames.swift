@@ -8,8 +8,6 @@ extension QuantityName {
     package static let linkRecoveries = QuantityName("link-recoveries")
     /// Queues of a link that did not move in time (NETDEV WATCHDOG).
     package static let transmitTimeouts = QuantityName("transmit-timeouts")
-    /// Percent of the charge that a controller's battery or capacitor can hold.
-    package static let chargeLeft = QuantityName("charge-left")
     /// Lines of a log that were read, entries of a SEL that were read.
     package static let logEntries = QuantityName("log-entries")
     /// Processes that hung, processors that locked up.

@@ -6,10 +6,11 @@ extension Forewarn {
     struct Drain: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "drain",
-            abstract: "Moves all services off a node for maintenance.",
+            abstract: "Moves all services off a node, which stays in the cluster.",
             discussion: """
                 The node stays empty until undrain, also across reboots. The last line says whether it is safe to \
-                power off. Ctrl-C ends the display; the drain continues.
+                power off. Ctrl-C ends the display; the drain continues. A drained node can still be fenced, so \
+                for a reboot or a firmware update use forewarn leave.
 
                 EXAMPLES:
                   forewarn drain --dry-run

@@ -14,7 +14,7 @@ struct Forewarn: AsyncParsableCommand {
 
             EXAMPLES:
               forewarn scan      Check this machine's hardware
-              forewarn status    See whether the pair is protected
+              forewarn status    See whether the cluster is protected
               forewarn leave     Take this node out for maintenance
             """,
         version: AgentVersion.text,

@@ -5,9 +5,9 @@ extension Forewarn {
     struct Hold: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "hold",
-            abstract: "Suspends automatic moves to and from this node.",
+            abstract: "Suspends evacuations and drains, to and from this node.",
             discussion: """
-                Pacemaker still fences a node that crashes.
+                It also blocks leave. Pacemaker still fences a node that crashes.
 
                 EXAMPLES:
                   forewarn hold --reason "disk swap" --for 2h

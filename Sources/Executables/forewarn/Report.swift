@@ -16,7 +16,7 @@ extension Forewarn {
 
         func run() async throws {
             guard let seconds = ReportText.seconds(since) else {
-                throw ValidationError("--since takes a number and d, h, m or s, as in 7d")
+                throw ValidationError("--since takes a number and y, w, d, h, m or s, as in 7d")
             }
             try await options.end { try await $0.report(since: seconds) }
         }

@@ -5,7 +5,7 @@ extension Forewarn {
     struct Status: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "status",
-            abstract: "Shows whether the pair is protected, and what needs attention.",
+            abstract: "Shows whether the cluster is protected, and what needs attention.",
             discussion: """
                 Exits with 0 whenever the state is known, even if it is bad; use forewarn check for monitoring. \
                 Set NO_COLOR=1 to turn colour off.

@@ -3,17 +3,13 @@ internal import HealthModel
 /// How far back a query reaches.
 package struct Period: Sendable {
     package static let syntax: String = "a number and m, h, d, w or y, such as 90m, 1h30m or 30d, up to 1y"
-    private static let units: [Character: Int] = ["w": 604_800, "y": 365 * 86_400]
 
     let seconds: Int
     /// The finest resolution that is kept for that long.
     let resolution: Resolution
 
     package init?(_ text: String) {
-        let long: Int? = text.last.flatMap { Period.units[$0] }.flatMap { unit in
-            UInt32(text.dropLast()).map { Int($0) * unit }
-        }
-        guard let length: Int = long ?? DurationText.parse(text).map({ Int($0.components.seconds) }), length >= 60,
+        guard let length: Int = DurationText.parse(text).map({ Int($0.components.seconds) }), length >= 60,
             let resolution: Resolution = Resolution.all.first(where: { length < $0.step * $0.slots })
         else { return nil }
         seconds = length

@@ -75,7 +75,9 @@ package struct ATAReport: DriveReport, Equatable, Sendable {
     /// Only a drive that says who it is, gives its verdict or its thresholds, and its attributes can be called healthy.
     private var whatIsMissing: String? {
         if attributes.isEmpty {
-            let told = passed.map { $0 ? "gives only its own verdict (passed)" : "gives only its own verdict (failed)" }
+            let told = passed.map {
+                $0 ? "reports only its SMART status (passed)" : "reports only its SMART status (failed)"
+            }
             return "The drive \(told ?? "gives neither a verdict nor attributes"); read all of it with smartctl -x."
         }
         if identity.model == nil {

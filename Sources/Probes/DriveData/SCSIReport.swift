@@ -121,7 +121,7 @@ package struct SCSIReport: DriveReport, Equatable, Sendable {
                 + "read the physical drives behind it, for example with smartctl -d megaraid,N."
         }
         if counters.allSatisfy({ $0 == nil }) {
-            return "The drive gives only its own verdict and no counters; read all of it with smartctl -x."
+            return "The drive reports only its SMART status and no counters; read all of it with smartctl -x."
         }
         return nil
     }

@@ -53,7 +53,7 @@ struct RasRecord: Codable, Sendable {
             // A writer that came in between is seen at the next look, because the facts are those of before.
             defer { (seen, seenHeader) = ([facts, log], header) }
             last = try readBetweenCommits() ? measurement() : nil
-            return last ?? failed(.unsupported, "\(path) is long; it counts when it was read to its end.")
+            return last ?? failed(.unsupported, "Still reading \(path); error counts are not available yet.")
         } catch let error as RecordError {
             last = nil
             return failed(error.condition, error.message)

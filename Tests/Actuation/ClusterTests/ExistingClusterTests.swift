@@ -52,7 +52,7 @@ import Testing
         #expect(preview.arriving.filter(\.isWorkload).map(\.node) == ["b"])
         (view.localNode, view.stonithEnabled, view.stonithAction) = ("b", true, "off")
         (view.nodes[0].standby, view.nodes[0].standbyMark) = (true, StandbyKeeperTests.mark)
-        #expect(FencingCheck.refusal(toFence: "a", nonce: "abc", in: view) == "a is not vacated: db is active there.")
+        #expect(FencingCheck.refusal(toFence: "a", nonce: "abc", in: view) == "a still runs db.")
     }
 
     @Test(arguments: [("3.0.2-1.el10", true), ("3.0.1", false), ("2.1.5-a3f44794f94", false)])

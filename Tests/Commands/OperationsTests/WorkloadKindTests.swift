@@ -38,7 +38,7 @@ import Testing
         Kind(
             "an address beside any instance", "database pgsqlms; new ip heartbeat:IPaddr2 ip=192.0.2.9; with ip data",
             warns: "ordering ip"),
-        Kind("a database without notifications", "database pgsqlms", warns: "replication data", says: "notify=true"),
+        Kind("a database without notifications", "database pgsqlms", warns: "replication db", says: "notify=true"),
         Kind(
             "MariaDB that does not apply its relay log before a promotion",
             """

@@ -63,7 +63,7 @@ package struct ResourceWarnings {
         if !PacemakerBoolean.holds(CIBReading.meta("notify", of: element) ?? cib.resourceDefault("notify")) {
             found.append(
                 Self.warning(
-                    "replication", clone,
+                    "replication", id,
                     "\(clone) lacks notify=true, without which its agent can promote a replica that is behind",
                     [ClusterSetting(.meta(of: clone), "notify", "true").command]))
         }

@@ -1,7 +1,7 @@
 import HealthModel
 import HealthPolicy
 
-/// The matrix as text, for docs/design/node-health.md.
+/// The matrix as text, for Fixtures/placement-matrix.md.
 enum OracleTable {
     static let begin = "<!-- the matrix: written by `make oracle`, compared by the tests -->"
     static let end = "<!-- end of the matrix -->"

@@ -107,7 +107,7 @@ struct OracleTests {
     // MARK: - The document
 
     private func compare(_ table: String) throws {
-        let file = Self.root().appending(path: "docs/design/node-health.md")
+        let file = Self.root().appending(path: "Tests/Actuation/ClusterTests/Fixtures/placement-matrix.md")
         let text = String(decoding: try Data(contentsOf: file), as: UTF8.self)
         let start = try #require(text.firstRange(of: OracleTable.begin))
         let end = try #require(text.firstRange(of: OracleTable.end))
@@ -116,7 +116,7 @@ struct OracleTests {
             try Data(fresh.utf8).write(to: file)
         } else {
             #expect(
-                text == String(fresh), "docs/design/node-health.md is not what the engine says now: run `make oracle`")
+                text == String(fresh), "placement-matrix.md is not what the engine says now: run `make oracle`")
         }
     }
 }

@@ -29,7 +29,7 @@ struct DangerMark: Equatable, Sendable {
         let (node, value) = (context.node, context.local.permanentHealth.words)
         return .wait("The permanent health value is \(value), so a dangerous finding was latched here").raising(
             .dangerMark,
-            "\(node) carries the mark of a dangerous finding that its agent has no record of, so nothing is moved "
+            "\(node) is flagged for a fault that can corrupt data, of which its agent has no record, so nothing is moved "
                 + "there; check the hardware, then run forewarn clear \(node)")
     }
 
