@@ -45,11 +45,12 @@ class Hardware:
     def wait_for(self, *states: str) -> None:
         until(f"the verdict {states} of {self.directory.name}", lambda: self.verdict()["state"] in states)
 
-    def heat(self, celsius: float = 93) -> None:
-        set_value(self.directory, PROFILE.sensor("CPU Temp"), celsius)
+    def heat(self, celsius: float = 93, sensor: str = "CPU Temp") -> None:
+        set_value(self.directory, PROFILE.sensor(sensor), celsius)
 
     def cool(self) -> None:
         self.heat(41)
+        self.heat(30, "System Temp")
 
     def repair(self) -> None:
         self.cool()

@@ -15,13 +15,13 @@ CHART: Path = ROOT / "integrations/kubernetes/forewarn"
 
 
 class Cluster:
-    def __init__(self, directory: Path, cleanup: contextlib.ExitStack) -> None:
+    def __init__(self, directory: Path, cleanup: contextlib.ExitStack, scripted: list[str] = NODES) -> None:
         with ThreadPoolExecutor() as pool:
             servers = pool.map(lambda name: Hardware(name, int(name[1:]), directory, cleanup), NODES)
             self.plane = ControlPlane(directory, cleanup)
             self.hardware = dict(zip(NODES, servers, strict=True))
         self.kubectl = self.plane.kubectl
-        self.kubelets = Kubelets(self.plane, NODES, cleanup)
+        self.kubelets = Kubelets(self.plane, scripted, cleanup)
 
     def install(self, *settings: str) -> None:
         values = ",".join([f"image={IMAGE}", *settings])
@@ -84,6 +84,8 @@ class Cluster:
         template = {"metadata": {"labels": {"app": app}}, "spec": pod | spec}
         workload = {"replicas": replicas, "selector": {"matchLabels": {"app": app}}, "template": template}
         manifest = {"apiVersion": "apps/v1", "kind": kind, "metadata": {"name": app}, "spec": workload}
+        if kind == "Job":
+            manifest |= {"apiVersion": "batch/v1", "spec": {"template": template}}
         self.kubectl("create", "-f", "-", stdin=json.dumps(manifest))
         until(f"the pods of {app}", lambda: [bool(node) for node in self.pods(app).values()] == [True] * replicas)
 

@@ -30,7 +30,7 @@ PartitionName=all Nodes=ALL Default=YES
 PartitionName=short Nodes=c1
 """
 # $1 is the server's directory.
-ON_NODE: str = """mount --bind "$1" /run/forewarn; mount --bind "$1/slurm" /var/lib/forewarn-slurm; shift; exec "$@" """
+ON_NODE: str = """mount --bind "$1" /run/forewarn; mount --bind "$1/slurm" /run/forewarn-slurm; shift; exec "$@" """
 
 
 def overlay(folder: str, work: Path) -> None:
@@ -52,7 +52,7 @@ class Cluster:
         for folder in ("/usr/bin", "/usr/lib", "/etc/default", "/etc/slurm", "/var/lib"):
             overlay(folder, layers / folder.replace("/", "-"))
         run("mount", "-t", "tmpfs", "none", "/run")
-        run("mkdir", "-p", "/run/forewarn", "/var/lib/forewarn-slurm")
+        run("mkdir", "-p", "/run/forewarn", "/run/forewarn-slurm")
         run("ln", "-sf", BUILD / "forewarn", "/usr/bin/forewarn")
         run("install", "-D", ROOT / "integrations/slurm/slurm-check", "/usr/lib/forewarn/slurm-check")
         Path("/etc/slurm/slurm.conf").write_text(

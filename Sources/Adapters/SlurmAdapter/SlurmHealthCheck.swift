@@ -1,22 +1,29 @@
 internal import AgentAPI
 internal import Glibc
-package import HealthModel
+internal import HealthModel
 internal import LinuxAccess
 
 /// Slurm's `HealthCheckProgram`: carries out one `SlurmPlan`.
 package struct SlurmHealthCheck {
-    private static let directory: String = "/var/lib/forewarn-slurm"
+    /// A reboot empties it, because Slurm may then have resumed the node by itself.
+    private static let directory: String = "/run/forewarn-slurm"
 
     private let socket: String
-    private let budget: DrainBudget
+    private let limit: String
 
-    package init(socket: String, budget: DrainBudget) { (self.socket, self.budget) = (socket, budget) }
+    package init(socket: String, maxDrained: String) { (self.socket, limit) = (socket, maxDrained) }
 
     /// - Returns: the exit code.
     package func run() async -> Int32 {
+        guard let budget: DrainBudget = DrainBudget(limit) else {
+            report(
+                "MAX_DRAINED or --max-drained is \"\(limit)\". Use a number from 1, or a share such as 10%",
+                isRoutine: false)
+            return 64
+        }
         do {
             let verdict: NodeVerdict = try await APIClient(socket: socket).verdict()
-            let outcome: String = try await carryOut(verdict)
+            let outcome: String = try await carryOut(verdict, budget)
             report("\(verdict.summary): \(outcome)", isRoutine: outcome == SlurmPlan.nothingToDo)
             return verdict.state == .unknown ? 3 : 0
         } catch {
@@ -27,29 +34,31 @@ package struct SlurmHealthCheck {
 
     /// Slurm starts the check on all nodes at once and has no lock. So a node counts again after its drain, and takes it
     /// back if there are too many. That harms no job, and the last node to count sees all the others.
-    private func carryOut(_ verdict: NodeVerdict) async throws -> String {
-        for _ in 0..<4 {
+    private func carryOut(_ verdict: NodeVerdict, _ budget: DrainBudget) async throws -> String {
+        // A run by hand may overlap with Slurm's.
+        try PrivateFile.makeDirectory(Self.directory)
+        let lock: Int32 = open(Self.directory, O_RDONLY | O_CLOEXEC)
+        defer { close(lock) }
+        guard flock(lock, LOCK_EX) == 0 else {
+            throw SlurmError(description: "\(Self.directory) cannot be locked. Run this as root")
+        }
+        var outcome: String = SlurmPlan.nothingToDo
+        for _ in 0..<8 {
             let nodes: [SlurmNode] = try await SlurmTools.nodes()
             let node: SlurmNode = try own(among: nodes)
-            let record: String = "\(Self.directory)/\(node.name)"
-            let stored: String? = try PrivateFile.read(record, limit: 4096).map { String(decoding: $0, as: UTF8.self) }
-            let plan: SlurmPlan = SlurmPlan(verdict, node: node, among: nodes, budget: budget, drainedFor: stored)
-            if let action: SlurmPlan.Action = plan.action { try await SlurmTools.apply(action, to: node.name) }
-            if case .drain = plan.action, try await takesBack(node) {
-                try await Task.sleep(for: .milliseconds(Int.random(in: 0...5000)))
-                continue
+            let file: String = "\(Self.directory)/\(node.name)"
+            let stored: Int64? = try PrivateFile.read(file, limit: 4096).flatMap {
+                Int64(String(decoding: $0, as: UTF8.self))
             }
-            if plan.incident != stored { try store(plan.incident, in: record) }
-            return plan.outcome
+            let plan: SlurmPlan = SlurmPlan(verdict, node: node, among: nodes, budget: budget, drainedFor: stored)
+            if plan.record != stored { try store(plan.record, in: file) }
+            outcome = plan.outcome
+            guard let action: SlurmPlan.Action = plan.action else { break }
+            try await SlurmTools.apply(action, to: node.name)
+            guard verdict.state == .evacuate else { break }
+            if action == .undrain { try await Task.sleep(for: .milliseconds(Int.random(in: 0...5000))) }
         }
-        return "not drained: other nodes were drained at the same time. The next check tries again"
-    }
-
-    private func takesBack(_ node: SlurmNode) async throws -> Bool {
-        let nodes: [SlurmNode] = try await SlurmTools.nodes()
-        guard SlurmPlan.exceeds(budget, nodes), try own(among: nodes).isDrainedByForewarn else { return false }
-        try await SlurmTools.apply(.undrain, to: node.name)
-        return true
+        return outcome
     }
 
     private func own(among nodes: [SlurmNode]) throws -> SlurmNode {
@@ -62,10 +71,9 @@ package struct SlurmHealthCheck {
         return node
     }
 
-    private func store(_ incident: String?, in record: String) throws {
-        guard let incident else { return try FileName.remove(record) }
-        try PrivateFile.makeDirectory(Self.directory)
-        try PrivateFile.replace(record, with: Array(incident.utf8))
+    private func store(_ record: Int64?, in file: String) throws {
+        guard let record else { return try FileName.remove(file) }
+        try PrivateFile.replace(file, with: Array(String(record).utf8))
     }
 
     /// slurmd discards the output, so it goes to the system log too.

@@ -41,8 +41,9 @@ package struct NodeVerdict: Codable, Equatable, Sendable {
     /// The server may stop or lose its service link at any moment.
     package var urgent: Bool = false
     package var corruptsData: Bool = false
-    /// The same from the first failure until the end of the dwell; nil outside an incident.
-    package var incident: String?
+    /// When the latest part of the incident first failed, in seconds since 1970; nil outside an incident. A person's undo
+    /// of a drain holds while this stays the same.
+    package var failedAt: Int64?
     /// Seconds since 1970; nil if no dwell runs, or if only `forewarn clear` ends it.
     package var recoveryEndsAt: Int64?
     /// nil if a drain may start.

@@ -17,14 +17,10 @@ extension Forewarn {
 
         @ParentCommand var parent: Forewarn
         @Option(help: ArgumentHelp("The most nodes drained at once, such as 2 or 10%.", valueName: "limit"))
-        var maxDrained: DrainBudget = .standard
+        var maxDrained: String = DrainBudget.standard.description
 
         func run() async throws {
-            throw ExitCode(await SlurmHealthCheck(socket: parent.socket, budget: maxDrained).run())
+            throw ExitCode(await SlurmHealthCheck(socket: parent.socket, maxDrained: maxDrained).run())
         }
     }
-}
-
-extension DrainBudget: ExpressibleByArgument {
-    package init?(argument: String) { self.init(argument) }
 }

@@ -82,6 +82,23 @@ import Testing
         #expect(cluster.report("a", .evacuate).draining.count == 1)
     }
 
+    @Test func aManualUncordonDoesNotCoverAnotherPart() {
+        var cluster = Cluster()
+        cluster.report("a", .evacuate)
+        cluster.cordon("a", false)
+        cluster.settle()
+        cluster.edit("a", status(verdict(.evacuate, failedAt: now + 1)))
+        #expect(cluster.settle().draining.count == 1)
+    }
+
+    @Test func aCordonThatAPersonHasTakenOverLeavesTheBudget() {
+        var cluster = Cluster()
+        cluster.report("a", .evacuate)
+        cluster.edit("a", json("{'metadata': {'annotations': {'forewarn/drain': null}}}"))
+        cluster.settle()
+        #expect(cluster.report("b", .evacuate).draining.map(\.name) == ["a", "b"])
+    }
+
     @Test func anUncordonDuringTheDwellCoversNoFurtherFailure() {
         var cluster = Cluster()
         cluster.report("a", .evacuate)
@@ -123,7 +140,8 @@ import Testing
                 }
                 rest /= 6
                 let plan = cluster.settle()
-                #expect(plan.draining.count <= 1 && cluster.nodes.count { $0.mark == .cordoned && $0.isCordoned } <= 1)
+                #expect(plan.draining.count <= (manual ? 2 : 1))
+                #expect(cluster.nodes.count { $0.mark == .cordoned && $0.isCordoned } <= 1)
                 #expect(!manual || cluster.nodes[0].isCordoned, "sequence \(number)")
             }
         }

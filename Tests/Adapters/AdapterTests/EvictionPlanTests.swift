@@ -13,7 +13,9 @@ import Testing
     }
 
     /// Node a fails, b is healthy, and the health of c is unknown.
-    private func plan(_ pods: [KubePod], b: String = "{}", volume: String? = nil, refused: Set<String> = [])
+    private func plan(
+        _ pods: [KubePod], b: String = "{}", volume: String? = nil, refused: Set<String> = [], replicas: Int? = nil
+    )
         -> EvictionPlan
     {
         let marks =
@@ -21,6 +23,7 @@ import Testing
         let nodes = [nodeObject("a", .evacuate, marks), nodeObject("b", .healthy, b), nodeObject("c", .unknown)].map(
             KubeNode.init)
         var facts = EvictionPlan.Facts(nodes: nodes, draining: [nodes[0]], pods: pods, refused: refused)
+        if let owner = pods.first?.owner { facts.replicas[owner] = replicas }
         facts.volumes["n/data"] = volume.map { KubeVolume(json($0)) }
         return EvictionPlan(facts, at: now)
     }
@@ -66,6 +69,9 @@ import Testing
                 nil
             ),
             ("'volumes': [{'persistentVolumeClaim': {'claimName': 'data'}}]", "claim data is not available"),
+            ("'restartPolicy': 'Always'", nil),
+            ("'restartPolicy': 'Never'", "runs to completion"),
+            ("'restartPolicy': 'OnFailure'", "runs to completion"),
             ("'schedulerName': 'volcano'", "the scheduler volcano"),
         ] as [(String, String?)])
     func aPodIsEvictedOnlyIfItCanRunOnAHealthyNode(spec: String, obstacle: String?) {
@@ -132,6 +138,14 @@ import Testing
         #expect(waiting.evictions.isEmpty && waiting.notices.map(\.message) == ["Pod n/x2 waits until x3 is ready"])
     }
 
+    @Test func aWorkloadThatIsShortOfAPodLosesNoOther() {
+        let short = plan([pod("x2", on: "a")], replicas: 2)
+        #expect(short.evictions.isEmpty)
+        #expect(short.notices.map(\.message) == ["Pod n/x2 waits until its ReplicaSet has 2 pods again"])
+        let unready = pod("x1", on: "a", "{'status': {'conditions': null}}")
+        #expect(plan([unready, pod("x2", on: "a")], replicas: 2).evictions.map(\.name) == ["x1"])
+    }
+
     @Test func twoPodsAreNotPromisedTheSameRoom() {
         let (large, small) = (
             pod("x1", on: "a", spec: Self.wants("'cpu': '3'")), pod("y1", on: "a", spec: Self.wants("'cpu': '2'"))
@@ -145,7 +159,7 @@ import Testing
         let stopping =
             "{'metadata': {'deletionTimestamp': 'x', 'ownerReferences': [{'controller': true, 'kind': 'StatefulSet', 'uid': 'x'}]}}"
         let pods = [
-            pod("x1", on: "a", spec: Self.wants("'cpu': '3'"), stopping), pod("x2", on: "a"),
+            pod("x1", on: "a", spec: Self.wants("'cpu': '3'"), stopping),
             pod("y1", on: "a", spec: Self.wants("'cpu': '2'")),
         ]
         #expect(plan(pods).evictions.isEmpty)

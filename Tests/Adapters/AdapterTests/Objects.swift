@@ -19,15 +19,16 @@ extension JSONValue {
     }
 }
 
-func verdict(_ state: NodeVerdict.State, blockedBy: NodeVerdict.Block? = nil, incident: String = "1") -> NodeVerdict {
+func verdict(_ state: NodeVerdict.State, blockedBy: NodeVerdict.Block? = nil, failedAt: Int64 = 1) -> NodeVerdict {
     var verdict = NodeVerdict(state, expiresAt: now + 45)
     (verdict.causes, verdict.blockedBy) = ([NodeVerdict.Cause(part: "CPU Temp", rule: "hot")], blockedBy)
-    verdict.incident = [.evacuate, .recovering].contains(state) ? incident : nil
+    verdict.failedAt = [.evacuate, .recovering].contains(state) ? failedAt : nil
     return verdict
 }
 
 func status(_ verdict: NodeVerdict, age: Int64 = 0) -> JSONValue {
-    let condition = HardwareCondition(HardwareCondition.failing, verdict, message: "", at: now - age)
+    var condition = HardwareCondition(HardwareCondition.failing, verdict, message: "", at: now - age)
+    condition.changedAt = ConditionPlan.step(verdict, trouble: nil, published: [], at: now)?.last?.changedAt ?? 0
     return ["status": ["conditions": [["type": "Ready", "status": "True"], condition.json]]]
 }
 

@@ -6,7 +6,7 @@ import Testing
 @Suite struct SlurmPlanTests {
     private static let own = "idle+drain|forewarn: CPU Temp"
 
-    private func plan(_ verdict: NodeVerdict, _ node: String, other: String = "idle|none", drainedFor: String? = nil)
+    private func plan(_ verdict: NodeVerdict, _ node: String, other: String = "idle|none", drainedFor: Int64? = nil)
         -> SlurmPlan
     {
         let nodes = SlurmNode.all(in: "c1|\(node)\nc2|\(other)\nc2|\(other)\nc3|idle|none\n")
@@ -16,12 +16,13 @@ import Testing
 
     @Test func aFailingNodeIsDrainedUntilItsDwellEnds() {
         let first = plan(verdict(.evacuate), "mixed|none")
-        #expect(first.action == .drain(reason: "forewarn: CPU Temp") && first.incident == "1")
+        #expect(first.action == .drain(reason: "forewarn: CPU Temp") && first.record == nil)
+        #expect(plan(verdict(.evacuate), Self.own).record == 1)
         for state in [NodeVerdict.State.evacuate, .recovering, .unknown] {
-            let later = plan(verdict(state), Self.own, drainedFor: "1")
-            #expect(later.action == nil && later.incident == "1")
+            let later = plan(verdict(state), Self.own, drainedFor: 1)
+            #expect(later.action == nil && later.record == 1)
         }
-        #expect(plan(verdict(.degraded), Self.own, drainedFor: "1").action == .undrain)
+        #expect(plan(verdict(.degraded), Self.own, drainedFor: 1).action == .undrain)
     }
 
     @Test(arguments: [
@@ -35,9 +36,16 @@ import Testing
     }
 
     @Test func aManualResumeHoldsForItsIncident() {
-        #expect(plan(verdict(.evacuate), "idle|none", drainedFor: "1").action == nil)
-        #expect(plan(verdict(.evacuate, incident: "2"), "idle|none", drainedFor: "1").action != nil)
-        #expect(plan(verdict(.recovering), "idle|none", drainedFor: "1").incident == nil)
+        #expect(plan(verdict(.evacuate), "idle|none", drainedFor: 1).action == nil)
+        #expect(plan(verdict(.evacuate, failedAt: 2), "idle|none", drainedFor: 1).action != nil)
+        #expect(plan(verdict(.recovering), "idle|none", drainedFor: 1).record == nil)
+    }
+
+    /// Also in a later run, if the count after the drain has failed.
+    @Test func aDrainPastTheBudgetIsTakenBackUnlessItWasCounted() {
+        let uncounted = plan(verdict(.evacuate), Self.own, other: Self.own)
+        #expect(uncounted.action == .undrain && uncounted.record == nil)
+        #expect(plan(verdict(.evacuate), Self.own, other: Self.own, drainedFor: 1).action == nil)
     }
 
     @Test func onlyForewarnsDrainsUseTheBudget() {

@@ -5,6 +5,7 @@ import Testing
     @Test(arguments: [
         ("500ms", Duration.milliseconds(500)), ("15s", .seconds(15)), ("10m", .seconds(600)), ("24h", .seconds(86400)),
         ("0s", .zero), ("007s", .seconds(7)), ("1d", .seconds(86400)), ("1h30m", .seconds(5400)),
+        ("2w", .seconds(14 * 86400)), ("1y", .seconds(365 * 86400)),
     ])
     func durationsAreRead(_ text: String, _ expected: Duration) {
         #expect(DurationText.parse(text) == expected)

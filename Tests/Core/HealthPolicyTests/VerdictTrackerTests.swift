@@ -12,6 +12,7 @@ import Testing
         var tracker = VerdictTracker(nil)
         var rule = DecisionConfiguration().dwellRule
         var seconds: Int64 = 0
+        var hotSensors = ["CPU Temp"]
 
         /// - Parameter celsius: nil for a silent probe.
         /// - Returns: the states, without repetitions.
@@ -21,7 +22,9 @@ import Testing
                 seconds += 5
                 let now = MonotonicInstant(nanoseconds: seconds * 1_000_000_000)
                 if let celsius {
-                    let sensors = ReportBuilder.nominalSensors().with(.temperature("CPU Temp", celsius))
+                    let sensors = hotSensors.reduce(ReportBuilder.nominalSensors()) {
+                        $0.with(.temperature($1, celsius))
+                    }
                     let log = Reading.selStatus(.status(seconds == 5 ? .first : .unchanged, entries: 0))
                     assessor.received(
                         ProbeReport(
@@ -46,18 +49,29 @@ import Testing
     @Test func anIncidentLastsUntilItsDwellEnds() {
         var server = overheated()
         let failing = server.tracker.verdict
-        #expect(failing.summary == "CPU Temp is failing (temperature.upper-critical)" && failing.incident != nil)
+        #expect(failing.summary == "CPU Temp is failing (temperature.upper-critical)" && failing.failedAt != nil)
         #expect(server.run(590, celsius: 45) == [.evacuate, .recovering])
-        #expect(server.tracker.verdict.incident == failing.incident && server.tracker.verdict.causes == failing.causes)
-        #expect(server.run(60, celsius: 45) == [.recovering, .healthy] && server.tracker.verdict.incident == nil)
+        #expect(server.tracker.verdict.failedAt == failing.failedAt && server.tracker.verdict.causes == failing.causes)
+        #expect(server.run(60, celsius: 45) == [.recovering, .healthy] && server.tracker.verdict.failedAt == nil)
     }
 
     @Test func aHoveringReadingIsOneIncident() {
         var server = overheated()
-        let incident = server.tracker.verdict.incident
+        let incident = server.tracker.verdict.failedAt
         let states = (0..<10).flatMap { _ in server.run(300, celsius: 45) + server.run(60, celsius: 93) }
         #expect(
-            !states.contains(.healthy) && !states.contains(.degraded) && server.tracker.verdict.incident == incident)
+            !states.contains(.healthy) && !states.contains(.degraded) && server.tracker.verdict.failedAt == incident)
+    }
+
+    @Test func anotherPartsFailureIsNewOnce() throws {
+        var server = overheated()
+        let first = try #require(server.tracker.verdict.failedAt)
+        server.hotSensors.append("VRM Temp")
+        server.run(60, celsius: 93)
+        let second = try #require(server.tracker.verdict.failedAt)
+        server.run(300, celsius: 45)
+        server.run(60, celsius: 93)
+        #expect(second > first && server.tracker.verdict.failedAt == second)
     }
 
     @Test func aSecondIncidentHasALongerDwellWhichClearEnds() {

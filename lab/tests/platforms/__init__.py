@@ -1,0 +1,1 @@
+"""Forewarn under Kubernetes and Slurm."""

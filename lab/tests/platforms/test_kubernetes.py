@@ -28,7 +28,7 @@ def started():
 @pytest.fixture
 def shadow(started):
     yield started
-    started.kubectl("delete", "deployments,statefulsets,pdb,pods,pvc,pv,events", "--all")
+    started.kubectl("delete", "deployments,statefulsets,jobs,quota,pdb,pods,pvc,pv,events", "--all")
     started.repair()
     assert not started.cordoned()
 
@@ -158,6 +158,22 @@ def test_a_pod_without_room_elsewhere_stays(cluster):
     until("a pending pod", lambda: "topology spread" in cluster.kubectl("describe", "pods", "-l", "app=spread"))
 
 
+def test_a_job_finishes_and_a_workload_without_replacements_keeps_its_other_pods(cluster):
+    cluster.deploy("web", 3)
+    cluster.deploy("batch", kind="Job", restartPolicy="Never")
+    job = cluster.pods("batch")
+    cluster.kubectl("create", "quota", "full", "--hard=pods=1")
+    overheat(cluster)
+    cluster.wait_for_event("n1", "default/batch", "runs to completion")
+    cluster.wait_for_event("n1", "waits until its ReplicaSet has 3 pods again")
+    stays("two pods", lambda: list(cluster.pods("web").values()).count("n1") >= 2, 8)
+    cluster.kubectl("delete", "quota", "full")
+    # The ReplicaSet would otherwise wait for its back-off.
+    cluster.kubectl("annotate", "replicasets", "-l", "app=web", "retry=1")
+    cluster.wait_until_moved("web", 3)
+    assert cluster.pods("batch") == job
+
+
 def test_a_volume_moves_only_where_it_is_available(cluster):
     here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n1"]}]}
     size = {"storage": "1Gi"}
@@ -195,6 +211,10 @@ def test_manual_cordons_and_uncordons_are_respected(cluster):
     cluster.hardware["n1"].stop_daemon()
     cluster.hardware["n1"].start_daemon()
     stays("uncordoned", lambda: not cluster.cordoned(), 20)
+    cluster.hardware["n1"].heat(sensor="System Temp")
+    until("the cordon for another part", cluster.cordoned)
+    cluster.kubectl("uncordon", "n1")
+    until("the second undo", lambda: len(cluster.events("n1", "Overruled")) == 2)
     cluster.kubectl("annotate", "node", "n1", "forewarn/drain-")
     until("the cordon", cluster.cordoned)
     # The same command makes the cordon the administrator's.

@@ -76,13 +76,24 @@ def test_an_administrators_reason_is_neither_replaced_nor_undrained(cluster):
 
 def test_a_manual_resume_holds_across_a_restart_of_the_daemon(cluster):
     overheat(cluster, "c1")
-    until("the drain", lambda: "stays drained" in by_hand(cluster, "c1"))
+    until("the drain", lambda: "running jobs continue" in by_hand(cluster, "c1"))
     cluster.update("c1", "state=resume")
     cluster.hardware["c1"].stop_daemon()
     cluster.hardware["c1"].start_daemon()
     cluster.hardware["c1"].wait_for("evacuate")
     stays("not drained again", lambda: not cluster.drained(), SEVERAL_CHECKS)
     assert "a person resumed" in by_hand(cluster, "c1")
+    # A reboot empties /run.
+    (cluster.directory / "c1/slurm/c1").unlink()
+    until("the drain", lambda: cluster.state("c1") == OWN)
+
+
+def test_a_manual_resume_does_not_cover_another_part(cluster):
+    overheat(cluster, "c1")
+    until("the drain", lambda: "running jobs continue" in by_hand(cluster, "c1"))
+    cluster.update("c1", "state=resume")
+    cluster.hardware["c1"].heat(sensor="System Temp")
+    until("the drain", lambda: cluster.drained() == ["c1"])
 
 
 def test_a_hot_room_drains_only_the_budget(cluster):
@@ -90,12 +101,14 @@ def test_a_hot_room_drains_only_the_budget(cluster):
         server.heat()
     for server in cluster.hardware.values():
         server.wait_for("evacuate")
-    until("one drain", lambda: sum("stays drained" in by_hand(cluster, node) for node in NODES) == 1)
+    until("one drain", lambda: sum("running jobs continue" in by_hand(cluster, node) for node in NODES) == 1)
     time.sleep(SEVERAL_CHECKS)
     stays("one drained node", lambda: len(cluster.drained()) == 1, SEVERAL_CHECKS)
     settings = Path("/etc/default/forewarn-slurm")
     settings.write_text("MAX_DRAINED=2\n")
     until("a second drain", lambda: len(cluster.drained()) == 2)
+    settings.write_text("MAX_DRAINED=0\n")
+    assert "Use a number from 1" in by_hand(cluster, "c1")
     settings.unlink()
 
 

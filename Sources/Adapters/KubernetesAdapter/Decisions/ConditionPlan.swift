@@ -13,9 +13,9 @@ enum ConditionPlan {
         let conditions: [HardwareCondition] = [HardwareCondition.degraded, HardwareCondition.failing].map { type in
             var next: HardwareCondition = HardwareCondition(type, current, message: message, at: now)
             let last: HardwareCondition? = published.first { $0.type == type && $0.status == next.status }
-            next.changedAt = last?.changedAt ?? now
+            next.changedAt = (type == HardwareCondition.failing ? current.failedAt : nil) ?? last?.changedAt ?? now
             isDue =
-                isDue || last?.reason != next.reason || last?.message != message
+                isDue || last?.reason != next.reason || last?.message != message || last?.changedAt != next.changedAt
                 || abs(now - (last?.writtenAt ?? 0)) >= HardwareCondition.heartbeat
             return next
         }

@@ -44,12 +44,13 @@ struct CordonPlan {
 
     private let targets: [KubeNode]
     private let limit: Int
+    /// Under Forewarn's own cordon. Another cordon has already taken its node out of the cluster.
     private var drained: Int
 
     init(_ nodes: [KubeNode], budget: DrainBudget, at now: Int64) {
         targets = nodes.filter { $0.isTarget(at: now) }
         limit = budget.limit(among: nodes.count)
-        drained = nodes.count { $0.mark?.isDrain == true && $0.isCordoned }
+        drained = nodes.count { $0.mark == .cordoned && $0.isCordoned }
         for node in nodes.sorted(by: { ($0.hardware?.changedAt ?? 0, $0.name) < ($1.hardware?.changedAt ?? 0, $1.name) }
         ) {
             let isUndone: Bool =
@@ -76,7 +77,7 @@ struct CordonPlan {
         func refuse(_ cause: String) {
             notices.append(Notice(node.name, "NotDrained", "The node is not drained: \(cause)", isWarning: true))
         }
-        if node.mark == .overruled {
+        if node.mark == .overruled, node.hardware?.changedAt ?? 0 <= node.markedAt ?? .max {
             return refuse(
                 "a person has undone that. To drain it after all, run kubectl annotate node \(node.name) \(KubeNode.markKey)-"
             )
@@ -84,16 +85,16 @@ struct CordonPlan {
         if let block: NodeVerdict.Block = node.hardware?.block { return refuse(block.explanation) }
         if node.mark?.isDrain == true { return draining.append(node) }
         if let obstacle: String = obstacle(to: node) {
-            if node.mark == nil { changes.append(Change(node: node, mark: .avoided)) }
+            if node.mark != .avoided { changes.append(Change(node: node, mark: .avoided)) }
             return refuse(obstacle)
         }
         changes.append(Change(node: node, mark: node.isCordoned ? .evicting : .cordoned))
         draining.append(node)
-        drained += 1
+        if !node.isCordoned { drained += 1 }
     }
 
     private func obstacle(to node: KubeNode) -> String? {
-        guard drained < limit else {
+        guard drained < limit || node.isCordoned else {
             return "the limit of \(limit) drained \(limit == 1 ? "node" : "nodes") is reached (maxDrained)"
         }
         // A control-plane node is no substitute for the last worker.

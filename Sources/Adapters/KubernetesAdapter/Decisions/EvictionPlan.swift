@@ -6,9 +6,13 @@ struct EvictionPlan {
         var pods: [KubePod]
         /// Those of the pods on the draining nodes, by `namespace/claim`.
         var volumes: [String: KubeVolume] = [:]
+        /// How many pods the owners of those pods should have.
+        var replicas: [KubePod.Owner: Int] = [:]
         /// The pods whose eviction has been refused. They come last, so that they keep no room from the others.
         var refused: Set<String> = []
     }
+
+    static let waiting: String = "PodWaits"
 
     private(set) var evictions: [KubePod] = []
     private(set) var notices: [Notice] = []
@@ -18,7 +22,7 @@ struct EvictionPlan {
     private let present: Placement
     /// With every pod in transit on each node where it could land, because the scheduler's choice is not known.
     private var crowded: Placement
-    private let unready: [String?: [KubePod]]
+    private let workloads: [KubePod.Owner?: [KubePod]]
 
     init(_ facts: Facts, at now: Int64) {
         let sources: Set<String?> = Set(facts.draining.map(\.name))
@@ -28,12 +32,9 @@ struct EvictionPlan {
         crowded = present
         // A StatefulSet creates the replacement only after the old pod is gone.
         let replacedLater: [KubePod] = facts.pods.filter {
-            $0.isTerminating && $0.ownerKind == "StatefulSet" && sources.contains($0.node)
+            $0.isTerminating && $0.owner?.kind == "StatefulSet" && sources.contains($0.node)
         }
-        unready = Dictionary(
-            grouping: replacedLater
-                + facts.pods.filter { !$0.isReady && !$0.isTerminating && !sources.contains($0.node) },
-            by: \.owner)
+        workloads = Dictionary(grouping: facts.pods.filter { !$0.isTerminating }, by: \.owner)
         for pod in replacedLater + facts.pods.filter({ $0.node == nil && !$0.isUnschedulable }) {
             reserveRoom(for: pod)
         }
@@ -64,9 +65,8 @@ struct EvictionPlan {
         }
         if let cause: String = whyBound(pod, to: node) { return stay(cause) }
         // A workload loses one working pod at a time.
-        if pod.isReady, let sibling: KubePod = unready[pod.owner]?.first {
-            return notices.append(
-                Notice(node.name, "PodWaits", "Pod \(pod.title) waits until \(sibling.name) is ready"))
+        if pod.isReady, let awaited: String = shortfall(of: pod.owner) {
+            return notices.append(Notice(node.name, Self.waiting, "Pod \(pod.title) waits until \(awaited)"))
         }
         if pod.isReady, evictions.contains(where: { $0.owner == pod.owner && $0.isReady }) { return }
         let obstacles: [String?] = present.obstacles(for: pod, on: targets)
@@ -74,10 +74,18 @@ struct EvictionPlan {
         guard zip(obstacles, crowded.obstacles(for: pod, on: targets)).contains(where: { $0 == nil && $1 == nil })
         else {
             return notices.append(
-                Notice(node.name, "PodWaits", "Pod \(pod.title) waits until other pods are scheduled"))
+                Notice(node.name, Self.waiting, "Pod \(pod.title) waits until other pods are scheduled"))
         }
         evictions.append(pod)
         reserveRoom(for: pod)
+    }
+
+    /// What has to happen before the workload is at full strength. A replacement may never appear, as under a quota.
+    private func shortfall(of owner: KubePod.Owner?) -> String? {
+        let pods: [KubePod] = workloads[owner] ?? []
+        if let unready: KubePod = pods.first(where: { !$0.isReady }) { return "\(unready.name) is ready" }
+        guard let owner, let wanted: Int = facts.replicas[owner], pods.count < wanted else { return nil }
+        return "its \(owner.kind) has \(wanted) pods again"
     }
 
     private func whyBound(_ pod: KubePod, to node: KubeNode) -> String? {
@@ -91,6 +99,7 @@ struct EvictionPlan {
         }
         guard pod.safeToEvict != true else { return nil }
         let remedy: String = "To evict it regardless, annotate it with \(KubePod.safeToEvictKey)=true"
+        if pod.runsToCompletion { return "it runs to completion, and an eviction would make it fail. \(remedy)" }
         if let volume: String = pod.localVolumes.first { return "it has local data in the volume \(volume). \(remedy)" }
         return pod.needs.unchecked.map { "its placement depends on \($0), which cannot be checked. \(remedy)" }
     }

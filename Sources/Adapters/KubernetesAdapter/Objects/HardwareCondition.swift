@@ -19,6 +19,7 @@ struct HardwareCondition: Equatable, Sendable {
     let status: String
     let reason: String
     let message: String
+    /// For `HardwareFailing` during an incident, when the latest part failed.
     var changedAt: Int64
     var writtenAt: Int64
 

@@ -2,6 +2,20 @@ internal import HealthModel
 
 /// What the controller needs of a Pod that has not finished.
 struct KubePod: Equatable, Sendable {
+    struct Owner: Hashable, Sendable {
+        let uid: String
+        let kind: String
+        /// Where the API gives its number of replicas, if it has one.
+        let scalePath: String
+
+        init(_ json: JSONValue, namespace: String) {
+            (uid, kind) = (json["uid"]?.string ?? "", json["kind"]?.string ?? "")
+            let version: String = json["apiVersion"]?.string ?? ""
+            scalePath =
+                "/\(version == "v1" ? "api" : "apis")/\(version)/namespaces/\(namespace)/\(kind.lowercased())s/\(json["name"]?.string ?? "")/scale"
+        }
+    }
+
     /// The Cluster Autoscaler's annotation, which many charts already set.
     static let safeToEvictKey: String = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 
@@ -12,13 +26,13 @@ struct KubePod: Equatable, Sendable {
     let createdAt: Int64
     /// nil until it is scheduled.
     let node: String?
-    let owner: String?
-    let ownerKind: String?
+    let owner: Owner?
     let isReady: Bool
     let isTerminating: Bool
     let isUnschedulable: Bool
     /// It is a static pod or a DaemonSet's.
     let belongsToNode: Bool
+    let runsToCompletion: Bool
     let safeToEvict: Bool?
     /// The volumes whose content an eviction would delete or leave behind.
     let localVolumes: [String]
@@ -36,10 +50,11 @@ struct KubePod: Equatable, Sendable {
         (uid, labels) = (metadata["uid"]?.string ?? "", metadata["labels"]?.stringMembers ?? [:])
         createdAt = KubeTime.seconds(metadata["creationTimestamp"]) ?? 0
         node = spec["nodeName"]?.string
-        (owner, ownerKind) = (controller?["uid"]?.string, controller?["kind"]?.string)
+        owner = controller.map { Owner($0, namespace: metadata["namespace"]?.string ?? "") }
+        runsToCompletion = ["Never", "OnFailure"].contains(spec["restartPolicy"]?.string)
         (isReady, isUnschedulable) = (status("Ready") == "True", status("PodScheduled") == "False")
         isTerminating = metadata["deletionTimestamp"] != nil
-        belongsToNode = ownerKind == "DaemonSet" || annotations["kubernetes.io/config.mirror"] != nil
+        belongsToNode = owner?.kind == "DaemonSet" || annotations["kubernetes.io/config.mirror"] != nil
         safeToEvict = annotations[Self.safeToEvictKey].flatMap { Bool($0) }
         let released: [Substring] =
             annotations[Self.safeToEvictKey + "-local-volumes"]?.split { ", ".contains($0) } ?? []

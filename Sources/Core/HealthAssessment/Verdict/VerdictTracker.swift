@@ -8,6 +8,8 @@ package struct VerdictTracker: Sendable {
         var causes: [NodeVerdict.Cause]?
         /// When recent incidents began, in seconds since 1970. A wrong clock can only select another of the dwell's steps.
         var starts: [Int64] = []
+        /// When each part first failed in the open incident.
+        var failedAt: [String: Int64]?
     }
 
     private static let causeLimit: Int = 8
@@ -37,6 +39,8 @@ package struct VerdictTracker: Sendable {
                 stored.starts = stored.starts.filter { $0 > oldest }.suffix(7) + [wall]
             }
             stored.causes = causes
+            stored.failedAt = (stored.failedAt ?? [:]).merging(faults.map { ($0.component.key, wall) }) { old, _ in old
+            }
         }
         let remaining: Duration? = dwell.remaining(rule, incidents: stored.starts.count, at: now)
         if remaining == .zero { stored = Record(starts: dwell.isCleared ? [] : stored.starts) }
@@ -51,7 +55,7 @@ package struct VerdictTracker: Sendable {
         let earlierEnd: Int64? = verdict.recoveryEndsAt
         verdict = NodeVerdict(state, expiresAt: wall + lifetime.components.seconds)
         verdict.causes = state == .degraded ? causes : stored.causes ?? []
-        verdict.incident = stored.causes == nil ? nil : stored.starts.last.map { String($0) }
+        verdict.failedAt = stored.failedAt?.values.max()
         verdict.urgent = state == .evacuate && faults.contains(where: \.isUrgent)
         verdict.corruptsData = state == .evacuate && faults.contains { $0.consequence == .corruptsData }
         guard state == .recovering, let end: Int64 = remaining.map({ wall + $0.components.seconds }) else { return }

@@ -11,6 +11,7 @@ metadata:
 rules:
   - {apiGroups: [""], resources: [nodes], verbs: [list, watch]}
   - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: ["*"], resources: ["*/scale"], verbs: [get]}
   - {apiGroups: [""], resources: [persistentvolumeclaims, persistentvolumes], verbs: [get]}
   {{- if eq .Values.mode "act" }}
   - {apiGroups: [""], resources: [nodes], verbs: [patch]}
