@@ -13,6 +13,8 @@ from .processes import ADDRESS, Service, run, until
 
 Json = dict[str, Any]
 PORT: int = 6443
+# Where pods reach the API server.
+SERVICE_ADDRESS: str = "10.79.0.1"
 AUDIT: Json = {
     "apiVersion": "audit.k8s.io/v1",
     "kind": "Policy",
@@ -28,16 +30,17 @@ class ApiError(RuntimeError):
 
 
 class ControlPlane:
-    def __init__(self, directory: Path, cleanup: contextlib.ExitStack, tokens: str = "") -> None:
+    def __init__(self, directory: Path, cleanup: contextlib.ExitStack) -> None:
         self.directory = directory
         self.certificate, self.signing_key = directory / "api.crt", directory / "sa.key"
         run(
             *"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=lab -addext".split(),
-            *(f"subjectAltName=IP:{ADDRESS}", "-keyout", directory / "api.key", "-out", self.certificate),
+            f"subjectAltName=IP:{ADDRESS},IP:{SERVICE_ADDRESS}",
+            *("-keyout", directory / "api.key", "-out", self.certificate),
         )
         run("openssl", "genrsa", "-out", self.signing_key, "2048")
         self.tls = ssl.create_default_context(cafile=self.certificate)
-        (directory / "tokens.csv").write_text("lab,admin,0,system:masters\n" + tokens)
+        (directory / "tokens.csv").write_text("lab,admin,0,system:masters\nn1,system:node:n1,1,system:nodes\n")
         (directory / "audit.json").write_text(json.dumps(AUDIT))
         (directory / "kubeconfig").touch(0o600)
         (directory / "kubeconfig").write_text(self.kubeconfig("lab", str(self.certificate)))
