@@ -5,9 +5,9 @@ SHELL := lab/tools/make-shell
 ifndef SIDE_BY_SIDE
 .NOTPARALLEL:
 endif
-.PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-long soak endurance chaos judge backtest bench throughput simulate sweep latency footprint fuzz model oracle \
+.PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-numbers drill-long soak endurance chaos judge backtest bench throughput simulate sweep latency footprint fuzz model oracle \
 	lint format clean release recovery demo demo-programs test-packages core-test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check \
-	image test-kubernetes test-slurm
+	image test-kubernetes test-kubelet test-slurm
 
 # `make test-full` is `make test` with more tests, so together they run each test once.
 FULL := $(filter test-full,$(MAKECMDGOALS))
@@ -193,8 +193,13 @@ program-checks: process-tests
 		lab/bmc/check_recorded.py $(BUILT) & recorded=$$!; failed=0; lab/bmc/check_profiles.py $(BUILT) || failed=1; \
 		wait $$recorded || failed=1; wait $$repair && [ $$failed = 0 ]; else [ $$? -eq 2 ]; fi
 
-drill: test-packages installed ## release build, each drill once, with the paired numbers
-	@if lab/tools/possible; then $(WITH_LAB) lab/lab all --build $(BUILD)/installed --numbers drill; else [ $$? -eq 2 ]; fi
+# Guests and databases need more of the processor than the short drills.
+drill: LABS = 2
+drill: test-packages installed ## release build, each drill once; resumes after a failure or interruption; SHARE=2/5 runs a fifth
+	@if lab/tools/possible; then lab/lab all --build $(BUILD)/installed --labs $(LABS) --resume --share $(or $(SHARE),1/1); else [ $$? -eq 2 ]; fi
+
+drill-numbers: test-packages installed ## moves, migrations and fencings, each paired with the same by hand
+	@if lab/tools/possible; then $(WITH_LAB) lab/lab drill vm-heat --build $(BUILD)/installed --numbers drill; else [ $$? -eq 2 ]; fi
 
 drill-long: test-packages build ## as drill, with the repetitions: both-sick 20 times, idle 10 minutes, crash pairs, BMC in band, units, soaks, endurance
 	@if lab/tools/possible; then $(WITH_LAB) lab/lab all --build .build/release --numbers long; else [ $$? -eq 2 ]; fi
@@ -241,12 +246,19 @@ test-kubernetes: ## the Helm chart and its image on a real control plane (needs 
 	FOREWARN_TARGETS=$(PRODUCTS),forewarn-kubernetes $(SWIFT_BUILD) $(CONFIG_FLAGS)
 	lab/platform $(BUILT) python3 -m pytest --noconftest -v lab/tests/platforms/test_kubernetes.py
 
+test-kubelet: ## the same under a real kubelet in QEMU; needs an idle machine
+	@lab/tools/install-packages kubernetes kubelet
+	@lab/tools/install-kubernetes
+	lab/fwplatform/guest-image.sh /opt/forewarn-kubernetes/guest
+	FOREWARN_TARGETS=$(PRODUCTS),forewarn-kubernetes $(SWIFT_BUILD) $(CONFIG_FLAGS)
+	lab/platform $(BUILT) python3 -m pytest --noconftest -v lab/tests/platforms/test_kubelet.py
+
 test-slurm: ## the health check under real slurmctld, slurmd and munged
 	@lab/tools/install-packages slurm
 	FOREWARN_TARGETS=$(PRODUCTS) $(SWIFT_BUILD) $(CONFIG_FLAGS)
 	lab/platform $(BUILT) python3 -m pytest --noconftest -v lab/tests/platforms/test_slurm.py
 
-test-upgrade: deb ## against releases 0.1.0 and 0.2.0: a mixed pair in the lab, and the upgrade of the packages on an emulated server
+test-upgrade: deb ## against each earlier release: a mixed pair in the lab, and the upgrade of the packages on an emulated server
 	@lab/tools/install-packages
 	lab/tools/released-packages deb/released
 	for old in deb/released/*/bin; do lab/checks/mixed_pair.py $$old $(BUILD)/installed; done

@@ -1,3 +1,10 @@
 """Loads the lab's pytest plugins."""
 
-pytest_plugins: list[str] = ["fwtest.options", "fwtest.selection", "fwtest.results", "fwtest.retry", "fwtest.workers"]
+pytest_plugins: list[str] = [
+    "fwtest.options",
+    "fwtest.selection",
+    "fwtest.portions",
+    "fwtest.results",
+    "fwtest.retry",
+    "fwtest.workers",
+]

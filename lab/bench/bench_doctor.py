@@ -1,8 +1,12 @@
 #!/usr/bin/python3
-"""Compares `forewarn doctor` on 50 guests with one bare crm_simulate of a crash. Needs no running cluster."""
+"""Compares `forewarn doctor` on 50 guests with one bare crm_simulate of a crash, and with itself on 500 guests.
+
+Needs no running cluster.
+"""
 
 import argparse
 import json
+import os
 import statistics
 import subprocess
 import sys
@@ -15,13 +19,23 @@ from bench_planning import CIB, GUEST, RESOURCES, SIMULATE, milliseconds
 from fwlab import cib, profile
 
 
-def prepare(path: Path) -> None:
+def prepare(path: Path, count: int = RESOURCES) -> None:
     """The lab's pair with guests on both nodes, at rest."""
-    guests = "".join(GUEST.format(n=n) for n in range(RESOURCES))
+    guests = "".join(GUEST.format(n=n) for n in range(count))
     document = cib.document("fence_ipmilan").replace("</resources>", guests + "</resources>")
     document = CIB.partition("<configuration>")[0] + document[document.index("<configuration>") :]
     online = [f"--node-up={node}" for node in profile.PAIR]
     subprocess.run([SIMULATE, "-QSp", *online, "-O", path], input=document, text=True, check=True)
+
+
+def cpu_seconds(command: list[str]) -> float:
+    """The median of three runs, with the programs that the command starts."""
+    times: list[float] = []
+    for _ in range(3):
+        before = os.times()
+        subprocess.run(command, stdout=subprocess.DEVNULL, check=True)
+        times.append(sum(os.times()[2:4]) - sum(before[2:4]))
+    return statistics.median(times)
 
 
 def main() -> None:
@@ -40,6 +54,10 @@ def main() -> None:
         bare = [SIMULATE, "--simulate", "--output-as=xml", f"--node-fail={profile.PAIR[0]}", "--xml-file", str(path)]
         pairs = [(milliseconds(doctor), milliseconds(bare)) for _ in range(9)]
         timed = subprocess.run(["/usr/bin/time", "--format=%M", *doctor], capture_output=True, text=True, check=True)
+        small = cpu_seconds(doctor)
+        prepare(path, 10 * RESOURCES)
+        large = cpu_seconds(doctor)
+    print(f"CPU for ten times the guests: {large / small:.1f} times ({large:.2f} and {small:.2f} s; target: 12)")
     ours, theirs = (statistics.median(times) for times in zip(*pairs, strict=True))
     print(f"{RESOURCES} guests, median of {len(pairs)} runs: doctor {ours:.0f} ms, crm_simulate {theirs:.0f} ms")
     print(f"time ratio: {ours / theirs:.2f} (target: at most 10)")

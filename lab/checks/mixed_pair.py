@@ -23,6 +23,8 @@ def replace_programs(node: str, build: pathlib.Path) -> None:
         program.unlink()
         if (build / program.name).exists():
             shutil.copy(build / program.name, program)
+    for library in build.glob("libforewarn-*.so"):
+        shutil.copy(library, nodes.directory(node) / "layer/usr/lib/forewarn")
     health.revive(node)
     # The saved state makes the daemon wait for probes that the older build lacks.
     wait_for(f"clear to succeed on {node}", lambda: agent.command(node, "clear", node, check=True), 120, 1)

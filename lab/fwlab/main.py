@@ -85,6 +85,8 @@ def parser():
         (["--keep"], {"action": "store_true", "help": "leave the lab up at the end"}),
         (["--shuffle"], {"type": int, "metavar": "SEED", "help": "run the drills in a random order"}),
         (["--labs"], {"type": int, "help": "share the drills among this many labs, which run side by side"}),
+        (["--share"], {"default": "1/1", "metavar": "K/N", "help": "run only the Kth of N shares of the drills"}),
+        (["--resume"], {"action": "store_true", "help": "skip the drills that passed in an unfinished or failed run"}),
         (["--list"], {"action": "store_true", "help": "print the names of the drills without running them"}),
         build,
     )

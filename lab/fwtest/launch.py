@@ -44,8 +44,8 @@ def cluster(arguments: argparse.Namespace) -> int:
             raise LabError(problem)
         if arguments.verb == "all" and not arguments.labs and lab.STATE.exists():
             raise LabError("the lab is up already; run: lab/lab down")
-    words = [f"--build={arguments.build}", f"--numbers={arguments.numbers}"]
-    words += [f"--{flag}" for flag in ("long", "keep") if getattr(arguments, flag)]
+    words = [f"--build={arguments.build}", f"--numbers={arguments.numbers}", f"--share={arguments.share}"]
+    words += [f"--{flag}" for flag in ("long", "keep", "resume") if getattr(arguments, flag)]
     if arguments.shuffle is not None:
         words.append(f"--shuffle={arguments.shuffle}")
     if arguments.verb == "all":

@@ -17,6 +17,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     add("--shuffle", type=int, metavar="SEED", help="run the drills in a random order")
     add("--numbers", choices=["none", "drill", "long"], default="none", help="add the paired measurements")
     add("--long", action="store_true", help="run the drills with their repetitions")
+    add("--share", default="1/1", metavar="K/N", help="run only the Kth of N shares of the drills")
+    add("--resume", action="store_true", help="skip the drills that passed in an unfinished or failed run")
     add("--keep", action="store_true", help="leave the lab up at the end")
 
 

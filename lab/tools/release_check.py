@@ -60,36 +60,56 @@ def save_evidence(folder: Path, since: float) -> None:
         subprocess.run(["cp", "-a", "--parents", path.relative_to(ROOT), folder], cwd=ROOT, check=False)
 
 
-class Runner:
-    """Keeps a folder for each part, with its result and its log."""
+class Results:
+    """A file in the repository, so that a check can continue in another clone. It holds one version's results."""
 
-    def __init__(self, folder: Path) -> None:
-        self.folder: Path = folder
-        self.prepared: set[str] = {""}
+    def __init__(self, path: Path, version: str) -> None:
+        self.path: Path = path
+        self.heading: str = f"# make release-check, version {version}"
+        lines = path.read_text().splitlines() if path.exists() else []
+        self.by_part: dict[str, str] = dict(line.split(" ", 1) for line in lines[1:] if lines[0] == self.heading)
 
-    def result(self, part: Part) -> str:
-        stamp = self.folder / part.name / "result"
-        return stamp.read_text().strip() if stamp.exists() else "not run"
+    def of(self, part: Part) -> str:
+        return self.by_part.get(part.name, "not run")
 
     def has_passed(self, part: Part) -> bool:
-        return self.result(part).startswith("passed")
+        return self.of(part).startswith("passed")
+
+    def record(self, part: Part, result: str) -> None:
+        self.by_part[part.name] = result
+        lines = [self.heading, *(f"{name} {text}" for name, text in sorted(self.by_part.items()))]
+        self.path.write_text("\n".join(lines) + "\n")
+
+
+def commit(results: Path) -> str:
+    name = subprocess.check_output(["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, text=True).strip()
+    is_changed = subprocess.call(["git", "diff", "--quiet", "HEAD", "--", ".", f":!*{results.name}"], cwd=ROOT)
+    return f"{name}-dirty" if is_changed else name
+
+
+class Runner:
+    """Keeps a folder for each part, with its log."""
+
+    def __init__(self, folder: Path, results: Results) -> None:
+        self.folder: Path = folder
+        self.results: Results = results
+        self.prepared: set[str] = {""}
 
     def run(self, part: Part) -> None:
         folder = self.folder / part.name
-        stamp, log, began = folder / "result", folder / "log", time.time()
-        commit = subprocess.check_output(["git", "describe", "--always", "--dirty"], cwd=ROOT, text=True).strip()
+        log, began, tested = folder / "log", time.time(), commit(self.results.path)
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir()
-        stamp.write_text("unfinished\n")
+        self.results.record(part, "unfinished")
         print(f"== {part.name}: {os.path.relpath(log)}", flush=True)
         if part.preparation not in self.prepared and execute(part.preparation, log, part.limit_seconds):
             self.prepared.add(part.preparation)
         passed = part.preparation in self.prepared and execute(part.command, log, part.limit_seconds)
-        stamp.write_text(f"{'passed' if passed else 'FAILED'} at {commit} in {time.time() - began:.0f} s\n")
+        self.results.record(part, f"{'passed' if passed else 'FAILED'} at {tested} in {time.time() - began:.0f} s")
         if not passed:
             save_evidence(folder, began)
             print(*log.read_text(errors="replace").splitlines()[-10:], sep="\n")
-        print(f"== {part.name}: {self.result(part)}", flush=True)
+        print(f"== {part.name}: {self.results.of(part)}", flush=True)
 
     def run_all(self, parts: list[Part]) -> int:
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -99,17 +119,17 @@ class Runner:
             except BlockingIOError:
                 sys.exit("release-check already runs in this checkout")
             # After an interruption, the chosen parts that were not reached are still due.
-            for part in filter(self.has_passed, parts):
-                (self.folder / part.name / "result").unlink()
+            for part in filter(self.results.has_passed, parts):
+                self.results.record(part, "not run")
             try:
                 for part in parts:
                     self.run(part)
             except KeyboardInterrupt:
                 return 130
-        return 0 if all(map(self.has_passed, parts)) else 1
+        return 0 if all(map(self.results.has_passed, parts)) else 1
 
 
-def main(parts: list[Part], folder: Path) -> int:
+def main(parts: list[Part], folder: Path, results: Results) -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="*", metavar="PART", help="run only these parts, even if they have passed")
     parser.add_argument("--list", action="store_true", help="print each part's result and command, and run nothing")
@@ -121,15 +141,15 @@ def main(parts: list[Part], folder: Path) -> int:
         signal.signal(number, signal.default_int_handler)
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
         signal.signal(signal.SIGHUP, signal.default_int_handler)
-    runner = Runner(folder)
-    due = arguments.names or [part.name for part in parts if not runner.has_passed(part)]
+    runner = Runner(folder, results)
+    due = arguments.names or [part.name for part in parts if not results.has_passed(part)]
     code = 0 if arguments.list else runner.run_all([part for part in parts if part.name in due])
     for part in parts:
-        print(f"{part.name:18}{runner.result(part):37} {part.command}")
-    print(f"{sum(map(runner.has_passed, parts))} of {len(parts)} parts have passed.")
+        print(f"{part.name:18}{results.of(part):37} {part.command}")
+    print(f"{sum(map(results.has_passed, parts))} of {len(parts)} parts have passed.")
     return code
 
 
 if __name__ == "__main__":
     version = (ROOT / "debian/changelog").read_text().split()[1].strip("()")
-    sys.exit(main(PARTS, ROOT / ".release-check" / version))
+    sys.exit(main(PARTS, ROOT / ".release-check", Results(ROOT / "lab/release-results.txt", version)))

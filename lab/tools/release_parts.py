@@ -6,6 +6,8 @@ from pathlib import Path
 
 ROOT: Path = Path(__file__).resolve().parents[2]
 BUILD: str = ".build/release"
+RELEASES: tuple[str, ...] = ("0.1.0", "0.2.0", "0.3.0")
+DRILL_SHARES: int = 4
 
 
 @dataclasses.dataclass(frozen=True)
@@ -30,23 +32,41 @@ def with_packages(name: str, command: str) -> Part:
     return Part(name, command, "make deb")
 
 
+def mixed_pair(version: str) -> str:
+    fetch = f"lab/tools/released-packages deb/released {version}"
+    return f"{fetch} && lab/checks/mixed_pair.py deb/released/{version}/bin .build/installed"
+
+
+def metal(group: str) -> str:
+    fetch = "lab/tools/released-packages deb/released && " if group == "release" else ""
+    return f"{fetch}lab/metal deb {group}"
+
+
 def metal_groups() -> list[str]:
-    """All but `release`, which belongs to test-upgrade."""
     names = re.findall(r"^def test_(\w+)", (ROOT / "lab/tests/metal/test_groups.py").read_text(), re.M)
-    return [name.replace("_", "-") for name in names if name != "release"]
+    return [name.replace("_", "-") for name in names]
 
 
 PARTS: list[Part] = [
+    # The later parts share this build.
+    target("build"),
     # `make test-full` includes the separate checks that are not named here.
-    *map(target, ("test-full", "model", "simulate", "fuzz", "soak", "endurance", "drill", "chaos")),
-    *map(target, ("test-kubernetes", "test-slurm")),
+    *map(target, ("test-full", "model", "simulate", "fuzz", "soak", "chaos", "drill-numbers")),
+    *(Part(f"drill-{number}", f"make drill SHARE={number}/{DRILL_SHARES}") for number in range(1, DRILL_SHARES + 1)),
+    with_programs("endurance", "lab/checks/fence-endurance --cycles 1000"),
+    with_programs("endurance-lossy", "lab/checks/fence-endurance --cycles 1000 --loss 20 --lanes 24"),
+    Part("readme", "lab/checks/readme-check"),
+    *(Part(name, f"make {name} CONFIG=release") for name in ("test-kubernetes", "test-kubelet", "test-slurm")),
     with_programs("demo", f"lab/demo --fast --build {BUILD}"),
     with_programs("units", f"lab/checks/units-check.sh {BUILD}"),
     with_programs("kcs", f"lab/checks/kcs-check.sh {BUILD}/forewarn-probe"),
     with_programs("pcs", f"lab/checks/pcs_cluster.py {BUILD}"),
     with_programs("redfish-fencing", f"lab/checks/redfish_fencing.py {BUILD}"),
-    *(with_packages(name, f"make --old-file=deb test-{name}") for name in ("rpm", "el9", "debian13", "upgrade")),
-    *(with_packages(f"metal-{group}", f"lab/metal deb {group}") for group in metal_groups()),
-    # Last, because it replaces the packages with those of `make release`.
-    Part("deb", "make test-deb"),
+    *(with_packages(name, f"make --old-file=deb test-{name}") for name in ("rpm", "el9", "debian13")),
+    # These and metal-release are `make test-upgrade`.
+    *(with_packages(f"mixed-{version}", mixed_pair(version)) for version in RELEASES),
+    *(with_packages(f"metal-{group}", metal(group)) for group in metal_groups()),
+    # `make test-deb`. It comes last, because it replaces the packages with those of `make release`.
+    Part("deb", "lab/tools/deb-check deb tests", "make release"),
+    Part("deb-again", "lab/tools/deb-check deb again", "make release"),
 ]

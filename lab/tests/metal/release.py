@@ -26,9 +26,10 @@ def from_release(drill: Drill) -> None:
     install_release(drill, server, "0.1.0")
     with daemon_data_kept(drill, server):
         upgrade(drill, server)
-    install_release(drill, server, "0.2.0")
-    with monitor_data_kept(drill, server), daemon_data_kept(drill, server):
-        upgrade(drill, server)
+    for version in ("0.2.0", "0.3.0"):
+        install_release(drill, server, version)
+        with monitor_data_kept(drill, server), daemon_data_kept(drill, server):
+            upgrade(drill, server)
     server.run("umount /mnt")
 
 
@@ -36,8 +37,10 @@ def install_release(drill: Drill, server: Server, version: str) -> None:
     server.run("dpkg --purge forewarn forewarn-fence", 300)
     server.run(f"apt-get install -y /mnt/released/{version}/*.deb", 600)
     server.write(profile.FILE, profile.senses() + '[policy]\nmode = "advise"\n', append=True)
-    server.run(f"systemctl restart {' '.join(unit for unit in SERVICES if 'kernel' not in unit)}")
-    install.every_sense(drill, server, install.SENSES - {"kernel"})
+    lacking = {"kernel"} if version < "0.3" else set()
+    units = [unit for unit in SERVICES if not any(probe in unit for probe in lacking)]
+    server.run(f"systemctl restart {' '.join(units)}")
+    install.every_sense(drill, server, install.SENSES - lacking)
 
 
 def upgrade(drill: Drill, server: Server) -> None:
