@@ -46,6 +46,8 @@ def fail(site: Site, page: Any) -> None:
     status = site.says("status", "muted until", "power supply 2", "Acknowledged on sdb")
     site.check("server: sdb" not in status, "the restart lost the acknowledgement")
     site.says("explain", "root acknowledged", "root muted")
+    # The monitor polls, so it would miss a mute that ends at once.
+    site.until("the monitor", lambda: '"hidden":{"' in (site.directory / "notifications.json").read_text())
     site.says("unmute", "unmuted")
     site.next_mail("a mute has ended", "Still open: power supply 2")
     drive.pending = 2

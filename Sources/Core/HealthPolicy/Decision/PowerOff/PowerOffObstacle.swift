@@ -58,9 +58,10 @@ struct PowerOffObstacle {
         }
         // A node is unknown for a moment while it checks a suspicion.
         if !status.isFitToFence {
+            // What follows the semicolon is about the peer's own moves.
+            let cause: String = status.why.map { " (\($0.prefix { $0 != ";" }))" } ?? ""
             return Self(
-                status.health == .unknown ? .transient : .lasting,
-                "\(name) is \(status.health.rawValue)" + (status.why.map { " (\($0))" } ?? ""))
+                status.health == .unknown ? .transient : .lasting, "\(name) is \(status.health.rawValue)\(cause)")
         }
         return status.hold == true
             ? Self(.lasting, "an operator holds \(name); forewarn unhold on \(name) lifts it") : nil
