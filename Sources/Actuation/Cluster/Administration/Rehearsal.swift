@@ -26,12 +26,12 @@ package struct Rehearsal: PlacementChange, Sendable {
         if case .crash(let node) = event, cib.primitives.count > ScheduledActions.smallCluster {
             let plan: XMLTree = try await simulator.simulate(
                 LateElection.held(without: node, in: cib.stored), options: ["--node-fail=\(node)"], executes: false)
-            let fencings: [XMLTree] = plan.child("actions")?.children("fence_action") ?? []
             var moves: XMLTree = plan
-            moves.edit(["actions"]) { $0.children.removeAll { $0.name == "fence_action" } }
-            if let status: XMLTree = plan.child("cluster_status"), fencings.map({ $0["node"] }) == [node],
+            moves.edit(["actions"]) { $0.children.removeAll { $0["task"] != nil } }
+            if let status: XMLTree = plan.child("cluster_status"), Self.fenced(in: plan) == [node],
                 case let initial = try PlacementSimulator.placements(in: status, of: cib),
-                let outcome: [Placement] = ScheduledActions.outcome(of: moves, from: initial, in: cib)
+                let outcome: [Placement] = ScheduledActions.outcome(of: moves, from: initial, in: cib),
+                !outcome.contains(where: { $0.node == node })
             {
                 (self.status, before, after, restarts, fenced) = (status, initial, outcome, [], [node])
                 return
@@ -61,7 +61,12 @@ package struct Rehearsal: PlacementChange, Sendable {
         after = try PlacementSimulator.placements(in: revised, of: cib)
         let actions = result.child("actions")?.children ?? []
         restarts = actions.filter { $0["action"] == "restart" }.compactMap { $0["resource"] }
-        fenced = actions.filter { $0["task"] != nil && $0["task"] != "Shutdown" }.compactMap { $0["node"] }
+        fenced = Self.fenced(in: result)
+    }
+
+    private static func fenced(in result: XMLTree) -> [String] {
+        (result.child("actions")?.children ?? []).filter { $0["task"] != nil && $0["task"] != "Shutdown" }
+            .compactMap { $0["node"] }
     }
 
     /// The CIB once Pacemaker has carried out everything that is pending. It stays in memory, since it may hold passwords.
