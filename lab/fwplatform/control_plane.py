@@ -106,7 +106,7 @@ class ControlPlane:
 
     def watch(self, path: str) -> Iterator[Json]:
         """Starts with the objects that exist."""
-        with self.open("GET", f"{path}?watch=true", None, "lab") as response:
+        with self.open("GET", f"{path}?watch=true&resourceVersion=0", None, "lab") as response:
             yield from map(json.loads, response)
 
     def audit(self, account: str) -> list[Json]:
