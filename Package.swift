@@ -441,7 +441,7 @@ if Context.environment["FOREWARN_FUZZ"] != nil {
         "Assessing", "BMCProbe", "DeviceEvents", "DiskProbe", "DriveData", "HealthAssessment", "HealthModel",
         "HealthPolicy", "History",
         "KernelProbe", "LinuxAccess", "NICProbe", "ProbeRuntime", "ReportFormats", "SystemProbe", "TerminalText",
-        "Operations", "RAIDProbe", "RedfishProbe", "UPSProbe",
+        "Operations", "RAIDProbe", "RedfishProbe", "UPSProbe", "KubernetesAdapter", "SlurmAdapter",
     ]
     package.targets.append(
         .target(name: "Fuzzing", dependencies: decoders.map { .byName(name: $0) }, swiftSettings: strict))

@@ -15,10 +15,12 @@ enum ClusterTargets {
                 cib: cib, monitor: monitor, statements: [:], local: "a", observedAt: MonotonicInstant(nanoseconds: 1),
                 wallTime: Date(timeIntervalSince1970: 0), hasQuorumDevice: false)
             _ = (GuestLayout(cib: cib, view: view), FenceHistory(tree.children[1]))
+            _ = ActionReading.actions(in: cib, now: 5)
         },
         FuzzTarget("cluster-values", texts: ["P1DT2H3M4S", "90min", "2026-03-04 09:10:01.5 +01:00", "-INFINITY"]) {
             _ = (ClusterTime.duration($0), FenceHistory.seconds(of: $0), StandbyMark(attributeValue: $0))
-            _ = HealthOptions.score($0)
+            _ = (HealthOptions.score($0), OperationSettings.duration($0))
+            _ = FencingHint(line: $0, at: MonotonicInstant(nanoseconds: 1))
         },
     ]
 
@@ -37,7 +39,10 @@ enum ClusterTargets {
         <operations><op name="migrate_to" timeout="60s"/></operations></primitive></resources><constraints>\
         <rsc_location id="l" rsc="v"><rule score="-100"><expression attribute="x" operation="lt" value="1"/>\
         <date_expression operation="lt" end="2030-01-01 00:00:00Z"/></rule></rsc_location></constraints><fencing-topology>\
-        <fencing-level index="1" target="a" devices="f"/></fencing-topology></configuration><status/></cib>\
+        <fencing-level index="1" target="a" devices="f"/></fencing-topology></configuration><status>\
+        <node_state uname="a"><lrm><lrm_resources><lrm_resource id="v">\
+        <lrm_rsc_op operation="stop" op-status="-1" last-rc-change="1" exec-time="0"/>\
+        </lrm_resource></lrm_resources></lrm></node_state></status></cib>\
         <pacemaker-result><summary><current_dc present="true" name="a" with_quorum="true"/>\
         <cluster_options stonith-enabled="true" symmetric-cluster="true" maintenance-mode="false" \
         stop-all-resources="false"/></summary><nodes>\

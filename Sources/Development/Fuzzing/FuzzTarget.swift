@@ -18,7 +18,7 @@ struct FuzzTarget: Sendable {
     static let all: [FuzzTarget] = Array(
         [
             drives, formats, management, kernel, reports, histories, ClusterTargets.all, SettingsTargets.all,
-            ToolTargets.all,
+            ToolTargets.all, AdapterTargets.all,
         ].joined())
 }
 

@@ -46,6 +46,18 @@ enum SettingsTargets {
             guard let domain: DomainText = try? DomainText($0) else { return }
             _ = (domain.deviceSummary, domain.writableDisks, try? domain.replacingDisks(["vda": "/dev/drbd100"]))
         },
+        FuzzTarget("domain-changes", seeds: [joined([Array(domain.utf8), Array(changedDomain.utf8)])]) {
+            let domains: [DomainText] = parts($0, 2).compactMap { try? DomainText(String(decoding: $0, as: UTF8.self)) }
+            guard let stored: DomainText = domains.first, let live: DomainText = domains.last else { return }
+            _ = (live.sectionDigests, live.consoleAddresses, FirmwareFile.all(of: live), try? live.keepingTPMState())
+            _ = (live.changes(from: stored.text), try? DomainMerge(stored, live: live, baseline: nil))
+        },
+        FuzzTarget("saved-cib", seeds: [Array("$ cibadmin -Q\n<configuration><resources/></configuration>\n$".utf8)]) {
+            _ = try? SavedCIB.parse($0, name: "fuzz")
+        },
+        FuzzTarget("connection-string", texts: ["host=a password='b \\' c' user = d"]) {
+            _ = ConnectionString($0).argument(["dbname": "postgres"])
+        },
         FuzzTarget("postgresql", texts: [controlData]) { text in
             let primary: PrimaryHistory = PrimaryHistory(systemID: "1", timeline: 2, history: text, oldestSegment: "0")
             _ = (primary.end(of: 1), ControlData(text).map(primary.hasOutrun))
@@ -56,6 +68,13 @@ enum SettingsTargets {
         <domain><name>a</name><devices>
         <disk type='file' device='disk'><driver type='raw'/><source file='/a'/><target dev='vda'/></disk>
         </devices></domain>
+        """
+    private static let changedDomain: String = """
+        <domain><name>a</name><uuid>1</uuid><memory unit='MiB'>64</memory><vcpu current='1'>2</vcpu>
+        <os><nvram>/n</nvram></os><devices><!-- c --><controller type='scsi' index='0'/>
+        <disk type='block' device='disk'><source dev='/b'/><target dev='vdb'/></disk>
+        <interface type='bridge'><mac address='1'/></interface><graphics type='vnc' listen='10.0.0.1'/>
+        <tpm><backend type='emulator' version='2.0'/></tpm></devices></domain>
         """
     private static let controlData: String = """
         Database system identifier: 1
