@@ -51,7 +51,9 @@ PARTS: list[Part] = [
     # The later parts share this build.
     target("build"),
     # `make test-full` includes the separate checks that are not named here.
-    *map(target, ("test-full", "model", "simulate", "fuzz", "soak", "chaos", "drill-numbers")),
+    *map(target, ("test-full", "model", "simulate", "soak", "chaos", "drill-numbers")),
+    Part("fuzz-formats", "lab/fuzz 60 'format-.*'", "make packages"),
+    Part("fuzz-others", "lab/fuzz 60 '(?!format-).*'", "make packages"),
     *(Part(f"drill-{number}", f"make drill SHARE={number}/{DRILL_SHARES}") for number in range(1, DRILL_SHARES + 1)),
     with_programs("endurance", "lab/checks/fence-endurance --cycles 1000"),
     with_programs("endurance-lossy", "lab/checks/fence-endurance --cycles 1000 --loss 20 --lanes 24"),

@@ -44,7 +44,7 @@ enum SettingsTargets {
         },
         FuzzTarget("domain", texts: [domain]) {
             guard let domain: DomainText = try? DomainText($0) else { return }
-            _ = (domain.deviceSummary, domain.writableDisks, try? domain.replacingDisks(["vda": "/dev/drbd100"]))
+            _ = (domain.writableDisks, try? domain.replacingDisks(["vda": "/dev/drbd100"]))
         },
         FuzzTarget("domain-changes", seeds: [joined([Array(domain.utf8), Array(changedDomain.utf8)])]) {
             let domains: [DomainText] = parts($0, 2).compactMap { try? DomainText(String(decoding: $0, as: UTF8.self)) }
