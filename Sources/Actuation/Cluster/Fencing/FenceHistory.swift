@@ -76,8 +76,8 @@ struct FenceHistory: Equatable {
     private static func offset(of text: Substring) -> Int64? {
         let trimmed = text.filter { $0 != " " }
         if trimmed == "Z" { return 0 }
-        let parts = trimmed.dropFirst().split(separator: ":").compactMap { Int64($0) }
+        let parts = trimmed.dropFirst().split(separator: ":").compactMap { UInt8($0) }
         guard parts.count == 2, let sign = trimmed.first, sign == "+" || sign == "-" else { return nil }
-        return (parts[0] * 3_600 + parts[1] * 60) * (sign == "-" ? -1 : 1)
+        return (Int64(parts[0]) * 3_600 + Int64(parts[1]) * 60) * (sign == "-" ? -1 : 1)
     }
 }
