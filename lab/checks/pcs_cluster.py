@@ -54,7 +54,7 @@ def log_in(node: str) -> None:
 
 def has_delays() -> bool:
     found = cluster.query("//nvpair[@name='delay']")
-    return found is not None and found.get("value") not in ("0", "0s")
+    return found is not None and any(pair.get("value") not in ("0", "0s") for pair in found.iter("nvpair"))
 
 
 def protected(*members: str) -> None:
