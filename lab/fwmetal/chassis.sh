@@ -6,8 +6,10 @@ verb=$2
 shift 2
 
 is_on() {
-    local pid state
-    { read -r pid <"$here/machine.pid" && read -r _ _ state _ <"/proc/$pid/stat"; } 2>/dev/null && [ "$state" != Z ]
+    local pid stat
+    { read -r pid <"$here/machine.pid" && read -r -a stat <"/proc/$pid/stat"; } 2>/dev/null || return
+    # A killed QEMU is a zombie while its other threads still hold the locks on its drives.
+    [ "${stat[2]}" != Z ] || [ "${stat[19]}" -gt 1 ]
 }
 
 off() {

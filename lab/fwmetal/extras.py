@@ -13,7 +13,11 @@ FENCE_SBD: tuple[str, ...] = ("fence-agents", "python3-pexpect", "python3-ptypro
 NUT: tuple[str, ...] = ("nut-server", "nut-client", "libupsclient6")
 LVM: tuple[str, ...] = ("lvm2", "libaio1", "libdevmapper-event1.02.1")
 BTRFS: tuple[str, ...] = ("btrfs-progs", "liblzo2-2")
-ALL: tuple[str, ...] = FENCE_SBD + NUT + LVM + BTRFS
+PAF: tuple[str, ...] = (
+    *("resource-agents-paf", "postgresql-15", "postgresql-client-15", "postgresql-common", "postgresql-client-common"),
+    *("libpq5", "libjson-perl"),
+)
+ALL: tuple[str, ...] = FENCE_SBD + NUT + LVM + BTRFS + PAF
 FOLDER: Path = images.place("extras", [name.encode() for name in ALL])
 
 

@@ -11,6 +11,7 @@ from fwmetal.stages import Stage
 
 from . import (
     daemon,
+    database,
     faults,
     forming,
     install,
@@ -70,6 +71,12 @@ def test_senses(perform: Perform, work: Work) -> None:
 @pytest.mark.stage(Stage.SERVER)
 @drills(install.package, standalone.single_server)
 def test_standalone(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.SERVER)
+@drills(install.package, spoiling(database.crash_recovery))
+def test_database(perform: Perform, work: Work) -> None:
     perform(work)
 
 
