@@ -32,8 +32,9 @@ def replace_programs(node: str, build: pathlib.Path) -> None:
 
 
 def main(old: pathlib.Path, new: pathlib.Path) -> int:
+    version = subprocess.check_output([old / "forewarnd", "--version"], text=True, env={"LD_LIBRARY_PATH": str(old)})
     # Releases before 0.3.0 know only node health.
-    knows_preferences = subprocess.check_output([old / "forewarnd", "--version"], text=True) >= "0.3"
+    knows_preferences = version >= "0.3"
     lab.up(new, shape=Topology(placement="preferences" if knows_preferences else "node-health"))
     try:
         replace_programs("node-b", old)
