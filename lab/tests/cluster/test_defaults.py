@@ -12,6 +12,7 @@ from .steps import crash_and_fence, expect, memory_error, overheat, wait_protect
 from .stock import plain_setup
 
 HOOK = '[[channel]]\ntype = "hook"\ncommand = "/usr/bin/true"\n'
+IN_DWELL = "is repaired, and in its recovery dwell"
 
 
 def move_and_repair(drill: Drill) -> tuple[str, str]:
@@ -21,7 +22,7 @@ def move_and_repair(drill: Drill) -> tuple[str, str]:
     overheat(drill, first)
     drill.served_by(second, 60)
     bmc.nominal(first)
-    wait_status(drill, second, f"{first} is in its recovery dwell", "Crash recovery: ready. Evacuation: paused.")
+    wait_status(drill, second, f"{first} {IN_DWELL}", "Crash recovery: ready. Evacuation: paused.")
     return first, second
 
 
@@ -44,7 +45,7 @@ def link(drill: Drill) -> None:
     network.set_service_links((second,), "down")
     drill.move_times(second, first, drill.served_by(first, 25))
     network.set_service_links((second,), "up")
-    wait_status(drill, first, f"{second} is in its recovery dwell")
+    wait_status(drill, first, f"{second} {IN_DWELL}")
     expect(drill, first, f"drain {first}", 0, f"{first} is drained")
     expect(drill, first, f"undrain {first}", 0)
     expect(drill, second, f"clear {second}", 0, f"The recovery dwell of {second} has ended")
