@@ -25,6 +25,8 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var follows: Int?
         /// It was ordered and did not succeed, or its workload has not been seen running elsewhere since. nil is no.
         package var unfinished: Bool?
+        /// It is unfinished, and Pacemaker has the order. nil is no.
+        package var underWay: Bool?
         /// The node ran no workload, so it was only marked. nil is no.
         package var wasEmpty: Bool?
 

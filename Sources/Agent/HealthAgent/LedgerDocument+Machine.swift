@@ -19,13 +19,13 @@ extension LedgerDocument {
 
 extension DecisionLedger.Entry {
     fileprivate var document: LedgerDocument.Entry {
+        let isUnderWay: Bool = isUnfinished == true && outcome == ActionOutcome.Status.confirmed.rawValue
         var entry: LedgerDocument.Entry = LedgerDocument.Entry(
             number: number, wall: wall, causes: causes, rules: rules, value: value, carriedOut: carriedOut,
-            outcome: isUnfinished == true && outcome == ActionOutcome.Status.confirmed.rawValue
-                ? ActionOutcome.Status.unconfirmed.rawValue : outcome,
+            outcome: isUnderWay ? ActionOutcome.Status.unconfirmed.rawValue : outcome,
             verdict: verdict?.rawValue, rung: grounds?.rung.rawValue, evidence: grounds?.evidence,
             gate: grounds?.gate, stoppedBy: grounds?.stoppedBy, follows: follows, unfinished: isUnfinished)
-        entry.wasEmpty = wasEmpty
+        (entry.wasEmpty, entry.underWay) = (wasEmpty, isUnderWay ? true : nil)
         return entry
     }
 }

@@ -94,7 +94,7 @@ struct EventTracker: Codable, Equatable, Sendable {
             if entry.stoppedBy != nil { return .blocked }
             return AgentMode(rawValue: ledger.mode) == .act && ledger.wall - entry.wall < actionTime ? nil : .recorded
         }
-        guard ["confirmed", "already"].contains(entry.outcome) else { return .failed }
+        guard entry.underWay == true || ["confirmed", "already"].contains(entry.outcome) else { return .failed }
         return entry.unfinished == true ? .started : .done
     }
 

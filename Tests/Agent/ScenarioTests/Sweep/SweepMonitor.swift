@@ -16,6 +16,8 @@ struct SweepMonitor {
     private(set) var open: [String: String] = [:]
     /// When a critical message last announced something.
     private(set) var pagedAt: MonotonicInstant?
+    /// The headline of every notice that was sent.
+    private(set) var sent: [String] = []
     /// A planted bug: notices whose ID contains one of these are lost.
     var dropped: [String] = []
 
@@ -30,6 +32,7 @@ struct SweepMonitor {
         guard let message = state.due(on: channel, at: moment) else { return }
         state.finish(message, on: channel, failure: nil, configuration, at: moment)
         for notice in message.notifications where !dropped.contains(where: notice.id.contains) {
+            sent.append(notice.headline)
             if notice.state != .event { open[notice.id] = notice.state == .resolved ? nil : notice.headline }
             if notice.severity == .critical, [.firing, .event].contains(notice.state) { pagedAt = now }
         }

@@ -29,7 +29,7 @@ struct SweepRun {
     private(set) var truth = SweepTruth()
     /// The first of each property.
     private(set) var violations: [Property: String] = [:]
-    private var monitors: [String: SweepMonitor] = [:]
+    private(set) var monitors: [String: SweepMonitor] = [:]
     private var statuses: [StatusDocument] = []
     private var since: [String: MonotonicInstant] = [:]
     private var commandsDue: [SweepTruth.Fault] = []
@@ -67,6 +67,8 @@ struct SweepRun {
     }
 
     // MARK: - Events
+
+    mutating func perform(_ event: String) throws { try world.perform(event) }
 
     /// Whether it can happen, and would change anything.
     func allows(_ fault: SweepTruth.Fault) -> Bool {
