@@ -21,10 +21,11 @@ def share(config: pytest.Config) -> tuple[int, int]:
 
 
 class Progress:
-    """The drills that have passed since the last complete run."""
+    """The drills that have passed for this version since the last complete run."""
 
     def __init__(self, config: pytest.Config) -> None:
-        self.path: Path = profile.LAB / "run-passed/{}-of-{}".format(*share(config))
+        version = (profile.LAB.parent / "debian/changelog").read_text().split()[1].strip("()")
+        self.path: Path = profile.LAB / "run-passed/{}-{}-of-{}".format(version, *share(config))
 
     def passed(self) -> list[str]:
         return self.path.read_text().split() if self.path.exists() else []

@@ -17,6 +17,8 @@ from release_parts import PARTS, ROOT, Part
 # Later parts overwrite these.
 EVIDENCE: tuple[str, ...] = ("report.json", "chaos.json", "run-metal", "run*/failed", "run*/last")
 CLEANUP_SECONDS: int = 60
+# With one of these in the environment, a part could pass after a fraction of its work.
+SHORTENING: tuple[str, ...] = ("FILTER", "FOREWARN_SCENARIO", "MINUTES", "PYTEST_ADDOPTS", "SEEDS", "TARGETS")
 
 
 def stop(process: subprocess.Popen[bytes]) -> None:
@@ -32,7 +34,8 @@ def stop(process: subprocess.Popen[bytes]) -> None:
 
 def execute(command: str, log: Path, limit_seconds: int) -> bool:
     # A skipped suite must not count as passed.
-    environment = os.environ | {"FOREWARN_ALLOW_SKIP": "0", "MAKEFLAGS": "", "PYTHONUNBUFFERED": "1"}
+    environment = {name: value for name, value in os.environ.items() if name not in SHORTENING}
+    environment |= {"FOREWARN_ALLOW_SKIP": "0", "MAKEFLAGS": "", "PYTHONUNBUFFERED": "1"}
     with log.open("a") as output:
         print(f"$ {command}", file=output, flush=True)
         process = subprocess.Popen(
