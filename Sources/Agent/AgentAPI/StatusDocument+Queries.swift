@@ -33,6 +33,13 @@ extension StatusDocument {
         return "Protected again at \(CivilDate.text(pacingEndsAt + 59).dropLast(3)) UTC; nothing to do."
     }
 
+    /// For a node that is a member again, although `forewarn leave` has disabled its cluster services.
+    package var unfinishedRejoin: String? {
+        guard hasLeft == true, cluster.reachable else { return nil }
+        return
+            "\(node) has not finished rejoining since forewarn leave, so it may stay out of the cluster after a reboot."
+    }
+
     func serves(_ node: String) -> Bool { cluster.nodes.contains { $0.name == node && $0.online && !$0.standby } }
 
     /// Why `node` could not be fenced now; nil if it could.

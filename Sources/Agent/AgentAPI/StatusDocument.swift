@@ -57,7 +57,7 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var uptimeMilliseconds: Int64?
     /// nil for none.
     package var acknowledgements: [AcknowledgementDocument]?
-    /// The cluster is unreachable because of `forewarn leave`. nil is no.
+    /// From `forewarn leave` until `forewarn rejoin` has succeeded. nil is no.
     package var hasLeft: Bool?
     /// When this node's recovery dwell and the move interval will both have ended, in seconds since 1970; nil if neither
     /// runs, or if something else is waited for.

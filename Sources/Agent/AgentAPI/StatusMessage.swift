@@ -62,6 +62,9 @@ package struct StatusMessage: Encodable {
             StatusMessage($0.severity == .critical ? .critical : .warning, $0.message)
         }
         messages += (status.notifications?.faults ?? []).map { StatusMessage(.warning, $0) }
+        if let text: String = status.unfinishedRejoin {
+            messages.append(StatusMessage(.warning, "\(text) Run forewarn rejoin."))
+        }
         if status.notifications?.channels == [] { messages.append(StatusMessage(.warning, noChannel)) }
         messages += status.assessment.senses.filter { [.never, .stale, .failed].contains($0.freshness) }.map {
             StatusMessage(

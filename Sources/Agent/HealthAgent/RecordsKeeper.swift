@@ -48,9 +48,10 @@ package struct RecordsKeeper: Sendable {
         status.notifications = channels?.document(mute: records.mute, at: now.instant, wall: Int64(now.wall))
         status.notifications?.partMutes = records.partMutes?.active(at: Int64(now.wall)) ?? []
         status.acknowledgements = acknowledgements(machine, at: now.instant)
-        if !status.cluster.reachable, status.standalone != true, departureRecord.map(FileName.exists) == true {
+        if status.standalone != true, departureRecord.map(FileName.exists) == true { status.hasLeft = true }
+        if status.hasLeft == true, !status.cluster.reachable {
             let alarms: [Alarm] = status.typedAlarms.filter { !$0.facts.has(.outsideCluster) }
-            (status.hasLeft, status.alarmDetails, status.alarms) = (true, alarms, alarms.map(\.message))
+            (status.alarmDetails, status.alarms) = (alarms, alarms.map(\.message))
             status.protection = Protection(status)
         }
         status.uptimeMilliseconds = startedAt?.age(at: now.instant).wholeMilliseconds

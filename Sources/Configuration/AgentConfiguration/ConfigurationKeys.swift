@@ -121,7 +121,7 @@ enum PolicyKeys {
         "policy", "recovery_readings", 3, 1...20, "Consecutive good readings that end a finding.")
     static let moveInterval = Key<Duration>.duration(
         "policy", "move_interval", .seconds(1800), .seconds(1)...(.seconds(604_800)),
-        "Minimum time between planned moves, unless the fault is urgent.")
+        "Minimum time between planned moves, unless the fault is urgent. It starts again after a reboot.")
     static let recoveryDwell = Key<Duration>.duration(
         "policy", "recovery_dwell", .seconds(600), .seconds(1)...(.seconds(604_800)),
         "Healthy time before a node is a target for a fault that is not urgent. Further evacuations within seven days multiply it by 3, 6, 12 and 36."

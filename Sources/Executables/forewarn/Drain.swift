@@ -14,7 +14,7 @@ extension Forewarn {
 
                 EXAMPLES:
                   forewarn drain --dry-run
-                  forewarn drain --reason firmware --for 2h
+                  forewarn drain --reason disk-swap --for 2h
                   forewarn drain node-b --timeout 10m --rollback-on-failure
                 """)
 

@@ -8,7 +8,8 @@ extension Forewarn {
             commandName: "leave",
             abstract: "Drains this node and takes it out of the cluster.",
             discussion: """
-                It stays out across reboots, and is not fenced if it hangs. forewarn rejoin brings it back.
+                It stays out across reboots, and is not fenced if it hangs. forewarn rejoin brings it back. \
+                To shut down every node, use pcs cluster stop --all instead.
 
                 EXAMPLES:
                   forewarn leave --reason firmware

@@ -2,10 +2,20 @@
 
 import pytest
 from fwlab import agent, bmc, cluster, health, profile, supplies
+from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.workloads.resources import PATIENCE
 
-from .steps import crash_and_fence, expect, memory_error, standby_lifted, unfenced, wait_plan, wait_protected
+from .steps import (
+    crash_and_fence,
+    expect,
+    memory_error,
+    standby_lifted,
+    unfenced,
+    wait_plan,
+    wait_protected,
+    wait_status,
+)
 
 
 @pytest.mark.seconds(80)
@@ -80,3 +90,23 @@ def test_recover_unplugged(drill: Drill) -> None:
         cluster.wait_settled(PATIENCE)
         wait_protected(drill)
     drill.no_move(drill.began)
+
+
+@pytest.mark.seconds(60)
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+def test_forgotten_rejoin(drill: Drill) -> None:
+    """After `leave`, the cluster is started by hand. Status and doctor ask for `rejoin` until that has enabled it."""
+    node = profile.other(drill.active())
+    wait_plan(drill, node, 0, "Dry run")
+    expect(drill, node, "leave", 0)
+    advice = expect(drill, node, "doctor", 1, "forewarn rejoin")
+    drill.check("systemctl start" not in advice, advice)
+    drill.inject(f"Pacemaker is started by hand on {node}")
+    nodes.enter(node, ["systemctl", "start", "pacemaker"], timeout=PATIENCE)
+    drill.until("the undrain", lambda: agent.command(node, "undrain").returncode == 0, PATIENCE, 1)
+    wait_status(drill, node, "has not finished rejoining", "Run forewarn rejoin")
+    drill.check("has not finished rejoining" in agent.command(node, "doctor").stdout, "doctor does not warn")
+    expect(drill, node, "rejoin", 0)
+    nodes.enter(node, ["systemctl", "is-enabled", "corosync", "pacemaker"])
+    drill.check("rejoin" not in agent.status_text(node), "status still asks for a rejoin")

@@ -24,7 +24,8 @@ def verify_and_undo(drill: Drill, stock: dict[str, str], words: list[str]) -> No
     passed = {(result["check"], result["subject"]) for result in results if result["status"] == "ok"}
     wanted = {(check, node) for check in ("crash", "evacuation", "fencing") for node in profile.PAIR}
     drill.check(passed >= wanted | {("fencing-delays", "")}, f"doctor reports {results}")
-    succeed(drill, A, "setup", "--undo", "--apply")
+    is_warned = "No fence device is left" in succeed(drill, A, "setup", "--undo", "--apply")
+    drill.check(is_warned == ("stonith" not in stock["resources"]), "undo is wrong about the remaining fence devices")
     drill.check(configuration() == stock, f"undo left {configuration()} instead of {stock}")
     cluster.wait_settled()
     drill.no_move()
@@ -77,4 +78,8 @@ def test_setup_bad_input(drill: Drill) -> None:
         drill.check("stonith" not in configuration()["resources"], "a device for the wrong BMC was created")
         succeed(drill, A, *words())
         succeed(drill, B, "setup", typed=answers)
+        # As on a node that has been reinstalled.
+        nodes.enter(A, ["rm", f"/etc/forewarn/bmc-{B}.password"])
+        drill.refuses(forewarn(A, "setup", "--apply"), "password of node-b is missing")
+        succeed(drill, A, "setup", "--apply", typed=password)
         verify_and_undo(drill, stock, words())

@@ -18,7 +18,7 @@ package struct AgentReadiness {
         let alarms: [ReadinessCheck] = status.typedAlarms.filter {
             $0.severity == .critical && !(isSpare && $0.facts.has(.ownHealth))
         }.map(ReadinessCheck.init)
-        if status.hasLeft == true {
+        if status.hasLeft == true, !status.cluster.reachable {
             let left: ReadinessCheck = ReadinessCheck(
                 Self.code, subject: status.node, affects: .both, isPlanned: true,
                 "\(status.node) has left the cluster for maintenance",

@@ -49,8 +49,11 @@ enum HostCheck {
         let readiness: [ReadinessCheck] = AgentReadiness(status).checks.filter {
             $0.code == AgentReadiness.code && $0.verdict != .passed
         }
+        let rejoin: [Diagnosis] =
+            status.unfinishedRejoin.map { [Diagnosis(.warn, "cluster", status.node, $0, run: ["forewarn rejoin"])] }
+            ?? []
         return status.typedAlarms.map(Diagnosis.init) + unmonitored(status) + delivery(status, broken: .warn)
-            + readiness.map(Diagnosis.init)
+            + readiness.map(Diagnosis.init) + rejoin
     }
 
     static func delivery(_ status: StatusDocument, broken: Diagnosis.Status) -> [Diagnosis] {

@@ -56,7 +56,9 @@ package struct PairDoctor {
     private func live() async throws -> [Diagnosis] {
         try LocalNode.requireRoot(for: "doctor")
         guard let cib = try await node.readCIB() else {
-            let remedy = node.corosync == nil ? "forewarn setup" : "systemctl start pacemaker"
+            let start: String =
+                ClusterServices().hasLeft ? "forewarn rejoin   # when the work is done" : "systemctl start pacemaker"
+            let remedy = node.corosync == nil ? "forewarn setup" : start
             let text = "Pacemaker is not running on this node, so nothing can fail over."
             return [
                 Diagnosis(

@@ -241,6 +241,11 @@ package struct PairSetup {
         let risks = check.allRows
             .filter { $0.status == .fail || ($0.status == .warn && $0.check == "fencing-delays") }
         for text in Set(risks.map(\.text)).sorted() { console.say(text, label: "After the undo: ") }
+        if check.fencing.isEnabled, check.fencing.devices.isEmpty, !check.fencing.waitsForWatchdog {
+            console.say(
+                "No fence device is left. Until you add one, Pacemaker starts, restarts and moves no service.",
+                label: "After the undo: ")
+        }
         console.say("Simulated: no workload moves, stops or restarts. The cluster and any password files stay.")
         console.say(
             "Stop forewarnd or set policy.mode = \"shadow\" on each node first, or it writes its level again.",

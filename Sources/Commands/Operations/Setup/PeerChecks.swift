@@ -7,7 +7,7 @@ struct PeerChecks {
     private let console: Console
     /// For devices that are to be created, converted or enrolled.
     private var pending: [String: PeerBMCCheck] = [:]
-    /// For enrolled devices that this node has not used yet.
+    /// For enrolled devices that this node has not used yet, or whose password it lacks.
     private var enrolled: [String: PeerBMCCheck] = [:]
 
     init(_ request: SetupRequest, console: Console) {
@@ -32,13 +32,14 @@ struct PeerChecks {
         for peer in facts.peers {
             let task: FenceTask? = FenceTask(for: peer, in: cib)
             if task == nil { try requireSameAddress(of: peer, in: cib) }
-            let device: ConfiguredDevice? = task?.device ?? access?.devices.first { $0.node == peer }?.device
+            let device: ConfiguredDevice? =
+                task?.device ?? FenceTask.bmcDevices(of: peer, in: cib).first { $0.type == "fence_forewarn" }
             if let device, access?.candidates(for: device.id, target: peer).contains(facts.local) == false { continue }
             do {
                 if let task {
                     if facts.converts || !task.isConversion { try check(task, of: peer) }
                 } else if let device,
-                    access?.hosts(of: device.id)?.contains(facts.local) != true
+                    access.map({ $0.hosts(of: device.id)?.contains(facts.local) != true }) == true
                         || device.text("password_file").map(FileName.exists) == false
                 {
                     enrolled[peer] = try PeerBMCCheck(
