@@ -18,7 +18,24 @@ from .steps import (
 )
 
 
+def forgotten_rejoin(drill: Drill, node: str) -> None:
+    """After `leave`, the cluster is started by hand. Status and doctor ask for `rejoin` until that has enabled it."""
+    wait_plan(drill, node, 0, "Dry run")
+    expect(drill, node, "leave", 0)
+    advice = expect(drill, node, "doctor", 1, "forewarn rejoin")
+    drill.check("systemctl start" not in advice, advice)
+    drill.inject(f"Pacemaker is started by hand on {node}")
+    nodes.enter(node, ["systemctl", "start", "pacemaker"], timeout=PATIENCE)
+    drill.until("the undrain", lambda: agent.command(node, "undrain").returncode == 0, PATIENCE, 1)
+    wait_status(drill, node, "has not finished rejoining", "Run forewarn rejoin")
+    drill.check("has not finished rejoining" in agent.command(node, "doctor").stdout, "doctor does not warn")
+    expect(drill, node, "rejoin", 0)
+    nodes.enter(node, ["systemctl", "is-enabled", "corosync", "pacemaker"])
+    drill.check("rejoin" not in agent.status_text(node), "status still asks for a rejoin")
+
+
 @pytest.mark.seconds(80)
+@pytest.mark.spoils_lab
 @pytest.mark.variants("redfish")
 @pytest.mark.slow
 def test_recover(drill: Drill) -> None:
@@ -47,6 +64,8 @@ def test_recover(drill: Drill) -> None:
     wait_plan(drill, peer, 0, "Dry run")
     drill.check("NOT SAFE" not in expect(drill, peer, "drain --require-safe", 0, "SAFE"), "NOT SAFE ended with 0")
     expect(drill, peer, "rejoin", 0)
+    health.wait_for_agents(PATIENCE)
+    forgotten_rejoin(drill, peer)
     health.wait_for_agents(PATIENCE)
 
     memory_error(drill, node)
@@ -90,23 +109,3 @@ def test_recover_unplugged(drill: Drill) -> None:
         cluster.wait_settled(PATIENCE)
         wait_protected(drill)
     drill.no_move(drill.began)
-
-
-@pytest.mark.seconds(60)
-@pytest.mark.slow
-@pytest.mark.spoils_lab
-def test_forgotten_rejoin(drill: Drill) -> None:
-    """After `leave`, the cluster is started by hand. Status and doctor ask for `rejoin` until that has enabled it."""
-    node = profile.other(drill.active())
-    wait_plan(drill, node, 0, "Dry run")
-    expect(drill, node, "leave", 0)
-    advice = expect(drill, node, "doctor", 1, "forewarn rejoin")
-    drill.check("systemctl start" not in advice, advice)
-    drill.inject(f"Pacemaker is started by hand on {node}")
-    nodes.enter(node, ["systemctl", "start", "pacemaker"], timeout=PATIENCE)
-    drill.until("the undrain", lambda: agent.command(node, "undrain").returncode == 0, PATIENCE, 1)
-    wait_status(drill, node, "has not finished rejoining", "Run forewarn rejoin")
-    drill.check("has not finished rejoining" in agent.command(node, "doctor").stdout, "doctor does not warn")
-    expect(drill, node, "rejoin", 0)
-    nodes.enter(node, ["systemctl", "is-enabled", "corosync", "pacemaker"])
-    drill.check("rejoin" not in agent.status_text(node), "status still asks for a rejoin")
