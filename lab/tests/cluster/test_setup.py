@@ -9,6 +9,8 @@ from fwlab.drill import Drill
 
 from .stock import A, B, configuration, forewarn, ipmilan, stock_cluster, succeed
 
+UNFENCED = "No fence device is left"
+
 
 def verify_and_undo(drill: Drill, stock: dict[str, str], words: list[str]) -> None:
     configured = configuration()
@@ -24,8 +26,8 @@ def verify_and_undo(drill: Drill, stock: dict[str, str], words: list[str]) -> No
     passed = {(result["check"], result["subject"]) for result in results if result["status"] == "ok"}
     wanted = {(check, node) for check in ("crash", "evacuation", "fencing") for node in profile.PAIR}
     drill.check(passed >= wanted | {("fencing-delays", "")}, f"doctor reports {results}")
-    is_warned = "No fence device is left" in succeed(drill, A, "setup", "--undo", "--apply")
-    drill.check(is_warned == ("stonith" not in stock["resources"]), "undo is wrong about the remaining fence devices")
+    undone = succeed(drill, A, "setup", "--undo", "--apply")
+    drill.check(UNFENCED not in undone, f"undo says: {undone}")
     drill.check(configuration() == stock, f"undo left {configuration()} instead of {stock}")
     cluster.wait_settled()
     drill.no_move()
@@ -83,3 +85,8 @@ def test_setup_bad_input(drill: Drill) -> None:
         drill.refuses(forewarn(A, "setup", "--apply"), "password of node-b is missing")
         succeed(drill, A, "setup", "--apply", typed=password)
         verify_and_undo(drill, stock, words())
+        # As in a new cluster, fencing is enabled before there is a device.
+        nodes.enter(A, ["crm_attribute", "--name", "stonith-enabled", "--update", "true"])
+        succeed(drill, A, *words())
+        succeed(drill, B, "setup", "--apply", "--bmc-user", profile.FENCE_USER, "--bmc", f"{A}={profile.BMCS[A]}")
+        drill.check(UNFENCED in succeed(drill, A, "setup", "--undo"), "undo does not warn that nothing will start")
