@@ -153,7 +153,7 @@ def test_return(drill):
     drill.check(told.health != "green", f"{source} calls itself green with a latched finding")
     drill.check(cluster.permanent(source, topology.mark(), target) == "-60000", f"{source} lost its permanent mark")
     refused = agent.command(target, "drain", target, "--dry-run")
-    drill.refuses(refused, "itself evacuated", "is red")
+    drill.refuses(refused, f"{source} can corrupt data")
     drill.note("nothing moved to it")
     drill.inject(f"{target} is killed at a stroke")
     nodes.power(target, "crash")
