@@ -56,6 +56,9 @@ def replace(section: str, text: str) -> None:
 
 def restore(original: dict[str, str]) -> None:
     replace("constraints", "<constraints/>")
+    # A new cluster has no resource defaults, and cibadmin replaces only a section that exists.
+    for section in original.keys() - configuration().keys():
+        nodes.enter(A, ["cibadmin", "--create", "--scope", "configuration", "--xml-text", f"<{section}/>"])
     for section in reversed(SECTIONS):
         replace(section, original[section])
 

@@ -51,6 +51,7 @@ def test_recovery(drill):
     """Back to nominal: a target again only after the dwell; nothing moves back by itself."""
     source, target = evacuate_by_heat(drill)
     drill.health(source, "red")
+    drill.refuses(agent.command(target, "drain", target, "--dry-run"), f"{source} is red", "itself evacuated")
     drill.inject(f"every sensor of {source} nominal")
     bmc.nominal(source)
     dwell = profile.RECOVERY_DWELL_SECONDS
@@ -60,8 +61,8 @@ def test_recovery(drill):
         lambda: cluster.attribute(source, topology.level()) not in (None, "0"),
         0.4,
     )
-    refused = agent.command(target, "drain", target, "--dry-run")
-    drill.refuses(refused, "itself evacuated")
+    drain = agent.command(target, "drain", target, "--dry-run")
+    drill.check(drain.returncode == 0, f"a drain must accept a repaired peer: {drain.stdout}{drain.stderr}")
     drill.until(
         f"{source} to be a target again", lambda: cluster.attribute(source, topology.level()) == "0", dwell + 10, 0.1
     )
