@@ -168,6 +168,7 @@ extension RealBMC {
                 for sensor in SimulatedSensor.allCases { try bmc.simulator.setSensor(sensor, raw: raw) }
                 let report = try await probe.report {
                     try $0.sensor("CPU Temp").value == Double(raw) && $0.sensor("FAN 2").value == Double(raw) * 100
+                        && $0.sensor("FAN 1").value == Double(raw) * 100
                         && $0.sensor("P3V3").value.map { abs($0 - Double(raw) * 0.02) < 1e-6 } == true
                 }
                 #expect(report.outcome == .complete)

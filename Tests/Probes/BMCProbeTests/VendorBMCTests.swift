@@ -110,8 +110,9 @@ extension RealBMC {
                     let path = "\(bmc.simulator.directory)/sensors/20-0-\(number).val"
                     try "0\n".write(toFile: path, atomically: false, encoding: .utf8)
                 }
-                _ = try await bmc.probe().report {
-                    try $0.sensor("CPU 1 Temp").value == -128 && $0.sensor("Drive 28").eventBits == 0
+                // Each sensor polls its file on a timer of its own, so one can lag behind the first and the last.
+                _ = try await bmc.probe().report { report in
+                    report.sensors.count { $0.value == -128 || ($0.value ?? Double($0.eventBits)) == 0 } == 111
                 }
                 let reports = await sweep(probe)
                 #expect(reports[0].selStatus?.sensorsSteady == false)
