@@ -55,6 +55,24 @@ import Testing
         #expect(headlines(&stage) == ["RESOLVED a: not protected: app cannot fail over from a"])
     }
 
+    @Test(arguments: [(Finding.Consequence.none, "moves this node's services away."), (.corruptsData, "powered off")])
+    func aFaultPolledBeforeTheDecisionAnnouncesTheMove(consequence: Finding.Consequence, action: String) throws {
+        var stage = try protectedPair()
+        stage.find(.failing)
+        (stage.status.health, stage.status.assessment.findings[0].consequence) = (.red, consequence)
+        let text = try #require(stage.run().first).text
+        #expect(text.contains(action) && !text.contains("Nothing is moved"), "\(text)")
+    }
+
+    @Test(arguments: [(NodeHealth.green, true), (.unknown, true), (.red, false)])
+    func nobodyIsToldToMoveToAnUnhealthyPeer(peer: NodeHealth, isTold: Bool) throws {
+        var stage = try protectedPair()
+        stage.find(.failing)
+        stage.status.alarmDetails = [Alarm(.evacuationBlocked, .critical, "blocked")]
+        stage.status.peer[0].health = peer
+        #expect(FaultResponse(stage.status).operatorMoves == isTold)
+    }
+
     @Test func aHoldIsAWarningAndTheDwellIsNothing() throws {
         var stage = try protectedPair()
         stage.status.hold = HoldDocument(owner: "root", reason: "test", ageMilliseconds: 0, remainingMilliseconds: nil)

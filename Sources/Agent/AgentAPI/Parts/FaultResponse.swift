@@ -21,8 +21,9 @@ package struct FaultResponse {
         return alarms.map { ($0.brief ?? $0.message).asSentence }.joined(separator: " ")
     }
 
-    /// The workload is here, and Forewarn does not move it.
+    /// The workload is here, Forewarn does not move it, and another node may be better.
     package var operatorMoves: Bool {
+        guard status.peer.isEmpty || status.peer.contains(where: { $0.health != .red }) else { return false }
         let isAutomatic: Bool = AgentMode(rawValue: status.mode) == .act && blocks.isEmpty
         return status.standalone != true
             && (!status.cluster.reachable || (!status.workload(on: status.node).isEmpty && !isAutomatic))

@@ -140,9 +140,14 @@ struct Problems: Sendable {
         if status.standalone == true { return "This server is standalone, so nothing is moved." }
         let isActing: Bool = AgentMode(rawValue: status.mode) == .act
         guard isActing else { return "Mode \(status.mode) moves nothing. \(status.placement)" }
-        return status.wanted == .powerOff
+        // The assessment can be newer than the decision.
+        let isRed: Bool = status.health == .red
+        let corruptsData: Bool = status.assessment.findings.contains {
+            $0.confidence == .confirmed && $0.consequence == .corruptsData
+        }
+        return status.wanted == .powerOff || (isRed && corruptsData)
             ? "It moves this node's services away, and then has the node powered off, because the fault can corrupt data."
-            : [.observe, .avoid].contains(status.wanted)
+            : !isRed && [.observe, .avoid].contains(status.wanted)
                 ? "Nothing is moved for this now." : "It moves this node's services away."
     }
 }
