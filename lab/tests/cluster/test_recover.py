@@ -51,7 +51,7 @@ def test_recover(drill: Drill) -> None:
     expect(drill, peer, f"{recover} --dry-run", 0, "succeeded", "no longer part of the cluster")
     drill.check(bmc.power(node) == "off", f"a dry run powered {node} on")
     expect(drill, peer, "drain --require-safe", 1, "NOT SAFE")
-    expect(drill, peer, "leave", 1, "has not left")
+    expect(drill, peer, "leave", 1, "has not left", "pcs cluster stop --force")
     drill.inject(f"{node} is recovered")
     expect(drill, peer, recover, 0, "powered on")
     drill.mark("recovered")

@@ -30,6 +30,9 @@ package struct NodeMaintenance {
                 }
                 guard code == 0 else {
                     console.say("This node has not left the cluster.")
+                    if cib.onlineMembers.count == 1 {
+                        console.say("It is the last node. To stop it and all services, run pcs cluster stop --force.")
+                    }
                     return code
                 }
             } else if !services.hasLeft {
