@@ -346,8 +346,9 @@ let package = Package(
         .testTarget(
             name: "CompatibilityTests",
             dependencies: [
-                "AgentAPI", "AgentConfiguration", "AgentCore", "Assessing", "Cluster", "HealthStore", "KernelProbe",
-                "Notifications", "Operations", "PartRecords", "Replay", "SensorHistory",
+                "AgentAPI", "AgentConfiguration", "AgentCore", "Assessing", "Cluster", "DiskProbe", "HealthStore",
+                "KernelProbe", "KubernetesAdapter", "Notifications", "Operations", "PartRecords", "Replay",
+                "SensorHistory", "SlurmAdapter",
             ],
             exclude: ["Fixtures"], swiftSettings: strict),
         .testTarget(

@@ -4,6 +4,7 @@
 node-a has an uncorrectable memory error, is powered off by node-b, returns, and is put on hold. Its monitor cannot
 deliver its notifications. On a second pair, `forewarn setup` converts fence devices, and creates them from pair.toml.
 On two more, a guest is protected and rolling maintenance fails halfway. The Redfish probe reads a scripted BMC.
+record_platforms.py adds Kubernetes and Slurm, which need the packages of `make test-kubernetes` and `make test-slurm`.
 """
 
 import json
@@ -39,14 +40,6 @@ from fwlab.shell import LabError, boottime, wait_for  # noqa: E402
 from fwlab.workloads import vm  # noqa: E402
 from tests.cluster import stock  # noqa: E402
 
-DRIVE: dict[str, object] = {
-    "component": {"kind": "drive", "id": "lab-drive", "name": "lab drive"},
-    "condition": "answered",
-    "identity": {"model": "LAB 1", "serial": "L1"},
-    "states": [],
-    "notes": [],
-    "quantities": [{"name": "reallocated-sectors", "value": 0, "unit": "count", "kind": "counter"}],
-}
 SEND: str = """import socket, sys, time
 s = socket.socket(socket.AF_UNIX)
 s.connect("/run/forewarn/probe.sock")
@@ -81,18 +74,29 @@ REDFISH: dict[str, dict[str, object]] = {
 }
 
 
-def report_drive(node: str) -> None:
-    """The lab has no drive with SMART counters, so one is reported in the disk probe's name."""
+def drive(serial: str, sectors: int) -> dict[str, object]:
+    return {
+        "component": {"kind": "drive", "id": f"lab-{serial}", "name": f"lab drive {serial}"},
+        "condition": "answered",
+        "identity": {"model": "LAB 1", "serial": serial},
+        "states": [],
+        "notes": [],
+        "quantities": [{"name": "reallocated-sectors", "value": sectors, "unit": "count", "kind": "counter"}],
+    }
+
+
+def report_drives(node: str, sequence: int, **sectors: int) -> None:
+    """The lab has no drives with SMART counters, so they are reported in the disk probe's name."""
     report: dict[str, object] = {
         "schema": "forewarn.probe/1",
         "probe": "disk",
         "source": "lab",
-        "sequence": 1,
+        "sequence": sequence,
         "observedAt": boottime(),
         "wallTime": time.time(),
         "durationMilliseconds": 0,
         "outcome": {"status": "complete"},
-        "readings": [{"kind": "measurement", "measurement": DRIVE}],
+        "readings": [{"kind": "measurement", "measurement": drive(*entry)} for entry in sectors.items()],
     }
     nodes.enter(node, ["setpriv", "--reuid", "forewarn-disk", "/usr/bin/python3", "-c", SEND, json.dumps(report)])
 
@@ -108,6 +112,16 @@ def record_monitor(node: str, out: pathlib.Path) -> None:
         shutil.copy(state / name, out / "monitor")
     shutil.copy(monitor.disk(node) / "etc-forewarn/monitor.toml", out / "monitor/forewarn.toml")
     (out / "monitor/history.jsonl").write_text(agent.command(node, "history", "-o", "json", check=True).stdout)
+
+
+def record_mutes(node: str, out: pathlib.Path) -> None:
+    state: pathlib.Path = monitor.state_directory(node) / "notifications.json"
+    with monitor.running(node, receivers.SETTINGS):
+        agent.command(node, "mute", "L2", "--for", "3h", "--reason", "drive swap", check=True)
+        agent.command(node, "mute", "--for", "2h", "--reason", "DIMM swap", check=True)
+        wait_for("the monitor's copy of the mute", lambda: state.exists() and "mutedUntil" in state.read_text(), 90)
+    (out / "monitor/muted").mkdir()
+    shutil.copy(state, out / "monitor/muted")
 
 
 def record_scan(node: str, out: pathlib.Path) -> None:
@@ -133,12 +147,15 @@ def record_agents(out: pathlib.Path) -> None:
     bmc.set_power(failing, "on")
     wait_for("the node's return", lambda: agent.status(failing).peer_freshness == "fresh", 90)
     agent.command(failing, "hold", "--reason", "DIMM on order", check=True)
-    report_drive(failing)
+    for sequence, sectors in enumerate((120, 120, 120, 300, 300), start=1):
+        report_drives(failing, sequence, L1=110, L2=sectors)
+    agent.command(failing, "ack", "L1", "--reason", "old count", check=True)
     wait_for("the drive history", (disk / "forewarn/drives.history").exists, 90)
     record_monitor(failing, out)
     record_scan(failing, out)
     record_kernel(failing, out)
-    agent.command(failing, "mute", "--for", "2h", "--reason", "DIMM swap", check=True)
+    record_mutes(failing, out)
+    (out / "fencing-hint").write_text(nodes.enter(peer, ["cat", "/run/forewarn/fencing-hint"]).stdout)
     for name, words in ANSWERS.items():
         (out / f"{name}.json").write_text(agent.command(failing, *words, "-o", "json").stdout)
     (out / "statement.json").write_text(json.dumps(cluster.statement(failing)) + "\n")
@@ -184,6 +201,10 @@ def record_guest(out: pathlib.Path) -> None:
             agent.command(node, "protect", "vm", vm.NAME, "--transport=tcp", "--apply", timeout=300, check=True)
         machine.wait_on(first)
         save_cib(out / "protected.xml")
+        (out / "guest.xml").write_text(nodes.enter(first, ["cat", f"/etc/libvirt/{vm.NAME}.xml"]).stdout)
+        agent.command(first, "check-host", timeout=300)
+        checks: str = wait_for("the guest's checks", lambda: cluster.attribute(first, "#forewarn-guest-checks"), 90)
+        (out / "guest-checks").write_text(checks)
 
 
 def record_maintenance(out: pathlib.Path) -> None:
@@ -223,9 +244,42 @@ def record_redfish(build: pathlib.Path, out: pathlib.Path) -> None:
         shutil.copy(place / "parts.json", out)
 
 
+def record_sysfs(build: pathlib.Path, out: pathlib.Path) -> None:
+    """The probes see a made-up /sys, with a btrfs member and a network card that loses half of its lanes."""
+    with tempfile.TemporaryDirectory() as name:
+        place = pathlib.Path(name)
+        (place / "forewarn.toml").write_text(f'[paths]\nprobe_socket = "{name}/probe.sock"\n')
+        (place / "kmsg").touch()
+
+        def probe(words: list[str], files: dict[str, str], state: str, sign: str) -> None:
+            for path, text in files.items():
+                (place / "sys" / path).parent.mkdir(parents=True, exist_ok=True)
+                (place / "sys" / path).write_text(text + "\n")
+            mount: list[str] = ["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" /sys; exec "$@"', f"{name}/sys"]
+            command: list[str] = [*mount, str(build / "forewarn-probe"), *words, "--config", f"{name}/forewarn.toml"]
+            with subprocess.Popen(command, env=os.environ | {"STATE_DIRECTORY": name}) as process:
+                try:
+                    wait_for(state, lambda: (place / state).exists() and sign in (place / state).read_text(), 90)
+                finally:
+                    process.terminate()
+
+        card: str = "bus/pci/devices/0000:3b:00.0"
+        identity: dict[str, str] = {f"{card}/class": "0x020000", f"{card}/vendor": "0x8086", f"{card}/device": "0x1572"}
+        for width, sign in (("8", '"widest"'), ("4", '"width":4')):
+            files: dict[str, str] = identity | {f"{card}/current_link_width": width}
+            probe(["kernel", "--log", f"{name}/kmsg"], files, "kernel.json", sign)
+        probe(["disk"], {"fs/btrfs/lab/devinfo/1/error_stats": "write_errs 5\nflush_errs 0"}, "btrfs.json", "5")
+        (out / "sysfs").mkdir()
+        for state in ("kernel.json", "btrfs.json"):
+            shutil.copy(place / state, out / "sysfs")
+
+
 def main(build: pathlib.Path, out: pathlib.Path) -> None:
     out.mkdir(parents=True)
     record_redfish(build, out)
+    record_sysfs(build, out)
+    platforms: list[pathlib.Path] = [profile.LAB / "platform", build, profile.LAB / "tools/record_platforms.py", out]
+    subprocess.run(platforms, check=True)
     for record in (record_agents, record_setup, record_guest, record_maintenance):
         lab.up(build)
         try:

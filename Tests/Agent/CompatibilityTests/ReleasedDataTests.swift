@@ -29,6 +29,7 @@ import Testing
     @Test(arguments: [
         ("0.1.0", "node-a", 190, 16), ("0.1.0", "node-b", 199, 9), ("0.2.0", "node-a", 187, 15),
         ("0.2.0", "node-b", 188, 8), ("0.3.0", "node-a", 168, 14), ("0.3.0", "node-b", 176, 9),
+        ("0.4.0", "node-a", 173, 15), ("0.4.0", "node-b", 178, 9),
     ])
     func historyReplaysToTheSameDecisions(release: String, node: String, reports: Int, decisions: Int) throws {
         let files = try ReleasedFiles(release)
@@ -54,8 +55,9 @@ import Testing
 
     @Test(arguments: ReleasedFiles.releases) func driveHistory(release: String) async throws {
         let files = try ReleasedFiles(release)
+        let drives: Int = ReleasedFiles.since("0.4.0").contains(release) ? 2 : 1
         let ledger = try #require(try await DriveHistoryFile(path: files.path("node-a/drives.history")).load())
-        #expect(ledger.driveCount == 1 && ledger.dayCount == 1)
+        #expect(ledger.driveCount == drives && ledger.dayCount == drives)
         try await DriveHistoryFile(path: files.path("again")).save(ledger)
         #expect(try files.data("again") == files.data("node-a/drives.history"))
     }
@@ -72,7 +74,7 @@ import Testing
 
     @Test(arguments: [
         ("0.1.0", "93c13298fc4483", Int64(1_798_709_015)), ("0.2.0", "2aad4f5651v", 1_798_748_662),
-        ("0.3.0", "a064ca0395k", 1_798_949_397),
+        ("0.3.0", "a064ca0395k", 1_798_949_397), ("0.4.0", "2202b40f6bl", 1_799_118_253),
     ])
     func powerOffLedger(release: String, nonce: String, time: Int64) async throws {
         let files = try ReleasedFiles(release)

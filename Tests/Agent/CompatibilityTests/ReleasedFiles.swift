@@ -4,10 +4,12 @@ import Testing
 
 /// What the programs of a release stored and answered. `lab/tools/record_fixtures.py` recorded the files, and they are never edited.
 final class ReleasedFiles {
-    /// 0.1.0 is commit 8bbcd48, 0.2.0 is afe5072, and 0.3.0 is 37f9946.
-    static let releases: [String] = ["0.1.0", "0.2.0", "0.3.0"]
+    /// 0.1.0 is commit 8bbcd48, 0.2.0 is afe5072, 0.3.0 is 37f9946, and 0.4.0 is adae2eb.
+    static let releases: [String] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"]
     /// Those with a monitor, `scan` and `setup`.
     static let later: [String] = Array(releases.dropFirst())
+
+    static func since(_ release: String) -> [String] { Array(releases.drop { $0 != release }) }
 
     let folder: String = FileManager.default.temporaryDirectory.path + "/released-\(UUID())"
 

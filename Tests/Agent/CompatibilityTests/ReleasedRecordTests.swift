@@ -11,34 +11,36 @@ import Testing
 
 /// The records that 0.3.0 introduced keep their meaning. `RedfishStorageTests` reads the Redfish probe's IDs.
 @Suite struct ReleasedRecordTests {
-    private let files: ReleasedFiles
+    private func cib(_ name: String, in files: ReleasedFiles) throws -> CIBReading {
+        try CIBReading(XMLTree(parsing: Array(files.data(name))))
+    }
 
-    init() throws { files = try ReleasedFiles("0.3.0") }
-
-    private func cib(_ name: String) throws -> CIBReading { try CIBReading(XMLTree(parsing: Array(files.data(name)))) }
-
-    @Test func problemsAndAMute() throws {
+    @Test(arguments: ReleasedFiles.since("0.3.0")) func problemsAndAMute(release: String) throws {
+        let files = try ReleasedFiles(release)
         let records = try ReleasedFiles.whole(NodeRecords.self, files.data("node-a/problems.json"))
         let rules = records.events(node: "node-a", []).problems.map(\.rule)
         #expect(records.mute?.reason == "DIMM swap" && rules.contains("memory.uncorrectable-error"))
         try ReleasedFiles.whole(NodeRecords.self, files.data("node-b/problems.json"))
     }
 
-    @Test func kernelIncidents() throws {
+    @Test(arguments: ReleasedFiles.since("0.3.0")) func kernelIncidents(release: String) throws {
+        let files = try ReleasedFiles(release)
         try ReleasedFiles.whole(IncidentLedger.self, files.data("kernel.json"))
         let ledger = try #require(LedgerFile(directory: files.folder).load())
-        let link = ledger.measurements(uptime: 1300) { $0 }.first { $0.component.name == "eth2" }
+        let link = ledger.measurements(uptime: 1500) { $0 }.first { $0.component.name == "eth2" }
         #expect(link?.quantities.first { $0.name == .transmitHangs }?.value == 1)
     }
 
-    @Test func locationPreferences() throws {
-        let views = try PreferenceConstraints(cib("preferences.xml")).views
+    @Test(arguments: ReleasedFiles.since("0.3.0")) func locationPreferences(release: String) throws {
+        let files = try ReleasedFiles(release)
+        let views = try PreferenceConstraints(cib("preferences.xml", in: files)).views
         #expect(views.map(\.from) == ["node-a", "node-a"] && views.map(\.resources) == [["svc"], []])
         #expect(views.first?.to == "node-b")
     }
 
-    @Test func aProtectedGuest() throws {
-        let saved = try cib("protected.xml")
+    @Test(arguments: ReleasedFiles.since("0.3.0")) func aProtectedGuest(release: String) throws {
+        let files = try ReleasedFiles(release)
+        let saved = try cib("protected.xml", in: files)
         let record = try #require(GuestRecord.all(in: saved).first)
         #expect(record.name == "vm1" && record.origin == "node-a" && record.awaited.isEmpty)
         let stored = try #require(
@@ -46,7 +48,8 @@ import Testing
         try ReleasedFiles.whole(GuestRecord.self, stored)
     }
 
-    @Test func aNodeThatLeftGetsItsUnitsBack() async throws {
+    @Test(arguments: ReleasedFiles.since("0.3.0")) func aNodeThatLeftGetsItsUnitsBack(release: String) async throws {
+        let files = try ReleasedFiles(release)
         var commands: [String] = []
         var services = ClusterServices(record: files.path("maintenance/node-b/left-cluster"))
         services.run.result = { words, _ in

@@ -1,0 +1,41 @@
+import AgentAPI
+import AgentConfiguration
+import AgentCore
+import FoundationEssentials
+import HealthAssessment
+import HealthModel
+import HealthStore
+import PartRecords
+import Testing
+
+@testable import Notifications
+
+/// The mutes and acknowledgements of a release still apply.
+@Suite struct ReleasedMuteTests {
+    @Test(arguments: ReleasedFiles.since("0.4.0")) func aPartsMute(release: String) throws {
+        let files = try ReleasedFiles(release)
+        let records = try ReleasedFiles.whole(NodeRecords.self, files.data("node-a/problems.json"))
+        let shown = try ReleasedFiles.whole(StatusDocument.self, files.data("status.json")).notifications
+        let mute = try #require(shown?.partMutes?.first)
+        #expect(mute.components == ["drive/lab-L2"] && records.partMutes?.active(at: mute.until - 1) == [mute])
+    }
+
+    @Test(arguments: ReleasedFiles.since("0.4.0")) func theMonitorsCopy(release: String) throws {
+        let files = try ReleasedFiles(release)
+        let state = try ReleasedFiles.whole(NotifierState.self, files.data("monitor/muted/notifications.json"))
+        let status = try ReleasedFiles.whole(StatusDocument.self, files.data("status.json"))
+        let end: Int64 = try #require(status.notifications?.mute?.until)
+        let channel = try #require(Configuration.load(path: files.path("monitor/forewarn.toml")).channels.first)
+        for wall in [end - 1, end] {
+            let now = Notifications.Moment(instant: MonotonicInstant(nanoseconds: 0), wall: wall)
+            #expect((state.due(on: channel, at: now) == nil) == (wall < end))
+        }
+    }
+
+    @Test(arguments: ReleasedFiles.since("0.4.0")) func anAcknowledgement(release: String) async throws {
+        let files = try ReleasedFiles(release)
+        let bytes = try await DecisionStateFile(path: files.path("node-a/decision.state")).loadBytes()
+        let state = try ReleasedFiles.whole(AgentState.self, Data(#require(bytes)))
+        #expect(state.assessor.accepted?.map(\.values) == [["reallocated-sectors": 110]])
+    }
+}
