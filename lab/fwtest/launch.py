@@ -49,7 +49,7 @@ def cluster(arguments: argparse.Namespace) -> int:
     if arguments.shuffle is not None:
         words.append(f"--shuffle={arguments.shuffle}")
     if arguments.verb == "all":
-        marks: str = "not slow" if arguments.short else "slow or not (variant or chaos)"
+        marks: str = "not (slow or history)" if arguments.short else "slow or not (variant or chaos or history)"
         words += ["-m", "core and not variant" if arguments.core else marks]
     if arguments.labs:
         if arguments.labs < 0 or arguments.keep or arguments.numbers != "none":

@@ -25,7 +25,8 @@ class Progress:
 
     def __init__(self, config: pytest.Config) -> None:
         version = (profile.LAB.parent / "debian/changelog").read_text().split()[1].strip("()")
-        self.path: Path = profile.LAB / "run-passed/{}-{}-of-{}".format(version, *share(config))
+        name: str = "-".join([version, *config.getoption("drill")])[:200]
+        self.path: Path = profile.LAB / "run-passed/{}-{}-of-{}".format(name, *share(config))
 
     def passed(self) -> list[str]:
         return self.path.read_text().split() if self.path.exists() else []

@@ -1,0 +1,1 @@
+"""Seeded histories of faults on real workloads, followed until the cluster is protected again."""
