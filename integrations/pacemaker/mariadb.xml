@@ -1,4 +1,6 @@
-<!-- A MariaDB primary and replica. See docs/guide/databases.md. -->
+<!-- A MariaDB primary and replica. See docs/guide/databases.md.
+     The agent copies replication_port into CHANGE MASTER. Without the GTID option there, it attaches a replica at the position of the
+     last promotion, and so skips the commits that the replica had missed. -->
 <configuration>
   <resources>
     <clone id="mariadb-clone">
@@ -10,6 +12,7 @@
         <instance_attributes id="mariadb-parameters">
           <nvpair id="mariadb-replication-user" name="replication_user" value="replication"/>
           <nvpair id="mariadb-replication-passwd" name="replication_passwd" value="CHANGE-ME"/>
+          <nvpair id="mariadb-replication-port" name="replication_port" value="3306,MASTER_USE_GTID=current_pos"/>
         </instance_attributes>
         <operations>
           <op id="mariadb-start" name="start" interval="0" timeout="120s"/>

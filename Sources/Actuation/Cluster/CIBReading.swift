@@ -41,10 +41,11 @@ package struct CIBReading: Sendable {
             }
     }
 
-    /// The location constraints without Forewarn's preferences.
+    /// The location constraints without Forewarn's preferences and its bans on copies that were left behind.
     var operatorLocations: [XMLTree] {
         section("constraints").filter {
             $0.name == "rsc_location" && $0["id"]?.hasPrefix(PreferenceView.idPrefix) != true
+                && $0["id"]?.hasPrefix(SuccessionRecord.idPrefix) != true
         }
     }
 

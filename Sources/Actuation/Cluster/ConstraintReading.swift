@@ -10,7 +10,8 @@ enum ConstraintReading {
         var found: [ConstraintView] = []
         let index = ResourceIndex(cib)
         for location in section?.children("rsc_location") ?? [] {
-            guard let id = location["id"] else { continue }
+            // That one bars only the promoted role, and the replica checks answer for it.
+            guard let id = location["id"], !id.hasPrefix(SuccessionRecord.idPrefix) else { continue }
             for (node, points) in places(of: location, in: cib, at: now) where abs(points) >= HealthOptions.infinity {
                 found += index.subjects(of: location).map {
                     ConstraintView(

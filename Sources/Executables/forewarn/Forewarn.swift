@@ -35,7 +35,8 @@ struct Forewarn: AsyncParsableCommand {
             CommandGroup(
                 name: "Setup",
                 subcommands: [Setup.self, Protect.self, Doctor.self, BMC.self, TestFence.self, Notify.self]),
-            CommandGroup(name: "Automatic", subcommands: [CheckHost.self, AbortMigration.self, SlurmCheck.self]),
+            CommandGroup(
+                name: "Automatic", subcommands: [CheckHost.self, AbortMigration.self, SlurmCheck.self, RecordCopy.self]),
         ])
 
     @Option(help: "The daemon's socket.", completion: .file())

@@ -5,10 +5,11 @@ extension Forewarn {
     struct Rejoin: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "rejoin",
-            abstract: "Brings this node, and its PostgreSQL, back into service.",
+            abstract: "Brings this node, and its databases, back into service.",
             discussion: """
-                Starts the cluster services, makes a former PostgreSQL primary the standby, waits for the node's health, \
-                undrains it and waits for its replicas. It can be repeated at any point.
+                Starts the cluster services, makes a former primary a replica, waits for the node's health, undrains it \
+                and waits for its replicas. It restarts a database that has no primary, if this node has its most complete \
+                copy. It can be repeated at any point.
 
                 EXAMPLES:
                   forewarn rejoin
@@ -18,16 +19,17 @@ extension Forewarn {
         @ParentCommand var parent: Forewarn
         @Option(help: ArgumentHelp("The longest wait for each step.", valueName: "duration")) var timeout: Seconds =
             Seconds(3600)
-        @Flag(help: "Do not ask before rewinding or replacing this node's database.") var discardData: Bool = false
-        @Flag(help: "Replace this node's stopped database with a new base backup.") var rebuild: Bool = false
+        @Flag(help: "Do not ask before discarding data.") var discardData: Bool = false
+        @Flag(help: "Replace this node's database with a new copy of the primary.") var rebuild: Bool = false
+        @Flag(help: "Promote this node's copy of a database although it lacks writes.") var promote: Bool = false
         @Flag(help: "Only run crash recovery on a PAF primary. systemd does this before it starts Pacemaker.")
         var beforePacemaker: Bool = false
 
         func run() async throws {
             if beforePacemaker { throw ExitCode(await CrashRecovery.run()) }
             throw ExitCode(
-                await NodeMaintenance(socket: parent.socket).rejoin(
-                    timeout: .seconds(timeout.count), discardsData: discardData, rebuilds: rebuild))
+                await NodeRejoin(socket: parent.socket).run(
+                    timeout: .seconds(timeout.count), discardsData: discardData, rebuilds: rebuild, promotes: promote))
         }
     }
 }

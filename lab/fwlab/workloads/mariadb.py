@@ -11,7 +11,8 @@ from .resources import PATIENCE
 
 ACCOUNTS: str = """FLUSH PRIVILEGES;
 GRANT ALL ON *.* TO replication@localhost IDENTIFIED BY 'lab-secret';
-GRANT REPLICATION SLAVE ON *.* TO replication@'%' IDENTIFIED BY 'lab-secret';
+GRANT REPLICATION SLAVE, BINLOG MONITOR, RELOAD, SELECT, SHOW VIEW, TRIGGER, EVENT ON *.*
+    TO replication@'%' IDENTIFIED BY 'lab-secret';
 CREATE DATABASE lab;
 CREATE TABLE lab.numbers (number bigint PRIMARY KEY);
 GRANT INSERT ON lab.* TO writer@'%' IDENTIFIED BY 'lab-secret';

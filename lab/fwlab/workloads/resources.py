@@ -65,6 +65,11 @@ def remove(configuration: ElementTree.Element) -> None:
     cluster.cleanup()
     wait_for(f"{', '.join(primitives)} to stop", lambda: not any(map(instances, primitives)), PATIENCE, 0.3)
     wait_idle()
+    # It stays while a copy is known to be behind.
+    for name in cluster.preferences("forewarn-primary-"):
+        for element in ("rsc_location", name), ("alert", f"{name}-alert"), ("cluster_property_set", f"{name}-absent"):
+            text = '<{} id="{}"/>'.format(*element)
+            nodes.enter(cluster.living(), ["cibadmin", "--delete", "--xml-text", text], check=False)
     for element in configuration.findall("constraints/*") + resources:
         command("cibadmin", "--delete", "--xml-text", f'<{element.tag} id="{element.attrib["id"]}"/>')
     wait_idle()

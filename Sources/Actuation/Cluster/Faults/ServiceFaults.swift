@@ -6,7 +6,16 @@ struct ServiceFaults {
     let graph: ResourceGraph
     let view: ClusterView
 
-    var all: [ReadinessCheck] { stopped + clones + blockedTakeovers }
+    var all: [ReadinessCheck] {
+        let databases: [SuccessionFaults] = SuccessionRecord.all(in: cib).map {
+            SuccessionFaults(record: $0, view: view)
+        }
+        let outages: [ReadinessCheck] = databases.compactMap(\.outage)
+        let unprotected: [ReadinessCheck] = databases.filter { !graph.isExpendable($0.record.resource, in: cib) }
+            .compactMap(\.lackOfSuccessor)
+        return outages + stopped + clones.filter { !outages.map(\.subject).contains($0.subject) } + unprotected
+            + blockedTakeovers
+    }
 
     private var causes: PlacementBlockers { PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints) }
 

@@ -14,11 +14,10 @@ struct DatabaseRejoin {
     let cluster: ClusterAccess
 
     func run() async throws {
-        let layouts: [PostgresLayout] = PostgresLayout.all(in: try await cluster.read()).filter {
-            $0.isConfigured(on: local)
-        }
-        if rebuilds, layouts.isEmpty {
-            throw OperationsError("\(local) has no replicated pgsql or pgsqlms resource. Leave out --rebuild.")
+        let configured: CIBReading = try await cluster.read()
+        let layouts: [PostgresLayout] = PostgresLayout.all(in: configured).filter { $0.isConfigured(on: local) }
+        if rebuilds, layouts.isEmpty, MariaDBServer.all(in: configured).isEmpty {
+            throw OperationsError("\(local) has no replicated pgsql, pgsqlms or mysql resource. Leave out --rebuild.")
         }
         for layout in layouts {
             let instance: PostgresInstance = try await PostgresInstance(layout)
@@ -89,7 +88,7 @@ struct DatabaseRejoin {
         case .rewind:
             try await confirm(
                 "\(instance.id): \(local) was not switched over cleanly. pg_rewind discards every transaction that the primary on \(peer) lacks. "
-                    + "With a synchronous standby, none of those was acknowledged.", instance, peer: peer)
+                    + (try await acknowledgement(of: instance.layout)), instance, peer: peer)
             try await instance.rewind()
         case .baseBackup(let reason):
             try await confirm(
@@ -100,6 +99,19 @@ struct DatabaseRejoin {
             }
         }
         try await instance.unlock()
+    }
+
+    /// Whether clients know of the transactions that a rewind discards.
+    private func acknowledgement(of layout: PostgresLayout) async throws -> String {
+        let absence: Succession.Absence? = SuccessionRecord(of: layout.id, in: try await cluster.read())?.succession
+            .absences[local]
+        return switch absence {
+        case let absence? where absence.role == .overridden:
+            "That is everything that was committed here since about \(CivilDate.text(absence.since)) UTC."
+        case let absence? where absence.role == .primary && layout.isSynchronous:
+            "A synchronous standby took over, so none of those was acknowledged, unless its session had lowered synchronous_commit."
+        default: "Clients may have been told that those are committed."
+        }
     }
 
     /// The answer can take long, so the primary is checked again.

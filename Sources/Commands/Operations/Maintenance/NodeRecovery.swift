@@ -23,9 +23,13 @@ package struct NodeRecovery {
     package func run(isDryRun: Bool) async -> Int32 {
         await watch.run("recover") {
             let first: StatusDocument = try await watch.statusOfCluster()
-            // The daemon learns of a fencing a few seconds after its end.
+            // The daemon learns of a crash and of a fencing some seconds after Pacemaker.
             let settled: StatusDocument? = try? await watch.wait(min(timeout, .seconds(30)), remedy: "") { status in
-                status.cluster.quorate && status.cluster.nodes.contains { $0.name == name && $0.unclean }
+                guard let member: NodeDocument = status.cluster.nodes.first(where: { $0.name == name }) else {
+                    return nil
+                }
+                let isLost: Bool = try await node.readCIB()?.onlineMembers.contains(name) == false
+                return member.unclean && status.cluster.quorate || member.online && isLost
                     ? "\(name) is being fenced" : nil
             }
             let status: StatusDocument = settled ?? first
@@ -36,6 +40,7 @@ package struct NodeRecovery {
                     "\(name) has not been fenced yet, and Pacemaker would power it off again. If fencing keeps failing: \(ManualFencing.steps(for: name))."
                 )
             }
+            if !member.online { try await warnOfOverwrite() }
             guard !isDryRun else {
                 console.say("Dry run: nothing was done.")
                 return 0
@@ -76,6 +81,24 @@ package struct NodeRecovery {
             console.say(cause, label: "Pacemaker's log: ")
         }
         console.list("What this node knows of it:", PeerExplainText.lines(known).dropLast().map(\.self))
+    }
+
+    /// Redis replaces a former primary's data without asking, as soon as it starts.
+    private func warnOfOverwrite() async throws {
+        let cib: CIBReading = try await node.cluster.read()
+        for record in SuccessionRecord.all(in: cib)
+        where cib.primitives.contains(where: { $0["id"] == record.resource && $0["type"] == "redis" }) {
+            guard let absence: Succession.Absence = record.succession.absences[name], absence.role != .replica,
+                let primary: String = record.succession.lastPrimary
+            else { continue }
+            console.say(
+                "\(name) was the primary of \(record.resource), and may hold writes that \(primary) lacks: "
+                    + (absence.role == .overridden
+                        ? "all since about \(CivilDate.text(absence.since)) UTC"
+                        : "its last ones, which WAIT had not confirmed")
+                    + ". Redis overwrites them when it starts. To copy its files first, run crm_standby -N \(name) -v on before it boots."
+            )
+        }
     }
 
     /// Pacemaker's fencer has the device's secrets, whichever agent it uses.
@@ -154,8 +177,11 @@ package struct NodeRecovery {
             }
             steps = failed.map {
                 databases.contains($0)
-                    ? "\(rejoin): its database \($0) has to become the standby, if another node is the primary."
+                    ? "\(rejoin): its database \($0) has to become the standby, or the primary if there is none."
                     : "\($0) did not start on \(name). See crm_mon -1rf."
+            }
+            for record in SuccessionRecord.all(in: cib) where record.succession.lag[name] == .diverged {
+                steps.append("\(rejoin): its copy of \(record.resource) has commits that the primary lacks.")
             }
             if let peer: PeerDocument = status.peer.first(where: { $0.node == name }),
                 peer.health == .red || cib.isMarked(name)

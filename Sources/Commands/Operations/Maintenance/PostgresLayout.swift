@@ -21,6 +21,8 @@ struct PostgresLayout {
     /// nil for PAF, which has no lock file.
     let lockFolder: String?
     let hasArchive: Bool
+    /// The agent promotes only a standby that has every acknowledged commit.
+    let isSynchronous: Bool
     private let data: String
     private let control: String
     private let client: String
@@ -32,6 +34,7 @@ struct PostgresLayout {
     private init?(_ primitive: XMLTree) {
         let given: [String: String] = CIBReading.parameters(of: primitive)
         id = primitive["id"] ?? ""
+        isSynchronous = primitive["type"] == "pgsql" && given["rep_mode"] == "sync"
         switch primitive["type"] {
         case "pgsql" where ["sync", "async"].contains(given["rep_mode"]):
             var connection: ConnectionString = ConnectionString(

@@ -1,5 +1,6 @@
 internal import AgentAPI
 internal import HealthModel
+internal import LinuxAccess
 internal import TerminalText
 
 /// Follows the daemon's status until a condition holds. The daemon may restart meanwhile.
@@ -45,6 +46,18 @@ struct StatusWatch {
             let failure: APIError? = error as? APIError
             StandardStream.error.line("forewarn: \(failure?.message ?? "\(error)")".withoutControls)
             return failure.map { CommandOutcome($0).rawValue } ?? 1
+        }
+    }
+
+    /// As `run`, and never beside another such command.
+    func exclusively(_ name: String, _ body: () async throws -> Int32) async -> Int32 {
+        await run(name) {
+            guard let lock: FixedFile = try? FixedFile(path: "/run/forewarn-maintenance.lock", size: 1) else {
+                throw OperationsError(
+                    "Another forewarn leave or rejoin is running on this node. Wait for it, or end it.")
+            }
+            defer { withExtendedLifetime(lock) {} }
+            return try await body()
         }
     }
 

@@ -126,12 +126,22 @@ enum DatabaseJudges {
     private static func lag(
         _ question: ReplicaQuestion, of noun: String, offered: String, check: String, query: String
     ) -> ReplicaVerdict? {
-        guard let lag = question.attribute("-lag-status") else { return nil }
+        guard let lag = question.attribute(ReplicaLag.suffix) else { return nil }
         let replica: String = "the \(noun) on \(question.target)"
-        return switch lag {
-        case "current": ReplicaVerdict(.yes, "\(offered), and it keeps up")
-        case "lagging", "disconnected": ReplicaVerdict(.no, "\(replica) is \(lag); check \(check)")
-        default: ReplicaVerdict(.unknown, "the lag of \(replica) is unknown; check that \(query)")
+        return switch ReplicaLag(rawValue: lag) ?? .unknown {
+        case .current: ReplicaVerdict(.yes, "\(offered), and it keeps up")
+        case .lagging, .disconnected: ReplicaVerdict(.no, "\(replica) is \(lag); check \(check)")
+        case .outdated: ReplicaVerdict(.no, "\(replica) is lagging, and lacks recent writes; check \(check)")
+        case .interrupted: ReplicaVerdict(.no, "\(replica) is lagging or disconnected; check \(check)")
+        case .diverged:
+            ReplicaVerdict(
+                .no, "\(replica) has commits that the primary lacks; run forewarn rejoin on \(question.target)")
+        case .unverified:
+            ReplicaVerdict(
+                .unknown,
+                "\(replica) does not replicate by GTID, so it may have skipped commits; "
+                    + "set replication_port as in /usr/share/forewarn/pacemaker/mariadb.xml")
+        case .unknown: ReplicaVerdict(.unknown, "the lag of \(replica) is unknown; check that \(query)")
         }
     }
 

@@ -1,0 +1,60 @@
+package import HealthModel
+
+/// What status says while a `Succession` keeps a database down, or would after a crash.
+struct SuccessionFaults {
+    let record: SuccessionRecord
+    let view: ClusterView
+
+    private var succession: Succession { record.succession }
+    private var copies: [ResourceView] { view.resources.filter { $0.id == record.resource && !$0.nodes.isEmpty } }
+    private var primary: String? {
+        copies.first { ["Promoted", "Master", "Promoting"].contains($0.role) }?.nodes.first
+    }
+
+    /// nil if it has a primary, or a running copy that may become one.
+    var outage: ReadinessCheck? {
+        let running: [String] = copies.flatMap(\.nodes)
+        guard primary == nil, let last = succession.lastPrimary, !running.contains(where: succession.mayPromote),
+            view.resources.contains(where: { $0.id == record.resource && $0.managed && $0.isOff != true })
+        else { return nil }
+        // With a quorum device, the last primary waits for the nodes that may have replaced it.
+        let awaited: String =
+            running.contains(last)
+            ? view.nodes.first { !$0.online && succession.absences[$0.name] == nil }?.name ?? last : last
+        let node: NodeView? = view.node(named: awaited)
+        let (step, command): (String, String) =
+            node?.online != true
+            ? ("forewarn recover \(awaited)", "forewarn recover \(awaited.shellWord)")
+            : ("forewarn rejoin on \(awaited)", "forewarn rejoin   # on \(awaited.shellWord)")
+        let other: String? = (running + view.nodes.filter(\.online).map(\.name)).first { $0 != awaited }
+        return ReadinessCheck(
+            "resource", subject: record.clone, affects: .both, "\(record.resource) has no primary",
+            detail: other.map { "the copy on \($0) \(succession.loss(on: $0, comparedTo: awaited))" }
+                ?? "\(awaited) has the most complete copy",
+            remedy: "Run \(step)."
+                + (other.map { " Only if that copy is lost for good, run forewarn rejoin --promote on \($0)." } ?? ""),
+            commands: [command])
+    }
+
+    /// The crash simulation would find this too, but later.
+    var lackOfSuccessor: ReadinessCheck? {
+        let replicas: [String] = copies.flatMap(\.nodes).filter { $0 != primary }
+        guard let primary, !replicas.isEmpty, !replicas.contains(where: succession.mayPromote) else { return nil }
+        let diverged: String? = replicas.first { succession.lag[$0] == .diverged }
+        return ReadinessCheck(
+            CrashCheck.code, subject: primary, affects: .both, "\(record.resource) cannot fail over from \(primary)",
+            detail: diverged.map { "the copy on \($0) has commits that the primary lacks" }
+                ?? "the copy on \(replicas.listed) does not follow the primary, and would not be promoted",
+            remedy: diverged.map { "Run forewarn rejoin on \($0)." }
+                ?? "If that lasts, check replication, and run forewarn rejoin on \(replicas[0]).",
+            commands: ["forewarn rejoin   # on \((diverged ?? replicas[0]).shellWord)"])
+    }
+}
+
+extension Succession {
+    /// A predicate for a sentence about the copy on `node`.
+    package func loss(on node: String, comparedTo complete: String) -> String {
+        guard let absence = absences[node] else { return "may lack writes that \(complete) has acknowledged" }
+        return "lacks what \(complete) has written since about \(CivilDate.text(absence.since)) UTC"
+    }
+}

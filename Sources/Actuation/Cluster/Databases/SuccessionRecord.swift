@@ -1,0 +1,128 @@
+package import HealthModel
+
+/// How the CIB holds the `Succession` of one promotable primitive: a ban on its promoted role, the alert that reports
+/// its operations, a property set with the absences, and transient node attributes.
+package struct SuccessionRecord {
+    static let idPrefix: String = "forewarn-primary-"
+    private static let alertPath: String = "/usr/lib/forewarn/promotion-alert"
+
+    package let resource: String
+    package let clone: String
+    package private(set) var succession: Succession = Succession()
+    private let cib: CIBReading
+
+    /// nil unless `resource` is a primitive in a clone.
+    package init?(of resource: String, in cib: CIBReading) {
+        let parent: XMLTree? = cib.section("resources").first {
+            ["clone", "master"].contains($0.name) && $0.descendants("primitive").contains { $0["id"] == resource }
+        }
+        guard let clone = parent?["id"] else { return nil }
+        (self.resource, self.clone, self.cib) = (resource, clone, cib)
+        let ban: XMLTree? = cib.section("constraints").first { $0["id"] == id }
+        succession.lastPrimary = ban?.descendants("expression").first { $0["attribute"] == "#uname" }?["value"]
+        succession.distrustsReboot = ban?.descendants("expression").contains { $0["id"] == "\(id)-any" } == true
+        for node in cib.memberNames {
+            let attributes: [String: String] = cib.transientAttributes(of: node)
+            if attributes[followingAttribute] != nil { succession.followers.insert(node) }
+            succession.lag[node] = attributes[lagAttribute].map { ReplicaLag(rawValue: $0) ?? .unknown }
+            let words: [Substring] = cib.options[absenceName(node)]?.split(separator: " ") ?? []
+            if ban != nil, words.count == 2, let since = Int64(words[1]),
+                let role = Succession.Absence.Role(rawValue: String(words[0]))
+            {
+                succession.absences[node] = Succession.Absence(since: since, role: role)
+            }
+        }
+    }
+
+    /// Those that name a last primary.
+    package static func all(in cib: CIBReading) -> [SuccessionRecord] {
+        cib.section("constraints").compactMap { $0["id"] }.filter { $0.hasPrefix(idPrefix) }.compactMap {
+            SuccessionRecord(of: String($0.dropFirst(idPrefix.count)), in: cib)
+        }
+    }
+
+    var followingAttribute: String { "\(resource)-promotable" }
+    var lagAttribute: String { resource + ReplicaLag.suffix }
+    private var id: String { Self.idPrefix + resource }
+
+    package var instances: [String: Succession.Instance] {
+        cib.memberNames.reduce(into: [:]) { $0[$1] = instance(on: $1) }
+    }
+
+    package var hasPrimary: Bool { instances.values.contains(.promoted) }
+
+    /// The stored CIB with the configuration that `new` needs.
+    func storing(_ new: Succession) -> XMLTree {
+        var tree: XMLTree = cib.stored
+        tree.edit(["configuration"]) { configuration in
+            func replace(in section: String, _ id: String, with element: XMLTree?) {
+                if configuration.child(section) == nil, element != nil {
+                    configuration.children.append(XMLTree(name: section))
+                }
+                configuration.edit([section]) { section in
+                    let index: Int = section.children.firstIndex { $0["id"] == id } ?? section.children.count
+                    section.children.removeAll { $0["id"] == id }
+                    if let element { section.children.insert(element, at: index) }
+                }
+            }
+            let absences: [XMLTree] = new.absences.sorted { $0.key < $1.key }.map { node, absence in
+                let pairID: String = "\(id)-absent-\(cib.nodeEntry(node)?["id"] ?? node)"
+                let value: String = "\(absence.role.rawValue) \(absence.since)"
+                return XMLTree("nvpair", ["id": pairID, "name": absenceName(node), "value": value])
+            }
+            replace(in: "constraints", id, with: new.lastPrimary.map { ban(except: $0, new.distrustsReboot) })
+            replace(in: "alerts", "\(id)-alert", with: new.lastPrimary == nil ? nil : alert)
+            replace(
+                in: "crm_config", "\(id)-absent",
+                with: absences.isEmpty ? nil : XMLTree("cluster_property_set", ["id": "\(id)-absent"], absences))
+        }
+        return tree
+    }
+
+    private func absenceName(_ node: String) -> String { "\(resource)-left-behind-\(node)" }
+
+    /// One rule, because Pacemaker 3 allows no second one in a location.
+    private func ban(except primary: String, _ distrustsReboot: Bool) -> XMLTree {
+        var other: XMLTree = XMLTree(
+            "expression", ["id": "\(id)-last", "attribute": "#uname", "operation": "ne", "value": primary])
+        if distrustsReboot {
+            let any: XMLTree = XMLTree(
+                "expression", ["id": "\(id)-any", "attribute": "#uname", "operation": "defined"])
+            other = XMLTree("rule", ["id": "\(id)-nodes", "score": "0", "boolean-op": "or"], [other, any])
+        }
+        let behind: XMLTree = XMLTree(
+            "expression", ["id": "\(id)-behind", "attribute": followingAttribute, "operation": "not_defined"])
+        let rule: XMLTree = XMLTree(
+            "rule", ["id": "\(id)-rule", "role": cib.promotedRole, "score": "-INFINITY", "boolean-op": "and"],
+            [other, behind])
+        return XMLTree("rsc_location", ["id": id, "rsc": clone], [rule])
+    }
+
+    private var alert: XMLTree {
+        let name: XMLTree = XMLTree("nvpair", ["id": "\(id)-alert-resource", "name": "resource", "value": resource])
+        return XMLTree(
+            "alert", ["id": "\(id)-alert", "path": Self.alertPath],
+            [
+                XMLTree("select", [:], [XMLTree(name: "select_resources")]),
+                XMLTree("instance_attributes", ["id": "\(id)-alert-parameters"], [name]),
+            ])
+    }
+
+    private func instance(on node: String) -> Succession.Instance {
+        let state: XMLTree? = cib.tree.child("status")?.children("node_state").first { $0["uname"] == node }
+        guard state?["join"] == "member", !["offline", "0"].contains(state?["crmd"] ?? "0") else {
+            return state?["expected"] == "down" ? .offline : .lost
+        }
+        // A pending operation has the call ID -1.
+        let latest: XMLTree? = cib.operations(of: resource, on: node).filter {
+            $0["operation"] != "monitor" || $0["call-id"] != "-1"
+        }.max { UInt(bitPattern: Int($0["call-id"] ?? "") ?? 0) < UInt(bitPattern: Int($1["call-id"] ?? "") ?? 0) }
+        switch (latest?["operation"], latest?["rc-code"]) {
+        case ("promote", "0"), (_, "8"): return .promoted
+        case ("promote", _), ("demote", _), ("start", "0"), ("monitor", "0"): return .unpromoted
+        default:
+            let failures: String? = cib.transientAttributes(of: node)["fail-count-\(resource)#start_0"]
+            return HealthOptions.score(failures ?? "0") >= HealthOptions.infinity ? .unstartable : .stopped
+        }
+    }
+}

@@ -1,0 +1,93 @@
+internal import AgentAPI
+internal import Cluster
+internal import HealthModel
+
+/// `forewarn rejoin`. Each step first looks whether it is needed, so it can be repeated.
+package struct NodeRejoin {
+    /// Joining and the first probe passes take seconds. Only replicas need the operator's whole timeout.
+    private static let startLimit: Duration = .seconds(600)
+
+    private let socket: String
+    private let node: LocalNode = LocalNode()
+    private let services: ClusterServices = ClusterServices()
+    private let watch: StatusWatch
+    private var console: Console { watch.console }
+
+    package init(socket: String) {
+        self.socket = socket
+        watch = StatusWatch(client: APIClient(socket: socket), console: Console())
+    }
+
+    /// - Returns: the exit code.
+    package func run(timeout: Duration, discardsData: Bool, rebuilds: Bool, promotes: Bool) async -> Int32 {
+        await watch.exclusively("rejoin") {
+            let limit: Duration = min(timeout, Self.startLimit)
+            try await watch.wait(min(limit, .seconds(60)), remedy: "Run systemctl start forewarnd.") { _ in nil }
+            _ = try await watch.statusOfCluster()
+            if try await node.readCIB() == nil || services.hasLeft { try await services.start() }
+            let name: String = try await watch.wait(
+                limit, remedy: "See corosync-quorumtool -s. If another node is down, run forewarn recover for it."
+            ) {
+                status in
+                let isOnline: Bool = status.cluster.nodes.contains {
+                    $0.name == status.node && $0.online && !$0.unclean
+                }
+                // Right after leave, the daemon still has the view from before it.
+                guard try await node.readCIB()?.onlineMembers.contains(status.node) == true else {
+                    return "this node is not online"
+                }
+                return !isOnline
+                    ? "this node is not online" : status.cluster.quorate ? nil : "the cluster has no quorum"
+            }.node
+            let restart: PrimaryRestart = PrimaryRestart(
+                local: name, console: console, discardsData: discardsData, cluster: node.cluster)
+            try await restart.run(overrides: promotes)
+            try await DatabaseRejoin(
+                local: name, console: console, discardsData: discardsData, rebuilds: rebuilds, cluster: node.cluster
+            )
+            .run()
+            try await watch.wait(limit, remedy: "See forewarn status.") { status in
+                guard status.health != .red else {
+                    throw OperationsError(
+                        "\(name) is in the cluster, but unhealthy, so it was not undrained. See forewarn status; after the repair, run forewarn clear and forewarn rejoin."
+                    )
+                }
+                return status.health == .unknown ? "the health of \(name) is unknown" : nil
+            }
+            if case let code = try await undrain(name), code != 0 { return code }
+            try await restart.requirePrimaries()
+            try await MariaDBRejoin(
+                local: name, console: console, discardsData: discardsData, rebuilds: rebuilds, cluster: node.cluster
+            )
+            .run()
+            try await watch.wait(timeout, remedy: "Run forewarn rejoin again to keep waiting. \(DatabaseRejoin.advice)")
+            {
+                MaintenanceCheck.pendingReturn(of: name, in: $0)
+            }
+            try services.forget()
+            // A finding outlasts its cause by a few readings, and `forewarn clear` would refuse it meanwhile.
+            _ = try? await watch.wait(min(timeout, .seconds(240)), remedy: "") { status in
+                status.assessment.findings.first { ["replica.behind", "replica.disconnected"].contains($0.rule) }
+                    .map { "the disk probe has not yet confirmed that \($0.component) is in sync" }
+            }
+            console.say("No replica on \(name) is behind.")
+            return 0
+        }
+    }
+
+    /// A cluster that is still probing the node can invalidate the simulation that an undrain starts with.
+    private func undrain(_ name: String) async throws -> Int32 {
+        guard PacemakerBoolean.holds(try await node.cluster.read().permanentAttributes(of: name)["standby"]) else {
+            return 0
+        }
+        var code: Int32 = 0
+        for _ in 0..<3 {
+            code = await Command.run(socket: socket, format: .text) {
+                try await OperatorSession(OperatorRequest(node: name), $0).undrain(waits: false)
+            }
+            guard code == CommandOutcome.unknown.rawValue else { break }
+            try await Task.sleep(for: .seconds(3))
+        }
+        return code
+    }
+}
