@@ -2,11 +2,11 @@
 
 #include <dlfcn.h>
 #include <pthread.h>
-#include <stdbool.h>
+#include <string.h>
 
 #define FUNCTIONS(X) \
     X(global_init) X(easy_init) X(easy_cleanup) X(easy_reset) X(easy_setopt) X(easy_perform) X(easy_getinfo) \
-    X(easy_strerror) X(slist_append) X(slist_free_all)
+    X(easy_strerror) X(slist_append) X(slist_free_all) X(version_info)
 
 #define DECLARE(name) __typeof__(curl_##name) *name;
 static struct { FUNCTIONS(DECLARE) } library;
@@ -24,6 +24,12 @@ void *ccurl_open(void) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, load);
     return is_loaded ? library.easy_init() : NULL;
+}
+
+bool ccurl_supports(const char *protocol) {
+    const char *const *name = library.version_info(CURLVERSION_FIRST)->protocols;
+    while (*name != NULL && strcmp(*name, protocol) != 0) name++;
+    return *name != NULL;
 }
 
 void ccurl_close(void *handle) { library.easy_cleanup(handle); }

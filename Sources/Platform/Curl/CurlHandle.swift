@@ -32,10 +32,15 @@ final class CurlHandle {
         message.deallocate()
     }
 
-    /// - Parameter protocols: the permitted URL schemes, separated by commas.
-    func begin(url: String, protocols: String, trust: TLSTrust, timeout: Duration) {
+    func supports(_ scheme: String) -> Bool { ccurl_supports(scheme) }
+
+    /// - Parameter schemes: those that the URL may have. No redirect can lead to another.
+    func begin(url: String, schemes: [String], trust: TLSTrust, timeout: Duration) {
+        if !schemes.contains(where: { url.lowercased().utf8.starts(with: "\($0)://".utf8) }) {
+            optionError = TransferError(
+                .configuration, "the URL must begin with \(schemes.map { "\($0)://" }.joined(separator: " or "))")
+        }
         set(CURLOPT_URL, url)
-        set(CURLOPT_PROTOCOLS_STR, protocols)
         set(CURLOPT_PROXY, "")
         set(CURLOPT_NOSIGNAL, 1)
         set(CURLOPT_TIMEOUT_MS, max(1, Int(timeout.wholeMilliseconds)))

@@ -66,7 +66,7 @@ package final class HTTPClient: HTTPSender {
     private func exchange(_ request: Request, timeout: Duration, consume: ((inout [UInt8]) -> Bool)?)
         throws(TransferError) -> Response
     {
-        handle.begin(url: request.url, protocols: "http,https", trust: trust, timeout: timeout)
+        handle.begin(url: request.url, schemes: ["http", "https"], trust: trust, timeout: timeout)
         handle.set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1))
         handle.set(CURLOPT_USERAGENT, "forewarn")
         handle.set(CURLOPT_CUSTOMREQUEST, request.method)

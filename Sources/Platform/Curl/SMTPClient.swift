@@ -27,13 +27,29 @@ package struct SMTPClient {
         self.trust = trust
     }
 
+    /// Fails if this system's libcurl cannot send mail.
+    package static func requireSupport() throws(TransferError) { _ = try open() }
+
+    private static func open() throws(TransferError) -> CurlHandle {
+        let handle: CurlHandle = try CurlHandle()
+        guard handle.supports("smtp") else { throw unsupported(on: .host) }
+        return handle
+    }
+
+    static func unsupported(on manager: PackageManager) -> TransferError {
+        let remedy: String = manager == .dnf ? "dnf swap libcurl-minimal libcurl" : manager.install("libcurl4")
+        return TransferError(
+            .configuration,
+            "this system's libcurl cannot send mail; run \(remedy), and then systemctl restart forewarn-monitor")
+    }
+
     /// - Parameter message: headers and body, with CRLF line ends.
     /// - Returns: the recipients that were refused while others were accepted.
     package func send(_ message: [UInt8], from: String, to: [String], timeout: Duration) throws(TransferError)
         -> [Refusal]
     {
-        let handle: CurlHandle = try CurlHandle()
-        handle.begin(url: url, protocols: "smtp,smtps", trust: trust, timeout: timeout)
+        let handle: CurlHandle = try Self.open()
+        handle.begin(url: url, schemes: ["smtp", "smtps"], trust: trust, timeout: timeout)
         // 3 is CURLUSESSL_ALL, an enumerator or a macro depending on the version.
         handle.set(CURLOPT_USE_SSL, requiresTLS ? 3 : 0)
         handle.set(CURLOPT_MAIL_FROM, "<\(from)>")

@@ -55,6 +55,7 @@ actor Sender {
             if channel.kind == .hook {
                 return TrustedProgram.objection(to: channel.command ?? "").map { "The hook would not be run: \($0)." }
             }
+            if channel.kind == .mail { try SMTPClient.requireSupport() }
             _ = try (endpoint(), credentials(), channel.tokenFile.map { try Self.word(in: $0, key: "token_file") })
             return nil
         } catch {

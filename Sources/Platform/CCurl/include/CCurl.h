@@ -6,6 +6,7 @@
 
 #define CURL_DISABLE_TYPECHECK
 #include <curl/curl.h>
+#include <stdbool.h>
 
 typedef size_t (*ccurl_data_callback)(char *_Nonnull data, size_t size, size_t count, void *_Nonnull context);
 typedef int (*ccurl_debug_callback)(
@@ -13,6 +14,8 @@ typedef int (*ccurl_debug_callback)(
 
 /* NULL if libcurl cannot be loaded. The other functions may be called only after this has succeeded. */
 void *_Nullable ccurl_open(void);
+/* Whether it was built with this URL scheme. */
+bool ccurl_supports(const char *_Nonnull protocol);
 void ccurl_close(void *_Nonnull handle);
 /* Clears all options and keeps open connections. */
 void ccurl_reset(void *_Nonnull handle);
