@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import AgentConfiguration
 internal import LinuxAccess
 package import Logging
@@ -8,9 +9,6 @@ internal import WebServing
 
 /// HTTP/1.1 on two Unix sockets: one for `forewarn` and scripts, and a read-only one for monitoring.
 package struct APIServer: Service {
-    /// Its members may connect to the read-only socket.
-    private static let readerGroup: String = "forewarn-read"
-
     /// Whether clients can connect.
     package final class Readiness: Sendable {
         private let reached = Atomic<Bool>(false)
@@ -52,12 +50,12 @@ package struct APIServer: Service {
             try UnixListener.makeWay(for: path)
             try await serve(on: path, isReadOnly: true) {
                 do {
-                    guard let group: UInt32 = try UserDatabase.gid(named: Self.readerGroup) else { return }
+                    guard let group: UInt32 = try UserDatabase.gid(named: ReadAccess.group) else { return }
                     try ForeignSocket.setAccess(path: path, mode: 0o660, group: group)
                 } catch {
                     logger.error(
                         "forewarn-monitor cannot use the read-only socket: add the daemon's user to the group",
-                        metadata: ["group": "\(Self.readerGroup)", "error": "\(error)"])
+                        metadata: ["group": "\(ReadAccess.group)", "error": "\(error)"])
                 }
             }
         } catch {

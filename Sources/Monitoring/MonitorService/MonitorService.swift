@@ -58,7 +58,7 @@ package enum MonitorService {
         let monitor = configuration.monitor
         return ObservationSettings(
             apiSocket: Configuration.Paths.readOnlySocket(beside: configuration.paths.apiSocket),
-            listen: monitor.listen, allowedHosts: monitor.allowedHosts,
+            listen: monitor.listen, allowedHosts: monitor.allowedHosts, adminGroup: configuration.access.adminGroup,
             historyPath: monitor.keepsHistory ? "\(monitor.stateDirectory)/history.sqlite" : nil)
     }
 

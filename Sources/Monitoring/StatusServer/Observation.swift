@@ -8,13 +8,15 @@ package struct ObservationSettings: Sendable {
     /// "IP:PORT" or "[IPv6]:PORT"; empty for no web server.
     let listen: String
     let allowedHosts: [String]
+    let adminGroup: String
     /// nil for no history.
     let historyPath: String?
 
-    package init(apiSocket: String, listen: String, allowedHosts: [String], historyPath: String?) {
+    package init(apiSocket: String, listen: String, allowedHosts: [String], adminGroup: String, historyPath: String?) {
         self.apiSocket = apiSocket
         self.listen = listen
         self.allowedHosts = allowedHosts
+        self.adminGroup = adminGroup
         self.historyPath = historyPath
     }
 }
@@ -28,9 +30,10 @@ package enum Observation {
         let daemon: DaemonCache = DaemonCache(fetch: APIClient(socket: settings.apiSocket).get)
         let recorder: HistoryRecorder? = settings.historyPath.map { HistoryRecorder(path: $0, log: log) }
         let routes: WebRoutes = WebRoutes(daemon: daemon, recorder: recorder, allowedHosts: settings.allowedHosts)
+        let access: PortAccess = PortAccess(groups: [ReadAccess.group, settings.adminGroup])
         await withDiscardingTaskGroup { group in
             if let recorder { group.addTask { await record(from: daemon, to: recorder) } }
-            if !settings.listen.isEmpty { group.addTask { await serve(routes, on: settings.listen, log: log) } }
+            if !settings.listen.isEmpty { group.addTask { await serve(routes, access, on: settings.listen, log: log) } }
         }
     }
 
@@ -49,11 +52,13 @@ package enum Observation {
         await recorder.flush()
     }
 
-    private static func serve(_ routes: WebRoutes, on address: String, log: @Sendable (String) -> Void) async {
+    private static func serve(
+        _ routes: WebRoutes, _ access: PortAccess, on address: String, log: @Sendable (String) -> Void
+    ) async {
         var reported: Bool = false
         while !Task.isCancelled {
             do {
-                try await WebServer { await routes.respond(to: $0.head) }.run(on: address) { _ in
+                try await WebServer { await routes.respond(to: $0, access) }.run(on: address) { _ in
                     log("The status page is at http://\(address)/")
                 }
             } catch {

@@ -49,6 +49,34 @@ struct WebRoutes: Sendable {
     let allowedHosts: [String]
     private let hostName: String = KernelFile.line("/proc/sys/kernel/hostname") ?? "localhost"
 
+    /// Anybody may scrape the metrics, but only a reader gets their serial numbers.
+    func respond(to request: WebRequest, _ access: PortAccess) async -> WebResponse {
+        guard let refusal: String = await access.refusal(of: request) else { return await respond(to: request.head) }
+        guard request.head.uri.prefix(while: { $0 != "?" }) == "/metrics" else { return .refusal(.forbidden, refusal) }
+        var response: WebResponse = await respond(to: request.head)
+        response.body = Self.withoutSerials(response.body)
+        return response
+    }
+
+    /// Empties the label `serial`, which for Prometheus is the same as its absence.
+    static func withoutSerials(_ metrics: [UInt8]) -> [UInt8] {
+        var kept: [UInt8] = []
+        var (isQuoted, isSerial, isEscaped): (Bool, Bool, Bool) = (false, false, false)
+        for byte in metrics {
+            if byte == UInt8(ascii: "\n") {
+                (isQuoted, isSerial) = (false, false)
+            } else if byte == UInt8(ascii: "\""), !isEscaped {
+                isQuoted.toggle()
+                isSerial = isQuoted && kept.suffix(7).elementsEqual("serial=".utf8)
+                kept.append(byte)
+                continue
+            }
+            isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
+            if !isSerial { kept.append(byte) }
+        }
+        return kept
+    }
+
     func respond(to request: HTTPRequestHead) async -> WebResponse {
         let hosts: [String] = request.headers["Host"]
         guard hosts.count == 1, allows(host: hosts[0]) else {

@@ -23,7 +23,10 @@ final class Exchange: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard answer == nil else { return }
         switch unwrapInboundIn(data) {
-        case .head(let head): request = WebRequest(head: head, peer: head.method == .POST ? peer(context) : nil)
+        case .head(let head):
+            request = WebRequest(
+                head: head, peer: head.method == .POST ? peer(context) : nil, client: context.remoteAddress,
+                server: context.localAddress)
         case .body(let bytes): request?.body += bytes.readableBytesView
         case .end: if let request { send(on: context.channel) { [server] in await server.respond(request) } }
         }

@@ -1,4 +1,5 @@
 package import LinuxAccess
+package import NIOCore
 package import NIOHTTP1
 
 package struct WebRequest: Sendable {
@@ -6,6 +7,9 @@ package struct WebRequest: Sendable {
     package var body: [UInt8] = []
     /// The sender of a POST on a Unix socket, according to the kernel.
     package var peer: PeerCredentials?
+    /// The two ends of its connection.
+    package var client: SocketAddress?
+    package var server: SocketAddress?
 }
 
 package struct WebResponse: Sendable {

@@ -19,6 +19,13 @@ import Testing
         #expect(said == ["StartLimitIntervalSec=0", "Restart=always"])
     }
 
+    /// Otherwise the port would refuse every local user. A user namespace would also hide who they are.
+    @Test func theMonitorCanIdentifyItsClients() throws {
+        let lines = try lines(of: "forewarn-monitor")
+        #expect(lines.contains { $0.hasPrefix("RestrictAddressFamilies=") && $0.contains("AF_NETLINK") })
+        #expect(!lines.contains { $0.hasPrefix("PrivateUsers=") || $0.hasPrefix("PrivateNetwork=") })
+    }
+
     @Test func theRootProbeIsOptIn() throws {
         for file in ["systemd/forewarn-probes.target", "systemd/forewarnd.service", "debian/forewarn.postinst"] {
             #expect(try !SourceTree.text(file).contains("@raid"))
