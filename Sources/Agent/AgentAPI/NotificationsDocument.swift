@@ -18,8 +18,15 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
     }
 
     package struct Mute: Codable, Equatable, Sendable {
+        /// A longer silence is an override's job.
+        package static let longest: Duration = .seconds(30 * 86_400)
+        /// Seconds by which two clocks can seem to differ through rounding alone.
+        package static let rounding: Int64 = 2
+
         /// Seconds since 1970.
         package var until: Int64
+        /// The end on the daemon's `SummedUptime`. It is stored and not shown.
+        private var untilUptime: Int64?
         package var owner: String
         package var reason: String
         /// Of a mute of one part: its name, and the keys of its components.
@@ -28,6 +35,26 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
 
         package init(until: Int64, owner: String, reason: String) {
             (self.until, self.owner, self.reason) = (until, owner, reason)
+        }
+
+        /// The `SummedUptime` at which the wall clock would reach `until` if nobody set it.
+        package static func uptime(of until: Int64, at now: Clocks) -> Int64 {
+            now.uptime &+ min(until &- now.wall, longest.components.seconds)
+        }
+
+        /// With its end on both clocks; nil once that has come.
+        package func running(at now: Clocks) -> Mute? {
+            var mute: Mute = self
+            mute.untilUptime = untilUptime ?? Self.uptime(of: until, at: now)
+            return now.age(of: until, uptime: mute.untilUptime) < 0 ? mute : nil
+        }
+
+        /// With its end as the wall clock now reads.
+        package func shown(at now: Clocks) -> Mute {
+            var mute: Mute = self
+            let end: Int64 = untilUptime.map { now.wall &- now.age(of: until, uptime: $0) } ?? until
+            (mute.until, mute.untilUptime) = (until &- end > Self.rounding ? end : until, nil)
+            return mute
         }
     }
 

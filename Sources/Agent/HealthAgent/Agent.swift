@@ -151,11 +151,12 @@ package struct Agent: Sendable {
         }
         let file: RecordsFile = RecordsFile(directory: directory)
         var (records, damage): (NodeRecords, String?) = await file.load()
-        let carried: [CarriedFinding] = records.resume(at: MonotonicClock.now(), wall: Int64(WallClock.now()))
+        let boot: String = try BootID.current()
+        let carried: [CarriedFinding] = records.resume(
+            at: MonotonicClock.now(), wall: Int64(WallClock.now()), boot: boot)
         let loop = await AgentRuntime(
             settings: AgentSettings(configuration),
-            time: AgentTime(
-                now: MonotonicClock.now, wall: WallClock.now, boot: try BootID.current(), nonce: AgentTime.randomNonce),
+            time: AgentTime(now: MonotonicClock.now, wall: WallClock.now, boot: boot, nonce: AgentTime.randomNonce),
             actuators: Actuators(hand: connection(), voice: connection(), fencer: connection()),
             store: store, journal: journal, logger: logger, history: history,
             // Longer than the actuator's deadline, whose error names the command that hangs.

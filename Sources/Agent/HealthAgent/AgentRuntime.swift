@@ -68,6 +68,9 @@ package actor AgentRuntime {
         await wait { !self.agent.machine.isEvaluating }
         hints?.update(agent.machine, at: time.now())
         keeper.read(agent.machine.cluster.view)
+        for (node, reminder) in keeper.drainReminders(agent.machine.cluster.lastView, at: time.moment) {
+            setAlarm(.drainReminder, subject: node, reminder)
+        }
         defer { storeRecords() }
         guard keeper.records.hasOpenProblems || !agent.machine.assessment.findings.isEmpty else { return }
         keeper.update(agent.machine, at: time.moment)
@@ -149,8 +152,7 @@ package actor AgentRuntime {
             + "correct the file, and run systemctl restart forewarn-monitor"
         setAlarm(.configurationRefused, subject: "forewarn-monitor", hasRefusedConfiguration ? refusal : nil)
         keeper.channels?.received(channels, at: time.now())
-        let state: NotificationsDocument? = keeper.channels?.document(
-            mute: keeper.records.mute, at: time.now(), wall: Int64(time.wall()))
+        let state: NotificationsDocument? = keeper.notifications(at: time.moment)
         let until: MonotonicInstant = time.now().advanced(by: NotificationsDocument.reportInterval * 3)
         send(.notifierReported(worksUntil: state?.delivers == true ? until : nil))
     }

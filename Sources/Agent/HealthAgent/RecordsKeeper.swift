@@ -7,8 +7,6 @@ internal import PartRecords
 
 /// Keeps `NodeRecords` in step with the state machine, and knows when they have to be written.
 package struct RecordsKeeper: Sendable {
-    /// A longer silence is an override's job.
-    private static let longestMute: Duration = .seconds(30 * 86_400)
     private static let retryDelay: Duration = .seconds(10)
 
     private(set) var records: NodeRecords = NodeRecords()
@@ -20,6 +18,7 @@ package struct RecordsKeeper: Sendable {
     private var file: RecordsFile?
     private var attempt: (revision: Int, at: MonotonicInstant) = (0, MonotonicInstant(nanoseconds: 0))
     private var startedAt: MonotonicInstant?
+    private var reminded: Set<String> = []
 
     /// In memory only.
     package init() {}
@@ -33,6 +32,7 @@ package struct RecordsKeeper: Sendable {
     }
 
     mutating func received(_ report: ProbeReport, _ machine: AgentStateMachine, at now: Moment) {
+        records.advance(to: now.instant, wall: Int64(now.wall))
         records.received(report, overrides: machine.settings.overrides, wall: Int64(now.wall))
     }
 
@@ -43,10 +43,10 @@ package struct RecordsKeeper: Sendable {
 
     mutating func complete(_ status: inout StatusDocument, _ machine: AgentStateMachine, at now: Moment) {
         guard machine.assessor is Assessor else { return }
+        records.advance(to: now.instant, wall: Int64(now.wall))
         if records.hasOpenProblems || !status.assessment.findings.isEmpty { update(machine, at: now) }
         records.complete(&status, wall: Int64(now.wall))
-        status.notifications = channels?.document(mute: records.mute, at: now.instant, wall: Int64(now.wall))
-        status.notifications?.partMutes = records.partMutes?.active(at: Int64(now.wall)) ?? []
+        status.notifications = notifications(at: now)
         status.acknowledgements = acknowledgements(machine, at: now.instant)
         if status.standalone != true, departureRecord.map(FileName.exists) == true { status.hasLeft = true }
         if status.hasLeft == true, !status.cluster.reachable {
@@ -55,6 +55,21 @@ package struct RecordsKeeper: Sendable {
             status.protection = Protection(status)
         }
         status.uptimeMilliseconds = startedAt?.age(at: now.instant).wholeMilliseconds
+    }
+
+    mutating func notifications(at now: Moment) -> NotificationsDocument? {
+        guard var document: NotificationsDocument = channels?.document(at: now.instant) else { return nil }
+        records.advance(to: now.instant, wall: Int64(now.wall))
+        records.addMutes(to: &document, wall: Int64(now.wall))
+        return document
+    }
+
+    /// - Returns: by node, the reminder of its overdue drain, or nil if that has just ended.
+    mutating func drainReminders(_ view: ClusterView?, at now: Moment) -> [String: String?] {
+        guard let view else { return [:] }
+        let due: [String: String] = records.overdueDrains(in: view, at: now.instant, wall: Int64(now.wall))
+        defer { reminded = Set(due.keys) }
+        return Dictionary(uniqueKeysWithValues: reminded.union(due.keys).map { ($0, due[$0]) })
     }
 
     private func acknowledgements(_ machine: AgentStateMachine, at now: MonotonicInstant) -> [AcknowledgementDocument]?
@@ -77,8 +92,7 @@ package struct RecordsKeeper: Sendable {
 
     /// - Parameter part: nil for the whole node.
     mutating func unmute(_ part: PartChoice?, owner: String, at now: Moment) -> String {
-        var wasMuted: Bool = records.partMutes?.end(part?.components.map(\.key), at: Int64(now.wall)) == true
-        if part == nil { (wasMuted, records.mute) = (wasMuted || records.mute?.until ?? 0 > Int64(now.wall), nil) }
+        let wasMuted: Bool = records.unmute(part?.components.map(\.key), at: now.instant, wall: Int64(now.wall))
         let about: String = part.map { " about \($0.title)" } ?? ""
         return wasMuted ? "\(owner) unmuted notifications\(about)" : "Notifications\(about) were not muted"
     }
@@ -86,7 +100,9 @@ package struct RecordsKeeper: Sendable {
     mutating func mute(_ part: PartChoice?, _ request: OperatorRequest, owner: String, at now: Moment) -> (
         ProgressLine.Result, String
     ) {
-        guard let duration: Duration = request.duration.flatMap(DurationText.parse), duration <= Self.longestMute else {
+        guard let duration: Duration = request.duration.flatMap(DurationText.parse),
+            duration <= NotificationsDocument.Mute.longest
+        else {
             return (
                 .refused, "A mute needs a duration of at most 30d. To silence one part for longer, add an [[override]]."
             )
@@ -94,14 +110,8 @@ package struct RecordsKeeper: Sendable {
         let until: Int64 = Int64(now.wall) + duration.components.seconds
         let reason: String = Printable.clean(request.reason ?? "no reason given", limit: OperatorRequest.longestReason)
         var mute: NotificationsDocument.Mute = NotificationsDocument.Mute(until: until, owner: owner, reason: reason)
-        if let part {
-            (mute.part, mute.components) = (part.title, part.components.map(\.key))
-            var mutes: PartMutes = records.partMutes ?? PartMutes()
-            mutes.add(mute, at: Int64(now.wall))
-            records.partMutes = mutes
-        } else {
-            records.mute = mute
-        }
+        (mute.part, mute.components) = (part?.title, part?.components.map(\.key))
+        records.add(mute, at: now.instant, wall: Int64(now.wall))
         let subject: String = part.map { "notifications about \($0.title)" } ?? "this node's notifications"
         return (.ok, "\(owner) muted \(subject) until \(CivilDate.text(until)) UTC: \(reason)")
     }

@@ -19,11 +19,10 @@ package struct ChannelWatch: Sendable {
         (self.channels, heardAt, wasHeard) = (channels, now, true)
     }
 
-    package func document(mute: NotificationsDocument.Mute?, at now: MonotonicInstant, wall: Int64)
-        -> NotificationsDocument
-    {
+    /// Without the mutes.
+    package func document(at now: MonotonicInstant) -> NotificationsDocument {
         NotificationsDocument(
             monitorRunning: heardAt.age(at: now) > Self.patience ? false : wasHeard ? true : nil, channels: channels,
-            mute: mute.flatMap { $0.until > wall ? $0 : nil })
+            mute: nil)
     }
 }

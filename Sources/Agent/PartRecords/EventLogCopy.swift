@@ -5,7 +5,7 @@ internal import HealthModel
 /// The newest entries of the BMC's event log, and the advisories among those that are new.
 struct EventLogCopy: Codable, Sendable {
     private enum CodingKeys: CodingKey {
-        case readUntil, advisories
+        case readUntil, advisories, uptimes
     }
 
     private static let limit: Int = 500
@@ -15,19 +15,24 @@ struct EventLogCopy: Codable, Sendable {
     /// Not stored, because the probe sends the whole log to each new daemon.
     private(set) var entries: [SELEntry]?
     private var advisories: [ProblemDocument] = []
+    /// When each advisory began, by its ID.
+    private var uptimes: [String: Int64]?
     /// The BMC's time of the last entry; nil until the log has been read to its end once.
     private var readUntil: Int64?
 
-    func advisories(at wall: Int64) -> [ProblemDocument] {
+    func hasAdvisories(at now: Clocks) -> Bool { !advisories(at: now).isEmpty }
+
+    func advisories(at now: Clocks) -> [ProblemDocument] {
         advisories.compactMap { advisory in
             var aged: ProblemDocument = advisory
-            aged.ageMilliseconds = (wall - (advisory.startedAt ?? 0)) * 1000
-            return (0..<Self.advisoryLifetime * 1000).contains(aged.ageMilliseconds) ? aged : nil
+            let age: Int64 = now.age(of: advisory.startedAt ?? 0, uptime: uptimes?[advisory.id])
+            aged.ageMilliseconds = age &* 1000
+            return age < Self.advisoryLifetime ? aged : nil
         }
     }
 
     /// - Returns: whether it has to be stored.
-    mutating func received(_ report: ProbeReport, overrides: [HealthOverride], wall: Int64) -> Bool {
+    mutating func received(_ report: ProbeReport, overrides: [HealthOverride], at now: Clocks) -> Bool {
         var changes: [SELStatus.Change] = []
         var sent: [SELEntry] = []
         for reading in report.readings {
@@ -38,15 +43,17 @@ struct EventLogCopy: Codable, Sendable {
         let kept: [SELEntry] = changes.contains(.cleared) ? [] : entries ?? []
         let ids: Set<Int> = Set(sent.map(\.recordID))
         entries = (kept.filter { !ids.contains($0.recordID) } + sent).suffix(Self.limit)
-        advisories = advisories(at: wall)
+        advisories = advisories(at: now)
+        uptimes = uptimes?.filter { id, _ in advisories.contains { $0.id == id } }
         let before: (count: Int, readUntil: Int64?) = (advisories.count, readUntil)
         // A watchdog reset is logged while the daemon is down, and arrives with the old entries.
         for entry in sent where !changes.contains(.first) || entry.timestamp ?? 0 > before.readUntil ?? .max {
-            guard let advisory: ProblemDocument = Self.advisory(entry, at: report.observedAt, wall: wall),
+            guard let advisory: ProblemDocument = Self.advisory(entry, at: report.observedAt, wall: now.wall),
                 !advisories.contains(where: { $0.id == advisory.id }),
                 !overrides.contains(where: { $0.effect == .ignore && $0.limits(advisory.rule, entry.component) })
             else { continue }
             advisories.append(advisory)
+            uptimes = (uptimes ?? [:]).merging([advisory.id: now.uptime]) { $1 }
         }
         if report.outcome.status == .complete {
             readUntil = max(readUntil ?? 0, entries?.compactMap(\.timestamp).max() ?? 0)

@@ -24,8 +24,7 @@ package enum Dismissal: Sendable {
 /// What the assessor knows at one moment.
 struct HardwareLook {
     let now: MonotonicInstant
-    /// Seconds since 1970.
-    let wall: Int64
+    let clocks: Clocks
     /// By ID, without those that were only carried over a restart. A failed fencing test has its own alarm.
     let findings: [String: Finding]
     let isComplete: Bool
@@ -35,14 +34,19 @@ struct HardwareLook {
     private let assessor: Assessor
 
     init(
-        _ assessor: Assessor, _ catalog: PartCatalog, after dismissal: Dismissal?, at now: MonotonicInstant, wall: Int64
+        _ assessor: Assessor, _ catalog: PartCatalog, after dismissal: Dismissal?, at now: MonotonicInstant,
+        _ clocks: Clocks
     ) {
         let assessment: Assessment = assessor.assess(at: now)
         let own: [Finding] = assessment.findings.filter { $0.isCarried != true && $0.component.kind != .fencing }
         findings = Dictionary(own.map { ($0.id, $0) }) { first, _ in first }
         (isComplete, evidence) = (assessment.complete, assessor.evidence(at: now))
-        (self.assessor, self.catalog, self.dismissal, self.now, self.wall) = (assessor, catalog, dismissal, now, wall)
+        (self.assessor, self.catalog, self.dismissal, self.now) = (assessor, catalog, dismissal, now)
+        self.clocks = clocks
     }
+
+    /// Seconds since 1970.
+    var wall: Int64 { clocks.wall }
 
     var overrides: [HealthOverride] { assessor.configuration.overrides ?? [] }
 

@@ -6,17 +6,21 @@ package import HealthModel
 /// Its JSON is `problems.json`, so new stored members must be optional.
 package struct NodeRecords: Codable, Sendable {
     private enum CodingKeys: CodingKey {
-        case version, book, catalog, log, mute, partMutes, fencings
+        case version, book, catalog, log, mute, partMutes, fencings, uptime, drains
     }
 
     /// Grows whenever the records have to be stored.
     package private(set) var revision: Int = 0
-    package var mute: NotificationsDocument.Mute? {
-        didSet { revision += 1 }
+    package private(set) var mute: NotificationsDocument.Mute? {
+        didSet { if mute != oldValue { revision += 1 } }
     }
-    package var partMutes: PartMutes? {
-        didSet { revision += 1 }
+    private var partMutes: PartMutes? {
+        didSet { if partMutes != oldValue { revision += 1 } }
     }
+    private var drains: DrainReminders? {
+        didSet { if drains != oldValue { revision += 1 } }
+    }
+    private var uptime: SummedUptime?
     private var fencings: [EventsDocument.Fencing]?
     private var version: Int = 1
     private var book: ProblemBook = ProblemBook()
@@ -29,21 +33,69 @@ package struct NodeRecords: Codable, Sendable {
 
     /// Call once when the daemon starts.
     /// - Returns: the value for `AssessorMemory.carried`.
-    package mutating func resume(at now: MonotonicInstant, wall: Int64) -> [CarriedFinding] {
+    package mutating func resume(at now: MonotonicInstant, wall: Int64, boot: String = "") -> [CarriedFinding] {
+        uptime = uptime ?? SummedUptime(boot: boot, at: now)
+        uptime?.advance(to: now, boot: boot)
         if hasOpenProblems { revision += 1 }
         catalog.forgetParts()
-        return book.resume(at: now, wall: wall)
+        return book.resume(at: now, advance(to: now, wall: wall))
     }
 
+    /// Ends the mutes whose time is up.
+    @discardableResult
+    package mutating func advance(to instant: MonotonicInstant, wall: Int64) -> Clocks {
+        uptime = uptime ?? SummedUptime(boot: "", at: instant)
+        uptime?.advance(to: instant)
+        let now: Clocks = clocks(wall)
+        mute = mute?.running(at: now)
+        partMutes?.advance(to: now)
+        let isMuted: Bool = mute != nil || partMutes?.mutes.isEmpty == false
+        if isMuted || hasOpenProblems || drains != nil || log.hasAdvisories(at: now),
+            uptime?.takeWrite(isMuted: isMuted) == true
+        {
+            revision += 1
+        }
+        return now
+    }
+
+    private func clocks(_ wall: Int64) -> Clocks { Clocks(wall: wall, uptime: uptime?.seconds ?? 0) }
+
+    /// It replaces an earlier mute of the same part, or of the node.
+    package mutating func add(_ new: NotificationsDocument.Mute, at now: MonotonicInstant, wall: Int64) {
+        guard let running: NotificationsDocument.Mute = new.running(at: advance(to: now, wall: wall)) else { return }
+        guard new.components != nil else { return mute = running }
+        partMutes = partMutes ?? PartMutes()
+        partMutes?.add(running)
+    }
+
+    /// - Parameter keys: of components; nil for all, and for the node.
+    /// - Returns: whether anything was muted.
+    package mutating func unmute(_ keys: [String]?, at now: MonotonicInstant, wall: Int64) -> Bool {
+        advance(to: now, wall: wall)
+        let wasPartMuted: Bool = partMutes?.end(keys) == true
+        return (keys == nil && mute.take() != nil) || wasPartMuted
+    }
+
+    /// - Returns: the reminders of drains that have outlasted their planned end, by node.
+    package mutating func overdueDrains(in view: ClusterView, at now: MonotonicInstant, wall: Int64) -> [String: String]
+    {
+        var reminders: DrainReminders = drains ?? DrainReminders()
+        let due: [String: String] = reminders.update(view, at: advance(to: now, wall: wall))
+        drains = reminders.isEmpty ? nil : reminders
+        return due
+    }
+
+    /// Call `advance` first, as for the documents.
     package mutating func received(_ report: ProbeReport, overrides: [HealthOverride], wall: Int64) {
         if catalog.received(report) { revision += 1 }
-        if log.received(report, overrides: overrides, wall: wall) { revision += 1 }
+        if log.received(report, overrides: overrides, at: clocks(wall)) { revision += 1 }
     }
 
     package mutating func update(
         from assessor: Assessor, after dismissal: Dismissal? = nil, at now: MonotonicInstant, wall: Int64
     ) {
-        if book.update(HardwareLook(assessor, catalog, after: dismissal, at: now, wall: wall)) { revision += 1 }
+        let clocks: Clocks = advance(to: now, wall: wall)
+        if book.update(HardwareLook(assessor, catalog, after: dismissal, at: now, clocks)) { revision += 1 }
     }
 
     /// Pacemaker forgets its fencings when the cluster restarts.
@@ -85,13 +137,18 @@ package struct NodeRecords: Codable, Sendable {
         (status.problems, status.server) = (book.problems, catalog.server)
         if status.standalone == true { status.protection = Protection(status) }
         let operatorMoves: Bool = FaultResponse(status).operatorMoves
-        let problems: [ProblemDocument] = book.problems(operatorMoves: operatorMoves) + log.advisories(at: wall)
+        let problems: [ProblemDocument] = book.problems(operatorMoves: operatorMoves) + log.advisories(at: clocks(wall))
         status.problems = problems
         for (index, finding) in status.assessment.findings.enumerated() {
             let problem: ProblemDocument? = problems.first { $0.findings.contains(finding.id) }
             status.assessment.findings[index].part = problem?.part
             if let problem, problem.rule == finding.rule { status.assessment.findings[index].advice = problem.advice }
         }
+    }
+
+    package func addMutes(to document: inout NotificationsDocument, wall: Int64) {
+        document.mute = mute?.shown(at: clocks(wall))
+        document.partMutes = (partMutes?.mutes ?? []).map { $0.shown(at: clocks(wall)) }
     }
 
     package func part(of reading: ComponentReading) -> Part? {

@@ -12,6 +12,12 @@ struct OpenProblem: Codable, Sendable {
         var isConfirmed: Bool = true
         /// Seconds since 1970. A restart loses the readings that showed growth, so none is believed to be absent until then.
         var heldUntil: Int64 = 0
+        var heldUntilUptime: Int64?
+
+        /// In seconds. A file of 0.4.0 has only the wall clock's time.
+        func remainingHold(at now: Clocks) -> Int64 {
+            max(0, heldUntilUptime.map { 0 &- now.age(of: heldUntil, uptime: $0) } ?? heldUntil &- now.wall)
+        }
     }
 
     private(set) var document: ProblemDocument
@@ -68,16 +74,18 @@ struct OpenProblem: Codable, Sendable {
     }
 
     /// Call once when the daemon starts.
-    mutating func resume(at now: MonotonicInstant, wall: Int64) -> [CarriedFinding] {
+    mutating func resume(at now: MonotonicInstant, _ clocks: Clocks) -> [CarriedFinding] {
         for (id, fault) in faults {
-            let latest: Int64 = wall + RuleFacts(fault.finding.rule).window.components.seconds
+            let window: Int64 = RuleFacts(fault.finding.rule).window.components.seconds
+            let hold: Int64 = fault.isConfirmed ? window : min(window, fault.remainingHold(at: clocks))
             faults[id] = Fault(
                 finding: fault.finding, isConfirmed: false,
-                heldUntil: fault.isConfirmed ? latest : min(latest, fault.heldUntil))
+                heldUntil: clocks.wall + hold,
+                heldUntilUptime: clocks.uptime &+ hold)
         }
         return shown.compactMap {
             CarriedFinding(
-                $0.finding, of: faulty, heldUntil: now.advanced(by: .seconds(max(0, $0.heldUntil - wall))), at: now)
+                $0.finding, of: faulty, heldUntil: now.advanced(by: .seconds($0.remainingHold(at: clocks))), at: now)
         }
     }
 
@@ -102,7 +110,9 @@ struct OpenProblem: Codable, Sendable {
             }
         }
         for finding in confirmed {
-            faults[finding.id] = Fault(finding: finding, heldUntil: faults[finding.id]?.heldUntil ?? 0)
+            faults[finding.id] = Fault(
+                finding: finding, heldUntil: faults[finding.id]?.heldUntil ?? 0,
+                heldUntilUptime: faults[finding.id]?.heldUntilUptime)
         }
         let shown: [Fault] = shown
         guard !shown.isEmpty else {
@@ -149,7 +159,7 @@ struct OpenProblem: Codable, Sendable {
         case .gone: return (.unobserved, nil)
         case .unobserved: return finding.attention == .advisory && look.isComplete ? (.unobserved, nil) : nil
         case .good:
-            guard look.wall >= fault.heldUntil || RuleFacts(finding.rule).window == .zero else { return nil }
+            guard fault.remainingHold(at: look.clocks) == 0 else { return nil }
             let raised: HealthOverride? = look.overrides.first {
                 $0.setsThresholds && $0.selects(finding.component) && !overridesAtStart.contains($0.summary)
             }

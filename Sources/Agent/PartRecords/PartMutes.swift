@@ -1,24 +1,22 @@
-package import AgentAPI
+internal import AgentAPI
 
 /// The mutes of single parts.
-package struct PartMutes: Codable, Sendable {
+struct PartMutes: Codable, Equatable, Sendable {
     private static let limit: Int = 64
 
-    private var mutes: [NotificationsDocument.Mute] = []
+    private(set) var mutes: [NotificationsDocument.Mute] = []
 
-    package init() {}
+    mutating func advance(to now: Clocks) { mutes = mutes.compactMap { $0.running(at: now) } }
 
-    package func active(at wall: Int64) -> [NotificationsDocument.Mute] { mutes.filter { $0.until > wall } }
-
-    package mutating func add(_ mute: NotificationsDocument.Mute, at wall: Int64) {
-        mutes = active(at: wall).filter { $0.components != mute.components }.suffix(Self.limit - 1) + [mute]
+    mutating func add(_ mute: NotificationsDocument.Mute) {
+        mutes = mutes.filter { $0.components != mute.components }.suffix(Self.limit - 1) + [mute]
     }
 
     /// - Parameter keys: of components; nil for all.
-    /// - Returns: whether any was active.
-    package mutating func end(_ keys: [String]?, at wall: Int64) -> Bool {
-        let before: [NotificationsDocument.Mute] = active(at: wall)
-        mutes = before.filter { mute in keys.map { Set($0).isDisjoint(with: mute.components ?? []) } ?? false }
-        return mutes.count < before.count
+    /// - Returns: whether there was any.
+    mutating func end(_ keys: [String]?) -> Bool {
+        let before: Int = mutes.count
+        mutes.removeAll { mute in keys.map { !Set($0).isDisjoint(with: mute.components ?? []) } ?? true }
+        return mutes.count < before
     }
 }

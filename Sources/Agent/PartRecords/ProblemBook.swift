@@ -42,8 +42,8 @@ struct ProblemBook: Codable, Sendable {
         open.values.compactMap { $0.replacedDrive(evidence) }
     }
 
-    mutating func resume(at now: MonotonicInstant, wall: Int64) -> [CarriedFinding] {
-        Array(problems.flatMap { open[$0.id]?.resume(at: now, wall: wall) ?? [] }.prefix(Self.carriedLimit))
+    mutating func resume(at now: MonotonicInstant, _ clocks: Clocks) -> [CarriedFinding] {
+        Array(problems.flatMap { open[$0.id]?.resume(at: now, clocks) ?? [] }.prefix(Self.carriedLimit))
     }
 
     /// - Returns: whether the book has to be stored.

@@ -136,7 +136,7 @@ package struct AgentStateMachine {
         if isPreviewTooSlow { all.append(derived.slowPreview) }
         if decision?.reportsFault != true { all.append(derived.unhealthy) }
         all += [standalone.alarm, cluster.alarm, ledger.demotionAlarm]
-        all += derived.overdueDrains(wall: moment.wall) + powerOffs.alarms + fencing.alarms(of: node)
+        all += powerOffs.alarms + fencing.alarms(of: node)
         all += [
             startup.alarm, modes.installationAlarm(isStandalone: settings.isStandalone), derived.leftoverEvacuation,
             modes.observeOnlyAlarm,

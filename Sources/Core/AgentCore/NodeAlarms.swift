@@ -67,18 +67,6 @@ struct NodeAlarms {
                 + "node to archive and clear it")
     }
 
-    func overdueDrains(wall: Double) -> [Alarm] {
-        (cluster.lastView?.nodes ?? []).compactMap { drained in
-            guard drained.standby, let mark = drained.standbyMark, mark.owner != StandbyMark.agentOwner,
-                let until = mark.until, Double(until) <= wall
-            else { return nil }
-            return Alarm(
-                .drainReminder, subject: drained.name, .warning,
-                "\(drained.name) is still drained (\(mark.displayName): \(mark.reason)) after its planned end. "
-                    + "Run forewarn undrain \(drained.name) when the work is done.")
-        }
-    }
-
     /// Peers with a compatible version that is not ours.
     func otherVersions(than own: String) -> [Alarm] {
         cluster.statements.all.compactMap { entry in

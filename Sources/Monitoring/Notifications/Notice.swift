@@ -132,11 +132,19 @@ struct Notice: Codable, Equatable, Sendable {
     }
 }
 
-/// Both clocks: delays use the monotonic one; what is shown or outlives a restart uses the wall clock.
+/// Delays use the monotonic clock, what is shown uses the wall clock, and what outlives a restart uses `clocks`.
 struct Moment: Sendable {
+    /// Without it, only the wall clock counts the time across a reboot.
+    private static let currentBoot: String = (try? BootID.current()) ?? ""
+
     let instant: MonotonicInstant
     /// Seconds since 1970.
     let wall: Int64
+    var boot: String = ""
+    /// `NotifierState` sets it from its `SummedUptime`.
+    var uptime: Int64 = 0
 
-    static var now: Moment { Moment(instant: MonotonicClock.now(), wall: Int64(WallClock.now())) }
+    static var now: Moment { Moment(instant: MonotonicClock.now(), wall: Int64(WallClock.now()), boot: currentBoot) }
+
+    var clocks: Clocks { Clocks(wall: wall, uptime: uptime) }
 }

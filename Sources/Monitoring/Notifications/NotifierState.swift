@@ -8,7 +8,7 @@ struct NotifierState: Codable, Sendable {
     typealias Poll = Result<(status: StatusDocument, ledger: LedgerDocument), APIError>
 
     private enum CodingKeys: CodingKey {
-        case node, outboxes, problems, peers, events, server, mutedUntil, muteSummary
+        case node, outboxes, problems, peers, events, server, mutedUntil, mutedUntilUptime, muteSummary, uptime
     }
 
     private(set) var node: String
@@ -20,6 +20,8 @@ struct NotifierState: Codable, Sendable {
     private var events: EventTracker
     /// Kept here too, because the daemon may be stopped for the same maintenance.
     private var mutedUntil: Int64?
+    private var mutedUntilUptime: Int64?
+    private var uptime: SummedUptime?
     /// nil in the files of 0.3.0.
     private var muteSummary: MuteSummary?
     /// The notice ids of muted parts.
@@ -40,18 +42,24 @@ struct NotifierState: Codable, Sendable {
     }
 
     /// - Returns: whether the state has to be stored.
-    mutating func update(_ poll: Poll, _ configuration: Configuration, at now: Moment) -> Bool {
+    mutating func update(_ poll: Poll, _ configuration: Configuration, at moment: Moment) -> Bool {
         let before: (EventTracker, PeerMemory, [String: ProblemTracker.Course]?, Int64?) = (
-            events, peers, problems.courses, mutedUntil
+            events, peers, problems.courses, mutedUntilUptime
         )
+        var now: Moment = moment
+        uptime = uptime ?? SummedUptime(boot: now.boot, at: now.instant)
+        uptime?.advance(to: now.instant, boot: now.boot)
+        now.uptime = uptime?.seconds ?? 0
+        events.read(wall: now.wall)
         let names: [String] = configuration.channels.flatMap(\.outboxNames)
         outboxes = outboxes.filter { names.contains($0.key) }
         let status: StatusDocument? = try? poll.get().status
         isDaemonUp = status != nil
+        follow(mute: status == nil ? mutedUntil : status?.notifications?.mute?.until, at: now)
         if let status {
             // A daemon that has never read its cluster does not know the node's name.
             if status.cluster.reachable || status.standalone == true { node = status.node }
-            (server, mutedUntil) = (status.server, status.notifications?.mute?.until)
+            server = status.server
             let keys: [String] = (status.notifications?.partMutes ?? []).flatMap { $0.components ?? [] }
             let repeating: [String] = status.openProblems.filter { keys.contains($0.repeats ?? "") }.map(\.id)
             mutedParts = Set(
@@ -72,7 +80,11 @@ struct NotifierState: Codable, Sendable {
         let active: [Notice] = problems.active.values.filter { $0.state != .event && !mutedParts.contains($0.id) }
             .sorted { $0.id < $1.id }
         var isChanged: Bool =
-            !changes.isEmpty || hasSummaryChanged || before != (events, peers, problems.courses, mutedUntil)
+            !changes.isEmpty || hasSummaryChanged || before != (events, peers, problems.courses, mutedUntilUptime)
+        let isSilent: Bool = isMuted(at: now)
+        if isSilent || problems.courses?.isEmpty == false || !problems.active.isEmpty {
+            isChanged = uptime?.takeWrite(isMuted: isSilent) == true || isChanged
+        }
         for channel in configuration.channels {
             let isQueued: Bool = outboxes[channel.name, default: Outbox()].update(
                 changes: changes.filter(channel.takes).map(withServer),
@@ -97,7 +109,7 @@ struct NotifierState: Codable, Sendable {
             }
             found.hide(mutedParts.subtracting(critical.map(\.id)))
             let changes: [Notice] = problems.update(found, delay: delay, at: now)
-            return changes + events.update(ledger, status, peers: earlier, active: problems.active)
+            return changes + events.update(ledger, status, peers: earlier, active: problems.active, uptime: now.uptime)
         case .failure(let error):
             var found: Problems = Problems(daemonError: error.message, node: node, at: now.wall)
             found.present += failingChannels(at: now)
@@ -105,7 +117,22 @@ struct NotifierState: Codable, Sendable {
         }
     }
 
-    private func isMuted(at now: Moment) -> Bool { now.wall < mutedUntil ?? 0 }
+    /// - Parameter until: as the daemon last showed it. It moves when the clock is set back.
+    private mutating func follow(mute until: Int64?, at now: Moment) {
+        typealias Mute = NotificationsDocument.Mute
+        guard let until else { return (mutedUntil, mutedUntilUptime) = (nil, nil) }
+        if mutedUntilUptime == nil || (until &- (mutedUntil ?? 0)).magnitude > Mute.rounding {
+            mutedUntilUptime = Mute.uptime(of: until, at: now.clocks)
+        }
+        mutedUntil = until
+        if !isMuted(at: now) { mutedUntilUptime = min(mutedUntilUptime ?? 0, now.uptime) }
+    }
+
+    private func isMuted(at now: Moment) -> Bool {
+        guard let mutedUntil else { return false }
+        return Clocks(wall: now.wall, uptime: uptime?.seconds ?? 0).age(
+            of: mutedUntil, uptime: mutedUntilUptime ?? .max) < 0
+    }
 
     private func withServer(_ notice: Notice) -> Notice {
         var named: Notice = notice

@@ -1,10 +1,11 @@
+internal import AgentAPI
 internal import AgentConfiguration
 internal import HealthModel
 
 /// The bounded queue of one channel, and when it is due: grouping, rate limit, reminders and retries.
 struct Outbox: Codable, Sendable {
     private enum CodingKeys: CodingKey {
-        case pending, dropped, failures, lastError, remindedAt
+        case pending, dropped, failures, lastError, remindedAt, remindedAtUptime
     }
 
     static let capacity: Int = 200
@@ -22,6 +23,7 @@ struct Outbox: Codable, Sendable {
     private var refusal: String?
     /// nil for a new channel, which is sent the active problems at once.
     private var remindedAt: Int64?
+    private var remindedAtUptime: Int64?
     private var notBefore: MonotonicInstant?
     /// Notices in one message; halved by each rejection, until the queue is empty.
     private var batchLimit: Int = Outbox.capacity
@@ -37,8 +39,9 @@ struct Outbox: Codable, Sendable {
     /// - Returns: whether anything was queued.
     mutating func update(changes: [Notice], active: [Notice], timing: Configuration.Notify, at now: Moment) -> Bool {
         var additions: [Notice] = changes
-        if active.isEmpty || remindedAt.map({ .seconds(abs(now.wall - $0)) >= timing.repeatInterval }) ?? true {
-            remindedAt = now.wall
+        let silence: Duration? = remindedAt.map { .seconds(now.clocks.age(of: $0, uptime: remindedAtUptime)) }
+        if active.isEmpty || silence ?? timing.repeatInterval >= timing.repeatInterval {
+            (remindedAt, remindedAtUptime) = (now.wall, now.uptime)
             let queued: Set<String> = Set((pending + changes).map(\.id))
             for var problem in active where !queued.contains(problem.id) {
                 problem.state = .reminder

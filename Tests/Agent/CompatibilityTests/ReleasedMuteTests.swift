@@ -12,12 +12,22 @@ import Testing
 
 /// The mutes and acknowledgements of a release still apply.
 @Suite struct ReleasedMuteTests {
-    @Test(arguments: ReleasedFiles.since("0.4.0")) func aPartsMute(release: String) throws {
+    @Test(arguments: ReleasedFiles.since("0.4.0")) func theDaemonsMutesLastAndEnd(release: String) throws {
         let files = try ReleasedFiles(release)
-        let records = try ReleasedFiles.whole(NodeRecords.self, files.data("node-a/problems.json"))
-        let shown = try ReleasedFiles.whole(StatusDocument.self, files.data("status.json")).notifications
-        let mute = try #require(shown?.partMutes?.first)
-        #expect(mute.components == ["drive/lab-L2"] && records.partMutes?.active(at: mute.until - 1) == [mute])
+        var records = try ReleasedFiles.whole(NodeRecords.self, files.data("node-a/problems.json"))
+        let recorded = try #require(ReleasedFiles.whole(StatusDocument.self, files.data("status.json")).notifications)
+        let start: Int64 = try #require(recorded.mute?.until) - 100
+        _ = records.resume(at: MonotonicInstant(nanoseconds: 0), wall: start, boot: "later")
+        func shown(after seconds: Int64, wall: Int64) -> NotificationsDocument {
+            var document: NotificationsDocument = recorded
+            records.advance(to: MonotonicInstant(nanoseconds: seconds * 1_000_000_000), wall: wall)
+            records.addMutes(to: &document, wall: wall)
+            return document
+        }
+        #expect(recorded.partMutes?.map(\.components) == [["drive/lab-L2"]])
+        #expect(shown(after: 99, wall: start + 99) == recorded)
+        let afterStep: NotificationsDocument = shown(after: 100, wall: start - 86_400)
+        #expect(afterStep.mute == nil && afterStep.partMutes?.map(\.until) == [start - 86_400 + 3600])
     }
 
     @Test(arguments: ReleasedFiles.since("0.4.0")) func theMonitorsCopy(release: String) throws {

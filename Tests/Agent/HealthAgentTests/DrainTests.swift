@@ -27,15 +27,20 @@ import Testing
         #expect(lines.last?.result == .ok)
     }
 
-    @Test func aTimedDrainRemindsAndDoesNotUndrain() async {
+    @Test(arguments: [0, -86_400.0]) func aTimedDrainRemindsAndDoesNotUndrain(clockStep: Double) async {
         let stage = await AgentStage()
         await stage.settle()
         #expect(await stage.run(.drain, OperatorRequest(node: "a", duration: "1m")).last?.result == .ok)
-        await stage.pass(.seconds(55))
+        await stage.pass(.seconds(25))
+        stage.clock.stepWall(by: clockStep)
+        await stage.pass(.seconds(30))
         #expect(await stage.alarmCodes == [])
         await stage.pass(.seconds(10))
         #expect(await stage.alarmCodes == ["drain-reminder"])
         #expect(stage.cluster.marks["a"] != nil)
+        #expect(await stage.run(.undrain, OperatorRequest(node: "a")).last?.result == .ok)
+        await stage.pass(.seconds(10))
+        #expect(await stage.alarmCodes == [])
     }
 
     @Test func aTimeoutReplacesTheVacateDeadline() async {

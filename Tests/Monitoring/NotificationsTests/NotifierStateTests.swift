@@ -273,7 +273,7 @@ import Testing
         stage.find(.degraded, [])
         var watch = ChannelWatch(names: [], at: stage.now.instant)
         func shown() -> String {
-            stage.status.notifications = watch.document(mute: nil, at: stage.now.instant, wall: 0)
+            stage.status.notifications = watch.document(at: stage.now.instant)
             return (StatusText.lines(stage.status) + CheckResult(stage.status).lines).joined()
                 + Metrics(status: stage.status, sensors: SensorsDocument(node: "a", components: [])).text
         }

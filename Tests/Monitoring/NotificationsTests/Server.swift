@@ -20,12 +20,15 @@ struct Server {
     var assessor = Assessor()
     var records = NodeRecords()
     private var logSent: Int?
+    private var stored = NodeRecords()
+    private var showsMutes = false
 
     init(_ channel: String = "") throws {
         stage = try Stage("[[channel]]\nurl = 'http://localhost/topic'\n" + channel)
         (stage.status.standalone, stage.status.cluster, stage.status.peer) = (
             true, ClusterDocument(unreachable: ""), []
         )
+        _ = records.resume(at: now, wall: stage.now.wall, boot: stage.now.boot)
     }
 
     var now: MonotonicInstant { stage.now.instant }
@@ -81,8 +84,22 @@ struct Server {
     mutating func restartDaemon() throws {
         records = try JSONDecoder().decode(NodeRecords.self, from: JSONEncoder().encode(records))
         var memory = try JSONDecoder().decode(AssessorMemory.self, from: JSONEncoder().encode(assessor.memory))
-        memory.carried = records.resume(at: now, wall: stage.now.wall)
+        memory.carried = records.resume(at: now, wall: stage.now.wall, boot: stage.now.boot)
         (assessor, logSent) = (Assessor(configuration: assessor.configuration, memory: memory), nil)
+    }
+
+    /// Loses what the records have not asked to store.
+    mutating func reboot() throws {
+        try stage.reboot()
+        records = stored
+        try restartDaemon()
+    }
+
+    mutating func mute(_ components: [String]?, for seconds: Int64) {
+        var mute = NotificationsDocument.Mute(until: stage.now.wall + seconds, owner: "root", reason: "swap")
+        (mute.components, showsMutes) = (components, true)
+        records.add(mute, at: now, wall: stage.now.wall)
+        publish()
     }
 
     mutating func clear() {
@@ -108,6 +125,7 @@ struct Server {
             outcome: .complete, readings: readings)
         if probe == "bmc" { report.parts = parts }
         assessor.received(report, at: now)
+        records.advance(to: now, wall: stage.now.wall)
         records.received(report, overrides: [], wall: stage.now.wall)
     }
 
@@ -121,6 +139,10 @@ struct Server {
             assessment.health == .red ? [Alarm(Alarm.Code(rawValue: "node-unhealthy"), .critical, "unhealthy")] : []
         records.update(from: assessor, after: dismissal, at: now, wall: wall)
         records.complete(&stage.status, wall: wall)
+        if records.revision != stored.revision { stored = records }
+        var notifications = NotificationsDocument(monitorRunning: true, channels: [], mute: nil)
+        records.addMutes(to: &notifications, wall: wall)
+        if showsMutes { stage.status.notifications = notifications }
         stage.status.problems? += records.events(node: "a", []).problems.filter { $0.outcome != nil }
     }
 }

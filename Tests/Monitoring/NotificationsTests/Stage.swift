@@ -29,6 +29,10 @@ struct Stage {
     var broken: Set<String> = []
     var rejects: (Message) -> Bool = { _ in false }
     var seconds: Int64 = 0
+    /// Seconds by which the wall clock has been set forward.
+    var clockError: Int64 = 0
+    private var bootedAt: Int64 = 0
+    private var stored: NotifierState?
 
     init(_ text: String = "[[channel]]\nurl = 'http://localhost'") throws {
         configuration = try Configuration.parse(text, file: "test")
@@ -44,7 +48,9 @@ struct Stage {
     }
 
     var now: Moment {
-        Moment(instant: MonotonicInstant(nanoseconds: seconds * 1_000_000_000), wall: Self.epoch + seconds)
+        Moment(
+            instant: MonotonicInstant(nanoseconds: (seconds - bootedAt) * 1_000_000_000),
+            wall: Self.epoch + seconds + clockError, boot: "\(bootedAt)")
     }
 
     var poll: NotifierState.Poll {
@@ -61,7 +67,7 @@ struct Stage {
         for _ in 0..<duration / step {
             seconds += step
             let now = now
-            _ = state.update(poll, configuration, at: now)
+            if state.update(poll, configuration, at: now) { stored = state }
             for channel in configuration.channels.flatMap(state.lanes) {
                 guard let message = state.due(on: channel, at: now) else { continue }
                 let failure: DeliveryFailure? =
@@ -69,6 +75,7 @@ struct Stage {
                     ? DeliveryFailure(reason: "refused", output: "token")
                     : rejects(message) ? DeliveryFailure(reason: "413", isRejection: true) : nil
                 state.finish(message, on: channel, failure: failure, configuration, at: now)
+                stored = state
                 if failure == nil { messages.append(message) }
             }
         }
@@ -81,6 +88,12 @@ struct Stage {
 
     mutating func restart() throws {
         state = try JSONDecoder().decode(NotifierState.self, from: JSONEncoder().encode(state))
+    }
+
+    /// Loses what the notifier has not asked to store.
+    mutating func reboot() throws {
+        (state, bootedAt) = (stored ?? state, seconds)
+        try restart()
     }
 
     mutating func find(

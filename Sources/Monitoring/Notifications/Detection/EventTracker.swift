@@ -8,6 +8,11 @@ struct EventTracker: Codable, Equatable, Sendable {
         case blocked, recorded, failed, started, done
     }
 
+    private struct Failure: Codable, Equatable {
+        let completed: Int64
+        let uptime: Int64
+    }
+
     /// Seconds of the past that a first start notifies.
     private static let lookBack: Int64 = 60
     /// Seconds that a decision in mode act may take to be carried out.
@@ -18,6 +23,10 @@ struct EventTracker: Codable, Equatable, Sendable {
     private var fencings: [String: String] = [:]
     /// Decisions without effect that were notified, by active problem. A hovering reading repeats them in the ledger.
     private var ineffective: [String: Set<String>] = [:]
+    /// The uptime at which a ledger entry was first seen without an outcome.
+    private var undecided: [Int: Int64]?
+    /// The failed fencing that was last notified, by node.
+    private var failures: [String: Failure]?
     /// Older events are history.
     private var horizon: Int64
 
@@ -25,19 +34,26 @@ struct EventTracker: Codable, Equatable, Sendable {
         horizon = time - Self.lookBack
     }
 
+    /// Call at each poll, also during a mute. Once the clock has gone back that far, a time no longer tells history from news.
+    mutating func read(wall: Int64) { if wall < horizon { horizon = 0 } }
+
     mutating func update(
-        _ ledger: LedgerDocument, _ status: StatusDocument, peers: PeerMemory, active: [String: Notice]
-    )
-        -> [Notice]
-    {
+        _ ledger: LedgerDocument, _ status: StatusDocument, peers: PeerMemory, active: [String: Notice], uptime: Int64
+    ) -> [Notice] {
         ineffective = ineffective.filter { active[$0.key] != nil }
-        horizon = min(horizon, ledger.wall)
+        read(wall: ledger.wall)
         var events: [Notice] = []
         let requests: [LedgerDocument.Entry] = (ledger.withoutMove ?? []).filter { $0.rung == Rung.powerOff.rawValue }
         let all: [LedgerDocument.Entry] = ledger.entries + requests
         entries = entries.filter { number, _ in all.contains { $0.number == number } }
+        undecided = undecided?.filter { number, _ in all.contains { $0.number == number && !$0.carriedOut } }
         for entry in all where status.standalone != true {
-            guard let phase: Phase = Self.phase(of: entry, in: ledger) else { continue }
+            let seen: Int64 = undecided?[entry.number] ?? uptime
+            let age: Int64 = Clocks(wall: ledger.wall, uptime: uptime).age(of: entry.wall, uptime: seen)
+            guard let phase: Phase = Self.phase(of: entry, age: age, in: ledger) else {
+                undecided = (undecided ?? [:]).merging([entry.number: seen]) { $1 }
+                continue
+            }
             let mark: String = "\(entry.wall) \(phase.rawValue)"
             guard entries.updateValue(mark, forKey: entry.number) != mark else { continue }
             if !entry.carriedOut, entry.wall >= horizon, let cause: String = entry.causes.first {
@@ -77,7 +93,13 @@ struct EventTracker: Codable, Equatable, Sendable {
             {
                 continue
             }
-            guard fencings.updateValue(mark, forKey: node.name) != mark, isReporter else { continue }
+            let failure: Failure? = record.succeeded ? nil : failures?[node.name]
+            let isRepeated: Bool =
+                failure.map { $0.completed != record.completed && uptime &- $0.uptime >= 3600 } ?? false
+            guard fencings.updateValue(mark, forKey: node.name) != mark || isRepeated else { continue }
+            failures = failures ?? [:]
+            failures?[node.name] = record.succeeded ? nil : Failure(completed: record.completed, uptime: uptime)
+            guard isReporter else { continue }
             var event: Notice = Self.notice(record, of: node.name, status, peers)
             event.incident = absence?.incident
             if record.succeeded, absence?.severity == .critical { event.change = .progress }
@@ -89,10 +111,10 @@ struct EventTracker: Codable, Equatable, Sendable {
     var isBlockSent: Bool { ineffective.values.joined().contains { $0.hasPrefix(Phase.blocked.rawValue) } }
 
     /// nil while the outcome is open.
-    private static func phase(of entry: LedgerDocument.Entry, in ledger: LedgerDocument) -> Phase? {
+    private static func phase(of entry: LedgerDocument.Entry, age: Int64, in ledger: LedgerDocument) -> Phase? {
         guard entry.carriedOut else {
             if entry.stoppedBy != nil { return .blocked }
-            return AgentMode(rawValue: ledger.mode) == .act && ledger.wall - entry.wall < actionTime ? nil : .recorded
+            return AgentMode(rawValue: ledger.mode) == .act && age < actionTime ? nil : .recorded
         }
         guard entry.underWay == true || ["confirmed", "already"].contains(entry.outcome) else { return .failed }
         return entry.unfinished == true ? .started : .done

@@ -15,6 +15,7 @@ struct ProblemTracker: Codable, Sendable {
         /// How often it has returned soon after it was resolved.
         var returns: Int = 0
         var resolvedAt: Int64?
+        var resolvedAtUptime: Int64?
         /// The start of a rebuild. nil is no.
         var isRebuilding: Bool?
     }
@@ -34,7 +35,9 @@ struct ProblemTracker: Codable, Sendable {
     /// - Parameter delay: how long a change must last. Findings begin at once, because the daemon has confirmed them.
     mutating func update(_ problems: Problems, delay: Duration, at now: Moment) -> [Notice] {
         debounce.nextPoll()
-        courses = (courses ?? [:]).filter { abs(now.wall - ($1.resolvedAt ?? now.wall)) < Self.flapWindow }
+        courses = (courses ?? [:]).filter { _, course in
+            course.resolvedAt.map { now.clocks.age(of: $0, uptime: course.resolvedAtUptime) < Self.flapWindow } ?? true
+        }
         var changes: [Notice] = problems.present.compactMap { problem in
             // A fault that returns after its repair is news, even before the first one's end has been sent.
             guard let known: Notice = active[problem.id],
@@ -123,7 +126,8 @@ struct ProblemTracker: Codable, Sendable {
         active[known.id] = nil
         // A peer or daemon that is restarted twice is not flapping.
         let mayFlap: Bool = outcome == .resolved && [.finding, .alarm].contains(known.kind)
-        courses?[known.id] = mayFlap ? Course(levels: [:], returns: returns, resolvedAt: now.wall) : nil
+        courses?[known.id] =
+            mayFlap ? Course(levels: [:], returns: returns, resolvedAt: now.wall, resolvedAtUptime: now.uptime) : nil
         guard known.state != .event else { return nil }
         var problem: Notice = known
         (problem.state, problem.endedAt, problem.outcome, problem.change) = (.resolved, since, outcome, nil)
