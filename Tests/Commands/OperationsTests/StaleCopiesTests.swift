@@ -1,3 +1,4 @@
+import LinuxAccess
 import Testing
 
 @testable import Cluster
@@ -31,5 +32,43 @@ struct StaleCopiesTests {
         })
         _ = try await StaleCopies(local: node, cluster: cluster, run: run, pause: {}).outdate(in: pair.read()) { _ in }
         #expect(minors == (isOutdated ? ["100", "102"] : []))
+    }
+
+    /// DRBD 9 checks it in `drbd_adm_prepare`.
+    @Test func theUnitMayAdministerDRBD() throws {
+        let unit: [UInt8] = try TextFile.read(SavedPair.root + "/systemd/forewarn-check-host.service")
+        let sets: [Substring] = String(decoding: unit, as: UTF8.self).split(separator: "\n").filter {
+            $0.hasPrefix("CapabilityBoundingSet=")
+        }
+        #expect(sets.count == 1 && sets.allSatisfy { $0.contains("CAP_SYS_ADMIN") && $0.contains("CAP_NET_ADMIN") })
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func aCopyThatStaysUpToDateIsPublishedAsAFault(isRefused: Bool, isBanned: Bool) async throws {
+        let local: String = try #require(KernelFile.line("/proc/sys/kernel/hostname"))
+        let pair: SavedPair = try await SavedPair(
+            SavedPair.service,
+            constraints: """
+                <rsc_location id="drbd-fence-by-handler-web-web-drbd-clone" rsc="svc"><rule id="r" score="-INFINITY">
+                <expression id="e" attribute="#uname" operation="ne" value="\(isBanned ? "peer" : local)"/></rule></rsc_location>
+                """)
+        let cluster: ClusterAccess = ClusterAccess(runner: pair)
+        try await GuestRecord(
+            name: "web", resource: "web", origin: "", nodes: [], transport: "", drbd: ProtectTests.layout
+        ).store(in: cluster)
+        var (disk, pauses): (String, Int) = ("UpToDate", 0)
+        var run: ProgramRunner = ProgramRunner(result: { words, _ in
+            if words[1] == "outdate", isRefused { return CommandResult(.exited(code: 10), output: []) }
+            if words[1] == "outdate" { disk = "Outdated" }
+            return CommandResult(
+                .exited(code: 0), output: Array("role:Secondary connection:Connecting disk:\(disk)".utf8))
+        })
+        run.isInstalled = { _ in true }
+        let cib: CIBReading = try await StaleCopies(local: local, cluster: cluster, run: run, pause: { pauses += 1 })
+            .outdate(in: pair.read()) { _ in }
+        let found: HostFindings = await HostFindings(node: local, diagnoses: DRBDCheck(run: run).diagnoses(cib))
+        let faults: [HostFault] = found.failures.compactMap { HostFault(check: $0.check, subject: $0.subject) }
+        #expect(HostFault.text(of: faults) == (isRefused && isBanned ? "drbd-fencing:web" : ""))
+        #expect(pauses <= 3)
     }
 }

@@ -1,11 +1,22 @@
 internal import Cluster
 internal import HealthModel
+internal import LinuxAccess
 
 /// Marks this node's copy of a protected guest's disk as outdated once the peer continues alone. The fence handler does the
 /// same, but DRBD does not call it on a node that Pacemaker demoted before it noticed the broken link.
 struct StaleCopies {
     /// Longer than DRBD takes to notice, at its default timeouts.
     private static let polls: Int = 30
+    /// After so many refusals the fault is left for `diagnoses`.
+    private static let attempts: Int = 3
+
+    private enum Copy {
+        /// It cannot be promoted.
+        case harmless
+        /// In use, or connected: it may have been resynchronised, with the ban about to be removed.
+        case undecided
+        case stale
+    }
 
     let local: String
     let cluster: ClusterAccess
@@ -15,15 +26,14 @@ struct StaleCopies {
     /// - Returns: the last reading of the CIB.
     func outdate(in first: CIBReading, say: (String) -> Void) async throws -> CIBReading {
         var cib: CIBReading = first
+        var refusals: [String: Int] = [:]
         for _ in 0..<Self.polls {
             var isPending: Bool = false
-            for record in GuestRecord.all(in: cib) where isBanned(record, in: cib) {
-                let lines: [String] = (try? await run.lines(["drbdsetup", "events2", "--now", record.name])) ?? []
-                let state: Set<Substring> = Set(lines.flatMap { $0.split(separator: " ") })
-                guard state.contains("disk:UpToDate") else { continue }
-                isPending = true
-                // A connected copy may have been resynchronised, with the ban about to be removed.
-                guard !state.contains("role:Primary"), !state.contains("connection:Connected") else { continue }
+            for record in Self.banned(in: cib, isLocal: { $0 == local })
+            where refusals[record.name, default: 0] < Self.attempts {
+                let copy: Copy = await Self.copy(of: record, run: run)
+                isPending = isPending || copy != .harmless
+                guard copy == .stale else { continue }
                 do {
                     for volume in record.drbd?.volumes ?? [] {
                         try await run.succeed(["drbdsetup", "outdate", "\(volume.minor)"])
@@ -32,6 +42,7 @@ struct StaleCopies {
                         "The peer of DRBD resource \(record.name) continues alone, so this copy was marked as outdated."
                     )
                 } catch {
+                    refusals[record.name, default: 0] += 1
                     say("\(error)")
                 }
             }
@@ -42,12 +53,34 @@ struct StaleCopies {
         return cib
     }
 
-    /// The constraint names the node that has the current data.
-    private func isBanned(_ record: GuestRecord, in cib: CIBReading) -> Bool {
-        let id: String = "drbd-fence-by-handler-\(record.name)-\(record.resource)-drbd-clone"
-        guard record.drbd != nil, let ban: XMLTree = cib.section("constraints").first(where: { $0["id"] == id }) else {
-            return false
+    /// The stale copies on this node that are not marked.
+    static func diagnoses(_ cib: CIBReading, run: ProgramRunner) async -> [Diagnosis] {
+        var found: [Diagnosis] = []
+        for record in banned(in: cib, isLocal: HostName().names) where await copy(of: record, run: run) == .stale {
+            found.append(
+                Diagnosis(
+                    .fail, "drbd-fencing", record.name,
+                    "The peer of DRBD resource \(record.name) continues alone, but this copy is not marked as outdated, "
+                        + "so only Pacemaker's ban keeps it from being promoted.",
+                    affects: .crashRecovery, run: ["drbdadm outdate \(record.name.shellWord)"]))
         }
-        return !ban.descendants("expression").contains { $0["value"] == local }
+        return found
+    }
+
+    private static func copy(of record: GuestRecord, run: ProgramRunner) async -> Copy {
+        let lines: [String] = (try? await run.lines(["drbdsetup", "events2", "--now", record.name])) ?? []
+        let state: Set<Substring> = Set(lines.flatMap { $0.split(separator: " ") })
+        guard state.contains("disk:UpToDate") else { return .harmless }
+        return state.contains("role:Primary") || state.contains("connection:Connected") ? .undecided : .stale
+    }
+
+    /// The constraint names the node that has the current data.
+    private static func banned(in cib: CIBReading, isLocal: (String) -> Bool) -> [GuestRecord] {
+        GuestRecord.all(in: cib).filter { record in
+            let id: String = "drbd-fence-by-handler-\(record.name)-\(record.resource)-drbd-clone"
+            guard record.drbd != nil, let ban: XMLTree = cib.section("constraints").first(where: { $0["id"] == id })
+            else { return false }
+            return !ban.descendants("expression").contains { $0["value"].map(isLocal) == true }
+        }
     }
 }

@@ -9,7 +9,7 @@ struct DRBDCheck {
     func diagnoses(_ cib: CIBReading) async -> [Diagnosis] {
         guard run.isInstalled("drbdadm") else { return [] }
         let managed: [[String: String]] = cib.primitives.filter { $0["type"] == "drbd" }.map(CIBReading.parameters)
-        var found: [Diagnosis] = []
+        var found: [Diagnosis] = await StaleCopies.diagnoses(cib, run: run)
         for (file, resources) in Dictionary(grouping: managed, by: { $0["drbdconf"] }) {
             do {
                 let configuration: DRBDConfiguration = try await DRBDConfiguration(run, file: file)
