@@ -18,6 +18,9 @@ package enum MaintenanceCheck {
         if let replica = status.replicas?.first(where: { $0.isSource == (name == status.node) }) {
             return "it has the only current copy of \(replica.name)"
         }
+        if let replica: ReplicaState = unreadReplica(in: status) {
+            return "it may have the only current copy of a device: \(replica.evidence)"
+        }
         // A device that Pacemaker does not manage stays up in standby, and may serve a peer that has lost its disk.
         for replica in status.replicas ?? [] where replica.sync == .outOfSync {
             let isPeerCurrent: Bool = replica.isPeerCurrent == true
@@ -28,6 +31,12 @@ package enum MaintenanceCheck {
         return node.quorumRisk ?? node.drainRisk
     }
 
+    /// Not one that is unknown only because Pacemaker has just taken it down.
+    private static func unreadReplica(in status: StatusDocument) -> ReplicaState? {
+        let isProbeSilent: Bool = status.assessment.senses.contains { $0.probe == "disk" && $0.freshness != .fresh }
+        return status.replicas?.first { $0.sync == .unknown && ($0.isPrimary == nil || isProbeSilent) }
+    }
+
     /// What `undrain --wait` still waits for; nil once `name` is online and its data is current.
     package static func pendingReturn(of name: String, in status: StatusDocument) -> String? {
         guard let node = status.cluster.nodes.first(where: { $0.name == name }) else {
@@ -35,7 +44,7 @@ package enum MaintenanceCheck {
         }
         guard node.online, !node.unclean else { return "\(name) is offline" }
         guard !node.standby else { return "\(name) is in standby" }
-        if let replica = status.replicas?.first(where: { $0.sync == .outOfSync }) {
+        if let replica = status.replicas?.first(where: { $0.sync == .outOfSync }) ?? unreadReplica(in: status) {
             return "\(replica.name): \(replica.evidence)"
         }
         if let pending = status.pendingReplicas?[name] { return pending }

@@ -50,6 +50,13 @@ import Testing
         #expect((MaintenanceCheck.powerOffRisk(of: "a", in: status) != nil) == isRisk)
     }
 
+    @Test(arguments: ["a", "b"], [true, false]) func aDeviceThatCannotBeReadIsNotInSync(viewer: String, isRead: Bool) {
+        var (status, replica) = (pair(drain), resync)
+        (replica.sync, replica.isSource, replica.isPrimary) = (.unknown, nil, isRead ? false : nil)
+        (status.node, status.replicas) = (viewer, [replica])
+        #expect((MaintenanceCheck.powerOffRisk(of: "a", in: status) == nil) == isRead)
+    }
+
     @Test func aNodeIsBackWhenItIsOnlineAndInSync() {
         func pending(_ change: (inout StatusDocument) -> Void) -> String? {
             MaintenanceCheck.pendingReturn(of: "b", in: pair(change))

@@ -55,7 +55,9 @@ extension GateKeeper {
         }
         for replica in unnamed {
             let verdict = ReplicaJudge.verdict(of: replica, away: source == view.localNode, at: now)
-            let evidence = "\(replica.name), which the cluster does not manage: \(verdict.evidence)"
+            let evidence =
+                replica.isPrimary == nil
+                ? verdict.evidence : "\(replica.name), which the cluster does not manage: \(verdict.evidence)"
             oldest = max(oldest, verdict.age?.wholeMilliseconds ?? 0)
             guard verdict.verdict == .yes else {
                 failed.append(GateAnswer(.replicaInSync, verdict.verdict, evidence, ageMilliseconds: oldest))
@@ -122,12 +124,10 @@ extension GateKeeper {
     }
 
     /// A file system by its label, or on a volume group, may lie on a replicated device that the cluster's configuration does not
-    /// name: what this node's own senses say of those in use on the source counts. Devices that could not be read may be anything, where
-    /// no resource answers for them.
+    /// name: what this node's own senses say of those in use on the source counts. Devices that could not be read may be anything.
     var unnamedReplicas: [ReplicaState] {
-        let isManaged = view.replicated.contains(where: \.isDRBD)
-        return replicas.filter { replica in
-            guard let isPrimary = replica.isPrimary else { return !isManaged }
+        replicas.filter { replica in
+            guard let isPrimary = replica.isPrimary else { return true }
             // In a resync the source may have the only good copy, whoever uses it. An old role may have changed.
             return (replica.sync == .unknown || [isPrimary, replica.isSource].contains(source == view.localNode))
                 && !view.replicated.contains { $0.device == replica.name }
