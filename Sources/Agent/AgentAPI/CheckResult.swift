@@ -78,10 +78,11 @@ package struct CheckResult: Equatable, Sendable {
         var known: StatusDocument = status
         if known.health == .unknown { known.health = .green }
         let worst: StatusMessage.Level? = Self.problems(known).first?.level
+        let pending: Protection.Reason? = protection.reasons.first { $0.isPending == true }
         state =
             if status.health == .red || worst == .critical {
                 .critical
-            } else if status.health == .unknown {
+            } else if status.health == .unknown || pending != nil {
                 .unknown
             } else {
                 status.health == .yellow || worst == .warning ? .warning : .ok
@@ -97,11 +98,12 @@ package struct CheckResult: Equatable, Sendable {
             ].map { "\($0)=\($1 ? 1 : 0);;;0;1" }
         }
         data += Self.performanceData(sensors?.components ?? [])
+        let wait: String? = state == .unknown && status.health != .unknown ? pending?.message : nil
         let summary: String =
-            problems.first?.text ?? "\(status.node) is \(status.health.rawValue). \(protection.headline)"
+            wait ?? problems.first?.text ?? "\(status.node) is \(status.health.rawValue). \(protection.headline)"
         lines =
             ["FOREWARN \(state.label) - \(Self.text(summary)) | \(data.joined(separator: " "))"]
-            + problems.dropFirst().map { "\($0.level.label): \(Self.text($0.text))" }
+            + problems.dropFirst(wait == nil ? 1 : 0).map { "\($0.level.label): \(Self.text($0.text))" }
             + (protection.state == .notProtected ? [protection.outlook?.line].compactMap(\.self) : [])
     }
 

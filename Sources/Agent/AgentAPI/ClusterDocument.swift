@@ -5,6 +5,8 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
     package var reachable: Bool
     /// Why it is not reachable, one sentence.
     package var message: String?
+    /// The daemon has just started, and its first read has not ended. nil is no.
+    package var isUnread: Bool?
     /// Since everything was read.
     package var ageMilliseconds: Int64?
     /// Since the CIB was last found to be as it was read; nil if it was not asked again since.
@@ -23,6 +25,12 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
     package var preferences: [PreferenceView]?
     /// What Pacemaker is doing; nil for nothing.
     package var actions: [ResourceAction]?
+
+    package static var unread: ClusterDocument {
+        var document: ClusterDocument = ClusterDocument(unreachable: "The cluster has not been read yet")
+        document.isUnread = true
+        return document
+    }
 
     /// A cluster that could not be read.
     package init(unreachable message: String) {

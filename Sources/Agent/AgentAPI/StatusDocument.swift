@@ -133,6 +133,8 @@ package struct PeerDocument: Codable, Equatable, Sendable {
     package var reason: String?
     /// The version of its agent.
     package var release: String?
+    /// It is not fresh, but the daemon has listened to it for less than `peer_time_to_live`. nil is no.
+    package var isAwaited: Bool?
     /// Among more than two nodes: no agent is known to have run there. nil is no.
     package var lacksAgent: Bool?
     /// Among more than two nodes: its notification channels work. nil is no.

@@ -52,7 +52,7 @@ package struct StatusMessage: Encodable {
         messages += protection.reasons.filter {
             !($0.code == AgentReadiness.code && $0.affects == .evacuation && !$0.isPlanned
                 && explained.contains($0.subject))
-        }.map { StatusMessage($0.isPlanned ? .warning : .critical, $0.message) }
+        }.map { StatusMessage($0.isPending == true ? .note : $0.isPlanned ? .warning : .critical, $0.message) }
         let silent: [String] = status.typedAlarms.filter { $0.code == .peerSilent }.map(\.subject)
         messages += AgentReadiness(status).lostSpares.filter {
             $0.isPlanned || !(explained + silent).contains($0.subject)

@@ -68,8 +68,8 @@ struct StatusBuilder {
             TargetDocument(node: $0.node, eligible: $0.isTarget, reason: $0.reason)
         }
         status.pendingReplicas = view.nodes.reduce(into: [:]) { $0[$1.name] = ReplicaTargets.pending(on: $1, in: view) }
-        for (index, node) in zip(status.peer.indices, view.peers) where node.online && engine.lacksAgent(node, in: view)
-        {
+        for (index, node) in zip(status.peer.indices, view.peers)
+        where node.online && engine.lacksAgent(node, in: view) && status.peer[index].isAwaited != true {
             (status.peer[index].lacksAgent, status.peer[index].message) = (
                 true, "Forewarn does not run on \(node.name)"
             )
@@ -167,7 +167,7 @@ struct StatusBuilder {
     private func clusterDocument() -> ClusterDocument {
         switch cluster {
         case .never where machine.settings.isStandalone: ClusterDocument(unreachable: "This server is standalone")
-        case .never: ClusterDocument(unreachable: "The cluster has not been read yet")
+        case .never: ClusterDocument.unread
         case .unreachable(let message): ClusterDocument(unreachable: message)
         case .view(let view): ClusterDocument(view, unchangedAt: machine.cluster.unchangedAt, at: now)
         }
@@ -186,6 +186,11 @@ struct StatusBuilder {
             (peer.reason, peer.notifies) = (reason, statement?.notifies)
             // A power-off request leaves no room for the version.
             if statement?.powerOff == nil { peer.release = statement?.version ?? statement?.release }
+            if [.absent, .stale].contains(freshness), let listened = machine.cluster.timeListening(to: node, at: now),
+                listened < machine.settings.decision.peerTimeToLive
+            {
+                (peer.isAwaited, peer.message) = (true, "Waiting for a heartbeat of \(node)")
+            }
             return peer
         }
         switch knowledge {

@@ -25,6 +25,8 @@ package struct ClusterTracker: Sendable {
     private(set) var readCount: Int = 0
     private var attemptedAt: MonotonicInstant?
     private var unreachableSince: MonotonicInstant?
+    /// Since when each node has been online in every read, with none failing.
+    private var audibleSince: [String: MonotonicInstant] = [:]
     private var isOutdated: Bool = false
     private var pending: (id: RequestID, query: Query, since: MonotonicInstant)?
 
@@ -35,6 +37,11 @@ package struct ClusterTracker: Sendable {
     package var alarm: Alarm? {
         guard case .unreachable(let message) = knowledge else { return nil }
         return Alarm(.clusterUnreachable, .critical, "The cluster is unreachable: \(message)", affects: .both)
+    }
+
+    /// For how long a heartbeat of the node could have been heard; nil if none can be now.
+    package func timeListening(to node: String, at now: MonotonicInstant) -> Duration? {
+        audibleSince[node]?.age(at: now)
     }
 
     var pendingID: RequestID? { pending?.id }
@@ -113,6 +120,7 @@ package struct ClusterTracker: Sendable {
             out.record(.unreachable(reply.failure, isNew: unreachableSince == nil))
             knowledge = .unreachable(reply.failure.message)
             (attemptedAt, unreachableSince, settledRevision) = (now, unreachableSince ?? now, nil)
+            audibleSince = [:]
         case (.preview, .preview(let preview)):
             store(.preview(preview), &out)
             renewIfOutlasted(since: since, viewTimeToLive, at: now, &out)
@@ -143,6 +151,7 @@ package struct ClusterTracker: Sendable {
         settledRevision = isUnchanged && view.transition == .idle ? view.revision : nil
         (knowledge, lastView, previews) = (.view(view), view, [])
         (attemptedAt, unreachableSince, unchangedAt) = (now, nil, nil)
+        audibleSince = view.nodes.filter(\.online).reduce(into: [:]) { $0[$1.name] = audibleSince[$1.name] ?? now }
         out.record(.view(view))
     }
 

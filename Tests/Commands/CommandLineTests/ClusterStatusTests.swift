@@ -32,6 +32,19 @@ import Testing
         }
     }
 
+    @Test func anAwaitedSpareIsNeitherBlamedNorCountedOn() {
+        func wait(_ status: inout StatusDocument) {
+            (status.peer[1].freshness, status.peer[1].isAwaited) = (.stale, true)
+        }
+        #expect(StatusText.lines(trio(wait))[0].hasPrefix("NOT PROTECTED: waiting for a heartbeat of c"))
+        #expect(CheckResult(trio(wait)).state == .unknown)
+        let withoutQuorum: StatusDocument = trio {
+            wait(&$0)
+            $0.cluster.quorate = false
+        }
+        #expect(CheckResult(withoutQuorum).state == .critical)
+    }
+
     @Test(arguments: [false, true]) func withOneOfThreeOfflineACrashWouldCostTheQuorum(isInStandby: Bool) {
         let status = trio {
             ($0.cluster.nodes[2].online, $0.cluster.nodes[2].standby) = (false, isInStandby)

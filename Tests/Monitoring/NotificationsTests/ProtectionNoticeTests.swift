@@ -31,6 +31,15 @@ import Testing
         return stage.headlines(seconds)
     }
 
+    @Test func anAwaitedPeerStartsAndEndsNoNotice() throws {
+        var stage: Stage = try protectedPair()
+        stage.status.peer[0].freshness = .stale
+        for (isAwaited, count) in [(true, 0), (false, 1), (true, 0), (false, 0)] {
+            stage.status.peer[0].isAwaited = isAwaited
+            #expect(headlines(&stage, 200).count == count)
+        }
+    }
+
     @Test func anOutageIsSentAndSoAreItsGrowthAndItsEnd() throws {
         var stage = try protectedPair()
         run(["app"], in: &stage)

@@ -39,7 +39,9 @@ package struct Metrics {
         out.add(
             "protection_faults", "Obstacles to failover, other than maintenance, the recovery dwell and rate limits.",
             [:],
-            Double(protection.reasons.count { !$0.isPlanned }))
+            // The agent's own waits are short. The first crash check can be held up for as long as Pacemaker is busy.
+            Double(
+                protection.reasons.count { !$0.isPlanned && ($0.isPending != true || $0.code != AgentReadiness.code) }))
         guard let outlook = protection.outlook else { return }
         out.add("crash_recovery_ready", "Services would fail over after a crash.", if: outlook.crashRecovery == .ready)
         out.add("evacuation_ready", "An unhealthy node would be evacuated.", if: outlook.evacuation == .ready)
@@ -91,7 +93,9 @@ package struct Metrics {
     private mutating func addCluster(_ status: StatusDocument) {
         out.add("cluster_reachable", "Pacemaker answers.", if: status.cluster.reachable)
         for peer in status.peer {
-            out.add("peer_up", "The peer's agent is reporting.", ["peer": peer.node], if: peer.freshness == .fresh)
+            if peer.isAwaited != true {
+                out.add("peer_up", "The peer's agent is reporting.", ["peer": peer.node], if: peer.freshness == .fresh)
+            }
             out.add("peer_unhealthy", "The peer reports that it is red.", ["peer": peer.node], if: peer.health == .red)
             out.add(
                 "fencing_ready", "The target could be fenced now.", ["target": peer.node],

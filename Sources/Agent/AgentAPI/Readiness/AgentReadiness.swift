@@ -5,6 +5,9 @@ package struct AgentReadiness {
     /// The code of the checks that only an agent can make.
     package static let code: String = "readiness"
 
+    private static let unread: ReadinessCheck = ReadinessCheck(
+        code, .unknown, affects: .both, "the cluster has not been read yet", remedy: "The daemon has just started.")
+
     private let status: StatusDocument
 
     package init(_ status: StatusDocument) {
@@ -25,6 +28,7 @@ package struct AgentReadiness {
                 remedy: "Run forewarn rejoin when the work is done.")
             return [left] + alarms
         }
+        if status.cluster.isUnread == true { return [Self.unread] + alarms }
         guard status.cluster.reachable else {
             let unreachable: ReadinessCheck = ReadinessCheck(
                 Self.code, .unknown, affects: .both, "the cluster is unreachable",
@@ -65,6 +69,12 @@ package struct AgentReadiness {
         return checks.filter { $0.isObstacle && !pacing.contains($0) }
     }
 
+    /// Whether the answer is only outstanding, as after a restart. That is no protection, but no fault either.
+    package func isPending(_ check: ReadinessCheck) -> Bool {
+        check == Self.unread || check == awaited(check.subject)
+            || check.code == "crash" && check.verdict == .unknown && !check.refersToDoctor
+    }
+
     /// Whether the check only repeats an alarm, or the health or absence of a node.
     package func isReportedElsewhere(_ check: ReadinessCheck) -> Bool {
         status.typedAlarms.contains { $0.code.rawValue == check.code } || check == health(of: check.subject)
@@ -81,7 +91,9 @@ package struct AgentReadiness {
 
     /// Nodes that are unhealthy, evacuated, silent or on hold.
     package var unfitTargets: Set<String> {
-        Set(status.cluster.nodes.map(\.name).filter { health(of: $0) != nil } + holds.map(\.subject))
+        Set(
+            status.cluster.nodes.map(\.name).filter { awaited($0) == nil && health(of: $0) != nil }
+                + holds.map(\.subject))
     }
 
     private func nodeChecks(_ cluster: ClusterReadiness) -> [ReadinessCheck] {
@@ -94,13 +106,21 @@ package struct AgentReadiness {
     private func excusingSpare(_ check: ReadinessCheck) -> ReadinessCheck {
         let ready: Int = Set(status.cluster.nodes.filter { $0.online && !$0.unclean && !$0.standby }.map(\.name))
             .subtracting(unfitTargets).count
-        guard ready >= 2, status.workload(on: check.subject).isEmpty else { return check }
+        guard ready >= 2, !isPending(check), status.workload(on: check.subject).isEmpty else { return check }
         var spare: ReadinessCheck = check
         spare.verdict = status.peer.contains { $0.node == check.subject && $0.lacksAgent == true } ? .passed : .degraded
         return spare
     }
 
+    private func awaited(_ name: String) -> ReadinessCheck? {
+        guard status.peer.contains(where: { $0.node == name && $0.isAwaited == true }) else { return nil }
+        return ReadinessCheck(
+            Self.code, subject: name, .unknown, affects: .evacuation, "waiting for a heartbeat of \(name)",
+            remedy: "That is normal after a restart, and takes at most peer_time_to_live.")
+    }
+
     private func health(of name: String) -> ReadinessCheck? {
+        if let waiting: ReadinessCheck = awaited(name) { return waiting }
         let peer: PeerDocument? = status.peer.first { $0.node == name }
         let isLocal: Bool = name == status.node
         if peer?.lacksAgent == true {

@@ -16,6 +16,8 @@ package struct Protection: Codable, Equatable, Sendable {
         package var message: String
         /// It follows from an operator's command or from configured pacing, not from a fault.
         package var isPlanned: Bool
+        /// The answer is only outstanding, as after a restart. nil is no.
+        package var isPending: Bool?
         /// The doctor check or alarm, and its node, resource or device.
         package var code: String
         package var subject: String
@@ -62,7 +64,7 @@ package struct Protection: Codable, Equatable, Sendable {
         var obstacles: [ReadinessCheck] = readiness.checks.filter(\.isObstacle)
         if obstacles.count > 1 {
             // What ends by itself comes last.
-            let lasting: [ReadinessCheck] = readiness.lastingObstacles
+            let lasting: [ReadinessCheck] = readiness.lastingObstacles.filter { !readiness.isPending($0) }
             obstacles = lasting + obstacles.filter { !lasting.contains($0) }
         }
         let modes: [(node: String, mode: String)] =
@@ -78,8 +80,8 @@ package struct Protection: Codable, Equatable, Sendable {
             summary = "\(first.summary) (mode: \(status.mode))"
             reasons = obstacles.map {
                 Reason(
-                    message: $0.message, isPlanned: $0.isPlanned, code: $0.code, subject: $0.subject,
-                    affects: $0.affects)
+                    message: $0.message, isPlanned: $0.isPlanned, isPending: readiness.isPending($0) ? true : nil,
+                    code: $0.code, subject: $0.subject, affects: $0.affects)
             }
         } else if let passive = modes.first(where: { AgentMode(rawValue: $0.mode) != .act }) {
             state = .monitoringOnly

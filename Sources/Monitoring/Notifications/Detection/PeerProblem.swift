@@ -14,7 +14,9 @@ struct PeerProblem {
 
     init?(_ peer: PeerDocument, _ status: StatusDocument, _ peers: PeerMemory, at time: Int64) {
         guard let node: NodeDocument = status.cluster.nodes.first(where: { $0.name == peer.node }) else { return nil }
-        let isSilent: Bool = peer.freshness != .fresh && (peer.lacksAgent != true || peers.hasReported(peer.node))
+        let isSilent: Bool =
+            peer.freshness != .fresh && peer.isAwaited != true
+            && (peer.lacksAgent != true || peers.hasReported(peer.node))
         guard !node.online || isSilent || node.isDrained else { return nil }
         let isFenced: Bool =
             !node.online && !node.unclean

@@ -74,6 +74,7 @@ struct Problems: Sendable {
             }
         )
         .union(folded.map { Self.notice($0, status, at: time).id })
+        unknownIDs.formUnion(status.peer.filter { $0.isAwaited == true }.map { Notice.id(.peer, key: $0.node) })
         if status.health == .unknown || !status.assessment.complete { unknownKinds.insert(.finding) }
         if !status.cluster.reachable, status.standalone != true { unknownKinds.formUnion([.peer, .alarm]) }
         (keepsRecords, isHealthUnknown) = (status.problems != nil, status.health == .unknown)

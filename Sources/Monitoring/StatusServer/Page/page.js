@@ -60,7 +60,7 @@ function healthCard(status) {
 /** @type {(overview: any) => Element} */
 function protectionCard({ protection: { state, summary, reasons, crashRecovery, evacuation }, status }) {
   let [tone, title] = PROTECTION[state];
-  if (reasons.length && reasons.every((reason) => reason.isPlanned)) tone = "warn";
+  if (reasons.length && reasons.every((reason) => reason.isPlanned || reason.isPending)) tone = "warn";
   const [first, ...rest] = reasons.map((reason) => reason.message);
   const sentence = first ?? `${summary}.`;
   const startsWithName = [status, ...status.peer, ...status.cluster.resources]
