@@ -139,15 +139,16 @@ package struct FenceAgent {
         if let headStart = request.headStart, [.off, .reboot].contains(request.action) {
             try TurnWait(
                 headStart: headStart, delay: request.delay, timing: request.timing, target: target, device: device,
-                report: report
+                isDisproved: request.bmc.isDisproved, report: report
             ).run()
         } else {
             try waitForDelay(request, target, device)
         }
-        let controller = PowerController(
+        var controller = PowerController(
             device: device, transport: transport(request, target, login.pin, device), clock: clock,
             timing: request.timing,
             note: { report.step($0) })
+        controller.crossCheck = BMCCrossCheck(request.bmc)
         return try act(request, controller, device)
     }
 

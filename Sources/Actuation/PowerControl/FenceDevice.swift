@@ -9,6 +9,7 @@ package struct FenceDevice {
     /// The BMC that was enrolled; nil if none was.
     package let pin: BMCPin?
     private let timing: PowerTiming
+    private let bmc: BMCOptions
 
     /// Judges the options as the agent does, and gets the password from where they say.
     ///
@@ -28,6 +29,7 @@ package struct FenceDevice {
         target = login.target(password: password)
         pin = login.pin
         timing = request.timing
+        bmc = request.bmc
     }
 
     /// Whether the value of this option is a secret, which belongs in a file.
@@ -121,8 +123,19 @@ package struct FenceDevice {
         let clock = SystemPowerClock()
         let transport = target.transport(note: note)
         let lock = pin.map { IdentityLock($0, transport, device: target.address, note: note) }
-        return PowerController(
+        var controller: PowerController = PowerController(
             device: target.address, transport: lock ?? transport, clock: clock, timing: timing, note: note)
+        controller.crossCheck = BMCCrossCheck(bmc)
+        return controller
+    }
+
+    /// Checks a reading against the cluster, and records the verdict as the agent does.
+    ///
+    /// - Throws: if the BMC reads off although `node` runs, or has done so since it last read on.
+    package func crossCheck(_ power: ChassisPowerState, of node: String) throws(PowerError) {
+        var controller: PowerController = controller(note: { _ in })
+        controller.crossCheck = BMCCrossCheck(bmc, node: node)
+        _ = try controller.crossChecked(power, isToBeBelieved: false)
     }
 }
 

@@ -54,6 +54,9 @@ extension FenceOption {
             name: "bmc_identity", kind: .string, placeholder: "identity",
             summary: "Refuse every BMC but this one; set by forewarn bmc enrol"),
         FenceOption(
+            name: "disproved", kind: .string, placeholder: "ip",
+            summary: "Set by the agent when the BMC reads off for a running node, and removed when it reads on"),
+        FenceOption(
             name: "cipher", letter: "C", kind: .integer, placeholder: "cipher", defaultValue: "17",
             summary: "IPMI 2.0 cipher suite; 17 (SHA-256) or, for older BMCs, 3 (SHA-1); 0 is refused"),
         FenceOption(

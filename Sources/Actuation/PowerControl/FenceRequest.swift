@@ -42,6 +42,7 @@ struct FenceRequest {
     private(set) var isVerbose = false
     private(set) var isQuiet = false
     private(set) var debugFile: String?
+    let bmc: BMCOptions
 
     /// What is needed to make a `BMCTarget` once the password is known.
     struct Login {
@@ -75,6 +76,7 @@ struct FenceRequest {
 
     init(_ input: FenceInput) throws(FenceUsageError) {
         let values = FenceValues(input)
+        bmc = BMCOptions(input)
         if let defect = input.defects["action"] { throw defect }
         // Left out it is "reboot" (Fence Agent API). Given and empty it is a variable that nobody set, and no order.
         guard let name = values.text("action") ?? (input.values["action"] == nil ? "reboot" : nil) else {

@@ -2,7 +2,7 @@ internal import Glibc
 internal import HealthModel
 internal import LinuxAccess
 
-/// Gets the password from a program of the user's: the only child this agent ever starts, and only if it was asked to.
+/// Gets the password from a program of the user's.
 struct PasswordScript {
     /// As it was given.
     let path: String

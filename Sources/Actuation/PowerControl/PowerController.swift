@@ -33,6 +33,8 @@ package struct PowerController {
     private let clock: any PowerClock
     private let timing: PowerTiming
     private let note: (String) -> Void
+    /// nil for a caller that does not rely on an "off".
+    var crossCheck: BMCCrossCheck?
 
     /// - Parameters:
     ///   - device: the BMC's name, for sentences.
@@ -54,6 +56,18 @@ package struct PowerController {
     ///   counts as well.
     /// - Throws: `PowerError` when that cannot be read within the login timeout.
     package func status(isToBeBelieved: Bool = true) throws(PowerError) -> ChassisPowerState {
+        try crossChecked(readStatus(isToBeBelieved: isToBeBelieved), isToBeBelieved: isToBeBelieved)
+    }
+
+    /// - Returns: the newest reading.
+    /// - Throws: if the cluster disproves an "off".
+    func crossChecked(_ state: ChassisPowerState, isToBeBelieved: Bool) throws(PowerError) -> ChassisPowerState {
+        try crossCheck?.judge(state, device: device, clock: clock) { () throws(PowerError) in
+            try readStatus(isToBeBelieved: isToBeBelieved)
+        } ?? state
+    }
+
+    private func readStatus(isToBeBelieved: Bool) throws(PowerError) -> ChassisPowerState {
         var isDoubted = false
         var reason: String?
         return try persistence(statusDeadline(), allowance: timing.loginAllowance).run {
@@ -87,6 +101,16 @@ package struct PowerController {
 
     /// - Parameter isToBeCut: the power-down is given also where the chassis reads off already, because that was refuted.
     private func off(by deadline: PowerDeadline, isToBeCut: Bool) throws(PowerError) -> MeasuredOff {
+        var hasReadOn: Bool = isToBeCut
+        let result: MeasuredOff = try confirmOff(by: deadline, isToBeCut: isToBeCut, hasReadOn: &hasReadOn)
+        // A change from "on" needs no witness, so the usual fencing never waits for the cluster.
+        let state: ChassisPowerState = try crossChecked(hasReadOn ? .on : .off, isToBeBelieved: true)
+        return hasReadOn || state == .off ? result : try off(by: deadline, isToBeCut: true)
+    }
+
+    private func confirmOff(by deadline: PowerDeadline, isToBeCut: Bool, hasReadOn: inout Bool) throws(PowerError)
+        -> MeasuredOff
+    {
         let startedAt: MonotonicInstant = clock.now()
         var firstOffAt: MonotonicInstant?
         var confirmation = PowerConfirmation()
@@ -117,6 +141,9 @@ package struct PowerController {
             let receivedAt = clock.now()
             lastState = state
             note("chassis power reads \(state.rawValue) (session \(number))")
+            hasReadOn = hasReadOn || state == .on
+            // No command either: in a split, it could end the only node that is able to fence.
+            if state == .off, !hasReadOn, crossCheck?.isDisproved == true { throw BMCCrossCheck.refusal(device) }
             // No BMC restarts in less, and a slow one needs most of it for a new session.
             if let answeredAt, answeredAt.age(at: receivedAt) > .seconds(5) + powerWait { startsWhileOn = nil }
             answeredAt = receivedAt

@@ -30,6 +30,8 @@ package struct PowerError: Error, Equatable, Sendable {
         package static let mayBeOwnMachine: Code = Code(rawValue: "may-be-own-machine")
         /// The BMC does not know yet, or no longer, who it is.
         package static let identityUnproven = Code(rawValue: "identity-unproven")
+        /// The BMC reads off, and has done so for a running node.
+        package static let disproved: Code = Code(rawValue: "disproved")
         /// The BMC speaks no IPMI 2.0 over LAN.
         package static let protocolUnavailable = Code(rawValue: "protocol-unavailable")
         /// The HTTPS connection failed.
@@ -139,6 +141,9 @@ extension PowerError: CustomStringConvertible {
         case .identityUnproven:
             "\(bmc) does not prove that it is the one that was enrolled\(said); it was given no command, and the power"
                 + " state is not confirmed: wait until it has started, and enrol it again if the board was replaced."
+        case .disproved:
+            "\(bmc) reports \"off\", which is not believed\(said); it confirms no fencing until it reports \"on\":"
+                + " check that the address is this node's BMC, and restart the BMC (forewarn bmc reset on that node)."
         case .protocolUnavailable:
             "\(bmc) offers no IPMI 2.0 over LAN\(said); enable it in the BMC's network settings."
         case .timeout:

@@ -11,6 +11,8 @@ struct TurnWait {
     let timing: PowerTiming
     let target: BMCTarget
     let device: String
+    /// Its "off" does not end the wait, or the next fencing level would start out of turn.
+    let isDisproved: Bool
     let report: FenceReport
     private let clock: SystemPowerClock = SystemPowerClock()
 
@@ -45,7 +47,7 @@ struct TurnWait {
             if target.contact.answers(host: target.host, port: target.port, within: timeout) == true {
                 let due: MonotonicInstant = turn.answered(at: clock.now())
                 guard clock.now() < due else { return }
-                watch.start()
+                if !isDisproved { watch.start() }
                 let next: MonotonicInstant = min(due, clock.now().advanced(by: FencingTurn.pollInterval))
                 while clock.now() < next, !clock.isInterrupted {
                     guard !watch.isOff else { return report.step("the power is off already, so the wait ends") }

@@ -9,8 +9,10 @@ struct BMCContact {
     var pin: BMCPin
     var power: ChassisPowerState
 
-    /// - Parameter options: those of fence_forewarn, by their present names.
-    static func make(options: [String: [UInt8]]) throws -> BMCContact {
+    /// - Parameters:
+    ///   - options: those of fence_forewarn, by their present names.
+    ///   - node: the BMC's node, to check the power state against the cluster.
+    static func make(options: [String: [UInt8]], node: String? = nil) throws -> BMCContact {
         var device: FenceDevice = try FenceDevice(options: options, action: "monitor")
         var settings: [String: String] = [:]
         try device.trustPresentKey(replaces: false)
@@ -29,6 +31,7 @@ struct BMCContact {
             throw OperationsError("The BMC \(device.target.address) is starting or updating; try again in a minute.")
         }
         try device.refuseReadOnlyAccount()
+        if let node { try device.crossCheck(reading.power, of: node) }
         return BMCContact(
             settings: settings.merging(reading.enrolment) { $1 }, pin: reading.identity.pin, power: reading.power)
     }

@@ -30,6 +30,7 @@ package struct BMCOperations {
         if found.device.target.redfish == nil { tell(row("firmware", firmware(identity))) }
         tell(row("power", power.rawValue))
         try refuseAnother(found, identity)
+        try found.device.crossCheck(power, of: choice.node)
     }
 
     /// Leaves no core dump with a password in it; for a process that does nothing else. Not vital.
@@ -141,6 +142,7 @@ package struct BMCOperations {
         }
         try refuseReader(found, choice.node)
         if finding.tries.count == 1 {
+            try found.device.crossCheck(found.device.read().power, of: choice.node)
             tell("The BMC \(target.address) can be used as it is configured.")
             return
         }
@@ -182,6 +184,7 @@ package struct BMCOperations {
             throw OperationsError(
                 "The BMC does not say whether the power is on or off; fencing \(choice.node) would fail.")
         }
+        try found.device.crossCheck(power, of: choice.node)
         if power == .off {
             tell(
                 "If \(choice.node) runs, this BMC is another server's or reports a wrong state, and must not fence it: check cable and address."

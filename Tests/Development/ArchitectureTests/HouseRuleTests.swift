@@ -12,8 +12,8 @@ import Testing
         }
     }
 
-    /// Pacemaker's commands run in one place. Beside it only the password script of the fence agent
-    /// and, in C, the children of `forewarn-probe` are started. `stonith_admin --confirm` declares a
+    /// Pacemaker's commands run in one place. Beside it only the fence agent's password script and
+    /// `PacemakerWitness` and, in C, the children of `forewarn-probe` are started. `stonith_admin --confirm` declares a
     /// node safely down without switching it off and is spelled only in the advice for operators.
     @Test func onlyTheClusterRunsCommandsAndNothingConfirmsByHand() throws {
         for file in try SourceTree.read("Sources").files {

@@ -185,6 +185,15 @@ package struct ConfiguredDevice: Sendable {
             + "with its own ip"
     }
 
+    /// Why the BMC confirms no fencing; nil unless our agent has recorded that it read off for a running node.
+    package func disproof(for node: String) -> String? {
+        let addresses: [String] = type == "fence_forewarn" ? words("disproved", " ") : []
+        guard plugIsAddress ? addresses.contains(text("plug") ?? plug(for: node)) : !addresses.isEmpty else {
+            return nil
+        }
+        return "its BMC read \"off\" while \(node) was running, and confirms no fencing until it reads \"on\""
+    }
+
     /// Whether stonith_admin(8) --query contacts the device. Where `monitor` fails it is content with `list`, which many
     /// agents answer by themselves.
     package var canBeTested: Bool {

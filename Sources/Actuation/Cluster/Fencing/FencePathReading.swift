@@ -48,6 +48,10 @@ struct FencePathReading {
 
     private func judge(_ device: ConfiguredDevice, _ path: inout FencePath) -> Finding {
         let (id, target): (String, String) = (device.id, path.target)
+        if let disproof: String = device.disproof(for: target) {
+            let node: String = target.shellWord
+            return .broken(disproof, commands: ["forewarn bmc reset   # on \(node)", "forewarn test-fence \(node)"])
+        }
         if let stray = device.strayMonitor(for: target) { return .untested(stray) }
         let cleanup: [String] = ["crm_resource --cleanup --resource \(id.shellWord)"]
         let instances: [ResourceView] = monitor.resources.filter { $0.id == id && !$0.nodes.isEmpty }

@@ -41,7 +41,7 @@ struct PeerBMCCheck {
         }
         let contact: BMCContact
         do {
-            contact = try BMCContact.make(options: options)
+            contact = try BMCContact.make(options: options, node: isEnrolled ? peer : nil)
         } catch {
             let source =
                 (newPassword == nil ? file : nil).map {

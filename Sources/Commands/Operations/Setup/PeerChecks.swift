@@ -35,6 +35,11 @@ struct PeerChecks {
             let device: ConfiguredDevice? =
                 task?.device ?? FenceTask.bmcDevices(of: peer, in: cib).first { $0.type == "fence_forewarn" }
             if let device, access?.candidates(for: device.id, target: peer).contains(facts.local) == false { continue }
+            // Not an error, because this run may add the fencing level that takes over.
+            if task == nil, let device, let disproof: String = device.disproof(for: peer) {
+                console.say("\(device.id) cannot fence \(peer): \(disproof).", label: "Note: ")
+                if device.text("password_file").map(FileName.exists) != false { continue }
+            }
             do {
                 if let task {
                     if facts.converts || !task.isConversion { try check(task, of: peer) }
