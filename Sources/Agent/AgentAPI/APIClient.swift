@@ -12,6 +12,9 @@ package struct APIClient: Sendable {
     private static func silenceLimit(_ method: HTTPMethod) -> TimeAmount { .seconds(method == .GET ? 10 : 30) }
     /// Bytes of one answer or one line of it.
     static let answerLimit = 8 << 20
+    /// Makes the read-only socket, like the other one, compare its view with the cluster before it answers.
+    package static let currentQuery: String = "current"
+    static let statusPath: String = "/v1/status?\(currentQuery)"
 
     private let socket: String
 
@@ -20,7 +23,7 @@ package struct APIClient: Sendable {
     }
 
     package func status() async throws(APIError) -> StatusDocument {
-        try APIClient.decode(StatusDocument.self, try await get("/v1/status"))
+        try APIClient.decode(StatusDocument.self, try await get(APIClient.statusPath))
     }
 
     /// Unknown if it has expired.

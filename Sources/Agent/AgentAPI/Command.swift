@@ -28,7 +28,7 @@ package struct Command: Sendable {
     }
 
     package func status(isVerbose: Bool) async throws(APIError) -> CommandOutcome {
-        let body: [UInt8] = try await client.get("/v1/status")
+        let body: [UInt8] = try await client.get(APIClient.statusPath)
         let status: StatusDocument = try APIClient.decode(StatusDocument.self, body)
         print(body, or: StatusText.lines(status, isVerbose: isVerbose, on: .standardOutput))
         return CommandOutcome(status)
@@ -40,7 +40,7 @@ package struct Command: Sendable {
             var terminal: Terminal = .standardOutput
             terminal.rows = terminal.rows.map { max(2, $0 - 2) }
             do throws(APIError) {
-                let body: [UInt8] = try await client.get("/v1/status")
+                let body: [UInt8] = try await client.get(APIClient.statusPath)
                 let status: StatusDocument = try APIClient.decode(StatusDocument.self, body)
                 print(body, or: [frame(StatusText.lines(status, isVerbose: isVerbose, on: terminal), on: terminal)])
             } catch  where format == .json {

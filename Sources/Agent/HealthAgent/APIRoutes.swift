@@ -23,7 +23,10 @@ struct APIRoutes: Sendable {
             return APIRoutes.refusal(.forbidden, "This socket is read-only: send commands to the API socket")
         }
         switch (request.head.method, path) {
-        case (.GET, "/v1/status"): return APIRoutes.answer(await loop.status())
+        // Monitoring polls the read-only socket all day, which must cost Pacemaker nothing.
+        case (.GET, "/v1/status") where isReadOnly && target?.query != APIClient.currentQuery:
+            return APIRoutes.answer(await loop.status())
+        case (.GET, "/v1/status"): return APIRoutes.answer(await CurrentStatus(loop: loop).document())
         case (.GET, "/v1/verdict"): return await verdict(target?.queryItems ?? [])
         case (.GET, "/v1/explain"): return await explain(target?.queryItems ?? [])
         case (.GET, "/v1/sensors"): return APIRoutes.answer(await loop.sensors())

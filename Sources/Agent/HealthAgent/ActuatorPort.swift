@@ -29,8 +29,14 @@ package struct Actuators: Sendable {
     package var voice: any ActuatorPort
     /// Power-offs.
     package var fencer: any ActuatorPort
+    /// The CIB's revision, for somebody who asks for the status.
+    package var eye: any ActuatorPort
 
-    package init(hand: any ActuatorPort, voice: any ActuatorPort, fencer: any ActuatorPort) {
+    /// - Parameter eye: nil to share `voice`.
+    package init(
+        hand: any ActuatorPort, voice: any ActuatorPort, fencer: any ActuatorPort, eye: (any ActuatorPort)? = nil
+    ) {
+        self.eye = eye ?? voice
         self.hand = hand
         self.voice = voice
         self.fencer = fencer

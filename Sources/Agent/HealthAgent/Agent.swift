@@ -157,7 +157,7 @@ package struct Agent: Sendable {
         let loop = await AgentRuntime(
             settings: AgentSettings(configuration),
             time: AgentTime(now: MonotonicClock.now, wall: WallClock.now, boot: boot, nonce: AgentTime.randomNonce),
-            actuators: Actuators(hand: connection(), voice: connection(), fencer: connection()),
+            actuators: Actuators(hand: connection(), voice: connection(), fencer: connection(), eye: connection()),
             store: store, journal: journal, logger: logger, history: history,
             // Longer than the actuator's deadline, whose error names the command that hangs.
             patience: OrderPatience(total: min(configuration.cluster.callDeadline + .seconds(2), .seconds(20))),

@@ -31,6 +31,7 @@ package actor AgentRuntime {
     private var timers: [CommandID: Task<Void, Never>] = [:]
     private var waiters: [Int: Waiter] = [:]
     private var lastWaiter: Int = 0
+    private var isAskingRevision: Bool = false
     private var isStopped: Bool = false
 
     package init(
@@ -85,6 +86,27 @@ package actor AgentRuntime {
         send(.heartbeat)
         await wait { !self.agent.machine.isHeartbeatRunning }
         hints?.update(agent.machine, at: time.now())
+    }
+
+    /// Returns when the view is as new as this call, or reading it has failed. However many wait, one question is in flight.
+    func refreshView() async {
+        let calledAt: MonotonicInstant = time.now()
+        while !isStopped, !Task.isCancelled, !agent.machine.knowsCluster(since: calledAt) {
+            guard isAskingRevision else {
+                isAskingRevision = true
+                Task { await askRevision() }
+                return await wait { self.agent.machine.knowsCluster(since: calledAt) }
+            }
+            await wait { !self.isAskingRevision }
+        }
+    }
+
+    private func askRevision() async {
+        let askedAt: MonotonicInstant = time.now()
+        let reply: Reply
+        do { reply = .revision(try await actuators.eye.revision()) } catch { reply = .failed(error) }
+        isAskingRevision = false
+        send(.revisionChecked(reply, askedAt: askedAt))
     }
 
     /// Returns when no request is in flight.

@@ -22,6 +22,8 @@ package enum AgentEvent: Sendable {
     case heartbeat
     case report(ProbeReport)
     case reply(RequestID, Reply)
+    /// The driver has asked for the CIB's revision between two heartbeats. Unless it is that of the view, a read follows.
+    case revisionChecked(Reply, askedAt: MonotonicInstant)
 
     case command(CommandID, OperatorCommand)
     /// The operator has waited long enough for the cluster. A mutation or a state write is still awaited.

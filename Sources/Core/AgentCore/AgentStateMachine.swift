@@ -170,6 +170,12 @@ package struct AgentStateMachine {
     /// How much longer moving services are left alone; nil if none are.
     package func quietTime(at now: MonotonicInstant) -> Duration? { quiet.remaining(at: now) }
 
+    /// The view has been read or confirmed since then, or reading it has failed.
+    package func knowsCluster(since instant: MonotonicInstant) -> Bool {
+        [cluster.view?.observedAt, cluster.unchangedAt].contains { $0.map { $0 >= instant } == true }
+            || cluster.hasFailed(since: instant)
+    }
+
     /// What an operator's command is waiting for.
     package func delay(at now: MonotonicInstant) -> String {
         let action: ActuatorWait? = pending.flatMap {
@@ -212,6 +218,11 @@ package struct AgentStateMachine {
         case .heartbeat: beginHeartbeat()
         case .report(let report): received(report)
         case .reply(let id, let reply): received(reply, to: id)
+        case .revisionChecked(let reply, let askedAt):
+            cluster.revisionChecked(reply, askedAt: askedAt)
+            guard cluster.needsRead(every: nil, at: now) else { return }
+            isWakeQueued = true
+            out.add(.wakeSoon)
         case .command(let id, let command): execute(command, id)
         case .commandTimedOut(let id): timeOut(id)
         case .reloaded(let next): reload(next)

@@ -18,7 +18,7 @@ struct DaemonPoller: Sendable {
         do throws(APIError) {
             // The ledger first, so that the status describes the cluster after each of its entries.
             let ledger: LedgerDocument = try APIClient.decode(LedgerDocument.self, await daemon.get("/v1/ledger"))
-            var status: StatusDocument = try await daemon.status()
+            var status: StatusDocument = try APIClient.decode(StatusDocument.self, await daemon.get("/v1/status"))
             let closed: Set<String> = state.closed(in: status)
             if closed != endings.ids, status.problems != nil {
                 let events: EventsDocument = try APIClient.decode(EventsDocument.self, await daemon.get("/v1/events"))

@@ -55,6 +55,56 @@ import Testing
         }
     }
 
+    private func protectedPair(hand: (SimulatedCluster) -> any ActuatorPort = { $0 }) async -> AgentStage {
+        let stage = await AgentStage(hand: hand)
+        stage.cluster.change { $0.revision = "0.7.1" }
+        for _ in 0..<2 { await stage.settle() }
+        #expect(await stage.loop.status().protection?.state == .protected)
+        return stage
+    }
+
+    private func crashPeer(_ stage: AgentStage) {
+        stage.cluster.change { ($0.revision, $0.online) = ("0.7.2", ["a"]) }
+        stage.clock.advance(.milliseconds(1))
+    }
+
+    @Test(arguments: ["", ".ro"]) func statusShowsAChangeBeforeTheNextHeartbeat(suffix: String) async throws {
+        let stage = await protectedPair()
+        try await serve(stage) { _, socket in
+            let client = APIClient(socket: socket + suffix)
+            while (try? await client.sensors()) == nil { await Task.yield() }
+            let before = try await client.status()
+            #expect(before.protection?.state == .protected && stage.cluster.takeVerbs() == ["revision"])
+            crashPeer(stage)
+            let after = try await client.status()
+            #expect(after.protection?.summary == "b is offline (mode: act)")
+        }
+    }
+
+    @Test func theMonitorsPollsCostPacemakerNothing() async throws {
+        let stage = await protectedPair()
+        try await serve(stage) { _, socket in
+            while (try? await APIClient(socket: socket + ".ro").get("/v1/status")) == nil { await Task.yield() }
+            #expect(stage.cluster.takeVerbs() == [])
+        }
+    }
+
+    @Test func aViewThatCannotBeConfirmedIsNotProtected() async throws {
+        var port: StallingPort?
+        let stage = await protectedPair {
+            port = StallingPort($0)
+            return port ?? $0
+        }
+        port?.stall()
+        crashPeer(stage)
+        try await serve(stage) { client, _ in
+            let status = try APIClient.decode(StatusDocument.self, try await client.get("/v1/status"))
+            #expect(status.protection?.state == .notProtected && status.protection == Protection(status))
+            #expect(status.protection?.crashRecovery == .unknown)
+        }
+        port?.release()
+    }
+
     @Test func explainTakesATimeAndANode() async throws {
         let stage = await AgentStage()
         await stage.loop.send(.started)
