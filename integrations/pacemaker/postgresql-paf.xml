@@ -50,7 +50,7 @@
                then-action="start" symmetrical="false"/>
     <!-- The standby may receive the primary's last records through this address. -->
     <rsc_order id="pg-demote-then-address" first="pg-clone" first-action="demote" then="pg-address"
-               then-action="stop" symmetrical="false"/>
+               then-action="stop" symmetrical="false" kind="Optional"/>
     <rsc_colocation id="pg-lag-with-primary" rsc="pg-lag" with-rsc="pg-clone" with-rsc-role="Promoted"
                     score="INFINITY" influence="false"/>
   </constraints>

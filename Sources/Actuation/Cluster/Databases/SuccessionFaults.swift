@@ -39,15 +39,20 @@ struct SuccessionFaults {
     /// The crash simulation would find this too, but later.
     var lackOfSuccessor: ReadinessCheck? {
         let replicas: [String] = copies.flatMap(\.nodes).filter { $0 != primary }
-        guard let primary, !replicas.isEmpty, !replicas.contains(where: succession.mayPromote) else { return nil }
+        guard let primary, !replicas.contains(where: succession.mayPromote) else { return nil }
+        let unstartable: String? = view.serving.map(\.name).first { record.instances[$0] == .unstartable }
         let diverged: String? = replicas.first { succession.lag[$0] == .diverged }
+        guard let node = diverged ?? replicas.first ?? unstartable else { return nil }
+        let isLasting: Bool = node == diverged || node == unstartable
+        let state: String =
+            node == diverged
+            ? "has commits that the primary lacks"
+            : isLasting ? "has failed to start" : "does not follow the primary, and would not be promoted"
         return ReadinessCheck(
-            CrashCheck.code, subject: primary, affects: .both, "\(record.resource) cannot fail over from \(primary)",
-            detail: diverged.map { "the copy on \($0) has commits that the primary lacks" }
-                ?? "the copy on \(replicas.listed) does not follow the primary, and would not be promoted",
-            remedy: diverged.map { "Run forewarn rejoin on \($0)." }
-                ?? "If that lasts, check replication, and run forewarn rejoin on \(replicas[0]).",
-            commands: ["forewarn rejoin   # on \((diverged ?? replicas[0]).shellWord)"])
+            "replication", subject: record.clone, affects: .both, "\(record.resource) cannot fail over from \(primary)",
+            detail: "the copy on \(node) \(state)",
+            remedy: "\(isLasting ? "Run" : "If that lasts, check replication, and run") forewarn rejoin on \(node).",
+            commands: ["forewarn rejoin   # on \(node.shellWord)"])
     }
 }
 

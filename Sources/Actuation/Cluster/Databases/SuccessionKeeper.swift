@@ -44,19 +44,23 @@ package struct SuccessionKeeper {
         let old: Succession = record.succession
         var new: Succession = old
         new.apply(event, on: node, instances: record.instances, at: Int64(WallClock.now()))
-        let isReconfigured: Bool =
-            (new.lastPrimary, new.absences, new.distrustsReboot) != (old.lastPrimary, old.absences, old.distrustsReboot)
         // In this order the primary is never barred, and no copy is shown as current before it may take over.
         if node == new.lastPrimary { try await publishRight(of: node, new, record, cib) }
         // A configuration that is changed without quorum could later replace that of the majority.
-        if isReconfigured, PacemakerBoolean.holds(cib.tree["have-quorum"]) {
+        if !record.isStored(new), PacemakerBoolean.holds(cib.tree["have-quorum"]) {
             try await cluster.change(from: cib, to: record.storing(new))
+            // Pacemaker keeps the configuration with the highest version. Edits on a node that missed this must not outrank it.
+            if new.lastPrimary != old.lastPrimary || new.absences.keys.contains(where: { old.absences[$0] == nil }) {
+                let raise: String = XMLTree("cib", ["admin_epoch": "admin_epoch++"]).serialised
+                try await cluster.runner.succeed(PacemakerCommand(.cibadmin, ["--modify", "--xml-text", raise]))
+            }
         }
         for name in cib.memberNames {
             if name != node || node != new.lastPrimary { try await publishRight(of: name, new, record, cib) }
             guard new.lag[name] != old.lag[name] else { continue }
             try await cluster.publish(record.lagAttribute, as: new.lag[name]?.rawValue ?? "", of: name, in: cib)
         }
+        if event == .started, record.hasLostElection(on: node) { try await cluster.cleanUp(resource, on: node) }
     }
 
     private func publishRight(of node: String, _ new: Succession, _ record: SuccessionRecord, _ cib: CIBReading)

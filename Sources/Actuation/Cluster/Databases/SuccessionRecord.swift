@@ -44,12 +44,35 @@ package struct SuccessionRecord {
     var followingAttribute: String { "\(resource)-promotable" }
     var lagAttribute: String { resource + ReplicaLag.suffix }
     private var id: String { Self.idPrefix + resource }
+    private var hasStartBan: Bool { cib.section("constraints").contains { $0["id"] == "\(id)-alone" } }
 
     package var instances: [String: Succession.Instance] {
         cib.memberNames.reduce(into: [:]) { $0[$1] = instance(on: $1) }
     }
 
     package var hasPrimary: Bool { instances.values.contains(.promoted) }
+
+    /// PAF's promotion fails if a standby has received more WAL, and a restarted primary has received none. So the copies that
+    /// may not be promoted stay stopped until it is the primary again.
+    private func excludesStandbys(_ succession: Succession) -> Bool {
+        guard cib.primitives.contains(where: { $0["id"] == resource && $0["type"] == "pgsqlms" }), !hasPrimary,
+            let last = succession.lastPrimary
+        else { return false }
+        // A change in the middle of a demotion can block the stop of an address that is ordered after it.
+        guard hasStartBan || !["demote", "stop"].contains(latestOperation(on: last)?["operation"]) else { return false }
+        return [.stopped, .unpromoted].contains(instance(on: last)) && succession.followers.isSubset(of: [last])
+    }
+
+    /// Pacemaker does not try again by itself.
+    func hasLostElection(on node: String) -> Bool {
+        node == succession.lastPrimary && excludesStandbys(succession)
+            && cib.operations(of: resource, on: node).contains { $0["exit-reason"]?.contains("best candidate") == true }
+    }
+
+    func isStored(_ new: Succession) -> Bool {
+        (new.lastPrimary, new.absences, new.distrustsReboot, excludesStandbys(new))
+            == (succession.lastPrimary, succession.absences, succession.distrustsReboot, hasStartBan)
+    }
 
     /// The stored CIB with the configuration that `new` needs.
     func storing(_ new: Succession) -> XMLTree {
@@ -70,7 +93,12 @@ package struct SuccessionRecord {
                 let value: String = "\(absence.role.rawValue) \(absence.since)"
                 return XMLTree("nvpair", ["id": pairID, "name": absenceName(node), "value": value])
             }
-            replace(in: "constraints", id, with: new.lastPrimary.map { ban(except: $0, new.distrustsReboot) })
+            let promotion: XMLTree? = new.lastPrimary.map {
+                ban(id, role: cib.promotedRole, except: $0, distrusting: new.distrustsReboot)
+            }
+            let start: XMLTree? = new.lastPrimary.map { ban("\(id)-alone", role: nil, except: $0, distrusting: false) }
+            replace(in: "constraints", id, with: promotion)
+            replace(in: "constraints", "\(id)-alone", with: excludesStandbys(new) ? start : nil)
             replace(in: "alerts", "\(id)-alert", with: new.lastPrimary == nil ? nil : alert)
             replace(
                 in: "crm_config", "\(id)-absent",
@@ -82,19 +110,18 @@ package struct SuccessionRecord {
     private func absenceName(_ node: String) -> String { "\(resource)-left-behind-\(node)" }
 
     /// One rule, because Pacemaker 3 allows no second one in a location.
-    private func ban(except primary: String, _ distrustsReboot: Bool) -> XMLTree {
+    private func ban(_ id: String, role: String?, except primary: String, distrusting: Bool) -> XMLTree {
         var other: XMLTree = XMLTree(
             "expression", ["id": "\(id)-last", "attribute": "#uname", "operation": "ne", "value": primary])
-        if distrustsReboot {
+        if distrusting {
             let any: XMLTree = XMLTree(
                 "expression", ["id": "\(id)-any", "attribute": "#uname", "operation": "defined"])
             other = XMLTree("rule", ["id": "\(id)-nodes", "score": "0", "boolean-op": "or"], [other, any])
         }
         let behind: XMLTree = XMLTree(
             "expression", ["id": "\(id)-behind", "attribute": followingAttribute, "operation": "not_defined"])
-        let rule: XMLTree = XMLTree(
-            "rule", ["id": "\(id)-rule", "role": cib.promotedRole, "score": "-INFINITY", "boolean-op": "and"],
-            [other, behind])
+        var rule: XMLTree = XMLTree("rule", ["id": "\(id)-rule", "score": "-INFINITY"], [other, behind])
+        rule["role"] = role
         return XMLTree("rsc_location", ["id": id, "rsc": clone], [rule])
     }
 
@@ -108,15 +135,18 @@ package struct SuccessionRecord {
             ])
     }
 
+    /// A pending one has the call ID -1.
+    private func latestOperation(on node: String) -> XMLTree? {
+        cib.operations(of: resource, on: node).filter { $0["operation"] != "monitor" || $0["call-id"] != "-1" }
+            .max { UInt(bitPattern: Int($0["call-id"] ?? "") ?? 0) < UInt(bitPattern: Int($1["call-id"] ?? "") ?? 0) }
+    }
+
     private func instance(on node: String) -> Succession.Instance {
         let state: XMLTree? = cib.tree.child("status")?.children("node_state").first { $0["uname"] == node }
         guard state?["join"] == "member", !["offline", "0"].contains(state?["crmd"] ?? "0") else {
             return state?["expected"] == "down" ? .offline : .lost
         }
-        // A pending operation has the call ID -1.
-        let latest: XMLTree? = cib.operations(of: resource, on: node).filter {
-            $0["operation"] != "monitor" || $0["call-id"] != "-1"
-        }.max { UInt(bitPattern: Int($0["call-id"] ?? "") ?? 0) < UInt(bitPattern: Int($1["call-id"] ?? "") ?? 0) }
+        let latest: XMLTree? = latestOperation(on: node)
         switch (latest?["operation"], latest?["rc-code"]) {
         case ("promote", "0"), (_, "8"): return .promoted
         case ("promote", _), ("demote", _), ("start", "0"), ("monitor", "0"): return .unpromoted

@@ -57,7 +57,8 @@ struct MariaDBRejoin {
             let shared: GTID? = last(in: theirs, domain: domain)
             return last(in: own, domain: domain).flatMap { $0.number > shared?.number ?? 0 ? (shared, $0) : nil }
         }
-        let file: String = "/var/lib/mysql-discarded-\(Int64(WallClock.now())).sql"
+        let folder: String = try await server.query("SELECT @@datadir").first?.first ?? ""
+        let file: String = "\(folder)forewarn-discarded-\(Int64(WallClock.now())).sql"
         let named: [String] = ranges.map { ($0.shared.map { "after \($0.text), " } ?? "") + "up to \($0.last.text)" }
         console.say(
             "\(server.id): every database on \(local) is replaced with a dump of the primary on \(primary). "

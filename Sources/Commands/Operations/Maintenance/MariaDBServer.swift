@@ -80,8 +80,8 @@ struct MariaDBServer {
             ["bash", "-c", whole, "bash"] + arguments, input: Array(input.utf8), deadline: DatabaseUser.copyDeadline)
         guard result.succeeded else {
             throw OperationsError(
-                "\(id): MariaDB refused (\(result.complaint)). Check the replication account's privileges against the databases guide, "
-                    + "and run forewarn rejoin again.")
+                "\(id): a MariaDB command failed (\(result.complaint)). Correct this and run forewarn rejoin again. "
+                    + "The databases guide lists the privileges that the replication account needs.")
         }
         return String(decoding: result.output, as: UTF8.self)
     }
