@@ -49,7 +49,8 @@ class History:
             settings.change(node, {"policy": PACING})
         stickiness = ["--name", "resource-stickiness", "--update", str(self.plan.stickiness)]
         resources.command("crm_attribute", "--type", "rsc_defaults", *stickiness)
-        with self.subject.running():
+        with contextlib.ExitStack() as workload:
+            workload.enter_context(self.subject.running())
             wait_for("the cluster to be protected", lambda: self.operator.reasons() == [], 2 * PATIENCE, 1)
             last = Step(Kind.CRASH, self.chance.random() < 0.8)
             for step in (*self.plan.steps, Step(Kind.REPAIR), last):
@@ -58,6 +59,11 @@ class History:
             self.record.note(f"{len(self.subject.client.acknowledged)} writes; {len(self.operator.commands)} commands")
             for gap in self.operator.gaps:
                 self.record.note(f"the advice failed: {gap}")
+            # The lab ends here, so its resources need not be stopped one by one.
+            for node in running_nodes():
+                nodes.power(node, "off")
+            with contextlib.suppress(LabError):
+                workload.close()
 
     def take(self, step: Step) -> None:
         with contextlib.suppress(LabError):
@@ -96,8 +102,8 @@ class History:
             self.break_replication(node, step.kind)
         self.settle()
 
-    def command(self, node: str, verb: str) -> None:
-        done = agent.command(node, verb, timeout=3 * PATIENCE)
+    def command(self, node: str, *words: str) -> None:
+        done = agent.command(node, *words, timeout=3 * PATIENCE)
         say("".join(f"    {line}\n" for line in (done.stdout + done.stderr).splitlines()).rstrip())
 
     def settle(self) -> None:
@@ -150,6 +156,8 @@ class History:
         if kind is Kind.SUDDEN_LOSS:
             time.sleep(0.5)
             return self.crash(primary, since)
+        if kind is Kind.HASTY_DRAIN:
+            return self.command(primary, "drain", "--timeout=30s")
         if kind is Kind.CUT:
             self.subject.disconnect_replicas(primary)
         if not within(45, lambda: not is_protected()):

@@ -105,6 +105,8 @@ class Operator:
         say(f"  {command.node}# {' '.join(words)}")
         done = nodes.enter(command.node, words, timeout=PATIENCE_SECONDS, check=False)
         text: str = done.stdout + done.stderr
+        if "doctor" in words:
+            text = re.split(r"^(?:WARN|OK) ", text, flags=re.MULTILINE)[0]
         for line in text.splitlines():
             say(f"    {line}")
         if "doctor" not in words:

@@ -19,6 +19,8 @@ class Kind(enum.Enum):
     STALL = "stall replication"
     # The primary crashes before anything can notice that its last writes did not replicate.
     SUDDEN_LOSS = "lose the last writes"
+    # The same, but the primary is drained.
+    HASTY_DRAIN = "drain just after a stall"
     DAEMON_RESTART = "daemon restart"
     # The guest goes on to write to a copy of its disk.
     PIVOT = "pivot"
@@ -57,6 +59,7 @@ INCIDENTS: dict[str, Plan] = {
     "stale-first": Plan(1000, (Step(Kind.DRAIN), Step(Kind.POWER_CUT, on_primary=False), Step(Kind.UNDRAIN))),
     "diverged": Plan(1000, (Step(Kind.SUDDEN_LOSS), Step(Kind.REPAIR), Step(Kind.DRAIN))),
     "cut-off": Plan(2000, (Step(Kind.CUT), Step(Kind.CRASH))),
+    "hasty": Plan(1000, (Step(Kind.HASTY_DRAIN),)),
     "pivot": Plan(1000, (Step(Kind.PIVOT), Step(Kind.CRASH))),
 }
 

@@ -15,8 +15,8 @@ from fwtest import results, selection
 SEEDS = range(1, int(os.environ.get("FOREWARN_HISTORY_SEEDS") or 5) + 1)
 INCIDENTS = {
     "pgsql": ["drained", "cut-off"],
-    "paf": ["drained", "cut-off", "diverged"],
-    "mariadb": ["drained", "stale-first", "cut-off", "diverged"],
+    "paf": ["drained", "cut-off", "diverged", "hasty"],
+    "mariadb": ["drained", "stale-first", "cut-off", "diverged", "hasty"],
     "galera": ["drained"],
     "redis": ["drained", "cut-off", "diverged"],
     "guest": ["pivot"],
