@@ -7,7 +7,7 @@ ifndef SIDE_BY_SIDE
 endif
 .PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-numbers drill-long soak endurance chaos judge backtest bench throughput simulate sweep latency footprint fuzz model oracle \
 	lint format clean release recovery demo demo-programs test-packages core-test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check \
-	image test-kubernetes test-kubelet test-slurm
+	history image test-kubernetes test-kubelet test-slurm
 
 # `make test-full` is `make test` with more tests, so together they run each test once.
 FULL := $(filter test-full,$(MAKECMDGOALS))
@@ -50,6 +50,8 @@ MEASURE := .build/release/forewarn-measure
 LABS ?= 3
 # Of `make image`.
 IMAGE ?= localhost/forewarn
+# Of `make history`, for each workload.
+HISTORIES ?= 5
 # Of `make simulate`.
 SEEDS ?= 1000
 # The lab is torn down whatever happens, also when make is interrupted; one that is up already is somebody else's.
@@ -198,6 +200,9 @@ drill: LABS = 2
 drill: test-packages installed ## release build, each drill once; resumes after a failure or interruption; SHARE=2/5 runs a fifth
 	@if lab/tools/possible; then lab/lab all --build $(BUILD)/installed --labs $(LABS) --resume --share $(or $(SHARE),1/1); else [ $$? -eq 2 ]; fi
 
+history: test-packages installed ## known incidents and HISTORIES=5 seeded ones on each real workload, until PROTECTED; resumes as drill does
+	@if lab/tools/possible; then FOREWARN_HISTORY_SEEDS=$(HISTORIES) lab/lab drill history --build $(BUILD)/installed --labs $(LABS) --resume; else [ $$? -eq 2 ]; fi
+
 drill-numbers: test-packages installed ## moves, migrations and fencings, each paired with the same by hand
 	@if lab/tools/possible; then $(WITH_LAB) lab/lab drill vm-heat --build $(BUILD)/installed --numbers drill; else [ $$? -eq 2 ]; fi
 
@@ -236,7 +241,7 @@ test-debian13: deb ## the packages in a Debian 13 root: the core drills on Pacem
 test-rpm: rpm ## the RPM packages installed, upgraded and removed in a temporary root
 	lab/checks/rpm-check deb rpm/packages
 
-test-el9: deb ## the drills heat and crash with the packaged programs on EL9's C library (needs micromamba)
+test-el9: deb ## four drills with the packaged programs on EL9's C library, libcurl and libarchive (needs micromamba)
 	@lab/tools/install-packages el9
 	lab/checks/el9.py deb
 

@@ -8,6 +8,7 @@ ROOT: Path = Path(__file__).resolve().parents[2]
 BUILD: str = ".build/release"
 RELEASES: tuple[str, ...] = ("0.1.0", "0.2.0", "0.3.0")
 DRILL_SHARES: int = 4
+WORKLOADS: tuple[str, ...] = ("pgsql", "paf", "mariadb", "galera", "redis", "guest")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,6 +56,7 @@ PARTS: list[Part] = [
     Part("fuzz-formats", "lab/fuzz 60 'format-.*'", "make packages"),
     Part("fuzz-others", "lab/fuzz 60 '(?!format-).*'", "make packages"),
     *(Part(f"drill-{number}", f"make drill SHARE={number}/{DRILL_SHARES}") for number in range(1, DRILL_SHARES + 1)),
+    *(with_programs(f"history-{name}", f"lab/lab drill history:{name}:1 --build {BUILD}") for name in WORKLOADS),
     with_programs("endurance", "lab/checks/fence-endurance --cycles 1000"),
     with_programs("endurance-lossy", "lab/checks/fence-endurance --cycles 1000 --loss 20 --lanes 24"),
     Part("readme", "lab/checks/readme-check"),

@@ -67,8 +67,8 @@ def remove(configuration: ElementTree.Element) -> None:
     wait_idle()
     # It stays while a copy is known to be behind.
     for name in cluster.preferences("forewarn-primary-"):
-        for element in ("rsc_location", name), ("alert", f"{name}-alert"), ("cluster_property_set", f"{name}-absent"):
-            text = '<{} id="{}"/>'.format(*element)
+        for tag, suffix in ("rsc_location", ""), ("alert", "-alert"), ("cluster_property_set", "-absent"):
+            text = f'<{tag} id="{name}{suffix}"/>'
             nodes.enter(cluster.living(), ["cibadmin", "--delete", "--xml-text", text], check=False)
     for element in configuration.findall("constraints/*") + resources:
         command("cibadmin", "--delete", "--xml-text", f'<{element.tag} id="{element.attrib["id"]}"/>')
