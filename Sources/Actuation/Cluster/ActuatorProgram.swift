@@ -100,7 +100,8 @@ package struct ActuatorProgram: Sendable {
         crashes = CrashWatch(runner: runner, clock: clock)
         service = ActuatorService(
             runner: runner, clock: clock, ledger: ledger, fenceTimeoutSeconds: settings.fenceTimeoutSeconds,
-            logger: logger, guests: guests, crashes: crashes, addresses: HostAddresses.read)
+            logger: logger, guests: guests, crashes: crashes, addresses: HostAddresses.read,
+            outside: OutsideGuestWatch(runner: runner, socket: settings.socketPath, logger: logger))
     }
 
     /// Serves until SIGTERM or SIGINT.

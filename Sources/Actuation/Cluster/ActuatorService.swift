@@ -18,6 +18,7 @@ package struct ActuatorService: Sendable {
     private let tester: FencingTester
     private let guestBan: GuestBan
     private let migrations: MigrationRetry
+    private let outside: OutsideGuestWatch?
     private let logger: Logger
     private let failures = Failures()
 
@@ -29,9 +30,11 @@ package struct ActuatorService: Sendable {
     package init(
         runner: any CommandRunner, clock: ActuatorClock, ledger: FencingLedger, fenceTimeoutSeconds: Int,
         logger: Logger,
-        guests: GuestWatch? = nil, crashes: CrashWatch? = nil, addresses: (@Sendable () -> [String])? = nil
+        guests: GuestWatch? = nil, crashes: CrashWatch? = nil, addresses: (@Sendable () -> [String])? = nil,
+        outside: OutsideGuestWatch? = nil
     ) {
-        reader = ClusterReader(runner: runner, now: clock.now, guests: guests, crashes: crashes)
+        self.outside = outside
+        reader = ClusterReader(runner: runner, now: clock.now, guests: guests, crashes: crashes, outside: outside)
         guestBan = GuestBan(runner: runner, clock: clock)
         migrations = MigrationRetry(runner: runner, reader: reader, clock: clock) {
             await guests?.hasArrived($0, on: $1) ?? false
@@ -93,9 +96,14 @@ package struct ActuatorService: Sendable {
         case .readHealth: .health(try await health.read())
         case .preview(let request): .preview(try await simulator.preview(request))
         case .testFencing(let node): .fencingTest(try await tester.test(node))
-        case .state(let statement): .statements(try await statements.write(statement))
+        case .state(let statement): .statements(try await state(statement))
         default: .outcome(log(try await act(verb), verb))
         }
+    }
+
+    private func state(_ statement: PeerStatement) async throws(ClusterError) -> [String: String] {
+        await outside?.follow(statement)
+        return try await statements.write(statement)
     }
 
     private func act(_ verb: ActuatorVerb) async throws(ClusterError) -> ActionOutcome {

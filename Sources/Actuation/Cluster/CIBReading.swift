@@ -125,6 +125,14 @@ package struct CIBReading: Sendable {
         section("nodes").filter { $0["type"] != "remote" }.compactMap { $0["uname"] ?? $0["id"] }
     }
 
+    /// Since Pacemaker 2.1.7 `crmd` is the time at which the node came online, or 0.
+    package var onlineMembers: [String] {
+        let states: [XMLTree] = tree.child("status")?.children("node_state") ?? []
+        return memberNames.filter { name in
+            states.contains { $0["uname"] == name && !["offline", "0"].contains($0["crmd"] ?? "0") }
+        }
+    }
+
     var hasSeveralPeers: Bool { memberNames.count > 2 }
 
     func nodeEntry(_ node: String) -> XMLTree? {

@@ -10,6 +10,7 @@ package actor ClusterReader {
     private let hasQuorumDevice: @Sendable () -> Bool
     private let guests: GuestWatch?
     private let crashes: CrashWatch?
+    private let outside: OutsideGuestWatch?
     private var unprobed: UnprobedGuests = UnprobedGuests()
     private var localNode: (name: String, askedAt: MonotonicInstant)?
     /// For so long the name stands: the one of before may be that of the other node now.
@@ -23,9 +24,9 @@ package actor ClusterReader {
     package init(
         runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant,
         wall: @escaping @Sendable () -> Date = { Date() }, hasQuorumDevice: (@Sendable () -> Bool)? = nil,
-        guests: GuestWatch? = nil, crashes: CrashWatch? = nil
+        guests: GuestWatch? = nil, crashes: CrashWatch? = nil, outside: OutsideGuestWatch? = nil
     ) {
-        (self.guests, self.crashes) = (guests, crashes)
+        (self.guests, self.crashes, self.outside) = (guests, crashes, outside)
         self.hasQuorumDevice = hasQuorumDevice ?? { TotemTimes.read().mayHaveQuorumDevice }
         self.runner = runner
         self.now = now
@@ -72,6 +73,15 @@ package actor ClusterReader {
         view.guests = await guests?.observe(layout) ?? layout?.guests.map(\.view)
         let suffix = GuestWatch.revisionSuffix(of: view.guests)
         view.revision?.append(suffix)
+        if let outside {
+            let running: String = await outside.revisionSuffix
+            view.revision?.append(running)
+            if let own = await outside.report(in: view, cib),
+                let index = view.nodes.firstIndex(where: { $0.name == local })
+            {
+                view.nodes[index].outsideGuests = own
+            }
+        }
         if let crashes {
             let faults: [ReadinessCheck] = await crashes.observe(view, cib)
             view.faults = faults.isEmpty ? nil : faults
@@ -87,7 +97,9 @@ package actor ClusterReader {
         guard head.name == "cib", let revision = CIBReading.revision(of: head) else {
             throw ClusterError(.unreadableAnswer, "cibadmin did not report the CIB's version.")
         }
-        return await revision + GuestWatch.revisionSuffix(of: guests?.guests) + (crashes?.revisionSuffix ?? "")
+        let running: String = await outside?.revisionSuffix ?? ""
+        return await revision + GuestWatch.revisionSuffix(of: guests?.guests) + running
+            + (crashes?.revisionSuffix ?? "")
     }
 
     /// The name of this node as Pacemaker knows it.
@@ -192,6 +204,7 @@ extension NodeView {
             attributes: permanent.merging(transient) { _, newer in newer }
                 .filter { ReplicationReading.isAnswer($0.key) || declared.contains($0.key) })
         lastFencing = node.lastFencing
+        outsideGuests = RunningGuests.reported(in: transient)
         attributes.merge(HANAReading.syncStatus(of: permanent.merging(transient) { $1 }, in: cib)) { $1 }
         // An agent inside a bundle writes to its guest node, unless container-attribute-target is "host".
         for guest in bundleHosts.filter({ $0.value == node.name }).keys.sorted() {

@@ -32,7 +32,9 @@ enum FencingCheck {
         guard mark.owner == StandbyMark.agentOwner, mark.id == nonce else {
             return "The standby of \(target) was set by \(mark.displayName) for another cause (\(mark.reason))."
         }
-        let active = view.resources.filter { $0.isWorkload && $0.nodes.contains(target) }.map(\.id)
+        let active =
+            view.resources.filter { $0.isWorkload && $0.nodes.contains(target) }.map(\.id)
+            + (node.outsideGuests ?? [])
         guard active.isEmpty else {
             return "\(target) still runs \(active.sorted().joined(separator: ", "))."
         }

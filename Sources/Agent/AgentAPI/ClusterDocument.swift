@@ -102,6 +102,8 @@ package struct NodeDocument: Codable, Equatable, Sendable {
     package var permanentHealth: String
     /// nil if Pacemaker remembers none, and from an older agent.
     package var lastFencing: FencingRecord?
+    /// The libvirt guests that run there outside the cluster, by the node's own report; nil without one.
+    package var outsideGuests: [String]?
 
     /// By an operator's `forewarn drain` or `leave`.
     package var isDrained: Bool {
@@ -111,6 +113,7 @@ package struct NodeDocument: Codable, Equatable, Sendable {
     package init(_ node: NodeView) {
         name = node.name
         lastFencing = node.lastFencing
+        outsideGuests = node.outsideGuests
         online = node.online
         unclean = node.unclean
         standby = node.standby

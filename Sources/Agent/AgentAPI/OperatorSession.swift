@@ -71,9 +71,10 @@ package final class OperatorSession {
         case leaving
     }
 
-    /// - Parameter otherGuests: the risk from guests outside the cluster on a node, given its name and whether it is this one.
+    /// - Parameter otherGuests: the risk from guests outside the cluster on a node, given its name and the status.
     package func drain(
-        rollsBack: Bool, goal: DrainGoal = .empty, otherGuests: (String, Bool) async -> String? = { _, _ in nil }
+        rollsBack: Bool, goal: DrainGoal = .empty,
+        otherGuests: (String, StatusDocument) -> String? = { _, _ in nil }
     ) async throws(APIError) -> CommandOutcome {
         let before: StatusDocument = try await command.client.status()
         if node == OperatorRequest.thisNode { request.node = before.node }
@@ -107,7 +108,7 @@ package final class OperatorSession {
         } else if request.duration != nil, wasInStandby {
             progress("--for was not applied, because \(node) was already drained")
         }
-        if risk == nil { risk = await otherGuests(node, node == before.node) }
+        if risk == nil, let after { risk = otherGuests(node, after) }
         done.elapsedMilliseconds = elapsed
         switch command.format {
         case .json: command.print(json: DrainResult(line: done, isSafe: risk == nil))

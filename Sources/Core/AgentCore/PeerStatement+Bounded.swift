@@ -25,7 +25,7 @@ extension PeerStatement {
             (word.relayed, word.notifies, word.link, word.scoreWithoutBMC, word.hostsUPS) = (nil, nil, nil, nil, nil)
             // There is room for two of the three.
             word.why =
-                nextValue == nil
+                nextValue == nil && stopsGuests == nil
                 ? why.map { StatementReason.plain($0, limit: PeerStatement.longestWhyBesideReason) } : nil
         }
         if word.scoreWithoutBMC != nil {

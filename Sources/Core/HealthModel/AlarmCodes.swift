@@ -25,6 +25,7 @@ extension Alarm.Code {
     package static let fenceDeviceFailed: Alarm.Code = Alarm.Code(rawValue: "fence-device-failed")
     package static let fencingTestFailed: Alarm.Code = Alarm.Code(rawValue: "fencing-test-failed")
     package static let fencingUnverified: Alarm.Code = Alarm.Code(rawValue: "fencing-unverified")
+    package static let guestOutsideCluster: Alarm.Code = Alarm.Code(rawValue: "guest-outside-cluster")
     package static let healthUnknown: Alarm.Code = Alarm.Code(rawValue: "health-unknown")
     package static let heartbeatFailed: Alarm.Code = Alarm.Code(rawValue: "heartbeat-failed")
     package static let historyUnwritable: Alarm.Code = Alarm.Code(rawValue: "history-unwritable")

@@ -73,6 +73,8 @@ package struct AlarmFacts: Sendable {
         .fenceDeviceFailed: AlarmFacts("a fence device has failed", "Run forewarn doctor."),
         .fencingTestFailed: AlarmFacts("a fencing test has failed", "Run forewarn doctor."),
         .fencingUnverified: AlarmFacts("fencing is not verified", "Run forewarn doctor."),
+        .guestOutsideCluster: AlarmFacts(
+            "a guest runs outside the cluster", "Run forewarn protect vm with its name, or shut it down.", [.shared]),
         .healthUnknown: AlarmFacts(
             "the node's health is unknown",
             "Run forewarn status to find the probe. For a hung BMC, run forewarn bmc reset.",

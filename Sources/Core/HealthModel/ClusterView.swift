@@ -179,6 +179,8 @@ package struct NodeView: Codable, Equatable, Sendable {
     package var lastFencing: FencingRecord?
     /// What `ResourceView.utilization` counts against.
     package var capacity: [String: Int]?
+    /// The libvirt guests that run there outside the cluster, by the node's own report; nil without one.
+    package var outsideGuests: [String]?
 
     package init(
         name: String, id: String, online: Bool, unclean: Bool, standby: Bool, maintenance: Bool, pending: Bool,

@@ -24,6 +24,8 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var nextValue: Int?
     /// Set by a vacated node that must be switched off: the peer decides.
     package var powerOff: PowerOffRequest?
+    /// Its power-off waits for guests outside the cluster, which its own actuator is to have shut down. nil is no.
+    package var stopsGuests: Bool?
     /// A person holds this node: nothing is to move off it or onto it by itself. nil is no.
     package var hold: Bool?
     /// The last planned move that this node made, for a day: an intent may come and go between two readings of a peer.

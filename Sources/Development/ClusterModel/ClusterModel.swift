@@ -20,6 +20,7 @@ package struct ClusterModel: Equatable, Sendable {
         /// Of resource agents.
         package var attributes: [String: String] = [:]
         package var fencingProved: Bool = true
+        package var outsideGuests: [String]?
 
         package init(_ name: String) { self.name = name }
 

@@ -21,6 +21,7 @@ struct ModelReader {
                     standbyMark: node.standbyMark, statement: node.statement, attributes: attributes(of: node))
             }, resources: resources, fencePaths: fencePaths, replicated: model.replicated, paths: model.paths,
             constraints: model.services.flatMap(constraints), hasQuorumDevice: model.hasQuorumDevice)
+        for index in view.nodes.indices { view.nodes[index].outsideGuests = model.nodes[index].outsideGuests }
         let guests: [GuestView] = model.services.compactMap { service in
             var guest: GuestView? = service.guest
             guest?.readiness[service.at ?? ""] = nil

@@ -221,6 +221,8 @@ extension World {
             }
         case "state-file broken": change(name) { $0.port.isDiskBroken = true }
         case "state-file works": change(name) { $0.port.isDiskBroken = false }
+        case "outside-guest runs": cluster.with { $0[name]?.outsideGuests = ["vm2"] }
+        case "outside-guest ends": cluster.with { $0[name]?.outsideGuests = [] }
         case "unclean": cluster.with { $0[name]?.unclean = true }
         case "clean": cluster.with { $0[name]?.unclean = false }
         case "pending": cluster.with { $0[name]?.pending = true }

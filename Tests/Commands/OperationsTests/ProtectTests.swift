@@ -98,18 +98,6 @@ import Testing
             })
     }
 
-    @Test func runningGuestsAreComparedWithTheCluster() async throws {
-        let pair = try await SavedPair(SavedPair.service)
-        #expect(try GuestFiles.unmanaged(among: ["test"], in: pair.read()) == ["test"])
-        try await pair.shell(
-            #"""
-            virsh -c test:///default dumpxml test >vm.xml
-            add resources '<primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"/>'
-            crm_resource -r vm -p config -v $PWD/vm.xml
-            """#)
-        #expect(try GuestFiles.unmanaged(among: ["test"], in: pair.read()) == [])
-    }
-
     @Test(arguments: ["", "a b", "../x", "-x", "12", "a;b", "bür", String(repeating: "a", count: 65)])
     func aNameThatIsNoPlainWordIsRefused(name: String) {
         #expect(throws: OperationsError.self) { try GuestRequest(name: name).validate() }

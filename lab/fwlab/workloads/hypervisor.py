@@ -110,6 +110,8 @@ def running(domain: str | None, is_mirrored: bool) -> Iterator[None]:
             for name in ("vm1", "vm2"):
                 definition(node, name).unlink(missing_ok=True)
             if nodes.running(node):
+                # A guest that was killed together with libvirt would still count as running.
+                nodes.enter(node, ["sh", "-c", "rm -f /run/libvirt/qemu/*.xml"])
                 set_tcp(node, earlier[node])
 
 

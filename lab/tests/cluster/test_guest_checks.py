@@ -3,14 +3,15 @@
 import json
 
 import pytest
-from fwlab import agent, profile
+from fwlab import agent, bmc, monitor, profile
 from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.workloads import hypervisor, resources, vm
 from fwlab.workloads.resources import PATIENCE
 
 from .protect_refusals import DOMAIN, guest
-from .steps import expect, wait_plan, wait_protected, wait_status
+from .steps import expect, memory_error, wait_plan, wait_protected, wait_status
+from .test_defaults import HOOK
 
 OPERATOR: str = "setpriv --reuid 65534 --regid 65534 --groups forewarn-read,forewarn-admin"
 PROTECT: str = f"protect vm {vm.NAME} --transport tcp --apply"
@@ -34,12 +35,43 @@ def test_guest_checks(drill: Drill) -> None:
         undo_after_editing(drill, peer)
 
 
+@pytest.mark.seconds(90)
+@pytest.mark.xdist_group("heavy")
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+def test_vm_outside(drill: Drill) -> None:
+    """Only one node has libvirt. Its guest outside the cluster is named, and shut down before the power-off."""
+    host = drill.active()
+    peer = profile.other(host)
+    drill.check("NOT SAFE" not in expect(drill, host, f"drain {peer} --require-safe", 0, "SAFE"), "it is not safe")
+    expect(drill, host, f"undrain {peer}", 0)
+    hypervisor.boot(host)
+    with monitor.running(host, HOOK), monitor.running(peer, HOOK):
+        drill.inject(f"vm2 runs on {host} outside the cluster")
+        hypervisor.define(host, DOMAIN.format(name="vm2", devices=""))
+        hypervisor.virsh(host, "start", "vm2")
+        for node in profile.PAIR:
+            wait_status(drill, node, f"{host} runs guests outside the cluster: vm2", timeout=40)
+            drill.check(complaints(node, "vm2") == ["warn"], f"doctor on {node} does not warn of vm2")
+        logs = [monitor.log(node) for node in profile.PAIR]
+        drill.until("the message", lambda: any("outside" in log.read_text() for log in logs), PATIENCE, 1)
+    memory_error(drill, host)
+    drill.served_by(peer)
+    log = nodes.directory(host) / "disk/log/forewarn/check-host.log"
+    drill.until("the request to shut down", lambda: "Asked vm2 to shut down" in log.read_text(), PATIENCE, 0.5)
+    # This guest ignores its power button.
+    drill.stays("vm2 has power", 20, lambda: nodes.running(host) and hypervisor.domains(host, "--state-running"), 1)
+    hypervisor.virsh(host, "destroy", "vm2")
+    drill.until(f"{host} to be powered off", lambda: bmc.power(host) == "off", PATIENCE, 1)
+
+
 def unseen_guest(drill: Drill, host: str) -> None:
-    """The cluster has no guest yet, so the nodes exchange no reports. Then libvirt stops, and the guest runs on."""
+    """The cluster has no guest yet. Then libvirt stops, and the guest runs on."""
     peer = profile.other(host)
     strict = f"drain {peer} --require-safe"
     with guest(peer, "vm2", is_running=True):
-        expect(drill, host, strict, 1, "NOT SAFE", f"Run forewarn drain on {peer}")
+        wait_status(drill, host, "outside the cluster: vm2")
+        expect(drill, host, strict, 1, "NOT SAFE", "vm2")
         hypervisor.kill(peer, "libvirtd")
         expect(drill, peer, strict, 1, "NOT SAFE", "vm2")
         expect(drill, peer, "leave", 1, "outside the cluster", "vm2")

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 import pytest
-from fwlab import health, monitor, profile
+from fwlab import health, profile
 from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.workloads import hypervisor, installed, resources, shared_disk, vm
@@ -11,7 +11,6 @@ from fwlab.workloads.resources import PATIENCE
 
 from .protect_refusals import changes_nothing
 from .steps import crash_and_fence, expect, wait_plan, wait_protected, wait_status
-from .test_defaults import HOOK
 from .test_guest_checks import PROTECT, complaints
 from .test_protect import migrate
 
@@ -92,12 +91,19 @@ def edit(node: str, old: str, new: str) -> None:
 def firmware_is_copied(drill: Drill) -> None:
     drill.check(len(installed.firmware(B)) == 2, f"{B} has only {installed.firmware(B)}")
     for path in installed.firmware(B):
-        path.write_bytes(path.read_bytes() + b"older")
-    for node in (A, B):
-        expect(drill, node, "check-host", 0)
-    for node in (A, B):
-        drill.check(complaints(node, f"{B} has an older copy") == ["warn"] * 2, f"doctor on {node} misses them")
-    update(drill, "copy the UEFI variables", "copy the TPM state")
+        path.write_bytes(path.read_bytes() + b"newer")
+    expect(drill, B, "check-host", 0)
+    reported(drill, A, "may be the newer one", "another copy")
+    drill.check(all(path.read_bytes().endswith(b"newer") for path in installed.firmware(B)), "a copy was replaced")
+    update(drill, "copy the UEFI variables", "copy the TPM state", ".diverged")
+    # swtpm replaces this file, so the guest does not notice the addition.
+    state = installed.firmware(A)[1]
+    original = state.read_bytes()
+    for content in (original + b"sealed", original):
+        state.write_bytes(content)
+        expect(drill, A, "check-host", 0, "No fault")
+        drill.check(installed.firmware(B)[1].read_bytes() == content, f"{B} keeps an older TPM state")
+        expect(drill, B, "check-host", 0, "No fault")
     for own, copy in zip(installed.firmware(A), installed.firmware(B), strict=True):
         drill.check(own.read_bytes() == copy.read_bytes(), f"{copy} differs")
         drill.check(copy.stat().st_mode & 0o077 == 0, f"others can read {copy}")
@@ -143,31 +149,88 @@ def second_disk(target: str) -> str:
     return "/run/lab/disk.xml"
 
 
-def pivot(drill: Drill, machine: vm.Machine) -> None:
-    with shared_disk.exported("second", 10811) as image, monitor.running(A, HOOK):
-        hypervisor.virsh(A, "blockcopy", vm.NAME, "vda", "--xml", second_disk("vda"), "--reuse-external", "--pivot")
-        reported(drill, A, "10811/second", "would restart with")
-        drill.until("the message", lambda: "10811/second" in monitor.log(A).read_text(), 150, 1)
-        changes_nothing(drill, B, UPDATE, 1, f"has changed on {A}")
-        update(drill, "name='second'")
+def pivot() -> None:
+    hypervisor.virsh(A, "blockcopy", vm.NAME, "vda", "--xml", second_disk("vda"), "--reuse-external", "--pivot")
+
+
+def is_banned(node: str) -> bool:
+    return f"forewarn-outdated-{vm.NAME}-on-{node}" in resources.command("cibadmin", "--query", "-o", "constraints")
+
+
+def saved(drill: Drill, text: str, is_present: bool = True) -> None:
+    """Both definitions follow the change, and PROTECTED returns, without a command."""
+
+    def is_saved() -> bool:
+        return all((text in hypervisor.definition(node, vm.NAME).read_text()) == is_present for node in (A, B))
+
+    drill.until(f"both definitions to follow {text}", lambda: is_saved() and not is_banned(B), PATIENCE, 0.5)
+    wait_protected(drill)
+
+
+def backup(drill: Drill) -> None:
+    """An overlay that only node-a has keeps the guest off node-b until it is merged."""
+    overlay = f"vda,file={installed.IMAGES}/overlay"
+    drill.inject("a backup by external snapshot")
+    hypervisor.virsh(A, "snapshot-create-as", vm.NAME, "--disk-only", "--no-metadata", "--diskspec", overlay)
+    drill.until(f"the ban from {B}", lambda: is_banned(B), 20, 0.2)
+    drill.mark("banned")
+    wait_status(drill, B, "NOT PROTECTED", "old disks")
+    hypervisor.virsh(A, "blockcommit", vm.NAME, "vda", "--active", "--pivot")
+    saved(drill, "overlay", is_present=False)
+
+
+def pivot_protected(drill: Drill) -> None:
+    with installed.guest(A) as machine, shared_disk.exported("second", 10811) as image:
+        protect(drill, machine)
+        drill.inject("a pivot")
+        pivot()
+        saved(drill, "second")
+        backup(drill)
+        machine.check_hosts(A)
         survives_crash(drill, machine)
         drill.note(f"{installed.check_disk(machine, image)} writes are on the new disk")
 
 
+def pivot_example(drill: Drill) -> None:
+    with shared_disk.exported("second", 10811) as image, vm.running(A, is_shared=True) as machine:
+        backup(drill)
+        drill.inject("a pivot")
+        pivot()
+        drill.until(f"the ban from {B}", lambda: is_banned(B), 20, 0.2)
+        machine.client.check_one_connection()
+        drill.inject(f"the guest fails, and restarts on {A}")
+        hypervisor.virsh(A, "destroy", vm.NAME)
+        drill.until("the restart", lambda: "second" in hypervisor.virsh(A, "dumpxml", vm.NAME), PATIENCE, 1)
+        machine.wait_on(A)
+        crash_and_fence(drill, A, B)
+        wait_status(drill, B, "old disks", "lose everything")
+        drill.stays(f"{B} has no guest", 10, lambda: not hypervisor.virsh(B, "list", "--all"), 1)
+        boot(drill, A)
+        machine.wait_on(A)
+        machine.check_hosts(A)
+        drill.note(f"{installed.check_disk(machine, image)} writes are on the new disk")
+        hypervisor.definition(B, vm.NAME).write_text(hypervisor.definition(A, vm.NAME).read_text())
+        expect(drill, B, "check-host", 0)
+        saved(drill, "second")
+
+
+@pytest.mark.seconds(200)
+@pytest.mark.parametrize("kind", ["protected", "example"])
+def test_vm_pivot(drill: Drill, kind: str) -> None:
+    """After a pivot, a snapshot or a commit the guest keeps running, and starts only on its current disks."""
+    (pivot_protected if kind == "protected" else pivot_example)(drill)
+
+
 def missed(drill: Drill, _: vm.Machine) -> None:
-    """A node that is off during a pivot neither starts the guest nor spreads its old definition."""
+    """A node that is off during a pivot is banned, and gets the new definition when it returns."""
     with shared_disk.exported("second", 10811):
         crash_and_fence(drill, B, A)
-        hypervisor.virsh(A, "blockcopy", vm.NAME, "vda", "--xml", second_disk("vda"), "--reuse-external", "--pivot")
-        expect(drill, A, UPDATE, 0, f"do not run on {B}", "Next:")
+        pivot()
+        drill.until(f"the ban from {B}", lambda: is_banned(B), 20, 0.2)
         boot(drill, B)
-        text = wait_status(drill, A, "NOT PROTECTED", "old disks", "forewarn protect vm")
-        text += expect(drill, A, "doctor", 1, "old disks")
-        drill.check("--delete" not in text and "Remove the constraint" not in text, "the advice is to remove the ban")
+        saved(drill, "second")
         disable(drill, A)
-        expect(drill, B, UPDATE, 0, f"{B}: update", f"may run on {B} again")
-        for node in (A, B):
-            drill.check("second" in hypervisor.definition(node, vm.NAME).read_text(), f"{node} has the old disk")
+        changes_nothing(drill, B, UPDATE, 0, "Nothing to change.")
         enable(drill)
 
 
@@ -198,8 +261,7 @@ def hardware(drill: Drill, machine: vm.Machine) -> None:
     """A hot-plugged disk, and more memory by `virsh edit`, which also lets the operator turn on autostart."""
     with shared_disk.exported("second", 10811):
         hypervisor.virsh(A, "attach-device", vm.NAME, second_disk("vdb"))
-        reported(drill, A, "disk vdb")
-        update(drill, "+ <target dev='vdb'")
+        saved(drill, "vdb")
         nodes.enter(A, ["env", "EDITOR=sed -i s/262144/327680/", "virsh", "edit", vm.NAME])
         hypervisor.virsh(A, "autostart", vm.NAME)
         reported(drill, A, "autostart")
@@ -210,23 +272,24 @@ def hardware(drill: Drill, machine: vm.Machine) -> None:
 
 
 def unsaved(drill: Drill, _: vm.Machine) -> None:
-    """No drain restarts a guest on its old disk, and a pivot can be saved while the peer's libvirt is down."""
+    """No drain restarts a guest on its old disk, and a pivot is saved while the peer's libvirt is down."""
     with shared_disk.exported("second", 10811):
         resources.command("crm_resource", "-r", vm.NAME, "--meta", "-p", "allow-migrate", "-v", "false")
-        hypervisor.virsh(A, "blockcopy", vm.NAME, "vda", "--xml", second_disk("vda"), "--reuse-external", "--pivot")
-        expect(drill, A, "check-host", 0, "would restart with")
-        wait_plan(drill, A, 1, "target-ready", "other disks")
         for node, address in ((A, "10.61.0.1"), (B, "10.61.0.2")):
             edit(node, "127.0.0.1", address)
+        pivot()
+        drill.until(f"the ban from {B}", lambda: is_banned(B), 20, 0.2)
+        wait_plan(drill, A, 1, vm.NAME)
         changes_nothing(drill, A, UPDATE, 1, f"listens on 10.61.0.2 on {B}")
-        edit(A, "10.61.0.1", "127.0.0.1")
         hypervisor.kill(B, "libvirtd")
-        expect(drill, A, UPDATE, 0, f"{A}: update", f"do not run on {B}", f"{B} is left out")
+        edit(A, "10.61.0.1", "127.0.0.1")
+        expect(drill, A, UPDATE, 0, f"{B} is left out")
+        drill.check(is_banned(B), f"{B} may start the guest on its old disk")
         hypervisor.start(B, "libvirtd")
 
 
 @pytest.mark.seconds(150)
-@pytest.mark.parametrize("change", [pivot, missed, iso, typo, hardware, unsaved])
+@pytest.mark.parametrize("change", [missed, iso, typo, hardware, unsaved])
 def test_vm_changed(drill: Drill, change: Callable[[Drill, vm.Machine], None]) -> None:
     """A change ends PROTECTED. One run of protect repairs that, and the guest then survives a crash."""
     with installed.guest(A) as machine:

@@ -28,20 +28,6 @@ package struct ClusterAccess: Sendable {
         }
     }
 
-    /// The running domains in the next report of a node's actuator, which reports only while the cluster has guests.
-    /// nil if no report comes, or if that node's libvirt does not answer.
-    package func domains(on node: String) async throws -> [String]? {
-        var exchange: ReportExchange = ReportExchange(runner: runner, slowdown: 1)
-        let start: MonotonicInstant = MonotonicClock.now()
-        while case let now = MonotonicClock.now(), start.age(at: now) < ReportExchange.timeToLive {
-            try await exchange.read(at: now)
-            guard let report: GuestReport = exchange.reports(at: now)?[node] else { return nil }
-            if report.isCurrent { return report.status.failure == nil ? report.inventory.domains.keys.sorted() : nil }
-            try await Task.sleep(for: .milliseconds(500))
-        }
-        return nil
-    }
-
     package func quorumDeviceVotes() async -> Bool { await QuorumDevice.votes(runner) == true }
 
     /// Has this node's fencer test every device that can fence `node`.

@@ -74,14 +74,14 @@ package struct ClusterGuests {
             let hosts: [String] = view.nodes.filter { $0.online && !banned.contains($0.name) }.map(\.name).filter(
                 reading.cib.memberNames.contains)
             for node in hosts where node != view.localNode && hosts.contains(view.localNode) {
-                let label: Substring = node.prefix { $0 != "." }
-                found[
-                    guest.remoteURI.replacing("%n", with: "\(label)\(guest.networkSuffix)\(node[label.endIndex...])")] =
-                    node
+                found[guest.uri(of: node)] = node
             }
         }
         return found
     }
+
+    /// How a migration of the guest would reach libvirt on another node.
+    package func uri(of node: String, for id: String) -> String? { layout?.guests.first { $0.id == id }?.uri(of: node) }
 
     package var failures: [Failure] {
         guests.filter { $0.source == view.localNode && $0.view.failedMigration != nil }.compactMap { guest in

@@ -93,10 +93,19 @@ package struct PlacementBlockers {
                 commands: ["drbdadm status"])
         }
         if ban.id.hasPrefix(GuestChecks.outdatedPrefix) {
+            let isProtected: Bool = ban.resources.contains { cib.options["forewarn-protect-\($0)"] != nil }
+            let runs: Bool = ManagedGuest.all(in: cib).contains { guest in
+                ban.resources.contains(guest.id) && cib.memberNames.contains { guest.isActive(on: $0) == true }
+            }
+            let repair: String =
+                !runs
+                ? "bring back the node that ran it last. To start it on the old disks instead, and lose everything "
+                    + "that it has written since its disks changed, run \(removal)"
+                : isProtected
+                    ? "let a running backup finish, or run forewarn protect vm with the guest's name on its node and then there"
+                    : "let a running backup finish, or copy the file from the guest's node and run forewarn check-host there"
             return Blocker(
-                kind: .temporaryBan,
-                text: "its definition on \(node) names old disks; run forewarn protect vm with the guest's name there",
-                commands: [])
+                kind: .temporaryBan, text: "its definition on \(node) names old disks; \(repair)", commands: [])
         }
         if ban.id.hasPrefix("cli-"), !isObserver(node) {
             return Blocker(

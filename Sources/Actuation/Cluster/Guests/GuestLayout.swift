@@ -14,6 +14,7 @@ struct GuestLayout: Sendable {
     private(set) var unsafeToRestart: Set<String> = []
     private let checked: GuestChecks
     private let checkRequest: String?
+    private var outdated: [String] = []
     /// Filesystem resource id to mount point.
     private var mounts: [String: [Substring]] = [:]
     /// The members of each group, colocation and ordering.
@@ -26,6 +27,24 @@ struct GuestLayout: Sendable {
         self.view = view
         checkRequest = cib.transientAttributes(of: view.localNode)[GuestChecks.request]
         checked = GuestChecks(of: view.localNode, in: cib)
+        for guest in ManagedGuest.all(in: cib) {
+            let bans: [String] = view.constraints.filter {
+                $0.id.hasPrefix(GuestChecks.outdatedPrefix) && $0.resources.contains(guest.id)
+            }.compactMap(\.node).filter { view.node(named: $0)?.online == true }
+            outdated += bans.map { "\(guest.id) on \($0) lacks \(guest[.disks] ?? "")" }
+            if guest[.unsaved] != nil {
+                outdated.append("\(guest.id) is unsaved on \(guests.first { $0.id == guest.id }?.source ?? "no node")")
+            }
+        }
+        for guest in guests where guest.source == view.localNode {
+            guard let own: [String] = checked.entries[guest.id]?.state, !own.isEmpty else { continue }
+            for peer in view.peers {
+                guard let copy = GuestChecks(of: peer.name, in: cib).entries[guest.id]?.state, copy != own else {
+                    continue
+                }
+                outdated.append("\(guest.id) on \(peer.name) has \(copy)")
+            }
+        }
         for case (let source?, let own) in Dictionary(grouping: guests.filter { !$0.migrates }, by: \.source) {
             let checks: GuestChecks = GuestChecks(of: source, in: cib)
             unsafeToRestart.formUnion(own.map(\.id).filter { checks.entries[$0]?.hasUnsavedDisks == true })
@@ -44,7 +63,7 @@ struct GuestLayout: Sendable {
     }
 
     /// A guest that has not been checked here; one that has moved, because libvirt then deletes the source's TPM state;
-    /// DRBD's ban of this node; and a request of `forewarn protect vm`.
+    /// a node with an old definition or firmware state; DRBD's ban of this node; and a request of `forewarn protect vm`.
     var reasonsToCheckHost: Set<String> {
         let settled: Set<String> = Set(view.resources.filter { $0.role == "Started" && $0.nodes.count == 1 }.map(\.id))
         let unchecked: [String] = guests.map(\.id).filter { checked.entries[$0] == nil }
@@ -53,7 +72,7 @@ struct GuestLayout: Sendable {
         let bans: [ConstraintView] = view.constraints.filter {
             $0.node == view.localNode && $0.id.hasPrefix("drbd-fence-by-handler-")
         }
-        return Set(unchecked + places + bans.map(\.id) + [checkRequest].compactMap(\.self))
+        return Set(unchecked + places + outdated + bans.map(\.id) + [checkRequest].compactMap(\.self))
     }
 
     /// False if the guest is unmanaged, or a location constraint keeps it, or a resource it follows, off the target.

@@ -24,6 +24,11 @@ struct Guest: Sendable {
 
     var id: String { view.resource }
     var migrates: Bool { view.migrationTimeout != nil }
+
+    func uri(of node: String) -> String {
+        let label: Substring = node.prefix { $0 != "." }
+        return remoteURI.replacing("%n", with: "\(label)\(networkSuffix)\(node[label.endIndex...])")
+    }
 }
 
 /// Finds the virtual machines in the CIB.

@@ -10,6 +10,8 @@ package actor GuestWatch {
     private var layout: GuestLayout?
     private var abort: ServiceSignal?
     private var check: ServiceSignal?
+    /// Starts the same service. Its path unit watches libvirt too, but misses a change while the service is ending.
+    private var changes: ServiceSignal?
     private let wakeUps: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) =
         AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
 
@@ -18,7 +20,7 @@ package actor GuestWatch {
         check: ServiceSignal? = nil
     ) {
         self.abort = abort
-        self.check = check
+        (self.check, changes) = (check, check)
         self.clock = clock
         self.survey = survey
         exchange = ReportExchange(runner: pacemaker, slowdown: survey.slowdown)
@@ -115,6 +117,7 @@ package actor GuestWatch {
     /// A failure to reach attrd needs no handling here: observations report it, and the reports expire.
     func round() async {
         guard let layout else { return }
+        changes?.update(reasons: Set([RunningGuests().stamp].compactMap { $0?.description }))
         let local = layout.view.localNode
         var (exchange, survey) = (exchange, survey)
         let isFirst = exchange.reports(at: clock.now()) == nil

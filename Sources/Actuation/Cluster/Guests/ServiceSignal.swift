@@ -14,6 +14,9 @@ struct ServiceSignal: Sendable {
         (self.service, self.logger) = (service, logger)
     }
 
+    /// Takes back a request that the service has not seen.
+    func withdraw() { try? FileName.remove(path) }
+
     /// Starts the service if one of the reasons is new.
     mutating func update(reasons: Set<String>) {
         defer { known = reasons }

@@ -3,14 +3,18 @@ internal import HealthModel
 
 /// Whether this node would start each guest, once, on its current data.
 struct GuestAudit {
+    /// By path and node, what this check has done about a differing firmware file.
+    typealias Copies = [String: [String: FirmwareSpread.Outcome]]
+
     private(set) var diagnoses: [Diagnosis] = []
     private(set) var checks: GuestChecks = GuestChecks()
 
     private let facts: GuestFacts
     private let local: String
+    private let copies: Copies
 
-    init(_ facts: GuestFacts, in cib: CIBReading, of local: String) {
-        (self.facts, self.local) = (facts, local)
+    init(_ facts: GuestFacts, in cib: CIBReading, of local: String, copies: Copies = [:]) {
+        (self.facts, self.local, self.copies) = (facts, local, copies)
         let peers: [String: GuestChecks] = cib.onlineMembers.filter { $0 != local }.reduce(into: [:]) {
             $0[$1] = GuestChecks(of: $1, in: cib)
         }
@@ -130,19 +134,31 @@ struct GuestAudit {
             guard let host: String = guest.member.host, digests[host] != GuestChecks.missing else { continue }
             for (node, digest) in digests.sorted(by: <)
             where digest == GuestChecks.missing || digest != digests[host] ?? digest {
-                let copy: String = digest == GuestChecks.missing ? "no copy" : "an older copy"
-                let path: String = own.file.path.shellWord
-                diagnoses.append(
-                    Diagnosis(
-                        .warn, "guest-firmware", guest.id,
-                        "\(node) has \(copy) of the \(own.file.label) of \(guest.id), which it needs after a crash of \(host)."
-                            + (digest == GuestChecks.missing
-                                ? ""
-                                : " If the guest lost keys or boot entries in a restart, save \(path) on \(node) first."),
-                        run: [
-                            guest.record == nil
-                                ? "tar -cP \(path) | ssh \(node.shellWord) tar -xP   # on \(host)" : update(of: guest)
-                        ]))
+                let copy: String = digest == GuestChecks.missing ? "no copy" : "another copy"
+                let text: String = "\(node) has \(copy) of the \(own.file.label) of \(guest.id)"
+                let byHand: String =
+                    guest.record == nil
+                    ? "tar -cP \(own.file.path.shellWord) | ssh \(node.shellWord) tar -xP   # on \(host)"
+                    : update(of: guest)
+                switch copies[own.file.path]?[node] {
+                case .current, .copied: break
+                case .diverged:
+                    fail(
+                        guest,
+                        "\(text), which may be the newer one. If the guest lacks keys or boot entries, stop it and start it on \(node); otherwise replace that copy",
+                        run: byHand)
+                case .failed(let why):
+                    fail(
+                        guest, "\(text), and it cannot be updated: \(why.dropLast(why.hasSuffix(".") ? 1 : 0))",
+                        run: byHand)
+                case nil:
+                    diagnoses.append(
+                        Diagnosis(
+                            host == local ? .fail : .warn, "guest-firmware", guest.id,
+                            "\(text), which it needs after a crash of \(host).",
+                            affects: .crashRecovery,
+                            run: ["forewarn check-host   # on \(host)", byHand + ", if that does not copy it"]))
+                }
             }
         }
     }

@@ -6,7 +6,7 @@ internal import LinuxAccess
 internal import TerminalText
 
 /// `forewarn check-host`: runs those of doctor's checks that need root on this node, and publishes the failures for status.
-/// For the guests of `forewarn protect vm` it first outdates a stale DRBD copy, and fetches missing firmware state.
+/// It first outdates a stale DRBD copy, and keeps the guests' definitions and firmware state current.
 package struct HostAudit {
     private let node: LocalNode = LocalNode()
     private let configurationPath: String
@@ -29,7 +29,8 @@ package struct HostAudit {
         }
     }
 
-    func findings(_ cib: CIBReading, of local: String) async -> HostFindings {
+    /// - Parameter upkeep: nil changes nothing.
+    func findings(_ cib: CIBReading, of local: String, upkeep: GuestUpkeep? = nil) async -> HostFindings {
         var found: HostFindings = await HostFindings(node: local, diagnoses: DRBDCheck().diagnoses(cib))
         // Doctor and the actuator report a scheduler that fails.
         guard cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }),
@@ -39,51 +40,31 @@ package struct HostAudit {
         let deadline: Duration = max(patience * 3, .seconds(30))
         // The files come last, so that their results are not outdated by a slow login.
         found.diagnoses += await MigrationLoginCheck.diagnoses(guests.targets, from: local, deadline: deadline)
-        let audit: GuestAudit = await GuestAudit(
-            GuestFacts(guests, in: cib, hypervisor: Hypervisor(deadline: deadline)), in: cib, of: local)
+        let facts: GuestFacts = await GuestFacts(guests, in: cib, hypervisor: Hypervisor(deadline: deadline))
+        let copies: GuestAudit.Copies = await upkeep?.spreadFirmware(facts, among: guests, cib) ?? [:]
+        let audit: GuestAudit = GuestAudit(facts, in: cib, of: local, copies: copies)
         found.diagnoses += audit.diagnoses
         found.guests = audit.checks
         return found
     }
 
     private func check(_ console: Console) async throws {
-        guard var cib: CIBReading = try await node.readCIB() else { return console.say("Pacemaker does not run here.") }
-        let local: String = try await node.cluster.localName()
-        cib = try await StaleCopies(local: local, cluster: node.cluster).outdate(in: cib) { console.say($0) }
-        var found: HostFindings = await findings(cib, of: local)
+        guard try await node.readCIB() != nil else { return console.say("Pacemaker does not run here.") }
+        let upkeep: GuestUpkeep = GuestUpkeep(local: try await node.cluster.localName())
+        try await upkeep.accompany { try await check(with: upkeep, console) }
+    }
+
+    private func check(with upkeep: GuestUpkeep, _ console: Console) async throws {
+        let local: String = upkeep.local
+        _ = try await StaleCopies(local: local, cluster: node.cluster).outdate(in: node.cluster.read()) {
+            console.say($0)
+        }
+        try await upkeep.spreadDefinitions(upkeep.readBetweenMigrations())
+        let found: HostFindings = try await findings(node.cluster.read(), of: local, upkeep: upkeep)
         try await found.publish(in: node.cluster)
-        let lacking: [GuestRecord] = GuestRecord.all(in: cib).filter {
-            found.guests.entries[$0.resource]?.state.contains(GuestChecks.missing) == true
-        }
-        for record in lacking {
-            do {
-                found.guests.entries[record.resource]?.state = try await fetchFirmware(
-                    of: record, to: local, cib: cib, console: console)
-            } catch {
-                console.say("The firmware state of \(record.name) was not copied. \(error)")
-            }
-        }
-        if !lacking.isEmpty { try await found.publish(in: node.cluster) }
         for failure in found.failures { console.say(failure.text) }
         if found.failures.isEmpty {
             console.say("No fault was found in the guest definitions, migration logins or DRBD settings of \(local).")
         }
-    }
-
-    /// It replaces no copy: after a start without its state, a guest has a new one, and the old copy is the right one.
-    /// - Returns: the digests of this node's copies.
-    private func fetchFirmware(of record: GuestRecord, to local: String, cib: CIBReading, console: Console) async throws
-        -> [String]
-    {
-        let survey: GuestSurvey = try await GuestSurvey(
-            of: record.name, on: record.nodes.filter(cib.onlineMembers.contains), from: local,
-            transport: record.transport)
-        let definition: DomainText = try DomainText(GuestFiles.text(GuestFiles(name: record.name).definition) ?? "")
-        let copy: FirmwareCopy = await FirmwareCopy(of: definition, survey: survey, cib: cib)
-        var plan: GuestPlan = GuestPlan()
-        try await copy.add(from: survey.host ?? local, to: [local], replaces: false, plan: &plan)
-        try await plan.apply()
-        console.list("Done:", plan.lines)
-        return copy.files.map(\.digest)
     }
 }

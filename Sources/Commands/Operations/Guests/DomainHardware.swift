@@ -73,6 +73,9 @@ struct DomainHardware {
     /// The disks that no other guest may write to.
     var exclusiveDisks: Set<String> { Set(parts.values.filter { !$0.isShareable }.compactMap(\.data)) }
 
+    /// By part, a digest of where each writable disk keeps its data.
+    var disks: [String: String] { parts.filter { $0.value.data != nil }.mapValues { ShortDigest.of($0.summary) } }
+
     /// Empty for a part that the domain lacks.
     func digest(of key: String) -> String { parts[key].map { ShortDigest.of($0.summary + $0.details.joined()) } ?? "" }
 

@@ -33,6 +33,13 @@ struct DomainMerge {
         try take(changes, from: edited)
     }
 
+    /// The file, with some of its disks as `other` has them.
+    init(_ file: DomainText, disks keys: Set<String>, of other: DomainText) throws {
+        result = file
+        let changes: [DomainHardware.Difference] = DomainHardware(file.xml).differences(from: DomainHardware(other.xml))
+        try take(changes.filter { keys.contains($0.key) }, from: other)
+    }
+
     private mutating func take(_ changes: [DomainHardware.Difference], from other: DomainText) throws {
         guard !changes.isEmpty else { return }
         let source: DomainLayout = DomainLayout(other)

@@ -29,17 +29,20 @@ struct FirmwareFile: Equatable {
         return found
     }
 
-    /// Those of which each node needs a copy, because they are not on shared or cluster-managed storage.
+    /// Those of which each node needs a copy.
     static func unshared(of domains: [String: DomainText], in cib: CIBReading) async -> [String: [FirmwareFile]] {
+        let files: [String: [FirmwareFile]] = domains.mapValues(all)
+        let own: Set<String> = await unshared(among: files.values.joined().map(\.path), in: cib)
+        return files.mapValues { $0.filter { own.contains($0.path) } }
+    }
+
+    /// The paths that are not on shared or cluster-managed storage.
+    static func unshared(among paths: [String], in cib: CIBReading) async -> Set<String> {
         let mounts: [[Substring]] = cib.primitives.filter { $0["type"] == "Filesystem" }.compactMap {
             CIBReading.parameters(of: $0)["directory"]?.split(separator: "/")
         }
-        let files: [String: [FirmwareFile]] = domains.mapValues(all)
-        let own: Set<String> = await DomainCheck().unshared(among: files.values.joined().map(\.path))
-        return files.mapValues {
-            $0.filter { file in
-                own.contains(file.path) && !mounts.contains { file.path.split(separator: "/").starts(with: $0) }
-            }
+        return await DomainCheck().unshared(among: paths).filter { path in
+            !mounts.contains { path.split(separator: "/").starts(with: $0) }
         }
     }
 

@@ -15,11 +15,10 @@ struct Hypervisor: Sendable {
 
     var uri: String = "qemu:///system"
     var deadline: Duration = .seconds(300)
-    private var isReadOnly: Bool = false
 
     init() {}
 
-    init(deadline: Duration, isReadOnly: Bool = false) { (self.deadline, self.isReadOnly) = (deadline, isReadOnly) }
+    init(deadline: Duration) { self.deadline = deadline }
 
     /// - Parameter remote: a libvirt URI. Pacemaker has no terminal, so SSH must not ask for anything.
     init(remote: String) {
@@ -130,7 +129,7 @@ struct Hypervisor: Sendable {
 
     func result(_ arguments: [String], input: [UInt8]? = nil) async -> CommandResult {
         await LocalNode().run(
-            ["virsh", "--quiet", "--connect", uri] + (isReadOnly ? ["--readonly"] : []) + arguments, input: input,
+            ["virsh", "--quiet", "--connect", uri] + arguments, input: input,
             deadline: deadline)
     }
 }

@@ -11,11 +11,14 @@ struct NodeFiles {
     let node: String
     /// nil for this node.
     let remote: Hypervisor?
+    /// The prefix of this node's paths.
+    var root: String = ""
 
     /// nil if there is no such file.
     func read(_ path: String) async throws -> [UInt8]? {
         guard let remote else {
-            return FileName.exists(path) ? try TextFile.read(path, limit: SubprocessRunner.outputLimit) : nil
+            return FileName.exists(root + path)
+                ? try TextFile.read(root + path, limit: SubprocessRunner.outputLimit) : nil
         }
         return try await withVolume(path, on: remote, createsFolder: false) { try await download($0, from: remote) }
             ?? nil
@@ -23,7 +26,7 @@ struct NodeFiles {
 
     /// Unix time; nil if there is no such file.
     func modified(_ path: String) async throws -> Double? {
-        guard let remote else { return try FileFacts.read(path).map { Double($0.modified) / 1e9 } }
+        guard let remote else { return try FileFacts.read(root + path).map { Double($0.modified) / 1e9 } }
         let answer: [UInt8]?? = try await withVolume(path, on: remote, createsFolder: false) {
             try await query(["vol-dumpxml"] + $0.options, of: remote)
         }
@@ -40,10 +43,11 @@ struct NodeFiles {
         try await replace(path, with: content, isText: isText)
     }
 
-    private func replace(_ path: String, with content: [UInt8], isText: Bool) async throws {
+    /// Without keeping the old file.
+    func replace(_ path: String, with content: [UInt8], isText: Bool) async throws {
         guard let remote else {
-            try Self.createFolder(of: path)
-            return try PrivateFile.replace(path, with: content)
+            try Self.createFolder(of: root + path)
+            return try PrivateFile.replace(root + path, with: content)
         }
         let isStored: Bool? = try await withVolume(path, on: remote, createsFolder: true) { volume in
             let upload: [String] = ["vol-upload", "--file", "/proc/self/fd/0"] + volume.options

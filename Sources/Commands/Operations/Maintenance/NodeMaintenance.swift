@@ -26,7 +26,9 @@ package struct NodeMaintenance {
                 if !ignoresGuests { try await requireOnlyClusterGuests(cib) }
                 await StopTimeoutWarning.print(for: nil)
                 let code: Int32 = await Command.run(socket: socket, format: .text) {
-                    try await OperatorSession(request, $0).drain(rollsBack: false, goal: .leaving)
+                    try await OperatorSession(request, $0).drain(rollsBack: false, goal: .leaving) {
+                        ignoresGuests ? nil : RemainingGuests.risk(on: $0, in: $1)
+                    }
                 }
                 guard code == 0 else {
                     console.say("This node has not left the cluster.")
@@ -101,12 +103,7 @@ package struct NodeMaintenance {
     }
 
     private func requireOnlyClusterGuests(_ cib: CIBReading) async throws {
-        guard let running: [String] = await RemainingGuests.runningHere() else {
-            throw OperationsError(
-                "libvirt does not answer, so guests outside the cluster may run here. Restart it, or add --ignore-guests."
-            )
-        }
-        let guests: [String] = GuestFiles.unmanaged(among: running, in: cib)
+        let guests: [String] = RunningGuests().outside(cib, on: try await node.cluster.localName()) ?? []
         guard !guests.isEmpty else { return }
         throw OperationsError(
             "These guests run here outside the cluster, so a drain does not move them: \(guests.listed). Shut them down or protect them. If they use no cluster storage, you can add --ignore-guests."

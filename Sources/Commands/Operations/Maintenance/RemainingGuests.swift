@@ -1,43 +1,36 @@
+package import AgentAPI
 internal import Cluster
-internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
 
 /// The libvirt guests that a drain leaves running, because the cluster does not manage them.
 package enum RemainingGuests {
-    /// libvirt keeps NAME.xml here for each running guest.
-    private static let statusFolder: String = "/run/libvirt/qemu"
-    private static var hasLibvirt: Bool { FileName.exists("/run/libvirt") }
+    private static let request: String = "/run/forewarn-actuator/" + OutsideGuestWatch.shutdownRequest
+
+    static var isShutdownRequested: Bool { FileName.exists(request) }
 
     /// Why the drained node must not be powered off; nil if it may.
-    package static func risk(on name: String, isLocal: Bool) async -> String? {
-        guard let guests: [String] = await (isLocal ? runningHere() : unmanaged(on: name)) else {
-            return isLocal
-                ? "libvirt does not answer, so guests may still run there"
-                : "its guests outside the cluster cannot be checked from here. Run forewarn drain on \(name)"
+    package static func risk(on name: String, in status: StatusDocument) -> String? {
+        let isReporting: Bool = status.peer.contains { $0.node == name && $0.freshness == .fresh }
+        let report: [String]? = isReporting ? status.cluster.nodes.first { $0.name == name }?.outsideGuests : nil
+        // On a drained node, every guest is outside the cluster.
+        guard let guests: [String] = name == status.node ? RunningGuests().names : report else {
+            return
+                "it has not reported whether it runs guests outside the cluster. Run forewarn drain on \(name)"
         }
-        return guests.isEmpty ? nil : "it still runs guests outside the cluster: \(guests.joined(separator: ", "))"
+        return guests.isEmpty ? nil : "it still runs guests outside the cluster: \(guests.listed)"
     }
 
-    /// nil if unknown.
-    static func runningHere() async -> [String]? {
-        guard hasLibvirt else { return [] }
-        // A read-only connection also works for an operator who is not root.
-        if let names: [String] = try? await Hypervisor(deadline: .seconds(60), isReadOnly: true).names() {
-            return names
+    /// Presses the power button of each, if the actuator has asked for that. No guest is forced off.
+    static func shutDownIfRequested(on local: String, _ cib: CIBReading, say: (String) -> Void) async {
+        guard isShutdownRequested, (try? FileName.remove(request)) != nil else { return }
+        for name in RunningGuests().outside(cib, on: local) ?? [] {
+            do {
+                try await Hypervisor(deadline: .seconds(30)).virsh(["shutdown", "--domain", name])
+                say("Asked \(name) to shut down, because \(local) is about to be powered off.")
+            } catch {
+                say("\(name) was not shut down. \(error)")
+            }
         }
-        // Guests keep running while libvirt is stopped or hangs.
-        guard FileName.exists(statusFolder) else { return [] }
-        return try? FileManager.default.contentsOfDirectory(atPath: statusFolder).filter { $0.hasSuffix(".xml") }
-            .map { String($0.dropLast(".xml".count)) }.sorted()
-    }
-
-    private static func unmanaged(on name: String) async -> [String]? {
-        let cluster: ClusterAccess = LocalNode().cluster
-        guard let cib: CIBReading = try? await cluster.read(),
-            cib.primitives.contains(where: { $0["type"] == "VirtualDomain" })
-        else { return hasLibvirt ? nil : [] }
-        // The report may still list the guests that have just left.
-        return try? await cluster.domains(on: name).map { GuestFiles.unmanaged(among: $0, in: cib) }
     }
 }

@@ -28,13 +28,6 @@ struct GuestFiles {
         FileName.exists(path) ? String(decoding: try TextFile.read(path), as: UTF8.self) : nil
     }
 
-    /// Those of the running domains that the cluster does not manage, and a drain therefore does not move.
-    static func unmanaged(among running: [String], in cib: CIBReading) -> [String] {
-        let managed: [String] = cib.primitives.filter { $0["type"] == "VirtualDomain" }
-            .compactMap { CIBReading.parameters(of: $0)["config"].flatMap(domainName) }
-        return running.filter { !managed.contains($0) }
-    }
-
     static func domainName(in path: String) -> String? {
         (try? XMLTree(parsing: TextFile.read(path)))?.child("name")?.text
     }

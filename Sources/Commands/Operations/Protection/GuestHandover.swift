@@ -19,7 +19,17 @@ struct GuestHandover {
         }
         survey.addEndOfAutostart(to: &plan)
         plan.add(resources.steps) {
-            try await cluster.change(from: resources.cib, to: resources.added(isManaged: false))
+            var tree: XMLTree = try resources.added(isManaged: false)
+            // Recorded by the first check instead, the disks would invalidate the plan of the next command.
+            let file: DomainText = try DomainText(GuestFiles.text(GuestFiles(name: survey.name).definition) ?? "")
+            let cib: CIBReading = try CIBReading(tree)
+            for guest in ManagedGuest.all(in: cib) where guest.id == id {
+                var record: DiskRecord = DiskRecord(of: guest, in: cib)
+                record.domain = survey.name
+                record.disks = DomainHardware((try await survey.liveDefinition() ?? file).xml).disks
+                tree = record.written(to: tree)
+            }
+            try await cluster.change(from: resources.cib, to: tree)
         }
         survey.addUndefining(to: &plan)
         plan.add([], action: manage)

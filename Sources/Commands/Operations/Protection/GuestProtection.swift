@@ -142,7 +142,7 @@ struct GuestProtection {
             try await DefinitionCheck.requireStart(of: domain, as: record.resource, among: guests, on: local)
         }
         try await FirmwareCopy(of: definition, survey: survey, cib: cib).add(
-            from: record.origin, to: [local], replaces: true, plan: &plan)
+            from: record.origin, to: [local], plan: &plan)
         guard let layout: DRBDLayout = record.drbd else { return }
         let replica: DRBDReplica = DRBDReplica(name: name)
         try await replica.requireNoData()

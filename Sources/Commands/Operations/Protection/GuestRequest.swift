@@ -32,12 +32,14 @@ package struct GuestRequest {
                 )
             }
             let local: String = try await node.cluster.localName()
-            let cib: CIBReading = try await Self.read(node.cluster, onceJoined: local)
-            let plan: GuestPlan =
-                undoes
-                ? try await GuestRelease(request: self, cib: cib, local: local, cluster: node.cluster).plan()
-                : try await GuestProtection(request: self, cib: cib, local: local, cluster: node.cluster).plan()
-            try await plan.offer(on: console, applies: applies)
+            try await GuestLock.copies.holding {
+                let cib: CIBReading = try await Self.read(node.cluster, onceJoined: local)
+                let plan: GuestPlan =
+                    undoes
+                    ? try await GuestRelease(request: self, cib: cib, local: local, cluster: node.cluster).plan()
+                    : try await GuestProtection(request: self, cib: cib, local: local, cluster: node.cluster).plan()
+                try await plan.offer(on: console, applies: applies)
+            }
             return console.output.end(0, program: "forewarn")
         } catch {
             StandardStream.error.line("forewarn: \(error)".withoutControls)

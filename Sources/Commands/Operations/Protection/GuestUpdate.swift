@@ -10,6 +10,8 @@ struct GuestUpdate {
     let nodes: [String]
     let local: String
     let cluster: ClusterAccess
+    /// Only an operator may have a node's firmware state replaced without a proof that it is older.
+    var replacesFirmware: Bool = true
 
     private var record: GuestRecord { resources.record }
     private var name: String { record.name }
@@ -52,12 +54,13 @@ struct GuestUpdate {
             addWriting(wanted, on: targets, texts: texts, to: &plan)
         }
         let firmware: FirmwareCopy = await FirmwareCopy(of: wanted, survey: survey, cib: resources.cib)
-        if live == nil {
+        if replacesFirmware, live == nil {
             try await firmware.addNewest(among: nodes, to: targets, plan: &plan)
-        } else {
-            try await firmware.add(from: source, to: targets, replaces: true, plan: &plan)
+        } else if replacesFirmware {
+            try await firmware.add(from: source, to: targets, plan: &plan)
         }
-        bans.addEndOfBans(of: targets.filter(outdated.contains), in: cluster, to: &plan)
+        bans.addEndOfBans(
+            of: targets.filter(outdated.contains), having: wanted, since: resources.cib, in: cluster, to: &plan)
         try await addSavingOfUnusedEdits(source: source, to: &plan)
     }
 

@@ -16,14 +16,6 @@ extension CIBReading {
     /// More than a pair.
     var isLarge: Bool { memberNames.count > 2 }
 
-    /// Since Pacemaker 2.1.7 `crmd` is the time at which the node came online, or 0.
-    var onlineMembers: [String] {
-        let states: [XMLTree] = tree.child("status")?.children("node_state") ?? []
-        return memberNames.filter { name in
-            states.contains { $0["uname"] == name && !["offline", "0"].contains($0["crmd"] ?? "0") }
-        }
-    }
-
     /// For a sentence.
     var everyNode: String { isLarge ? "every node" : "both nodes" }
 

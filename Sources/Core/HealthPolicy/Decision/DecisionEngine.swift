@@ -57,6 +57,7 @@ package struct DecisionEngine: Equatable, Sendable {
 
     /// First an ending battery and what a peer is owed, then this node's own health, then housekeeping.
     private mutating func propose(_ choice: LadderChoice?, oneSided: Alarm?, _ context: DecisionContext) -> Proposal {
+        selfPowerOff.evaluationBegan()
         let guests = migrations.evaluate(context)
         var powerOn: Proposal? = peerPowerOn.evaluate(context)
         let alarms: [[Alarm]] = [
@@ -241,6 +242,7 @@ package struct DecisionEngine: Equatable, Sendable {
             rung: request == nil ? evacuation.rung : .powerOff, intent: announcing ?? evacuation.handshake.intent,
             powerOff: request, hold: hold == nil ? nil : true, moved: evacuation.budget.lastOwnMove(input))
         statement.relayed = evacuation.budget.relayedMove(input)
+        if mode == .act, selfPowerOff.awaitsGuests { statement.stopsGuests = true }
         if own.corruptsData { statement.corrupts = true }
         if own.health == .yellow, context(input).map(PowerOffGate.init)?.wouldFence == true { statement.fences = true }
         SharedEnvironment.describe(own, plan: configuration.environmentPlan, in: &statement)

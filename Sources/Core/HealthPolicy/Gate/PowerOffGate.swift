@@ -104,7 +104,7 @@ struct PowerOffGate {
         guard peer.online, !peer.unclean else { return no("is not online: fencing it is left to Pacemaker") }
         guard status.acts else { return no("is in mode \(status.mode), so its request is out of date") }
         guard peer.agentStandbyID == nonce else { return no("is not in standby with the mark of its request") }
-        let running = context.view.running(on: peer.name).map(\.id)
+        let running = context.view.running(on: peer.name).map(\.id) + (peer.outsideGuests ?? [])
         guard running.isEmpty else { return no("still runs \(running.commaList)") }
         return GateAnswer(.targetVacated, .yes, "\(peer.name) runs nothing and is in standby with its own mark")
     }

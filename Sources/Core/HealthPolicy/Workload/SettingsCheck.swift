@@ -4,7 +4,7 @@ package import HealthModel
 package enum SettingsCheck {
     package static func alarms(_ view: ClusterView) -> [Alarm] {
         options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view)
-            + stoppedWorkload(view)
+            + GuestCheck.outsideAlarms(view) + stoppedWorkload(view)
             + leftoverConstraints(view) + quorumDevice(view)
     }
 

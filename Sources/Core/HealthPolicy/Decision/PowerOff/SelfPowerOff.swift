@@ -46,6 +46,8 @@ struct SelfPowerOff: Equatable, Sendable {
     private var obstructed: ConditionTimer
     /// The one of several peers that is asked.
     private var askedPeer: String?
+    /// The latest evaluation found only guests outside the cluster in the way.
+    private(set) var awaitsGuests: Bool = false
 
     init(_ record: EngineCheckpoint) {
         func load(_ saved: DecisionState.OwnPowerOff) -> Request {
@@ -178,6 +180,12 @@ struct SelfPowerOff: Equatable, Sendable {
         (current, postponed) = (request, nil)
         let (node, local) = (context.node, context.local)
         let standby = context.standby(reason: cause.rule, id: request.nonce)
+        // Before the standby: Pacemaker would fence a node that cannot stop the storage under such a guest.
+        if let guests = local.outsideGuests?.nilIfEmpty, !local.standby || local.agentStandbyID != nil {
+            awaitsGuests = true
+            return checkingDeadline(
+                .wait("Shutting down the guests outside the cluster before the power-off: \(guests.listed)"), context)
+        }
         guard local.standby else { return enter(standby, context) }
         if let earlier = local.agentStandbyID, earlier != request.nonce {
             return checkingDeadline(context.act(standby, "Reusing the existing standby for this power-off"), context)
@@ -323,6 +331,8 @@ struct SelfPowerOff: Equatable, Sendable {
         default: break
         }
     }
+
+    mutating func evaluationBegan() { awaitsGuests = false }
 
     mutating func causesEnded() {
         (postponed, withdrawn) = (nil, nil)
