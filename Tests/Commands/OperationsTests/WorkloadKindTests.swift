@@ -18,6 +18,8 @@ import Testing
 
         """#
 
+    private static let galeraPair = "database galera; meta data promoted-max 2; attr 1 db-cluster-size"
+
     static let kinds: [Kind] = [
         Kind(
             "a server that waits for a mount and may run elsewhere",
@@ -47,6 +49,9 @@ import Testing
             """, warns: "replication db", says: "ocf:forewarn:relay-log"),
         Kind("a primary without a monitor", "database pgsqlms", warns: "monitor db"),
         Kind("Galera with one promoted instance", "database galera", warns: "replication data", says: "promoted-max"),
+        Kind(
+            "Galera on a pair", "\(galeraPair) 2 size", fails: ["fail replication db"], says: "needs a majority"),
+        Kind("Galera on a pair with an arbitrator", "\(galeraPair) 3 size"),
         Kind(
             "a stop with the default timeout", "new db heartbeat:Delay", warns: "stop-timeout db", says: "advises 30s"),
         Kind("unmeasured Redis", "database redis", fails: ["fail replication data"], says: "replica-lag resource=db"),

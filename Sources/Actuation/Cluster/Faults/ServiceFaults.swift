@@ -14,7 +14,7 @@ struct ServiceFaults {
         let unprotected: [ReadinessCheck] = databases.filter { !graph.isExpendable($0.record.resource, in: cib) }
             .compactMap(\.lackOfSuccessor)
         return outages + stopped + clones.filter { !outages.map(\.subject).contains($0.subject) } + unprotected
-            + blockedTakeovers
+            + GaleraMajority(cib: cib, graph: graph, view: view).faults + blockedTakeovers
     }
 
     private var causes: PlacementBlockers { PlacementBlockers(cib: cib, graph: graph, constraints: view.constraints) }
