@@ -75,7 +75,8 @@ package struct Replayer: Sendable {
         case .wall(let offset): summary.wall = offset
         case .drives(let bytes):
             if let ledger = DriveLedger(bytes: bytes) { assessor.driveLedger = ledger }
-        case .report(let report):
+        case .report(var report):
+            report.wallTime = summary.wallTime(at: report.observedAt)
             summary.reports += 1
             assessor.dayIs(day)
             assessor.received(report, at: entry.at)

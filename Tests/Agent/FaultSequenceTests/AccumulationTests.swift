@@ -9,15 +9,6 @@ import Testing
         case processorsOverheat, uncorrectableError, faultyPartsBecomeUnreadable, restart
     }
 
-    private struct Random: RandomNumberGenerator {
-        var state: UInt64
-
-        mutating func next() -> UInt64 {
-            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return state ^ (state >> 29)
-        }
-    }
-
     /// - Returns: whether the step alone makes a healthy server red.
     private func take(_ step: Step, on server: inout SimulatedServer, _ random: inout Random) throws -> Bool {
         let supply = Int.random(in: 0...1, using: &random)
@@ -68,7 +59,7 @@ import Testing
     private func check(_ vendor: String, _ seeds: ClosedRange<UInt64>) async throws {
         let sensors = try await VendorProfile.sensors(of: vendor) + .insideSupply(1) + .insideSupply(2)
         for seed in seeds {
-            var (server, random) = (try SimulatedServer(sensors), Random(state: seed &* 0x9E37_79B9_7F4A_7C15))
+            var (server, random) = (try SimulatedServer(sensors), Random(seed: seed))
             server.run(seconds: 30)
             var (steps, wasRed) = ([Step](), false)
             for _ in 1...6 {

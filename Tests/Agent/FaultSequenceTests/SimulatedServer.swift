@@ -75,6 +75,9 @@ struct SimulatedServer {
         return seen.count == 1 ? seen.first : nil
     }
 
+    /// Time passes without a report.
+    func pause(seconds: Int) { clock.advance(by: .seconds(seconds)) }
+
     mutating func restart() throws {
         func stored<Value: Codable>(_ value: Value) throws -> Value {
             try JSONDecoder().decode(Value.self, from: JSONEncoder().encode(value))

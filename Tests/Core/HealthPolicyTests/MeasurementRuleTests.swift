@@ -59,7 +59,7 @@ import Testing
                 component: SnapshotJudgeTests.disk,
                 quantities: [Quantity(.interfaceErrors, value, .count, kind: .counter)])
             let instant = MonotonicInstant(nanoseconds: Int64(second) * 1_000_000_000)
-            counters.read(measurement, watched: watched, at: instant)
+            counters.read(measurement, watched: watched, at: instant, wall: 0)
             truth = MeasurementView(measurement: measurement, counters: counters, at: instant).truth(of: condition)
         }
         return truth

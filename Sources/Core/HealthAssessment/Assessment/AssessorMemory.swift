@@ -18,6 +18,10 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
     /// The number of paths of each multipath drive; nil without any.
     var paths: [String: Int]?
     var clearedIncidents: ClearedIncidents?
+    /// By probe; nil without any.
+    var malfunctions: [String: RejectedPass]?
+    /// nil without any.
+    var growth: [GrowthRecord]?
     /// Oldest first; nil without any.
     package var accepted: [AcceptedCounters]?
     /// The daemon takes these from its problem records at a start. Only history checkpoints store them.
@@ -50,6 +54,8 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         fans = try container.decodeIfPresent(FittedFans.self, forKey: .fans)
         paths = try container.decodeIfPresent([String: Int].self, forKey: .paths)
         clearedIncidents = try container.decodeIfPresent(ClearedIncidents.self, forKey: .clearedIncidents)
+        malfunctions = try container.decodeIfPresent([String: RejectedPass].self, forKey: .malfunctions)
+        growth = try container.decodeIfPresent([GrowthRecord].self, forKey: .growth)
         accepted = try container.decodeIfPresent([AcceptedCounters].self, forKey: .accepted)
         carried = try container.decodeIfPresent([CarriedFinding].self, forKey: .carried)
     }

@@ -18,8 +18,11 @@ package struct CarriedFinding: Codable, Equatable, Sendable {
         (finding.firstSeen, finding.lastSeen, finding.isCarried, finding.isReceding) = (now, now, true, nil)
     }
 
-    /// Its BMC sensor has reported that the part is there.
-    var wasFitted: Bool { part.wasFitted || RuleBook.rule(finding.rule)?.isAboutPresence == true }
+    /// Its BMC sensor has shown that the part is there.
+    var wasFitted: Bool {
+        part.wasFitted || finding.rule == SensorRules.marginUsedUp.id
+            || RuleBook.rule(finding.rule)?.isAboutPresence == true
+    }
 
     /// Whether a reading of this BMC sensor raised it, as opposed to a log entry alone.
     func isOfSensor(_ component: Component) -> Bool {

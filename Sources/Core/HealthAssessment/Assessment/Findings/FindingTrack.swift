@@ -44,6 +44,12 @@ struct FindingTrack: Sendable {
         lapsed = true
     }
 
+    /// A fault that an earlier process confirmed, and that the present reading does not end.
+    init(holding rule: Rule, component: Component, evidence: String, at instant: MonotonicInstant) {
+        self.init(lapsed: rule, component: component, evidence: evidence, at: instant)
+        (confirmed, lapsed) = (true, false)
+    }
+
     var id: String { FindingTrack.id(rule: rule, component: component) }
     /// Neither confirmed nor suspected any more.
     var isOver: Bool { !confirmed && !lapsed && !window.contains(true) }

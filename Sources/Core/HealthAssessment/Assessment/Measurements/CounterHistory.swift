@@ -4,14 +4,37 @@ internal import HealthModel
 struct CounterBook: Sendable {
     private var histories: [CounterHistory] = []
 
-    mutating func read(_ measurement: Measurement, watched: [WatchedCounter], at instant: MonotonicInstant) {
+    mutating func read(_ measurement: Measurement, watched: [WatchedCounter], at instant: MonotonicInstant, wall: Int64)
+    {
         for counter in watched {
             guard let value = measurement[counter.name], value.isFinite else { continue }
             if let index = histories.firstIndex(where: { $0.name == counter.name }) {
-                histories[index].read(value, at: instant)
+                histories[index].read(value, at: instant, wall: wall)
             } else {
-                histories.append(CounterHistory(counter, value: value, at: instant))
+                histories.append(CounterHistory(counter, value: value, at: instant, wall: wall))
             }
+        }
+    }
+
+    func samples(of watched: [WatchedCounter]) -> [String: [GrowthRecord.Sample]] {
+        histories.filter { history in watched.contains { $0.name == history.name } }.reduce(into: [:]) {
+            $0[$1.name.rawValue] = $1.samples.map { GrowthRecord.Sample(wall: $0.wall, value: $0.value) }
+        }
+    }
+
+    /// Takes the stored samples that are still within their window.
+    mutating func resume(_ stored: GrowthRecord, watched: [WatchedCounter], at now: MonotonicInstant, wall: Int64) {
+        for counter in watched {
+            var history: CounterHistory?
+            for sample in stored.samples[counter.name.rawValue] ?? [] {
+                let age: Int64 = wall &- sample.wall
+                guard (0...counter.window.components.seconds).contains(age) else { continue }
+                let instant: MonotonicInstant = MonotonicInstant(
+                    nanoseconds: now.nanoseconds &- (age + 1) * 1_000_000_000)
+                history?.read(sample.value, at: instant, wall: sample.wall)
+                history = history ?? CounterHistory(counter, value: sample.value, at: instant, wall: sample.wall)
+            }
+            if let history { histories.append(history) }
         }
     }
 
@@ -56,25 +79,25 @@ private struct CounterHistory: Sendable {
     private let spacing: Duration
     private let window: Duration
     /// Oldest first; the first may be older than the window, as the value that stood when it began.
-    private var samples: [(at: MonotonicInstant, value: Double)]
-    private var newest: (at: MonotonicInstant, value: Double)
+    private(set) var samples: [(at: MonotonicInstant, value: Double, wall: Int64)]
+    private var newest: (at: MonotonicInstant, value: Double, wall: Int64)
 
-    init(_ counter: WatchedCounter, value: Double, at instant: MonotonicInstant) {
+    init(_ counter: WatchedCounter, value: Double, at instant: MonotonicInstant, wall: Int64) {
         name = counter.name
         window = counter.window
         spacing = counter.window / (CounterHistory.limit / 2)
-        newest = (instant, value)
+        newest = (instant, value, wall)
         samples = [newest]
     }
 
-    mutating func read(_ value: Double, at instant: MonotonicInstant) {
+    mutating func read(_ value: Double, at instant: MonotonicInstant, wall: Int64) {
         if value < newest.value {
             samples = []
         } else if let last = samples.last, last.at.age(at: instant) < spacing {
-            newest = (instant, value)
+            newest = (instant, value, wall)
             return
         }
-        newest = (instant, value)
+        newest = (instant, value, wall)
         samples.append(newest)
         while samples.count > 2, samples[1].at.age(at: instant) >= window || samples.count > CounterHistory.limit {
             samples.removeFirst()

@@ -32,7 +32,9 @@ struct MeasurementRecord: Sendable {
     /// Of a drive that has not answered since the restart: what was known before.
     var former: KnownDrive?
     var tracks = TrackSet()
-    private var counters = CounterBook()
+    private(set) var counters = CounterBook()
+    /// `ProbePass.wall` of its newest look.
+    var wall: Int64 = 0
     private var repertoire = Repertoire()
     var trends = TrendSet()
 
@@ -75,7 +77,7 @@ struct MeasurementRecord: Sendable {
                 (tracks, counters, trends, repertoire) = (TrackSet(), CounterBook(), TrendSet(), Repertoire())
             }
             if component.kind == .replica { replicaWords = measurement.states.map(\.rawValue) + measurement.notes }
-            if !watched.isEmpty { counters.read(measurement, watched: watched, at: instant) }
+            if !watched.isEmpty { counters.read(measurement, watched: watched, at: instant, wall: wall) }
             if component.kind == .drive, let number = measurement.identity["serial"], !number.isEmpty {
                 serial = "\(number) \(measurement.identity["model"] ?? "")"
             }
@@ -91,13 +93,18 @@ struct MeasurementRecord: Sendable {
         return verdict
     }
 
+    /// Call before its first answer is received.
+    mutating func resume(_ growth: GrowthRecord, at instant: MonotonicInstant) {
+        counters.resume(growth, watched: watched, at: instant, wall: wall)
+    }
+
     /// Growth is measured from the present counts, and the findings that rested on them end.
     mutating func accept(_ values: [String: Double]) {
         let present: Measurement = Measurement(
             component: component, identity: identity, quantities: quantities.filter { $0.name != .errorsSinceAck },
             states: states)
         counters = CounterBook()
-        counters.read(present, watched: watched, at: readAt ?? seenAt)
+        counters.read(present, watched: watched, at: readAt ?? seenAt, wall: wall)
         let view: MeasurementView = MeasurementView(measurement: present, isLive: true, accepted: values)
         let ended: [String] = rows.filter { !$0.condition.counted.isEmpty && view.truth(of: $0.condition) < .holding }
             .map(\.rule.id)

@@ -7,6 +7,8 @@ struct MeasurementTracker: Sendable {
     private(set) var byProbe: [String: MeasuredSense] = [:]
     /// The drives from before the restart, until the first sweep.
     private var formerDrives: [KnownDrive]
+    /// From before the restart, until the drive answers or is gone.
+    private var formerGrowth: [GrowthRecord]
     private var drivePaths: DrivePaths
     private var clearedIncidents: ClearedIncidents
     private(set) var accepted: [AcceptedCounters]
@@ -14,6 +16,7 @@ struct MeasurementTracker: Sendable {
     init(_ memory: AssessorMemory, book: MeasurementBook) {
         self.book = book
         formerDrives = memory.drives ?? []
+        formerGrowth = memory.growth ?? []
         drivePaths = DrivePaths(memory)
         clearedIncidents = memory.clearedIncidents ?? ClearedIncidents()
         accepted = memory.accepted ?? []
@@ -23,6 +26,10 @@ struct MeasurementTracker: Sendable {
         let drives =
             formerDrives.isEmpty ? KnownDrive.all(in: self[KnownDrive.probe], paths, configuration) : formerDrives
         if !drives.isEmpty { memory.drives = drives }
+        let growth: [GrowthRecord] =
+            byProbe.flatMap { probe, sense in sense.records.compactMap { GrowthRecord($0, probe: probe) } }
+            .sorted { ($0.probe, $0.id) < ($1.probe, $1.id) } + formerGrowth
+        if !growth.isEmpty { memory.growth = Array(growth.prefix(GrowthRecord.limit)) }
         drivePaths.save(to: &memory)
         if !clearedIncidents.isEmpty { memory.clearedIncidents = clearedIncidents }
         if !accepted.isEmpty { memory.accepted = accepted }
@@ -52,7 +59,10 @@ struct MeasurementTracker: Sendable {
                     counts[QuantityName.pendingSectors.rawValue] = nil
                 }
             }
+            let growth: GrowthRecord? = takeGrowth(of: measurement, probe: pass.probe)
             sense.update(slot) { record in
+                record.wall = pass.wall
+                if let growth { record.resume(growth, at: pass.instant) }
                 Self.evaluate(measurement, accepted: counts, &record, pass, configuration, latches: &latches)
                 forecaster.received(measurement, &record, pass, configuration)
                 coverage.count(measurement, answeredBefore: record.readAt != nil)
@@ -61,6 +71,9 @@ struct MeasurementTracker: Sendable {
         if pass.isInventory {
             sense.updateAll { if $0.seenAt < pass.instant { $0.wasMissed(at: pass.instant) } }
             sense.forget { $0.wasUnmountedWithoutFault || $0.wasDeactivatedWithoutFault }
+            formerGrowth.removeAll { growth in
+                growth.probe == pass.probe && !sense.records.contains { $0.component.id == growth.id }
+            }
             // Whether a device is present is for its own probe to report.
             if pass.probe == Incidents.probe { sense.forget { $0.missed > 0 } }
             if pass.probe == KnownDrive.probe {
@@ -87,6 +100,14 @@ struct MeasurementTracker: Sendable {
         var peers: Set<Component> = []
         for case .measurement(let measurement) in report.readings { peers.insert(measurement.component) }
         byProbe[report.probe]?.forget { !peers.contains($0.component) }
+    }
+
+    private mutating func takeGrowth(of measurement: Measurement, probe: String) -> GrowthRecord? {
+        guard measurement.condition == .answered,
+            let index: Int = formerGrowth.firstIndex(where: { $0.isOf(measurement, probe: probe) })
+        else { return nil }
+        let growth: GrowthRecord = formerGrowth.remove(at: index)
+        return growth.serial == measurement.identity["serial"] ? growth : nil
     }
 
     /// The measurements by slot. Two different ones of the same component count as garbled.

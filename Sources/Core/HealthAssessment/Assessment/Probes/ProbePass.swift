@@ -11,6 +11,8 @@ struct ProbePass {
     let isComplete: Bool
     /// False for a tool's listing, in which record and sensor numbers do not identify a sensor.
     var hasSensorNumbers: Bool = true
+    /// Seconds since 1970 by the node's clock, for what has to be dated across a reboot.
+    var wall: Int64 = 0
 
     /// A component that is absent from such a pass is missing.
     var isInventory: Bool { isSweep && isComplete }
@@ -65,7 +67,8 @@ extension ProbePass {
     init(_ report: ProbeReport, at instant: MonotonicInstant) {
         self.init(
             probe: report.probe, readings: report.outcome.status == .failed ? [] : report.readings, instant: instant,
-            isSweep: report.isSweep, isComplete: report.outcome.status == .complete)
+            isSweep: report.isSweep, isComplete: report.outcome.status == .complete,
+            wall: Int64(exactly: report.wallTime.rounded(.down)) ?? 0)
     }
 }
 

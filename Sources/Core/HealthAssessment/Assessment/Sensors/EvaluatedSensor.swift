@@ -19,9 +19,10 @@ struct EvaluatedSensor {
     /// - Parameters:
     ///   - group: not empty.
     ///   - carried: the node's faults from before the daemon started.
+    ///   - beforeMalfunction: what it read before it jumped, if its BMC malfunctions.
     init(
         _ group: [SensorReading], key: SensorKey, record known: SensorRecord?, _ fans: FittedFans,
-        _ overrides: OverrideSet, hasNumbers: Bool, carried: [CarriedFinding]
+        _ overrides: OverrideSet, hasNumbers: Bool, carried: [CarriedFinding], beforeMalfunction: RejectedPass.Sensor?
     ) {
         self.key = key
         raw = group.count == 1 ? group : group.sorted { $0.order < $1.order }
@@ -32,6 +33,10 @@ struct EvaluatedSensor {
         if record.readAt == nil, fans.contains(key) { record.wasPresent = true }
         former = known == nil && key.probe == "bmc" ? carried.filter { $0.isOfSensor(readings[0].component) } : []
         if former.contains(where: \.wasFitted) { record.wasPresent = true }
+        if known == nil, let beforeMalfunction {
+            record.jump = SensorRecord.Jump(from: beforeMalfunction.value)
+            if beforeMalfunction.wasPresent { record.wasPresent = true }
+        }
         verdict = SensorVerdict(
             reading, subject: record.subject, wasPresent: record.wasPresent,
             knownBits: record.latest.isEmpty ? 0 : record.latest[0].eventBits)
@@ -70,6 +75,13 @@ struct EvaluatedSensor {
             let track = record.tracks.wasBad(
                 rule, component: record.component, evidence: evidence, at: instant, patience: patience)
             latches.latchIfDue(track, on: track.component)
+        }
+        // A value that has not left its threshold by the margin would not have ended the fault without the restart either.
+        for fault in former.map(\.finding) where verdict.holding.contains(fault.rule) {
+            guard let rule: Rule = RuleBook.rule(fault.rule) else { continue }
+            let evidence: String =
+                "before the daemon started, \(fault.evidence.first ?? rule.id); it is still close to that threshold"
+            record.tracks.add(FindingTrack(holding: rule, component: record.component, evidence: evidence, at: instant))
         }
         record.tracks.update { track in
             guard verdict.bad[track.rule.id] == nil else { return }

@@ -51,12 +51,14 @@ struct PassPlausibility {
         }
     }
 
-    /// - Parameter earlier: the records before this pass; nil after a gap, when many changes at once are no jump.
-    func verdict(on pass: ProbePass, after earlier: [SensorKey: SensorRecord]?) -> Verdict {
+    /// - Parameters:
+    ///   - mayJump: false after a gap, when many changes at once are no jump.
+    ///   - known: how many analog, or else discrete, sensors were read before this pass.
+    func verdict(on pass: ProbePass, mayJump: Bool, known: (_ isAnalog: Bool) -> Int) -> Verdict {
         let extremes: Int = witnesses.count(where: \.isExtreme)
         let nonsense: String? = widespread(extremes) ?? equalTemperatures
         if pass.isSweep, let nonsense { return .malfunction(evidence: nonsense) }
-        if let jump: String = earlier.flatMap({ jump(from: $0, of: pass.probe) }) {
+        if mayJump, let jump: String = jump(among: known) {
             return .malfunction(evidence: jump)
         }
         if nonsense != nil { return .believed([]) }
@@ -93,12 +95,12 @@ struct PassPlausibility {
 
     /// Half of the analog or half of the discrete sensors went bad since the last accepted pass
     /// (https://github.com/gebn/bmc_exporter/issues/29).
-    private func jump(from records: [SensorKey: SensorRecord], of probe: String) -> String? {
+    private func jump(among count: (Bool) -> Int) -> String? {
         let all: [EvaluatedSensor] = sensors.filter { $0.hasJumped && !Self.isOfDeadSupply($0.reading, $0.record) }
         guard all.count >= Self.smallestJump.sensors else { return nil }
         for isAnalog in [true, false] {
             let jumped: [EvaluatedSensor] = all.filter { $0.record.isAnalog == isAnalog }
-            let known: Int = records.count { $0.probe == probe && $1.isAnalog == isAnalog && $1.readAt != nil }
+            let known: Int = count(isAnalog)
             // Stopped fans explain high temperatures, but not impossible ones.
             let impossible: Int = jumped.count {
                 $0.key.kind == ComponentKind.temperature.rawValue && $0.reading.isExtreme

@@ -10,6 +10,8 @@ struct SensorTracker: Sendable {
     /// By probe: the most sensors that it has read since the last `clear`.
     private var expectedCounts: [String: Int]
     private var fittedFans: FittedFans
+    /// By probe: what a restart keeps of `malfunctions`.
+    private var rejected: [String: RejectedPass]
 
     /// A period in which a BMC's passes are implausible as a whole.
     struct Malfunction: Sendable {
@@ -27,11 +29,13 @@ struct SensorTracker: Sendable {
     init(_ memory: AssessorMemory = AssessorMemory(), probes: Set<String> = []) {
         expectedCounts = (memory.sensorCounts ?? [:]).filter { probes.contains($0.key) }
         fittedFans = memory.fans ?? FittedFans()
+        rejected = (memory.malfunctions ?? [:]).filter { probes.contains($0.key) }
     }
 
     func save(to memory: inout AssessorMemory) {
         if !expectedCounts.isEmpty { memory.sensorCounts = expectedCounts }
         if !fittedFans.isEmpty { memory.fans = fittedFans }
+        if !rejected.isEmpty { memory.malfunctions = rejected }
     }
 
     // MARK: - Reports
@@ -49,16 +53,29 @@ struct SensorTracker: Sendable {
         let evaluated: [EvaluatedSensor] = groups.sorted { $0.key < $1.key }.map { key, group in
             EvaluatedSensor(
                 group, key: key, record: records[key], fittedFans, configuration.overrideSet,
-                hasNumbers: pass.hasSensorNumbers, carried: carried)
+                hasNumbers: pass.hasSensorNumbers, carried: carried, beforeMalfunction: rejected[probe]?[key])
+        }
+        if malfunctions[probe] == nil, let evidence: String = rejected[probe]?.evidence {
+            malfunctions[probe] = Malfunction(evidence: evidence, firstSeen: pass.instant, lastSeen: pass.instant)
         }
         let previous = malfunctions[probe]
         let mayJump = previous != nil || pace.hasRecentSweep
         let sensors: [EvaluatedSensor]
-        switch PassPlausibility(evaluated, configuration).verdict(on: pass, after: mayJump ? records : nil) {
+        func known(isAnalog: Bool) -> Int {
+            rejected[probe]?.count(isAnalog: isAnalog)
+                ?? records.count { $0.probe == probe && $1.isAnalog == isAnalog && $1.readAt != nil }
+        }
+        switch PassPlausibility(evaluated, configuration).verdict(on: pass, mayJump: mayJump, known: known) {
         case .believed(let believed): sensors = believed
         case .malfunction(let evidence):
             malfunctions[probe] = Malfunction(
                 evidence: evidence, firstSeen: previous?.firstSeen ?? pass.instant, lastSeen: pass.instant)
+            var stored: RejectedPass =
+                rejected[probe]
+                ?? RejectedPass(
+                    evidence: evidence, analogCount: known(isAnalog: true), discreteCount: known(isAnalog: false))
+            stored.add(evaluated)
+            rejected[probe] = stored
             // One pass at each end of the malfunction must not add up to a confirmation.
             update(probe) { record in
                 record.tracks.update { $0.wasUnreadable() }
@@ -69,7 +86,7 @@ struct SensorTracker: Sendable {
         }
         // Only a sweep shows that a BMC has recovered.
         if previous != nil, !pass.isSweep || groups.count * 2 < count(of: probe) { return nil }
-        malfunctions[probe] = nil
+        endMalfunction(of: probe)
         for sensor in sensors {
             let record = sensor.recorded(in: pass, readingLimit: pace.readingLimit, configuration, latches: &latches)
             let before = records.updateValue(record, forKey: sensor.key)
@@ -171,11 +188,12 @@ struct SensorTracker: Sendable {
 
     mutating func forget(_ probe: String) {
         records = records.filter { $0.key.probe != probe }
-        (malfunctions[probe], expectedCounts[probe], unread[probe]) = (nil, nil, nil)
+        (expectedCounts[probe], unread[probe]) = (nil, nil)
+        endMalfunction(of: probe)
     }
 
     mutating func updateTracks(_ body: (inout TrackSet) -> Void) { update { body(&$0.tracks) } }
-    mutating func endMalfunction(of probe: String) { malfunctions[probe] = nil }
+    mutating func endMalfunction(of probe: String) { (malfunctions[probe], rejected[probe]) = (nil, nil) }
 
     mutating func restoreTrends(of key: SensorKey, from earlier: SensorTracker) {
         if let trends = earlier.records[key]?.trends { records[key]?.trends = trends }
