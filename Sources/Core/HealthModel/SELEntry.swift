@@ -25,6 +25,10 @@ package struct SELEntry: Codable, Hashable, Sendable {
     package var eventData: [Int]?
     /// The memory module that the entry names, where one sensor logs for many: "DIMMA3".
     package var module: String?
+    /// In place of `timestamp` before the BMC's clock is set: seconds since the BMC started.
+    package var uptime: Int64?
+    /// True if it turned up in front of a record that was read earlier, and so was not appended.
+    package var isInserted: Bool?
 
     package init(
         recordID: Int, recordType: Int, timestamp: Int64?, component: Component, sensorTypeCode: Int?,
@@ -82,6 +86,12 @@ package struct SELStatus: Codable, Hashable, Sendable {
     package var unreadable: [Int]?
     /// True if a slow BMC's reference sensors were read again after these new entries, and had not changed.
     package var sensorsSteady: Bool?
+    /// True if the log has entries that a later report will carry.
+    package var hasMore: Bool?
+    /// The BMC's system GUID; nil if it has none.
+    package var guid: String?
+    /// Seconds by which the BMC's clock is ahead of the report's `wallTime`; nil if it could not be read.
+    package var clockOffset: Int64?
 
     package init(
         change: Change, entries: Int, freeBytes: Int, overflow: Bool, lastAddition: Int64, lastErase: Int64

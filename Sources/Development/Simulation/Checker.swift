@@ -152,8 +152,8 @@ struct Checker {
         // What its disk says, which may be older than what it did.
         nodes[node].evacuated = world.disks[node]?.decision.held.isEvacuation == true
         if let kept = world.disks[node]?.assessor.acknowledged {
-            // What a person answered for, and what was history at the agent's first look.
-            let answered = max(kept.recordID, kept.firstLook?.recordID ?? 0)
+            // What a person answered for, and what the agent had read.
+            let answered = max(kept.recordID, kept.mark?.lastRecordID ?? 0)
             nodes[node].answeredError = min(nodes[node].answeredError, answered)
         }
         // Cleared while the disk was full: the agent remembers the finding, and not that a person lifted it.

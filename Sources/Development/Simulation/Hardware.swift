@@ -73,6 +73,11 @@ struct Hardware {
         pass.report.sequence = sequence
         pass.report.observedAt = instant
         pass.report.wallTime = Double(wall)
+        // The BMC's clock has just dated the newest entry.
+        if case .selStatus(var status)? = pass.report.readings.last, status.change != .unchanged, memoryErrors > 0 {
+            status.clockOffset = Self.memoryError(memoryErrors).timestamp.map { $0 - wall }
+            pass.report.readings[pass.report.readings.count - 1] = .selStatus(status)
+        }
         if probe != .bmc { pass.report.nextWithinMilliseconds = Double(period / .millisecond * 3) }
         return pass
     }

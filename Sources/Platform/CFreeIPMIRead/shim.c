@@ -145,6 +145,18 @@ int fwbr_get_sel_info(fwbr_session *session, fwbr_sel_info *info) {
     return result;
 }
 
+int fwbr_get_sel_time(fwbr_session *session, uint32_t *seconds) {
+    fiid_obj_t answer = fiid_obj_create(tmpl_cmd_get_sel_time_rs);
+    if (answer == NULL) return IPMI_ERR_OUT_OF_MEMORY;
+    int result = IPMI_ERR_SUCCESS;
+    if (ipmi_cmd_get_sel_time(session->ctx, answer) < 0)
+        result = ipmi_ctx_errnum(session->ctx);
+    else
+        *seconds = (uint32_t)field(answer, "time");
+    fiid_obj_destroy(answer);
+    return result;
+}
+
 int fwbr_sdr_missing(fwbr_session *session, const char *path, uint16_t *records) {
     *records = 0;
     ipmi_sdr_ctx_t sdr = ipmi_sdr_ctx_create();

@@ -58,6 +58,7 @@ actor BMCReader {
     private nonisolated let end = PassEnd()
     private var hasRested = false
     private var tracker = SELTracker()
+    private var origin: SELOrigin = SELOrigin()
     private var collector: SensorCollector
     private var progress: SweepProgress = SweepProgress()
     private var inventory: FRUInventory = FRUInventory()
@@ -341,11 +342,14 @@ actor BMCReader {
                 source: session, mapping: mapping, deadline: now.advanced(by: now.age(at: deadline) * 9 / 10),
                 entryLimit: min(limit, max(1, session.allowance - session.requests - BMCCost.log)), clock: end.now)
             let (look, news) = try reader.look(&tracker, restarts: restarts)
+            var status: SELStatus = look.status
+            session.allowance = max(session.allowance, session.requests + SELOrigin.requests)
+            origin.stamp(&status, from: session, at: now, wall: WallClock.now)
             if look.status.change == .unchanged { readInventory(session) }
             return .success(
                 BMCPass.SEL(
-                    news: news?.records.map(decode) ?? [], newsChange: news?.status.change, status: look.status,
-                    entries: look.records.map(decode), shortfall: look.shortfall))
+                    news: news?.entries(decode) ?? [], newsChange: news?.status.change, status: status,
+                    entries: look.entries(decode), shortfall: look.shortfall))
         } catch {
             return .failure(effort.log == 0 ? diagnose(error) : error)
         }

@@ -3,7 +3,7 @@ internal import HealthModel
 internal import LinuxAccess
 
 /// One open connection to a BMC through libfreeipmi; closed when it goes out of scope, on every path.
-final class BMCSession: SELSource {
+final class BMCSession: SELSource, SELOriginSource {
     private let handle: OpaquePointer
     private let mapping: BMCErrorMapping
     /// Made over it, beyond those that opened it.
@@ -66,6 +66,14 @@ final class BMCSession: SELSource {
         return SELInfo(
             entries: info.entries, freeBytes: info.free_bytes, lastAddition: info.last_addition,
             lastErase: info.last_erase, overflow: info.overflow != 0)
+    }
+
+    func selTime() throws(BMCError) -> UInt32 {
+        try spend()
+        var seconds: UInt32 = 0
+        let number: Int32 = fwbr_get_sel_time(handle, &seconds)
+        guard number == 0 else { throw mapping.freeIPMI(number) }
+        return seconds
     }
 
     /// Counts of one sensor as the BMC has them, without the SDR (IPMI 2.0 section 35.14); nil while it has none.

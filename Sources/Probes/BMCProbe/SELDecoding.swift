@@ -61,6 +61,7 @@ extension SELEntry {
             sensorNumber: Int(number), direction: bytes[12] & 0x80 == 0 ? .assertion : .deassertion,
             eventTypeCode: Int(bytes[12] & 0x7F), eventOffset: Int(bytes[13] & 0x0F), event: event,
             state: words.state, eventData: bytes[13...15].map(Int.init))
+        if (1..<Self.firstRealTimestamp).contains(raw) { uptime = Int64(raw) }
         if component.kind == .memory { module = DellModule.name(generator: Int(bytes[7]), eventData: eventData ?? []) }
     }
 }

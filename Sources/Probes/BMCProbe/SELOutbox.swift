@@ -18,15 +18,17 @@ struct SELOutbox {
     /// Takes in what a pass found; returns what its report is to say.
     mutating func report(_ sel: BMCPass.SEL) -> (status: SELStatus, entries: [SELEntry]) {
         add(sel)
-        guard sel.status.change != .first else {
+        var status = sel.status
+        let entries: [SELEntry]
+        if status.change == .first {
             carried = nil
             let waiting = Set(pending)
-            return (sel.status, sel.entries.filter { !waiting.contains($0) })
+            entries = sel.entries.filter { !waiting.contains($0) }
+        } else {
+            entries = Array(pending.prefix(Self.reportLimit))
+            (carried, status.change) = (entries.count, change)
         }
-        let entries = Array(pending.prefix(Self.reportLimit))
-        carried = entries.count
-        var status = sel.status
-        status.change = change
+        if holdsMore || sel.shortfall != nil { status.hasMore = true }
         return (status, entries)
     }
 

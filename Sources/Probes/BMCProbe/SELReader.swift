@@ -8,6 +8,16 @@ struct SELLook {
     var records: [SELRecord]
     /// Why not all of the log was read; nil if the reader stands at its end.
     var shortfall: BMCError?
+    /// Those of `records` that stand in front of a known one.
+    var inserted: Set<SELRecord> = []
+
+    func entries(_ decode: (SELRecord) -> SELEntry) -> [SELEntry] {
+        records.map { record in
+            var entry: SELEntry = decode(record)
+            if inserted.contains(record) { entry.isInserted = true }
+            return entry
+        }
+    }
 }
 
 /// Where a SEL is read from: a BMC, or a test's own.
@@ -75,7 +85,7 @@ struct SELReader<Source: SELSource> {
             if change == .first, !tracker.unreadAtFirst.isEmpty {
                 status.unreadable = tracker.unreadAtFirst.map(Int.init)
             }
-            return SELLook(status: status, records: late + records, shortfall: shortfall)
+            return SELLook(status: status, records: late + records, shortfall: shortfall, inserted: tracker.inserted)
         }
         return SELLook(
             status: info.status(late.isEmpty ? .unchanged : .appended), records: late, shortfall: problem ?? unfinished)

@@ -76,6 +76,8 @@ struct SELTracker {
     private(set) var leftOut: [UInt16] = []
     /// Records that stood in the log at the first look and could not be read.
     private(set) var unreadAtFirst: [UInt16] = []
+    /// New records that the latest rescan found in front of known ones.
+    private(set) var inserted: Set<SELRecord> = []
     /// Ids that the first look went past.
     private var skipped = 0
     /// The smallest step between two ids of the first look: mostly one, but some BMCs count bytes.
@@ -128,7 +130,7 @@ struct SELTracker {
     private mutating func beginRescan(erased: Bool) {
         // What a broken-off look has found and not reported yet is known already, and would never come again.
         var found: [SELRecord] = []
-        if case .rescan(_, _, _, let new) = phase { found = new }
+        if case .rescan(_, _, _, let new) = phase { found = new } else { inserted = [] }
         phase = .rescan(before: entryCount, survivors: 0, erased: erased, new: found)
         anchor = nil
     }
@@ -162,6 +164,10 @@ struct SELTracker {
             return absorbFirst(batch, remaining: remaining ?? 0, info: current)
         case .rescan(let before, let survivors, let erased, let earlier):
             let met = survivors + batch.records.count - new.count
+            let unseen: Set<SELRecord> = Set(new)
+            if let last: Int = batch.records.lastIndex(where: { !unseen.contains($0) }) {
+                inserted.formUnion(earlier + batch.records[..<last].filter(unseen.contains))
+            }
             guard batch.isComplete else {
                 phase = .rescan(before: before, survivors: met, erased: erased, new: earlier + new)
                 return .done(change: .unchanged, new: [], isComplete: false)

@@ -59,7 +59,10 @@ struct Hardware: Sendable {
     /// What a reader that stays running calls the change of the log.
     mutating func addEntry(_ make: (Int) -> SELEntry) {
         lastRecordID += 1
-        log.append(make(lastRecordID))
+        var entry: SELEntry = make(lastRecordID)
+        // IDs begin anew in a cleared log, but its entries are later.
+        entry.timestamp = entry.timestamp.map { $0 + logStatus.lastErase - SELStatus.status().lastErase }
+        log.append(entry)
     }
 
     mutating func clearLog(erasedAt: Int64) {
@@ -94,7 +97,7 @@ struct Hardware: Sendable {
         case .partial(let message): outcome = ProbeOutcome(status: .partial, code: "timeout", message: message)
         }
         let readings: [Reading] =
-            if case .fails = probe.mode { [] } else { name == "bmc" ? bmcReadings() : otherReadings(name) }
+            if case .fails = probe.mode { [] } else { name == "bmc" ? bmcReadings(wall: wall) : otherReadings(name) }
         // A probe that reads seldom says so, and its readings are good for as long.
         let next = probe.period > .seconds(30) ? Double(probe.period.wholeMilliseconds) * 2 : nil
         return ProbeReport(
@@ -103,7 +106,7 @@ struct Hardware: Sendable {
             nextWithinMilliseconds: next)
     }
 
-    private mutating func bmcReadings() -> [Reading] {
+    private mutating func bmcReadings(wall: Double) -> [Reading] {
         let present = sensors.filter { !missing.contains($0.alias) }.map { Reading.sensor($0.reading) }
         guard !logLags else { return present }
         let new: [SELEntry]
@@ -118,6 +121,8 @@ struct Hardware: Sendable {
         pendingChange = nil
         reported = log.count
         logStatus.entries = log.count
+        // The BMC's clock has just dated the newest entry.
+        if let time: Int64 = new.last?.timestamp { logStatus.clockOffset = time - Int64(wall) }
         return present + new.map { .selEntry($0) } + [.selStatus(logStatus)]
     }
 

@@ -28,7 +28,8 @@ struct AssessorBench {
         for reading in changed { sensors = sensors.with(reading) }
         let now = clock.advance(by: AssessorBench.period)
         assessor.received(
-            builder.report(at: now, outcome: outcome, sensors: sensors, entries: entries, status: status), at: now)
+            builder.report(
+                at: now, outcome: outcome, sensors: sensors, entries: entries, status: dated(status, entries)), at: now)
         return assessor.assess(at: now)
     }
 
@@ -45,7 +46,8 @@ struct AssessorBench {
         _ few: SensorReading..., entries: [SELEntry] = [], status: SELStatus? = .status()
     ) -> Assessment {
         let now = clock.advance(by: AssessorBench.period)
-        var report = builder.report(at: now, outcome: .complete, sensors: few, entries: entries, status: status)
+        var report = builder.report(
+            at: now, outcome: .complete, sensors: few, entries: entries, status: dated(status, entries))
         report.sweep = false
         assessor.received(report, at: now)
         return assessor.assess(at: now)
@@ -59,6 +61,13 @@ struct AssessorBench {
     }
 
     var assessment: Assessment { assessor.assess(at: clock.now) }
+
+    /// Unless the test sets the BMC's clock, it has just dated the last entry.
+    private func dated(_ status: SELStatus?, _ entries: [SELEntry]) -> SELStatus? {
+        guard var status, status.clockOffset == nil, let time: Int64 = entries.last?.timestamp else { return status }
+        status.clockOffset = time &- 1_700_000_000
+        return status
+    }
 }
 
 extension Assessment {

@@ -142,7 +142,8 @@ import Testing
         #expect(bench.pass(entries: [new], status: .status(.first)).health == .red, "newer by the BMC's clock")
         let timeless = SELEntry.uncorrectableMemoryError(3, timestamp: nil)
         bench = try restarted(newcomer(.uncorrectableMemoryError(7, timestamp: nil)))
-        #expect(bench.pass(entries: [timeless], status: .status(.first)).health == .yellow)
+        let undecided = bench.pass(entries: [timeless], status: .status(.first))
+        #expect(undecided.health == .red && undecided.findings.first?.consequence == Finding.Consequence.none)
         bench = try restarted(newcomer(.uncorrectableMemoryError(7, timestamp: nil)))
         let erased = SELStatus.status(.first, lastErase: 1_700_000_900)
         #expect(bench.pass(entries: [timeless], status: erased).health == .red, "of a log that was erased since")
@@ -200,16 +201,45 @@ import Testing
     }
 
     @Test func anOldRecordThatCanBeReadAtLastIsNoNews() {
-        var bench = newcomer(.event(5, of: .processor(), typeCode: 7, offset: 7, timestamp: 1_700_000_500))
-        #expect(bench.pass(entries: [.uncorrectableMemoryError(3)], status: .status(.appended)).health == .yellow)
+        var (bench, status) = (AssessorBench(), later(.status(.first)))
+        status.unreadable = [3]
+        bench.pass(
+            entries: [.event(5, of: .processor(), typeCode: 7, offset: 7, timestamp: 1_700_000_500)], status: status)
+        #expect(
+            bench.pass(entries: [.uncorrectableMemoryError(3)], status: later(.status(.appended))).health == .yellow)
     }
 
-    @Test func withoutAClockANewRecordWithAnAcknowledgedIDIsTold() {
+    @Test func withoutAClockANewRecordWithAnAcknowledgedIDCounts() {
         var bench = newcomer(.uncorrectableMemoryError(40, timestamp: nil))
         _ = bench.assessor.clear(at: bench.clock.now)
         let found = bench.pass(entries: [.uncorrectableMemoryError(2, timestamp: nil)], status: .status(.appended))
-        #expect(found.health == .yellow)
-        #expect(found.findings.first?.evidence.first?.hasSuffix("may be an old entry") == true)
+        #expect(found.findings.first?.consequence == .corruptsData)
+    }
+
+    /// What 0.4.0 stored: a first look up to record 5, and record 7 acknowledged. The BMC's clock says 1,700,000,700.
+    @Test(arguments: [
+        (5, 1_700_000_100, NodeHealth.green), (7, 1_700_000_200, .green), (8, 1_700_000_690, .red),
+        (9, 1_600_000_000, .yellow),
+    ])
+    func anUpgradeFindsOnlyWhatWasLoggedDuringIt(id: Int, timestamp: Int, health: NodeHealth) throws {
+        let text = """
+            {"disbelieved":[],"lastErase":1600000000,"recordID":7,"timestamp":1700000200,
+            "firstLook":{"lastErase":1600000000,"progress":"over","recordID":5,"timestamp":1700000100,"ruleSet":2}}
+            """
+        var bench = AssessorBench(
+            acknowledged: try JSONDecoder().decode(SELAcknowledgement.self, from: Data(text.utf8)))
+        bench.pass(status: later(.status(.unchanged)))
+        let entries: [SELEntry] = [.uncorrectableMemoryError(id, timestamp: Int64(timestamp))]
+        #expect(bench.pass(entries: entries, status: later(.status(.first))).health == health)
+        bench = try restarted(bench)
+        #expect(bench.pass(entries: entries, status: later(.status(.first))).health == health)
+    }
+
+    /// With the BMC's clock at 1,700,000,700.
+    private func later(_ status: SELStatus) -> SELStatus {
+        var status: SELStatus = status
+        status.clockOffset = 700
+        return status
     }
 
     @Test func aLogIsNoProofOfHealthWhereNoSensorCanBeRead() {
@@ -236,7 +266,7 @@ import Testing
     /// The log counted two records then, and gave the first.
     private func oneShort(unreadable: [Int]?) -> AssessorBench {
         var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
-        var status = SELStatus.status(.first, entries: 2, lastAddition: 1_700_000_500)
+        var status = later(.status(.first, entries: 2, lastAddition: 1_700_000_500))
         status.unreadable = unreadable
         bench.pass(entries: [.uncorrectableMemoryError(1)], status: status)
         return bench
@@ -246,9 +276,9 @@ import Testing
     func theNewestRecordIsNoNewsForHavingBeenUnreadable(timestamp: Int64?, id: Int) throws {
         var bench = oneShort(unreadable: [id])
         let old = SELEntry.uncorrectableMemoryError(id, timestamp: timestamp)
-        var later = try restarted(bench)
-        #expect(bench.pass(entries: [old], status: .status(.appended, entries: 2)).health == .yellow)
-        #expect(later.pass(entries: [old], status: .status(.first, entries: 2)).health == .yellow)
+        var again = try restarted(bench)
+        #expect(bench.pass(entries: [old], status: later(.status(.appended, entries: 2))).health == .yellow)
+        #expect(again.pass(entries: [old], status: later(.status(.first, entries: 2))).health == .yellow)
         let new = SELEntry.uncorrectableMemoryError(id + 1, timestamp: timestamp)
         #expect(bench.pass(entries: [new], status: .status(.appended, entries: 3)).health == .red)
     }
@@ -260,7 +290,7 @@ import Testing
     func theClockTellsWhetherItIsTheUnreadableRecord(timestamp: Int64, lastErase: Int64, isNew: Bool) throws {
         var bench = try restarted(oneShort(unreadable: [2]))
         let entry = SELEntry.uncorrectableMemoryError(2, timestamp: timestamp)
-        let found = bench.pass(entries: [entry], status: .status(.first, entries: 1, lastErase: lastErase))
+        let found = bench.pass(entries: [entry], status: later(.status(.first, entries: 1, lastErase: lastErase)))
         #expect(found.health == (isNew ? .red : .yellow))
     }
 

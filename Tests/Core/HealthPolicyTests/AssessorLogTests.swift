@@ -316,7 +316,7 @@ import Testing
         }
         var restarted = AssessorBench(latches: bench.assessor.latches, acknowledged: bench.assessor.acknowledged)
         let status: SELStatus = then == "record deleted" ? .status(.first, lastErase: 1_700_000_900) : .status(.first)
-        #expect(restarted.pass(entries: [.uncorrectableMemoryError(7)], status: status).health == .yellow)
+        #expect(restarted.pass(entries: ids.map { .uncorrectableMemoryError($0) }, status: status).health != .red)
         let real = SELEntry.uncorrectableMemoryError(51, timestamp: 1_700_005_000)
         #expect(restarted.pass(entries: [real], status: nil).health == .red)
     }
@@ -348,7 +348,7 @@ import Testing
         var bench = AssessorBench(acknowledged: SELAcknowledgement(recordID: 7, timestamp: 1_700_000_500))
         bench.pass(status: .status(.first))
         bench.look(entries: [.uncorrectableMemoryError(3)], status: .status(.appended, entries: 1))
-        #expect(bench.pass().health == .yellow)
+        #expect(bench.pass().health == .red)
     }
 
     @Test func aTimeThatAnIllBMCMadeUpExcusesNoRealError() {

@@ -66,7 +66,7 @@ import Testing
                 for fault in Self.faults where Int.random(in: 0..<4, using: &generator) == 0 {
                     sensors = sensors.with(fault)
                 }
-                // Two readings under one name, and log entries that arrive in any order.
+                // Two readings under one name, and log entries whose IDs are out of order.
                 sensors.append(.fan("FAN 1", 450))
                 let entries: [SELEntry] =
                     index == 3
@@ -83,6 +83,10 @@ import Testing
             for report in reports {
                 var shuffled = report
                 shuffled.readings.shuffle(using: &generator)
+                var entries: [Reading] = report.readings.filter { if case .selEntry = $0 { true } else { false } }
+                shuffled.readings = shuffled.readings.map {
+                    if case .selEntry = $0 { entries.removeFirst() } else { $0 }
+                }
                 left.received(report, at: report.observedAt)
                 right.received(shuffled, at: report.observedAt)
                 #expect(left.assess(at: report.observedAt) == right.assess(at: report.observedAt))

@@ -23,19 +23,4 @@ import Testing
         let real = SELEntry.uncorrectableMemoryError(3, timestamp: 1_700_001_000)
         #expect(restarted.pass(entries: [real], status: .status(.first, lastErase: 1_700_000_900)).health == .red)
     }
-
-    @Test func noRecordIsForgottenHoweverItsTimesAreScattered() {
-        var doubt = SELDoubt()
-        let times: [Int64] = [.min, .max] + (0..<100).map { (step: Int64) in step * 7_919 % 101 * 86_400 }
-        for (id, time) in times.enumerated() { doubt.add(id, time, lastErase: 5) }
-        for erased: Int64 in 5...50 { doubt.add(200, nil, lastErase: erased) }
-        for (id, time) in times.enumerated() { #expect(doubt.covers(id, time, lastErase: 6)) }
-    }
-
-    @Test func aRecordWithoutATimeIsDoubtedUntilTheLogIsErased() {
-        var doubt = SELDoubt()
-        doubt.add(7, nil, lastErase: 5)
-        #expect(doubt.covers(7, nil, lastErase: 5))
-        #expect(!doubt.covers(7, nil, lastErase: 6) && !doubt.covers(7, 100, lastErase: 5))
-    }
 }

@@ -30,7 +30,7 @@ struct ShimExportTests {
         #expect(
             names == [
                 "fwbr_open_lan", "fwbr_open_openipmi", "fwbr_close", "fwbr_get_system_guid", "fwbr_get_sel_info",
-                "fwbr_get_sel_entry", "fwbr_sdr_missing",
+                "fwbr_get_sel_entry", "fwbr_get_sel_time", "fwbr_sdr_missing",
                 "fwbr_get_sensor_reading", "fwbr_get_sensor_thresholds", "fwbr_sdr_read_with", "fwbr_sdr_open",
                 "fwbr_sdr_close", "fwbr_sdr_count", "fwbr_sdr_read",
                 "fwbr_sdr_decode", "fwbr_sel_interpret", "fwbr_sensor_type_text", "fwbr_entity_text",

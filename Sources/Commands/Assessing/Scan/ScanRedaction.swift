@@ -37,7 +37,10 @@ package struct ScanRedaction {
 
     private mutating func redact(_ reading: Reading, probe: String) -> Reading? {
         switch reading {
-        case .sensor, .selStatus: return reading
+        case .sensor: return reading
+        case .selStatus(var status):
+            status.guid = nil
+            return .selStatus(status)
         case .use, .unrecognised: return nil
         case .selEntry(var entry):
             // OEM records and audit messages can hold anything.

@@ -3,7 +3,7 @@ package import HealthModel
 /// Turns probe reports into findings, a score and the node's health.
 ///
 /// Each tracker owns the state of one kind of evidence; this type routes reports to them and combines their findings.
-/// It reads no clock and does no I/O, and the order of readings within a report makes no difference.
+/// It reads no clock and does no I/O, and the order of readings within a report matters only among log entries.
 package struct Assessor: Sendable {
     package private(set) var configuration: AssessorConfiguration
     /// Rules that were wrong too often. Their findings are at most degraded.

@@ -11,28 +11,29 @@ struct EventLogTracker: Sendable {
     /// By finding ID: whether the log still asserts it.
     private(set) var isAsserted: [String: Bool] = [:]
     private var modules: AssertedModules = AssertedModules()
+    private var chronology: SELChronology
     private var position: Position = Position()
     private var status: SELStatus?
     /// Outlasts the replacement of `acknowledged`, which stores it.
     private var wraps: Bool?
     /// The next entries may have been written while the BMC malfunctioned.
-    private var followsMalfunction: Bool = false
+    private var followsMalfunction: Bool
     /// By probe: fatal entries that wait for a sweep to show whether the BMC works.
-    private var waiting: [String: (entries: [SELEntry], since: MonotonicInstant)] = [:]
+    private var waiting: [String: (entries: [AgedEntry], since: MonotonicInstant)] = [:]
     private static let longestWait: Duration = .seconds(60)
+
+    private typealias AgedEntry = (entry: SELEntry, age: LogEvent.Age)
 
     /// What was read since the log was last erased.
     private struct Position: Sendable {
         var newest: (recordID: Int, timestamp: Int64?) = (0, nil)
         /// May be later than `newest`, because IDs wrap and clocks are set back.
         var latestFatal: Int64?
-        var readIDs: Set<UInt16> = []
         var plausibility: SELPlausibility = SELPlausibility()
         var shortOfSpace: (since: MonotonicInstant, seen: MonotonicInstant)?
 
         mutating func read(_ event: LogEvent) {
             let entry = event.entry
-            readIDs.insert(UInt16(truncatingIfNeeded: entry.recordID))
             if event.isFatal { latestFatal = [latestFatal, entry.timestamp].compactMap(\.self).max() }
             if entry.recordID >= newest.recordID { newest = (entry.recordID, entry.timestamp) }
         }
@@ -40,6 +41,8 @@ struct EventLogTracker: Sendable {
 
     init(_ memory: AssessorMemory) {
         acknowledged = memory.acknowledged
+        chronology = SELChronology(acknowledged.mark)
+        followsMalfunction = memory.malfunctions != nil
         // On a first installation, or after the state was lost, the existing entries are history.
         if acknowledged == .none, memory.latches.isEmpty { acknowledged.firstLook = SELFirstLook() }
     }
@@ -49,49 +52,51 @@ struct EventLogTracker: Sendable {
     mutating func received(_ pass: ProbePass, isNew: Bool, _ sensors: SensorTracker, latches: inout LatchStore) {
         guard !pass.isFromExtension else { return }
         let statuses = pass.readings.logStatuses
-        let waited = waiting[pass.probe]?.entries.map(\.recordID) ?? []
-        let entries = dueEntries(in: pass, isSweep: isNew && pass.isSweep, statuses, sensors)
-            .sorted { ($0.recordID, $0.timestamp ?? 0, $0.event) < ($1.recordID, $1.timestamp ?? 0, $1.event) }
         // Of two statuses in one report, the later one counts.
-        let status = statuses.max { ($0.lastAddition, $0.entries) < ($1.lastAddition, $1.entries) }
-        let change = statuses.contains { $0.change == .cleared } ? .cleared : status?.change
+        var status = statuses.max { ($0.lastAddition, $0.entries) < ($1.lastAddition, $1.entries) }
+        if statuses.contains(where: { $0.change == .cleared }) { status?.change = .cleared }
+        let change = status?.change
         let isPlausible = sensors.malfunctions[pass.probe] == nil
-        if let status {
-            // Deleting one record also changes the erase time, so it counts only when the log is read from its start.
-            let wasErased =
-                change == .first && isPlausible && acknowledged.lastErase ?? status.lastErase != status.lastErase
-            record(status, isNewLog: change == .cleared || wasErased, at: pass.instant)
-            if change == .cleared, isPlausible { acknowledged.firstLook?.lastErase = nil }
-            if change == .first { acknowledged.sawBeginning(entries, status) }
+        let arrived: [AgedEntry] = read(pass, status, isPlausible: isPlausible, sensors)
+        let entries = due(arrived, in: pass, isSweep: isNew && pass.isSweep, statuses, sensors).sorted {
+            ($0.entry.recordID, $0.entry.timestamp ?? 0, $0.entry.event)
+                < ($1.entry.recordID, $1.entry.timestamp ?? 0, $1.entry.event)
         }
-        let events = entries.map { LogEvent($0, of: pass.probe, sensors) }
+        let events = entries.map { LogEvent($0.entry, of: pass.probe, sensors) }
         position.plausibility.append(events.filter { $0.rule != nil && $0.isAssertion }.map(\.entry))
-        for event in events {
+        for (event, var age) in zip(events, entries.map(\.age)) {
             defer { position.read(event) }
             let entry = event.entry
             for ended in RuleBook.rules(endedBy: entry).map({ FindingTrack.id(rule: $0, component: event.component) }) {
                 (isAsserted[ended], suspicions[ended]) = (false, nil)
             }
-            let found = waited.contains(entry.recordID) ? .appended : change
-            guard let rule = event.rule, var age = age(of: entry, rule, found, lastErase: status?.lastErase ?? 0) else {
-                continue
-            }
+            let isHistory: Bool = age == .history
+            guard let rule = event.rule,
+                !isHistory || !acknowledged.covers(recordID: entry.recordID, timestamp: entry.timestamp)
+            else { continue }
             let id: String = FindingTrack.id(rule: rule, component: event.component)
             let stands: Bool = modules.stands(id, after: entry)
             isAsserted[id] = stands
             guard event.isAssertion else {
                 if stands { continue }
-                if !rule.latches { latches.remove(id) }
+                if !rule.latches, !isHistory || !latches.isCertain(rule, on: event.component) { latches.remove(id) }
                 suspicions = suspicions.filter { !$1.isEnded(by: entry) }
                 continue
             }
             let isTrusted =
-                (isPlausible || change == .first) && !acknowledged.disbelieved.contains(entry.recordID)
+                (isPlausible || change == .first) && !(isHistory && acknowledged.disbelieved.contains(entry.recordID))
                 && position.plausibility.isBelievable(entry, sensorCount: sensors.count(of: pass.probe))
-            if age == .old && !isPlausible || [.old, .new].contains(age) && followsMalfunction { age = .unverified }
-            asserted(event, rule, age: age, isTrusted: isTrusted, at: pass.instant, latches: &latches)
+            if !isHistory, followsMalfunction || change == .first && !isPlausible { age = .unverified }
+            if event.isFatal {
+                assertedFatal(event, rule, age: age, isTrusted: isTrusted, at: pass.instant, latches: &latches)
+            } else if isTrusted, change != .first, [.new, .undated].contains(age) {
+                suspect(event, rule, at: pass.instant)
+            }
         }
-        if let change, change != .first || pass.isComplete { acknowledged.endLooks() }
+        if let status, status.hasMore != true, change != .first || pass.isComplete, waiting[pass.probe] == nil {
+            chronology.reachedEnd()
+        }
+        acknowledged.mark = chronology.mark
         let isReadToEnd = status != nil && pass.isComplete && waiting[pass.probe] == nil
         followsMalfunction = !isPlausible || followsMalfunction && !isReadToEnd
     }
@@ -109,10 +114,9 @@ struct EventLogTracker: Sendable {
 
     /// A malfunctioning BMC logs false events before its sensors give it away. A fatal entry that arrives between sweeps
     /// therefore waits for the next sweep, which the probe starts at once. On a slow BMC, steady reference sensors suffice.
-    private mutating func dueEntries(
-        in pass: ProbePass, isSweep: Bool, _ statuses: [SELStatus], _ sensors: SensorTracker
-    ) -> [SELEntry] {
-        let entries = pass.readings.logEntries
+    private mutating func due(
+        _ entries: [AgedEntry], in pass: ProbePass, isSweep: Bool, _ statuses: [SELStatus], _ sensors: SensorTracker
+    ) -> [AgedEntry] {
         if let held = waiting[pass.probe], isSweep || held.since.age(at: pass.instant) >= Self.longestWait {
             waiting[pass.probe] = nil
             return held.entries + entries
@@ -121,56 +125,65 @@ struct EventLogTracker: Sendable {
             !statuses.contains(where: { $0.sensorsSteady == true })
         else { return entries }
         return entries.filter { entry in
-            let event = LogEvent(entry, of: pass.probe, sensors)
-            guard event.isAssertion, event.isFatal else { return true }
+            let event = LogEvent(entry.entry, of: pass.probe, sensors)
+            guard event.isAssertion, event.isFatal, entry.age != .history else { return true }
             waiting[pass.probe, default: ([], pass.instant)].entries.append(entry)
             return false
         }
     }
 
-    /// nil for an acknowledged entry.
-    private func age(of entry: SELEntry, _ rule: Rule, _ change: SELStatus.Change?, lastErase: Int64) -> LogEvent.Age? {
-        if acknowledged.covers(recordID: entry.recordID, timestamp: entry.timestamp) {
-            let isDated = entry.timestamp != nil && acknowledged.timestamp != nil
-            return change == .first || (isDated && change != .appended) ? nil : .ambiguous
+    /// Takes in the log's status, and gives each entry of the pass its age.
+    private mutating func read(_ pass: ProbePass, _ status: SELStatus?, isPlausible: Bool, _ sensors: SensorTracker)
+        -> [AgedEntry]
+    {
+        let entries: [SELEntry] = pass.readings.logEntries
+        guard let status else { return entries.map { ($0, .new) } }
+        let before: SELAcknowledgement = acknowledged
+        // Deleting one record also changes the erase time, so it counts only when the log is read from its start.
+        let wasErased: Bool =
+            status.change == .first && isPlausible && before.lastErase ?? status.lastErase != status.lastErase
+        record(
+            status, isNewLog: status.change == .cleared || wasErased || chronology.isOfAnotherBMC(status),
+            at: pass.instant)
+        let ages: [LogEvent.Age] = chronology.ages(of: entries, status, wall: pass.wall, isUpgrade: before.isUpgrade)
+        return zip(entries, ages).map { entry, age in
+            guard before.isUpgrade, status.change == .first, let rule = LogEvent(entry, of: pass.probe, sensors).rule,
+                before.wasHistoryBeforeUpgrade(entry, rule, lastErase: status.lastErase)
+            else { return (entry, age) }
+            return (entry, .history)
         }
-        guard let look = acknowledged.firstLook, look.covers(entry, lastErase: lastErase) else {
-            if change != .first { return .new }
-            return acknowledged.predatesRule(entry, rule, lastErase: lastErase) ? .history : .old
-        }
-        if change == .first { return .history }
-        let wasSkipped = !position.readIDs.contains(UInt16(truncatingIfNeeded: entry.recordID))
-        return wasSkipped && look.progress == .over && look.lastErase == lastErase ? .ambiguous : .new
     }
 
-    private mutating func asserted(
+    private mutating func assertedFatal(
         _ event: LogEvent, _ rule: Rule, age: LogEvent.Age, isTrusted: Bool, at instant: MonotonicInstant,
         latches: inout LatchStore
     ) {
         let (entry, component) = (event.entry, event.component)
-        let id = FindingTrack.id(rule: rule, component: component)
-        if event.isFatal, !isTrusted || age == .unverified {
-            acknowledged.disbelieve(recordID: entry.recordID, timestamp: entry.timestamp)
+        if !isTrusted || age == .unverified { acknowledged.disbelieve(recordID: entry.recordID) }
+        guard isTrusted else { return suspect(event, rule, at: instant) }
+        acknowledged.wasLatched(recordID: entry.recordID, timestamp: entry.timestamp)
+        suspicions[FindingTrack.id(rule: rule, component: component)] = nil
+        let evidence: String = Evidence.log(entry) + (age.caveat.map { ", \($0)" } ?? "")
+        switch age {
+        case .new, .undated:
+            latches.latch(rule, on: component, evidence: evidence, since: instant, at: instant, isProven: age == .new)
+        case .history where latches.isCertain(rule, on: component): break
+        case .history, .unverified: latches.latchHistory(rule, on: component, evidence: evidence, at: instant)
         }
-        if event.isFatal, isTrusted {
-            acknowledged.wasLatched(recordID: entry.recordID, timestamp: entry.timestamp)
-            suspicions[id] = nil
-            if let caveat = age.caveat {
-                latches.latchHistory(rule, on: component, evidence: "\(Evidence.log(entry)), \(caveat)", at: instant)
-            } else {
-                latches.latch(rule, on: component, evidence: Evidence.log(entry), since: instant, at: instant)
-            }
-        } else if event.isFatal || (isTrusted && [.new, .ambiguous].contains(age)), suspicions[id] == nil {
-            suspicions[id] = LogSuspicion(
-                rule: rule, component: component, sensor: event.sensor, entry: entry, disbelieved: event.isFatal,
-                at: instant)
-        }
+    }
+
+    private mutating func suspect(_ event: LogEvent, _ rule: Rule, at instant: MonotonicInstant) {
+        let suspicion: LogSuspicion = LogSuspicion(
+            rule: rule, component: event.component, sensor: event.sensor, entry: event.entry,
+            disbelieved: event.isFatal, at: instant)
+        if suspicions[suspicion.id] == nil { suspicions[suspicion.id] = suspicion }
     }
 
     private mutating func record(_ new: SELStatus, isNewLog: Bool, at instant: MonotonicInstant) {
         let isWrapping = status.flatMap(new.showsWrapping) ?? wraps ?? acknowledged.wraps ?? false
         if isNewLog {
             acknowledged.logWasErased(lastErase: new.lastErase)
+            chronology.logWasErased()
             (suspicions, position) = ([:], Position())
         }
         (status, wraps) = (new, isWrapping)
@@ -215,7 +228,7 @@ struct EventLogTracker: Sendable {
     /// One suspected finding for each entry that waits for a sweep.
     func waitingFindings(_ sensors: SensorTracker) -> [JudgedFinding] {
         waiting.sorted { $0.key < $1.key }.flatMap { probe, held in
-            held.entries.compactMap { entry in
+            held.entries.compactMap { entry, _ in
                 let event = LogEvent(entry, of: probe, sensors)
                 guard let rule = event.rule else { return nil }
                 return JudgedFinding(
@@ -241,6 +254,7 @@ struct EventLogTracker: Sendable {
             recordID: max(acknowledged.recordID, position.newest.recordID, acknowledged.latched?.recordID ?? 0),
             timestamp: [newest, position.latestFatal, acknowledged.latched?.timestamp].compactMap(\.self).max(),
             firstLook: acknowledged.firstLook, upgradeLook: acknowledged.upgradeLook)
+        acknowledged.mark = chronology.mark
     }
 
     mutating func dismiss(_ id: String) { suspicions[id] = nil }

@@ -9,21 +9,19 @@ struct LogEvent {
 
     enum Age {
         case new
-        /// Written while the agent was not running.
-        case old
-        /// Written before the agent first read the log.
+        /// Written before the last look at the log.
         case history
-        /// New, but with an old ID and no later time: it was unreadable before, or the log reuses IDs.
-        case ambiguous
+        /// Without a date, in a log without a known record. It may be either, so it moves the workload and powers nothing off.
+        case undated
         /// Possibly written while the BMC malfunctioned.
         case unverified
 
-        /// Why the entry is degraded at most; nil if it counts in full.
+        /// Why the entry does not count in full; nil if it does.
         var caveat: String? {
             switch self {
-            case .new, .old: nil
+            case .new: nil
             case .history: "logged before monitoring began"
-            case .ambiguous: "which may be an old entry"
+            case .undated: "which has no date and may be an old entry"
             case .unverified: "possibly logged while the BMC malfunctioned"
             }
         }

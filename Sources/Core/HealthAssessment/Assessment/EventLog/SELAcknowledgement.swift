@@ -13,7 +13,9 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
     package var timestamp: Int64?
     /// Records that arrived while the BMC was talking nonsense: suspicions, and no more, also after a restart.
     package var disbelieved: [Int]
-    /// What was there before the agent; nil if it had a memory from before it kept this.
+    /// nil until the log has been read to its end.
+    package internal(set) var mark: SELMark?
+    /// Without a mark, it tells a new node, where it is still awaited, from an upgraded one.
     package var firstLook: SELFirstLook?
     /// What was there at the upgrade from 0.1.0: history for the rules that did not latch then. nil without such an upgrade.
     var upgradeLook: SELFirstLook?
@@ -58,21 +60,19 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
         "critical-interrupt.bus-fatal-error",
     ]
 
-    /// Takes in a part of the log that is read from its beginning.
-    mutating func sawBeginning(_ entries: [SELEntry], _ status: SELStatus) {
-        if let firstLook, firstLook.ruleSet == nil, upgradeLook == nil { upgradeLook = SELFirstLook() }
-        if firstLook?.progress != .over { firstLook?.saw(entries, status) }
-        if upgradeLook?.progress != .over { upgradeLook?.saw(entries, status) }
-    }
+    /// An earlier release has read the log, and this one has not.
+    var isUpgrade: Bool { mark == nil && firstLook?.progress ?? .over == .over }
 
-    mutating func endLooks() {
-        if firstLook?.progress == .begun { firstLook?.progress = .over }
-        if upgradeLook?.progress == .begun { upgradeLook?.progress = .over }
-    }
-
-    /// Nobody was asked to clear such an entry, so its fault may have been repaired long ago.
-    func predatesRule(_ entry: SELEntry, _ rule: Rule, lastErase: Int64) -> Bool {
-        !Self.latchedInFirstRelease.contains(rule.id) && upgradeLook?.covers(entry, lastErase: lastErase) == true
+    /// Whether the earlier release took the entry for history, or had no rule for it: its fault may have been repaired.
+    func wasHistoryBeforeUpgrade(_ entry: SELEntry, _ rule: Rule, lastErase: Int64) -> Bool {
+        let isSameLog: Bool = self.lastErase ?? lastErase == lastErase
+        let predatesRule: Bool =
+            upgradeLook?.covers(entry, lastErase: lastErase) ?? (firstLook != nil && firstLook?.ruleSet == nil)
+        return firstLook?.covers(entry, lastErase: lastErase) == true
+            || predatesRule && !Self.latchedInFirstRelease.contains(rule.id)
+            || isSameLog && disbelieved.contains(entry.recordID)
+            || (isSameLog || entry.timestamp != nil && timestamp != nil)
+                && covers(recordID: entry.recordID, timestamp: entry.timestamp)
     }
 
     mutating func wasLatched(recordID: Int, timestamp: Int64?) {
@@ -81,18 +81,14 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
             timestamp: [latched?.timestamp, timestamp].compactMap(\.self).max())
     }
 
-    /// The list is short, and ends with an erase or a clear while the record may stay in the log: so it is history as well.
-    mutating func disbelieve(recordID: Int, timestamp: Int64?) {
-        firstLook?.doubt(recordID, timestamp, lastErase: lastErase)
+    mutating func disbelieve(recordID: Int) {
         guard !disbelieved.contains(recordID) else { return }
         disbelieved.append(recordID)
         if disbelieved.count > SELAcknowledgement.disbelievedLimit { disbelieved.removeFirst() }
     }
 
-    /// A log that was erased has no acknowledged entries. It may only have forgotten them for a moment, or lost one other
-    /// record: if they come back they are history by their time, and switch no repaired node off.
+    /// A log that was erased has no acknowledged entries. If it has only hidden them, they come back as history.
     mutating func logWasErased(lastErase: Int64) {
-        if let timestamp { firstLook?.reach(recordID, timestamp) }
-        self = SELAcknowledgement(lastErase: lastErase, firstLook: firstLook, upgradeLook: upgradeLook)
+        (self.lastErase, recordID, timestamp, disbelieved, latched) = (lastErase, 0, nil, [], nil)
     }
 }

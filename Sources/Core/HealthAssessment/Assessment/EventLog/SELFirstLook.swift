@@ -1,9 +1,6 @@
 internal import HealthModel
 
-/// What stood in the BMC's event log before this agent ever looked: the history of years, mended long ago or not.
-///
-/// Nobody can tell which, so it is worth a person's look and no power-off. Kept across restarts, because an entry that
-/// arrived while the daemon was down is no history.
+/// What stood in the BMC's event log when a release up to 0.4.0 first looked. It is consulted once, until there is a `SELMark`.
 package struct SELFirstLook: Codable, Equatable, Sendable {
     package enum Progress: String, Codable, Sendable {
         /// Nothing of the log was seen yet.
@@ -32,29 +29,6 @@ package struct SELFirstLook: Codable, Equatable, Sendable {
     private var unreadableUntil: Int64?
 
     package init() {}
-
-    mutating func saw(_ entries: [SELEntry], _ status: SELStatus) {
-        progress = .begun
-        lastErase = status.lastErase
-        // The probe names sixteen at most, and the state file is of a fixed size.
-        unreadable = status.unreadable.map { Array($0.filter { (1...0xFFFE).contains($0) }.prefix(16)) }
-        // Below: since the BMC's start; all ones: unspecified (IPMI 2.0 section 37.1).
-        let isDated = (0x2000_0001..<0xFFFF_FFFF).contains(status.lastAddition)
-        unreadableUntil = unreadable != nil && isDated ? status.lastAddition : nil
-        for entry in entries { reach(entry.recordID, entry.timestamp) }
-    }
-
-    /// History goes at least as far as this record.
-    mutating func reach(_ recordID: Int, _ timestamp: Int64?) {
-        self.recordID = max(self.recordID, recordID)
-        self.timestamp = [self.timestamp, timestamp].compactMap(\.self).max()
-    }
-
-    mutating func doubt(_ recordID: Int, _ timestamp: Int64?, lastErase: Int64?) {
-        var known = doubts ?? SELDoubt()
-        known.add(recordID, timestamp, lastErase: lastErase)
-        doubts = known
-    }
 
     /// Whether a record of the log's beginning was there at the look. By the BMC's clock where both have a time, because
     /// the deletion of one record changes the erase time of all; by the erase time where there is none.

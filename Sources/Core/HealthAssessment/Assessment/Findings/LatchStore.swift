@@ -21,12 +21,19 @@ struct LatchStore: Sendable {
         byID[track.id]?.finding.lastSeen = track.lastSeen
     }
 
-    /// Latches a certain fault. It replaces one that was known only from old log entries.
+    /// Whether it is latched for more than old log entries.
+    func isCertain(_ rule: Rule, on component: Component) -> Bool {
+        byID[FindingTrack.id(rule: rule, component: component)]?.isHistory(of: rule) == false
+    }
+
+    /// Latches a fault in full. It replaces one that rests on weaker evidence.
+    /// - Parameter isProven: false leaves out its consequence, and so the power-off.
     mutating func latch(
-        _ rule: Rule, on component: Component, evidence: String, since: MonotonicInstant, at instant: MonotonicInstant
+        _ rule: Rule, on component: Component, evidence: String, since: MonotonicInstant, at instant: MonotonicInstant,
+        isProven: Bool = true
     ) {
         let id = FindingTrack.id(rule: rule, component: component)
-        if byID[id]?.isHistory(of: rule) == false {
+        if isCertain(rule, on: component), !isProven || byID[id]?.finding.consequence == rule.consequence {
             byID[id]?.wasSeenAgain(evidence, at: instant)
             return
         }
@@ -35,6 +42,7 @@ struct LatchStore: Sendable {
             finding: Finding(
                 rule: rule, component: component, firstSeen: since, lastSeen: instant, latched: true,
                 evidence: [evidence] + history))
+        if !isProven { byID[id]?.finding.consequence = .none }
     }
 
     /// Latches a log entry that may be outdated or false, as degraded at most.

@@ -1,0 +1,59 @@
+internal import HealthModel
+
+/// How far the event log has been read: on which BMC, when, and up to which records. Stored in `decision.state`.
+package struct SELMark: Codable, Equatable, Sendable {
+    /// Enough of an entry to recognise it.
+    struct Record: Codable, Equatable, Sendable {
+        let id: Int
+        let time: Int64?
+        let sensor: Int?
+        let data: [Int]?
+
+        init(_ entry: SELEntry) {
+            (id, time) = (entry.recordID, entry.timestamp ?? entry.uptime)
+            (sensor, data) = (entry.sensorNumber, entry.eventData)
+        }
+    }
+
+    /// The two clocks at one look.
+    struct Clocks: Codable, Equatable, Sendable {
+        /// Entries are dated in whole seconds, and a report is dated before the log is read.
+        private static let slack: (before: Double, after: Double) = (10, 300)
+        /// Clocks that differ by more than any time zone have not merely drifted.
+        private static let largestDrift: Double = 86_400
+
+        var wall: Int64
+        var offset: Int64
+
+        private var bmc: Double { Double(wall) + Double(offset) }
+
+        /// Whether the BMC's clock showed this time between this look and a later one. It may have been set in between,
+        /// so the time that has passed is counted forwards from the first look and backwards from the second.
+        func passed(_ timestamp: Int64, until later: Clocks) -> Bool {
+            let (elapsed, counted): (Double, Double) = (Double(later.wall) - Double(wall), later.bmc - bmc)
+            let isWallDoubtful: Bool = elapsed < 0 || abs(counted - elapsed) <= Self.largestDrift
+            let spans: [(start: Double, end: Double)] = [
+                (bmc, bmc + max(0, elapsed, isWallDoubtful ? counted : 0)), (later.bmc - max(0, elapsed), later.bmc),
+            ]
+            return spans.contains {
+                ($0.start - Self.slack.before...$0.end + Self.slack.after).contains(Double(timestamp))
+            }
+        }
+    }
+
+    /// More than one, because single records can be deleted.
+    static let recordsPerLook: Int = 8
+    /// Some records of an earlier look stay, in case the BMC showed only a part of its log.
+    static let recordLimit: Int = 12
+
+    var guid: String?
+    var clocks: Clocks
+    /// The last ones that were read, in the log's order.
+    var records: [Record] = []
+    /// The latest time of any entry that was read.
+    var latest: Int64?
+    /// IDs of records that stood in the log and could not be read.
+    var unreadable: [Int] = []
+
+    package var lastRecordID: Int? { records.last?.id }
+}
