@@ -2,12 +2,13 @@
 # units-check.sh [BUILD]: starts Forewarn's services by their own units, under a systemd in namespaces of its own.
 #
 # The lab starts the services by hand, and so without what systemd takes away from them. Asserted: ten seconds after the
-# start every service runs, none was started a second time, forewarnd answers, and a probe counts its short lives.
+# start every service runs, none was started a second time, forewarnd answers, a probe counts its short lives, and all
+# start again on a read-only /var/lib, where a hold survives a restart.
 # There is no cluster and no BMC, and
 # nothing of this machine is touched. Needs root, and systemd as a program, not as process 1.
 set -euo pipefail
 lab=$(cd "$(dirname "$0")/.." && pwd)
-services=(forewarnd forewarn-actuator forewarn-probe@{bmc,disk,host,kernel,extensions})
+services=(forewarnd forewarn-actuator forewarn-probe@{bmc,disk,host,kernel,extensions} forewarn-monitor)
 
 if [ -z "${UNITS_CHECK_WORK:-}" ]; then
     build=$(realpath "${1:-$lab/../.build/release}")
@@ -71,7 +72,7 @@ for place in etc usr/sbin var/lib; do
 done
 id=64200
 for name in forewarn forewarn-actuator forewarn-probe forewarn-disk forewarn-host forewarn-extensions forewarn-admin \
-    forewarn-bmc forewarn-kernel; do
+    forewarn-bmc forewarn-kernel forewarn-monitor; do
     id=$((id + 1))
     echo "$name:x:$id:" >>/etc/group
     echo "$name:x:$id:$id::/:/usr/sbin/nologin" >>/etc/passwd
@@ -83,7 +84,7 @@ mkdir -p /etc/forewarn/probes.d
 printf '[system]\nwrites = ["/var/lib"]\n' >/etc/forewarn/forewarn.toml
 printf '#!/bin/sh\n' >/etc/forewarn/probes.d/silent
 chmod 755 /etc/forewarn /etc/forewarn/probes.d /etc/forewarn/probes.d/silent
-cp "$UNITS_CHECK_BUILD"/{forewarnd,forewarn,forewarn-actuator,forewarn-probe} /usr/sbin/
+cp "$UNITS_CHECK_BUILD"/{forewarnd,forewarn,forewarn-actuator,forewarn-probe,forewarn-monitor} /usr/sbin/
 
 units=$work/layer/units
 mkdir "$units"
@@ -133,6 +134,27 @@ printf 'Wants=%s.service\n' "${services[@]}" >>"$units/check.target"
     systemctl restart $probe
     counts 0
     echo "$probe: $(failures) after systemctl restart"
+    forewarn hold --reason on-the-disk || verdict=1
+    systemctl stop "${services[@]}"
+    for place in /var/lib /var/tmp; do
+        mount --bind $place $place
+        mount -o remount,ro,bind $place
+    done
+    systemctl start "${services[@]}" || verdict=1
+    sleep 10
+    for service in "${services[@]}"; do
+        state=$(systemctl is-active "$service" || true)
+        restarts=$(systemctl show --value -p NRestarts "$service")
+        echo "$service on a read-only /var/lib: $state, $restarts restarts"
+        [ "$state $restarts" = "active 0" ] || verdict=1
+    done
+    told=$(forewarn status --verbose 2>&1) || true
+    grep 'kernel: fresh' <<<"$told" || verdict=1
+    grep on-the-disk <<<"$told" || verdict=1
+    forewarn hold --reason only-in-run || true
+    systemctl restart forewarnd
+    told=$(forewarn status --verbose 2>&1) || true
+    grep only-in-run <<<"$told" || verdict=1
     echo "units-check: $([ $verdict = 0 ] && echo "every service runs under its unit" || echo "NOT every service runs")"
     echo $verdict >"$work/verdict.new"
     mv "$work/verdict.new" "$work/verdict"

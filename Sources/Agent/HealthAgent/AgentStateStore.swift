@@ -10,6 +10,11 @@ package protocol AgentStateStore: Sendable {
     func save(_ state: AgentState) async throws
 }
 
+/// The disk refused a save, but the state will survive a restart of the daemon.
+struct KeptUntilReboot: Error {
+    let cause: DecisionStateError
+}
+
 extension AgentStateStore {
     func read() async -> StoredState {
         do {
@@ -23,13 +28,15 @@ extension AgentStateStore {
         do {
             try await save(state)
             return .saved
+        } catch let kept as KeptUntilReboot {
+            return .failed(RequestFailure(code: StatePersistence.keptUntilReboot, message: describe(kept.cause)))
         } catch {
             return .failed(RequestFailure(code: "state", message: describe(error)))
         }
     }
 
     private func damage(_ error: DecisionStateError) -> StateDamage? {
-        let isWrittenOver: Bool = [.damaged, .undecodable].contains(error.code)
+        let isWrittenOver: Bool = [.damaged, .undecodable, .missing].contains(error.code)
         let isForbidden: Bool =
             error.underlying?.isPermissionDenied == true && FileManager.default.fileExists(atPath: error.path)
         guard isWrittenOver || isForbidden || [.newerVersion, .foreign].contains(error.code) else { return nil }

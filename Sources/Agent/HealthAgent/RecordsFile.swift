@@ -7,16 +7,23 @@ actor RecordsFile {
     private static let sizeLimit: Int = 32 << 20
 
     private let path: String
+    private let copy: RuntimeCopy?
     private let executor: QueueExecutor = QueueExecutor(label: "forewarn.records")
 
     nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
     init(directory: String) {
-        path = directory + "/problems.json"
+        let path: String = directory + "/problems.json"
+        self.path = path
+        copy = Environment.value("RUNTIME_DIRECTORY").map { RuntimeCopy(of: path, in: $0) }
     }
 
     /// - Returns: empty records and an alarm's message if the file is unreadable.
     func load() -> (records: NodeRecords, damage: String?) {
+        if let unsaved: NodeRecords = copy?.load() {
+            _ = save(unsaved)
+            return (unsaved, nil)
+        }
         do {
             let bytes: [UInt8]? = try PrivateFile.read(path, limit: Self.sizeLimit)
             return (try bytes.map { try JSONDecoder().decode(NodeRecords.self, from: Data($0)) } ?? NodeRecords(), nil)
@@ -34,9 +41,11 @@ actor RecordsFile {
     func save(_ records: NodeRecords) -> String? {
         do {
             try PrivateFile.replace(path, with: [UInt8](JSONEncoder().encode(records)))
+            copy?.remove()
             return nil
         } catch {
-            return "Open problems and a mute cannot be stored, so a restart would lose them: \(error)"
+            let loss: String = copy?.save(records) == true ? "reboot" : "restart"
+            return "Open problems and a mute cannot be stored, so a \(loss) would lose them: \(error)"
         }
     }
 }

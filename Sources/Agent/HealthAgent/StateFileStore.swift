@@ -1,20 +1,34 @@
 package import AgentCore
+internal import FoundationEssentials
 internal import HealthPolicy
 package import HealthStore
+internal import LinuxAccess
 
-/// The decision state in its fixed file. A file that cannot be opened now, because its directory is not there yet, is
-/// tried again with every save.
+/// The decision state in its fixed file. A file that cannot be opened for writing is read all the same, and tried again
+/// with every save; meanwhile the state is kept in a `RuntimeCopy`.
 package actor StateFileStore: AgentStateStore {
     private let path: String
+    private let copy: RuntimeCopy?
+    /// The file was gone at the start, although a daemon has run here before.
+    private let wasMissing: Bool
     private var file: DecisionStateFile?
     /// It could not be opened when it was to be read.
     private var isUnread = false
+    private var wasLoaded: Bool = false
     /// Something else had its name then. A person will put the state back, so nothing is made or saved there any more.
     private var foreign: DecisionStateError?
 
+    /// - Parameter runtimeDirectory: kept across restarts and not across boots; nil keeps no copy.
     /// - Throws: `DecisionStateError` with `.inUse`: two daemons on one state would each spend the whole budget.
-    package init(path: String) throws(DecisionStateError) {
+    package init(path: String, runtimeDirectory: String? = Environment.value("RUNTIME_DIRECTORY"))
+        throws(DecisionStateError)
+    {
         self.path = path
+        copy = runtimeDirectory.map { RuntimeCopy(of: path, in: $0) }
+        let journal: String = URL(filePath: path).deletingLastPathComponent().appending(path: "journal").path
+        wasMissing = !FileName.exists(path) && FileName.exists(journal)
+        // An empty file would pass for that of a new node, so the first save makes it.
+        guard !wasMissing else { return }
         do {
             file = try DecisionStateFile(path: path)
         } catch  where error.code != .inUse {
@@ -23,18 +37,43 @@ package actor StateFileStore: AgentStateStore {
     }
 
     package func load() async throws -> AgentState? {
+        if let unsaved: AgentState = copy?.load() {
+            wasLoaded = true
+            try? await save(unsaved)
+            return unsaved
+        }
+        if wasMissing { throw DecisionStateError(missing: path) }
         isUnread = true
+        let state: AgentState?
         do {
             let file = try opened()
             isUnread = false
-            return try await file.load()
-        } catch let error as DecisionStateError where error.code == .foreign {
-            foreign = error
-            throw error
+            state = try await file.load()
+        } catch let error as DecisionStateError {
+            if error.code == .foreign { foreign = error }
+            guard error.code == .unavailable, error.underlying?.isPermissionDenied != true,
+                let stored: [UInt8] = DecisionStateSnapshot.newestContent(at: path)
+            else { throw error }
+            state = try DecisionStateSnapshot.decode(stored, of: path)
+            isUnread = false
+        }
+        wasLoaded = true
+        return state
+    }
+
+    /// - Throws: `KeptUntilReboot` if only the runtime copy has it.
+    package func save(_ state: AgentState) async throws {
+        do {
+            try await write(state)
+            copy?.remove()
+        } catch let error as DecisionStateError where error.code == .unavailable && !isUnread {
+            throw copy?.save(state) == true ? KeptUntilReboot(cause: error) : error
         }
     }
 
-    package func save(_ state: AgentState) async throws {
+    private func write(_ state: AgentState) async throws {
+        // Writes to a deleted file succeed, and are lost.
+        if wasLoaded, !FileName.exists(path) { file = nil }
         let file = try opened()
         if isUnread {
             try await file.requireNothingToLose()

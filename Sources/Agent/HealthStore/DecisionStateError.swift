@@ -12,6 +12,8 @@ package struct DecisionStateError: Error, Equatable, Sendable {
 
         /// Neither slot holds what was written to it.
         package static let damaged = Code(rawValue: "damaged")
+        /// It is gone, although a daemon has run on this node.
+        package static let missing = Code(rawValue: "missing")
         /// A newer version of this program wrote it.
         package static let newerVersion = Code(rawValue: "newer-version")
         /// The content is whole and means nothing to this program.
@@ -38,6 +40,10 @@ package struct DecisionStateError: Error, Equatable, Sendable {
         self.path = path
         self.detail = detail
         self.underlying = underlying
+    }
+
+    package init(missing path: String) {
+        self.init(.missing, path: path)
     }
 
     /// For what `FixedFile` throws when the file is opened.
@@ -70,6 +76,7 @@ extension DecisionStateError: CustomStringConvertible {
             return
                 "\(file) is not a regular file of \(2 * StateSlot.size) bytes: put the file back as it was, or move away"
                 + " what is there to start afresh."
+        case .missing: return "\(file) is missing, although the journal beside it shows an earlier run."
         case .tooLarge: return "\(file) has room for \(StateSlot.capacity) bytes, not for \(detail)."
         case .unread: return "\(file) can be read again, and is left as it is: run systemctl restart forewarnd."
         case .inUse: return "\(file) is held by another process: is a second agent running?"

@@ -23,9 +23,12 @@ package struct StateDamage: Sendable {
     }
 }
 
-/// Writes the state when it changes, one write at a time. While the state cannot be read or written the move budget
+/// Writes the state when it changes, one write at a time. While the state cannot be read or kept at all the move budget
 /// cannot be enforced, so only one evacuation per boot is allowed.
 package struct StatePersistence: Sendable {
+    /// The code of a failed save whose state survives a restart all the same.
+    package static let keptUntilReboot: String = "state-kept-until-reboot"
+
     package let damage: StateDamage?
     /// `AgentState.loss`.
     private(set) var loss: String?
@@ -35,6 +38,7 @@ package struct StatePersistence: Sendable {
     private var hasQueuedWrite: Bool = false
     private var readError: String?
     private var writeError: String?
+    private var isKept: Bool = true
     /// Whether an earlier run published a statement in this boot; nil until the cluster has been read.
     private var hadEarlierRun: Bool?
     private var vetoAlarm: Alarm?
@@ -69,20 +73,21 @@ package struct StatePersistence: Sendable {
     /// The reply to `pendingID`.
     mutating func received(_ reply: Reply, _ out: inout Outbox) {
         writeError = if case .saved = reply { nil } else { reply.failure.message }
+        isKept = writeError == nil || reply.failure.code == Self.keptUntilReboot
         pendingID = hasQueuedWrite ? latest.map { out.request(.save($0)) } : nil
         hasQueuedWrite = false
         if writeError != nil, isSettled { latest = nil }
-        if writeError == nil, readError == nil { vetoAlarm = nil }
+        if isKept, readError == nil { vetoAlarm = nil }
     }
 
     mutating func acknowledgeLoss() {
-        if damage?.isWrittenOver == true, writeError == nil { readError = nil }
+        if damage?.isWrittenOver == true, isKept { readError = nil }
         loss = nil
     }
 
     /// Why an evacuation must not begin; nil if it may.
     mutating func vetoEvacuation(of node: String, after moves: [DecisionState.Stamp], boot: String) -> String? {
-        guard writeError != nil || readError != nil else { return nil }
+        guard !isKept || readError != nil else { return nil }
         let hasMoved: Bool = moves.contains { $0.boot == boot && $0.node == node && $0.isSeen }
         guard hasMoved || (readError != nil && hadEarlierRun != false) else { return nil }
         let reason: String =
@@ -99,7 +104,11 @@ package struct StatePersistence: Sendable {
     package var writeAlarm: Alarm? {
         guard let writeError else { return nil }
         let consequence: String =
-            readError != nil ? " either" : ", so at most one evacuation is made until the next boot"
+            readError != nil
+            ? " either"
+            : isKept
+                ? ", so a reboot would lose new holds and latched findings"
+                : ", so at most one evacuation is made until the next boot"
         return Alarm(.stateUnwritable, .critical, "The decision state cannot be written\(consequence): \(writeError)")
     }
 

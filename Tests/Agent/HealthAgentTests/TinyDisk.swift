@@ -44,6 +44,16 @@ final class TinyDisk {
         close(raw)
     }
 
+    /// No file on it may be open for writing.
+    func remount(_ access: String) async throws {
+        let (end, complaint) = await ChildProcess.runWithComplaint(
+            "/usr/bin/nsenter", ["-t", "\(child)", "-m", "mount", "-o", "remount,\(access)", directory.path],
+            deadline: .seconds(60))
+        guard case .exited(0, _) = end else { throw MountFailure(complaint: "\(complaint)") }
+    }
+
+    private struct MountFailure: Error { let complaint: String }
+
     func empty() { unlink("\(path)/filler") }
 
     deinit {
