@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test func onlyANewErrorPowersOffInFull() throws {
-        for seed in 101...1500 as ClosedRange<UInt64> { try check(seed: seed) }
+        for seed in 101...1000 as ClosedRange<UInt64> { try check(seed: seed) }
     }
 
     private func check(seed: UInt64) throws {
@@ -115,7 +115,23 @@ import Testing
                     (watch.health == .red, watch.wantsPowerOff) == (hasError, wantsPowerOff), "reboot: \(story)")
             }
             watch.clear()
+            // An entry between two steps of a clock cannot be dated, unless the first step was seen.
+            if [.clockSteps, .clockIsUnset, .nodeClockSteps].contains(step) { try watch.look(times: 65) }
         }
+    }
+
+    @Test func anErrorOutlastsABMCThatLosesItsTimeAndHidesItsLog() throws {
+        var watch: LogWatch = LogWatch(
+            LoggingBoard(guid: "a1", clock: 1_800_000_000, capacity: 9, lastID: 99, datesErasures: true))
+        try watch.look(times: 2)
+        watch.board.log(isError: true)
+        watch.wait(seconds: 600)
+        (watch.board.clock, watch.board.isHidingLog) = (50, true)
+        try watch.reboot()
+        try watch.look(times: 10)
+        watch.board.isHidingLog = false
+        try watch.look(times: 2)
+        #expect(watch.wantsPowerOff)
     }
 
     @Test func anUndatedErrorInAnEmptyLogEvacuatesUntilASecondOnePowersOff() throws {

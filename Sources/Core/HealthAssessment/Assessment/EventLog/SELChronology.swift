@@ -9,6 +9,8 @@ struct SELChronology: Sendable {
     /// Seconds of watching an idle log after which the mark moves on. It does not move at once, because the log may
     /// only look empty, and because each move is a write to the disk.
     private static let renewal: Double = 3600
+    /// A BMC that restarts may both lose its time and show an empty log, for up to this many seconds.
+    private static let longestHiding: Double = 300
     /// Releases up to 0.4.0 did not store when they last looked. It was at most this many seconds before the upgrade.
     private static let longestUpgrade: Int64 = 86_400
 
@@ -67,7 +69,8 @@ struct SELChronology: Sendable {
         guard hasSeenBeginning, var moved: SELMark = next else { return }
         let earlier: [SELMark.Record] = mark?.guid ?? moved.guid == moved.guid ? mark?.records ?? [] : []
         moved.records = (earlier.filter { !read.contains($0) } + read).suffix(SELMark.recordLimit)
-        let wasClockSet: Bool = listed == nil && mark?.clocks.offset != moved.clocks.offset
+        let mayBeHidden: Bool = !hasRecords && watched < Self.longestHiding
+        let wasClockSet: Bool = listed == nil && !mayBeHidden && mark?.clocks.offset != moved.clocks.offset
         (listed, read) = (nil, [])
         if let mark, mark.guid == moved.guid, mark.records == moved.records, watched < Self.renewal, !wasClockSet {
             moved.clocks = mark.clocks
