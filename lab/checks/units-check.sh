@@ -150,11 +150,13 @@ printf 'Wants=%s.service\n' "${services[@]}" >>"$units/check.target"
     done
     told=$(forewarn status --verbose 2>&1) || true
     grep 'kernel: fresh' <<<"$told" || verdict=1
-    grep on-the-disk <<<"$told" || verdict=1
+    is_held() { grep "\"reason\" *: *\"$1\"" -o <<<"$(forewarn status -o json)"; }
+    is_held on-the-disk || verdict=1
+    # Both exit with 1, because a reboot would undo them.
+    forewarn unhold || true
     forewarn hold --reason only-in-run || true
     systemctl restart forewarnd
-    told=$(forewarn status --verbose 2>&1) || true
-    grep only-in-run <<<"$told" || verdict=1
+    is_held only-in-run || verdict=1
     echo "units-check: $([ $verdict = 0 ] && echo "every service runs under its unit" || echo "NOT every service runs")"
     echo $verdict >"$work/verdict.new"
     mv "$work/verdict.new" "$work/verdict"

@@ -103,7 +103,7 @@ if [ -x "$run/layer/usr/sbin/forewarnd" ]; then
     runtime forewarn
     runtime forewarn-actuator
     config=/etc/forewarn/forewarn.toml
-    supervise forewarn-actuator forewarn-actuator "--groups haclient" "" \
+    RUNTIME_DIRECTORY=/run/forewarn-actuator supervise forewarn-actuator forewarn-actuator "--groups haclient" "" \
         /usr/sbin/forewarn-actuator --config $config &
     supervise forewarnd forewarn "--groups forewarn-admin,forewarn-read" "" /usr/sbin/forewarnd --config $config &
     probe=/usr/sbin/forewarn-probe

@@ -81,9 +81,10 @@ package struct ActuatorProgram: Sendable {
         ledger = FencingLedger(
             path: settings.stateDirectory + "/power-offs.json", budget: settings.powerOffsPerDay, boot: boot,
             clock: clock)
+        // crm_simulate writes there, and a node whose disk has turned read-only must still be evacuated.
+        let home: String = Environment.value("RUNTIME_DIRECTORY") ?? settings.stateDirectory
         let commands: SubprocessRunner = SubprocessRunner(
-            directory: settings.pacemakerDirectory, home: settings.stateDirectory,
-            callDeadline: settings.callDeadline)
+            directory: settings.pacemakerDirectory, home: home, callDeadline: settings.callDeadline)
         // Commands in another directory may belong to another Pacemaker than the system's library.
         let runner: any CommandRunner =
             settings.pacemakerDirectory == "/usr/sbin" ? DirectRunner(commands: commands) : commands

@@ -265,7 +265,7 @@ struct CommandSession {
         case .reading(let watch): return follow(watch, machine)
         case .applied(let result, let message):
             guard let failure = machine.persistence.writeAlarm else { return done(result, message + caveats(machine)) }
-            return done(.failed, "\(message); but this will be lost at a restart. \(failure.message)")
+            return done(.failed, "\(message); but this may be lost at a restart. \(failure.message)")
         case .planned(let plan, let wasOnline):
             let report: [Step] = outcome.map { [.line(line(.outcome, $0.message))] } ?? []
             if let (result, message) = ending(of: plan, outcome, machine) { return report + done(result, message) }

@@ -56,7 +56,7 @@ def test_read_only_state(drill: Drill) -> None:
     agent.command(node, "hold", "--reason", REASON, check=True)
     restart(drill, node, "ro")
     drill.check(is_held(node), "the hold on the disk is lost")
-    agent.command(node, "unhold", check=True)
+    drill.refuses(agent.command(node, "unhold"), "lifted the hold", "cannot be written")
     wait_alarm(drill, node, "decision state cannot be written")
     overheat(drill, node)
     drill.served_by(profile.other(node))
