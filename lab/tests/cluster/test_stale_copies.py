@@ -54,7 +54,10 @@ def test_db_override(drill, kind):
 class MariaDB12(MariaDB):
     """From version 12, read_only is ON or OFF instead of a number."""
 
-    CLIENT = """#!/bin/bash\nexec mariadb "${@//@@read_only/IF(@@read_only, 'ON', 'OFF')}"\n"""
+    CLIENT = """#!/bin/bash
+word="IF(@@read_only, 'ON', 'OFF')"
+exec mariadb "${@//@@read_only/"$word"}"
+"""
 
     def create(self, first):
         super().create(first)
