@@ -12,9 +12,9 @@ from ..shell import LabError, say
 from .checker import Checker, running_nodes
 
 PATIENCE_SECONDS: float = 600
-# The status has to say the same for so long before the operator acts, and for the second time before he gives it up.
+# The status has to say the same for so long before the operator acts, and for the second time before opening the guide.
 READING_SECONDS: float = 5
-STUCK_SECONDS: float = 75
+STUCK_SECONDS: float = 60
 WAITING: tuple[str, ...] = ("recover", "rejoin")
 # "Run forewarn rejoin on node-a", "run forewarn clear there", or a command that doctor lists.
 ADVICE: re.Pattern[str] = re.compile(

@@ -2,6 +2,7 @@
 
 import abc
 import contextlib
+import shutil
 import socket
 import threading
 from collections.abc import Callable, Iterator
@@ -250,6 +251,14 @@ class Guest(Subject):
 
     def is_writable(self, node: str) -> bool:
         return vm.NAME in hypervisor.virsh(node, "list", "--state-running", "--name").split()
+
+    def follow_guide(self) -> str:
+        source = self.holder()
+        if source is None or not cluster.preferences("forewarn-outdated-"):
+            return super().follow_guide()
+        shutil.copy(hypervisor.definition(source, vm.NAME), hypervisor.definition(profile.other(source), vm.NAME))
+        agent.command(profile.other(source), "check-host", timeout=PATIENCE)
+        return "When its disks change"
 
     def pivot(self, node: str) -> None:
         image = self.disks.enter_context(shared_disk.exported("second-disk", 10811))
