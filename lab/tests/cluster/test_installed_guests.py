@@ -187,7 +187,12 @@ def pivot_protected(drill: Drill) -> None:
         saved(drill, "second")
         backup(drill)
         machine.check_hosts(A)
-        survives_crash(drill, machine)
+        crash_and_fence(drill, A, B)
+        machine.wait_on(B)
+        boot(drill, A)
+        # A block job leaves a definition behind in libvirt, without autostart.
+        drill.check(not hypervisor.domains(A, "--autostart") and not hypervisor.virsh(A, "list"), f"{A} starts it")
+        machine.check_hosts(A, B)
         drill.note(f"{installed.check_disk(machine, image)} writes are on the new disk")
 
 
