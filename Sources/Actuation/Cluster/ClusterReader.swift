@@ -93,6 +93,7 @@ package actor ClusterReader {
 
     /// Which state of the CIB stands now: one command, a quarter of the processor time of an observation.
     package func revision() async throws(ClusterError) -> String {
+        await crashes?.catchUp()
         let head = try await runner.document(CIBReading.headCommand)
         guard head.name == "cib", let revision = CIBReading.revision(of: head) else {
             throw ClusterError(.unreadableAnswer, "cibadmin did not report the CIB's version.")

@@ -27,7 +27,7 @@ import Testing
 
         init(_ resources: String, constraints: String = "") async throws {
             runner = Counting(try await FileCluster(resources, constraints: constraints))
-            watch = CrashWatch(runner: runner, clock: Fixture.clock)
+            watch = CrashWatch(runner: runner, clock: Fixture.clock, patience: .seconds(600))
             reader = ClusterReader(runner: runner, now: Fixture.clock.now, hasQuorumDevice: { false }, crashes: watch)
         }
 
@@ -67,8 +67,8 @@ import Testing
             "cibadmin -C -o constraints -X \"<rsc_colocation id='apart' rsc='web' with-rsc='svc' score='-INFINITY'/>\"")
         try await stage.runner.cluster.settle()
         let before = try await stage.reader.observe().revision
-        #expect(try await stage.reader.revision() == before)
-        let faults = try await stage.checkedFaults()
+        #expect(try await stage.reader.revision() != before, "it does not wait for the next regular check")
+        let faults = try await stage.faults()
         #expect(faults.count == 2 && faults.allSatisfy { $0.contains("the constraint apart keeps web apart from svc") })
         let after = try await stage.reader.observe().revision
         #expect(try await stage.reader.revision() == after && after != before)

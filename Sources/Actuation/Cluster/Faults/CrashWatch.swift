@@ -14,6 +14,8 @@ package actor CrashWatch {
 
     private let runner: any CommandRunner
     private let clock: ActuatorClock
+    /// How long `catchUp` waits.
+    private let patience: Duration
     private let wakeUps: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) =
         AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     /// The newest observation, until it has been checked.
@@ -27,13 +29,22 @@ package actor CrashWatch {
     private var result: (basis: CrashCheck.Basis?, faults: [ReadinessCheck]) = (nil, [unchecked])
     /// One failure is retried before it is reported.
     private var hasFailed: Bool = false
+    private var running: Task<Duration, Never>?
+    private var lastLength: Duration = .zero
 
-    init(runner: any CommandRunner, clock: ActuatorClock) { (self.runner, self.clock) = (runner, clock) }
+    init(runner: any CommandRunner, clock: ActuatorClock, patience: Duration = .seconds(1)) {
+        (self.runner, self.clock, self.patience) = (runner, clock, patience)
+    }
 
     /// Runs until cancelled, and is suspended while nothing changes.
     func run() async {
         for await _ in wakeUps.stream {
-            while due != nil, !Task.isCancelled { await clock.pause(await check()) }
+            while due != nil, !Task.isCancelled {
+                let pause: Duration = await withTaskCancellationHandler(operation: { await check() }) {
+                    Task { await self.running?.cancel() }
+                }
+                await clock.pause(pause)
+            }
         }
     }
 
@@ -58,6 +69,25 @@ package actor CrashWatch {
         return all.filter { $0.code != CrashCheck.code } + faults
     }
 
+    /// Checks what is due without the pause, because somebody may be about to rely on the result. Checks that fail, or
+    /// take longer than the shortest pause, keep their pace.
+    func catchUp() async {
+        guard due != nil, !hasFailed, lastLength < Self.shortestPause else { return }
+        let (ended, end) = AsyncStream<Void>.makeStream()
+        Task {
+            // One that was running already may be of an older observation.
+            _ = await running?.value
+            if !hasFailed { _ = await check() }
+            end.finish()
+        }
+        await withTaskGroup { [patience] group in
+            group.addTask { for await _ in ended {} }
+            group.addTask { try? await Task.sleep(for: patience) }
+            await group.next()
+            group.cancelAll()
+        }
+    }
+
     /// Added to the CIB's revision, so that an idle daemon notices a new result.
     var revisionSuffix: String { faults.isEmpty ? "" : " crash " + ShortDigest.of(faults.map(\.cause).joined()) }
 
@@ -68,10 +98,14 @@ package actor CrashWatch {
             + evident.filter { fault in !result.faults.contains { $0.subject == fault.subject } }
     }
 
-    /// Checks the observation that is due.
+    /// Checks the observation that is due, or joins the check that is running.
     /// - Returns: how long to wait before the next check.
     func check() async -> Duration {
-        guard let check = due else { return .zero }
+        if running == nil, let due { running = Task { await run(due) } }
+        return await running?.value ?? .zero
+    }
+
+    private func run(_ check: CrashCheck) async -> Duration {
         let start: MonotonicInstant = clock.now()
         var pause: Duration = Self.shortestPause
         do {
@@ -87,7 +121,7 @@ package actor CrashWatch {
                 remedy: ReadinessCheck.seeDoctor)
             (result, pause) = ((nil, [failure]), Self.retryPause)
         }
-        let length: Duration = start.age(at: clock.now())
-        return max(pause, length, min(length * Self.pauseFactor, Self.longestPause))
+        (running, lastLength) = (nil, start.age(at: clock.now()))
+        return max(pause, lastLength, min(lastLength * Self.pauseFactor, Self.longestPause))
     }
 }
