@@ -19,10 +19,15 @@ struct CurrentStatus {
         guard let view: ClusterView = await loop.read({ machine, _ in machine.cluster.view }) else {
             return await loop.status()
         }
-        let limit: Duration = min(view.timeToLive(atLeast: Self.patience.lowerBound), Self.patience.upperBound)
+        var limit: Duration = min(view.timeToLive(atLeast: Self.patience.lowerBound), Self.patience.upperBound)
+        // Whoever watches an incident must not wait again and again for the same hung command.
+        if let waited: Duration = await loop.read({ $0.clusterQueriedAt?.age(at: $1) }), await isNotProtected {
+            limit -= waited
+            guard limit > .zero else { return await loop.status() }
+        }
         let isCurrent: Bool = await withTaskGroup { group in
             group.addTask { await refresh() }
-            group.addTask {
+            group.addTask { [limit] in
                 try? await Task.sleep(for: limit)
                 return false
             }
@@ -38,13 +43,17 @@ struct CurrentStatus {
         return status
     }
 
+    private var isNotProtected: Bool {
+        get async { await loop.status().protection?.state == .notProtected }
+    }
+
     /// - Returns: whether the first round ended in time.
     private func refresh() async -> Bool {
         await loop.refreshView()
         guard !Task.isCancelled else { return false }
         for _ in 1..<Self.rounds {
             guard await loop.read({ machine, _ in machine.cluster.unchangedAt == nil }),
-                await loop.status().protection?.state != .notProtected
+                await !isNotProtected
             else { break }
             await loop.refreshView()
         }

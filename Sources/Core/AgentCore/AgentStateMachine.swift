@@ -176,6 +176,9 @@ package struct AgentStateMachine {
             || cluster.hasFailed(since: instant)
     }
 
+    /// When the read or preview that is in flight was requested. No other can start before it ends.
+    package var clusterQueriedAt: MonotonicInstant? { cluster.wait?.since }
+
     /// What an operator's command is waiting for.
     package func delay(at now: MonotonicInstant) -> String {
         let action: ActuatorWait? = pending.flatMap {

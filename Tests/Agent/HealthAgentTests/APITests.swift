@@ -105,6 +105,25 @@ import Testing
         port?.release()
     }
 
+    @Test func anUnprotectedNodeDoesNotWaitBehindAHungCommand() async throws {
+        var port: StallingPort?
+        let stage = await protectedPair {
+            port = StallingPort($0)
+            return port ?? $0
+        }
+        port?.stall()
+        stage.judge.say(.red, [Judge.heat()])
+        stage.clock.advance(.seconds(3))
+        await stage.loop.send(.wake)
+        await port?.hangs()
+        stage.clock.advance(.seconds(4))
+        try await serve(stage) { client, _ in
+            let status = try await client.status()
+            #expect(status.health == .red && !stage.cluster.verbs.contains("revision"))
+        }
+        port?.release()
+    }
+
     @Test func explainTakesATimeAndANode() async throws {
         let stage = await AgentStage()
         await stage.loop.send(.started)
