@@ -66,7 +66,12 @@ package struct Succession: Equatable, Sendable {
         case .overridden: promote(node, replacing: .overridden, at: now)
         case .started where node != lastPrimary: (lag[node], followers) = (nil, followers.subtracting([node]))
         case .started, .changed: break
-        case .measuredReplica(let measured): observe(measured, on: node)
+        case .measuredReplica(let measured):
+            // A primary that has left would not learn that an absence has ended, and could return believing in it.
+            guard absences[node] == nil || measured.isFollowing != true || instances.values.contains(.promoted) else {
+                break
+            }
+            observe(measured, on: node)
         case .measuredPrimary(let measured, let hasQuorumDevice):
             lag[node] = .unknown
             // The agents of Redis and MariaDB start every copy writable, and make it a replica a moment later.
@@ -75,7 +80,7 @@ package struct Succession: Equatable, Sendable {
             lag.merge(measured) { $1 }
             for (replica, state) in lag where replica != node { state.isFollowing.map { set(replica, following: $0) } }
             review(instances, at: now)
-            distrustsReboot = hasQuorumDevice && instances.keys.contains { $0 != node && absences[$0] == nil }
+            distrustsReboot = hasQuorumDevice
         case .released:
             // A copy that is known to be behind stays barred.
             if absences.isEmpty { (lastPrimary, followers, distrustsReboot) = (nil, [], false) }
@@ -114,6 +119,10 @@ package struct Succession: Equatable, Sendable {
             (lag[node], followers) = (nil, followers.subtracting([node]))
         }
         guard let primary = lastPrimary else { return }
+        // Without the attribute, PostgreSQL's judges assume that nothing measures, and trust the resource agent.
+        for node in instances.keys where node != primary && isRunning(node) && !followers.contains(node) {
+            lag[node] = lag[node] ?? .unknown
+        }
         absences = absences.filter { instances[$0.key] != nil }
         let unrecorded: [String] = instances.keys.filter { $0 != primary && absences[$0] == nil }
         switch instances[primary] {
