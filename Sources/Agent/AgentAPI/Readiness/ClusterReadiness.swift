@@ -45,7 +45,8 @@ package struct ClusterReadiness {
         let (name, word): (String, String) = (node.name, node.name.shellWord)
         // Two other nodes still cover for each other.
         let others: Int = nodes.count { $0.name != name && $0.online && !$0.unclean && !$0.standby && !$0.maintenance }
-        let isSpare: Bool = others >= 2 && !node.unclean && !node.maintenance
+        let isSpare: Bool =
+            others >= 2 && !node.unclean && !node.maintenance && !workload.contains { $0.nodes.contains(name) }
         let endangersQuorum: Bool = !node.online && cluster.nodes.contains { $0.online && $0.quorumRisk != nil }
         func obstacle(
             _ state: String, detail: String? = nil, _ remedy: String, _ command: String, isPlanned: Bool = false
@@ -165,7 +166,15 @@ package struct ClusterReadiness {
                 "\($0.id) \($0.failed ? "has failed" : "is unmanaged")",
                 remedy: $0.failed ? "See crm_mon -1rf." : "Pacemaker does not move it.")
         }
-        return own + (cluster.faults ?? []).filter { $0.code == "crash" }
+        // A transition may be about to end an outage, but until then nothing could take over.
+        let starting: [ReadinessCheck] = (cluster.faults ?? []).filter {
+            $0.code == "resource" && cluster.transition != .idle
+        }.map {
+            ReadinessCheck(
+                "crash", subject: $0.subject, .unknown, affects: .both, isPlanned: $0.isPlanned, $0.summary,
+                remedy: "Pacemaker is still at work; see crm_mon -1rf.")
+        }
+        return own + starting + (cluster.faults ?? []).filter { $0.code == "crash" }
     }
 
     private var workload: [ResourceDocument] { cluster.resources.filter { $0.workload && $0.disabled != true } }
