@@ -66,7 +66,7 @@ let package = Package(
 
         .target(name: "ClusterModel", dependencies: ["HealthModel"], swiftSettings: strict),
         .target(
-            name: "Simulation", dependencies: ["AgentCore", "ClusterModel", "HealthModel", "HealthPolicy"],
+            name: "Simulation", dependencies: ["AgentAPI", "AgentCore", "ClusterModel", "HealthModel", "HealthPolicy"],
             swiftSettings: strict),
 
         // Hands and eyes.

@@ -26,7 +26,12 @@ extension Mutation {
         case .drainsWithoutGate: ["I1", "I2", "I3", "I6", "I7"]
         case .cleansUpOnExit, .missesLostAttribute, .keepsPreferences: ["I5"]
         case .tellsTheSecret: ["I8"]
-        case .findsNoTarget: ["progress"]
+        case .findsNoTarget, .neverTrustsReboot: ["progress"]
+        case .raisesNoAdminEpoch, .trustsOldConfiguration, .distrustsRebootLate: ["I10"]
+        case .hasNoSuccession: ["I10", "I11"]
+        case .hasNoAlert, .takesDivergedForCurrent: ["equal copies", "I10", "I11"]
+        case .takesUnmeasuredForCurrent: ["equal copies", "I11"]
+        case .reportsOldView, .hidesOutageInTransition: ["I11"]
         case .undecided: ["I9"]
         }
     }

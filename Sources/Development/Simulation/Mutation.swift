@@ -30,8 +30,14 @@ package enum Mutation: String, CaseIterable, Sendable {
     case keepsPreferences, dropsNeededPreferences
     // Progress.
     case findsNoTarget
+    // Database histories.
+    case hasNoSuccession, hasNoAlert, takesDivergedForCurrent, reportsOldView, hidesOutageInTransition
+    case trustsOldConfiguration, distrustsRebootLate, neverTrustsReboot, takesUnmeasuredForCurrent
+    case raisesNoAdminEpoch
     // The rest.
     case startsWithoutFullPass, saysGreen, cleansUpOnExit, tellsTheSecret, undecided, missesLostAttribute
+
+    var isInDatabaseHistory: Bool { focus.isEmpty }
 
     /// Intervals that show it soonest; nil for any.
     var profile: Scenario.Profile? {
@@ -42,7 +48,7 @@ package enum Mutation: String, CaseIterable, Sendable {
         }
     }
 
-    /// Kinds of fault that show it soonest.
+    /// Kinds of fault that show it soonest; none for a bug in the database histories.
     var focus: [FaultKind] {
         switch self {
         case .ignoresQuorum: [.partition, .overheating, .nodeCrash]
@@ -92,6 +98,10 @@ package enum Mutation: String, CaseIterable, Sendable {
         case .tellsTheSecret: [.memoryError]
         case .undecided, .findsNoTarget, .keepsPreferences, .dropsNeededPreferences: [.overheating]
         case .missesLostAttribute: [.attributesLost, .overheating]
+        case .hasNoSuccession, .hasNoAlert, .takesDivergedForCurrent, .trustsOldConfiguration, .neverTrustsReboot,
+            .distrustsRebootLate, .reportsOldView, .hidesOutageInTransition, .takesUnmeasuredForCurrent,
+            .raisesNoAdminEpoch:
+            []
         }
     }
 }

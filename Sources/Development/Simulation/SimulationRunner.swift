@@ -153,6 +153,12 @@ package enum SimulationRunner {
         let options = Options(first: first, seeds: seeds, nodes: 2, steps: steps)
         for offset in 0..<seeds {
             let seed = first &+ UInt64(offset)
+            if mutation.isInDatabaseHistory {
+                let history: DatabaseHistory = DatabaseHistory(
+                    HistoryPlan(seed: seed), mutation: mutation, recording: timeline)
+                guard let violation: Violation = history.checker.violation else { continue }
+                return Catch(seed: seed, tried: offset + 1, violation: violation, timeline: history.timeline.lines)
+            }
             let scenario = scenario(seed, options, mutation)
             let simulation = Simulation(scenario, mutation: mutation)
             simulation.run()
@@ -166,6 +172,7 @@ package enum SimulationRunner {
 
     /// The same seeds without the bug: the checker must be silent.
     package static func control(_ mutation: Mutation, seeds: Int, first: UInt64 = 1, steps: Int = 2000) -> Failure? {
+        if mutation.isInDatabaseHistory { return HistoryReport(first: first, seeds: seeds).failures.first }
         let options = Options(first: first, seeds: seeds, nodes: 2, steps: steps)
         for offset in 0..<seeds {
             let scenario = scenario(first &+ UInt64(offset), options, mutation)

@@ -19,6 +19,8 @@ extension ForewarnMeasure {
         var threads = 1
         @Flag(help: "Plant each known bug and say when it is caught; 1 if one is not.")
         var mutations = false
+        @Flag(help: "Run only the seeds' database histories.")
+        var databases: Bool = false
 
         func validate() throws {
             guard nodes == 0 || (2...16).contains(nodes), seeds > 0, steps > 0, (1...256).contains(threads)
@@ -36,6 +38,10 @@ extension ForewarnMeasure {
                 if !report.allCaught { throw ExitCode(1) }
                 return
             }
+            let histories: HistoryReport = HistoryReport(first: first, seeds: seeds)
+            print(histories.text + "\n")
+            if !histories.holds { throw ExitCode(1) }
+            if databases { return }
             let began = ContinuousClock.now
             var done = 0
             let report = SimulationRunner.run(options) { outcome in

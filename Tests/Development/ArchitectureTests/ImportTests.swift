@@ -46,7 +46,7 @@ import Testing
         // Seeds run on several threads; each by itself is alone.
         #expect(
             tree.imports(of: "Simulation") == [
-                "AgentCore", "ClusterModel", "HealthModel", "HealthPolicy", "Dispatch", "Synchronization",
+                "AgentAPI", "AgentCore", "ClusterModel", "HealthModel", "HealthPolicy", "Dispatch", "Synchronization",
             ])
     }
 

@@ -31,6 +31,11 @@ import Testing
         }
     }
 
+    @Test(arguments: 0..<4) func noDatabaseHistoryBreaksAProperty(part: UInt64) {
+        let report = HistoryReport(first: 1 + part * 250, seeds: 250)
+        #expect(report.holds, "\(report.text)")
+    }
+
     @Test func theOrdinaryDisastersAreReached() {
         var coverage = Coverage()
         var missing = [
