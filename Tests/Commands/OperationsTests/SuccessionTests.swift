@@ -116,6 +116,16 @@ import Testing
         #expect(try await copies(pair) == ["node-a", "node-b"])
     }
 
+    @Test func aDatabaseWithTwoPrimariesIsLeftAlone() async throws {
+        let pair = try SavedPair(document: await SavedPair.correct.value)
+        try await shell(pair, "database mysql; meta data promoted-max 2; settle; settle")
+        for node in ["node-a", "node-b"] {
+            try await record(.measuredPrimary([:], hasQuorumDevice: false), on: node, pair)
+        }
+        #expect(try await promoted(pair).sorted() == ["node-a", "node-b"])
+        #expect(try !pair.configuration().contains("forewarn-primary"))
+    }
+
     @Test(arguments: [ReplicaLag.current, .disconnected])
     func releasingLeavesNothingBehindUnlessACopyIsStale(lag: ReplicaLag) async throws {
         let pair = try await pair(replica: lag)

@@ -37,9 +37,7 @@ package struct SuccessionKeeper {
     private func attempt(_ event: Succession.Event, of resource: String, on node: String) async throws(ClusterError) {
         let cib: CIBReading = try await cluster.read()
         guard let record: SuccessionRecord = SuccessionRecord(of: resource, in: cib) else {
-            throw ClusterError(
-                .unreadableAnswer,
-                "\(resource) is not the primitive of a promotable clone. Correct the parameter resource.")
+            return try await publishLag(event, of: resource, on: node, in: cib)
         }
         let old: Succession = record.succession
         var new: Succession = old
@@ -61,6 +59,21 @@ package struct SuccessionKeeper {
             try await cluster.publish(record.lagAttribute, as: new.lag[name]?.rawValue ?? "", of: name, in: cib)
         }
         if event == .started, record.hasLostElection(on: node) { try await cluster.cleanUp(resource, on: node) }
+    }
+
+    /// A database with several primaries, or in a bundle, is only measured.
+    private func publishLag(_ event: Succession.Event, of resource: String, on node: String, in cib: CIBReading)
+        async throws(ClusterError)
+    {
+        let measured: [String: ReplicaLag] =
+            switch event {
+            case .measuredReplica(let lag): [node: lag]
+            case .measuredPrimary(let replicas, _): replicas.merging([node: .unknown]) { $1 }
+            default: [:]
+            }
+        for (name, lag) in measured {
+            try await cluster.publish(resource + ReplicaLag.suffix, as: lag.rawValue, of: name, in: cib)
+        }
     }
 
     private func publishRight(of node: String, _ new: Succession, _ record: SuccessionRecord, _ cib: CIBReading)

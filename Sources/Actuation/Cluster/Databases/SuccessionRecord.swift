@@ -11,12 +11,14 @@ package struct SuccessionRecord {
     package private(set) var succession: Succession = Succession()
     private let cib: CIBReading
 
-    /// nil unless `resource` is a primitive in a clone.
+    /// nil unless `resource` is a primitive in a clone that has one primary.
     package init?(of resource: String, in cib: CIBReading) {
         let parent: XMLTree? = cib.section("resources").first {
             ["clone", "master"].contains($0.name) && $0.descendants("primitive").contains { $0["id"] == resource }
         }
-        guard let clone = parent?["id"] else { return nil }
+        guard let parent, let clone = parent["id"],
+            CIBReading.meta("promoted-max", of: parent) ?? CIBReading.meta("master-max", of: parent) ?? "1" == "1"
+        else { return nil }
         (self.resource, self.clone, self.cib) = (resource, clone, cib)
         let ban: XMLTree? = cib.section("constraints").first { $0["id"] == id }
         succession.lastPrimary = ban?.descendants("expression").first { $0["attribute"] == "#uname" }?["value"]
