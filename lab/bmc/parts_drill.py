@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from apply_profile import set_value
-from repair_site import DELL, SUPPLY, Drive, Mirror, Site, run
+from repair_site import DELL, SUPPLY, TAG, Drive, Mirror, Site, run
 
 CONFIG: str = "--config forewarn.toml"
 
@@ -24,6 +24,8 @@ def install(site: Site) -> None:
     site.restart("forewarnd")
     site.restart("forewarn-monitor")
     site.says(f"doctor {CONFIG} --strict", "READY")
+    # The mails name the server only once its inventory has been read.
+    site.says("inventory", TAG)
 
 
 def replace_drive(site: Site, page: Any) -> None:

@@ -80,6 +80,10 @@ class Server:
             apply(self.directory, "bmc", profile)
         answer_seconds = 0 if isinstance(profile, str) else profile.answer_seconds
         self.spawn("ipmi_sim", "-c", "lan.conf", "-f", "sim.emu", "-s", "state", "-n")
+        # A BMC in service dates its log entries. ipmitool retries until the simulator listens.
+        login = ["-I", "lanplus", "-C", "3", "-H", self.bmc, "-p", str(IPMI_PORT), "-U", "admin", "-P", "labpass"]
+        if not isinstance(profile, str):
+            subprocess.run(["ipmitool", *login, "sel", "time", "set", "now"], capture_output=True, check=True)
         link = SlowLink(self.relay, self.bmc, 0) if answer_seconds else None
         (self.directory / "daemon").mkdir()
         (self.directory / "password").touch(0o600)

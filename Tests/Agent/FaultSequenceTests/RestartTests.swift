@@ -53,7 +53,10 @@ import Testing
             let seen: [NodeHealth] = server.run(seconds: 40)
             let story: Comment =
                 "\(steps[...index].map(\.rawValue)): \(before) \(faults), then \(Set(seen)) \(server.faults)"
-            try #require(seen.last == before, story)
+            // A new daemon evacuates only for a fault that it can read itself.
+            let isUnreadable: Bool =
+                server.sensors.count < Self.healthy.count || server.sensors.count { $0.value == 255 } > 1
+            try #require(seen.last == before || before == .red && isUnreadable, story)
             try #require(before == .red || !seen.contains(.red), story)
             try #require(before == .green || !seen.contains(.green), story)
         }

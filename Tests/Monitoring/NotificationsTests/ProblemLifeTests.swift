@@ -55,7 +55,7 @@ import Testing
         server.measurements["nic"]?.removeLast()
         server.sensors = server.sensors.with(.powerSupply("PSU1 Status", bits: 0))
         let logOnly = SensorReading.powerSupply("PS9", bits: 0, number: 99)
-        server.log = [.event(1, of: logOnly, typeCode: 8, offset: 1)]
+        server.log = [.event(1, of: logOnly, typeCode: 8, offset: 1, timestamp: Int64(server.stage.now.wall))]
         #expect(server.headlines().count == 5)
         let faults = Set(server.stage.status.assessment.findings.map(\.id))
         for _ in 0..<2 {
