@@ -105,7 +105,8 @@ if [ -x "$run/layer/usr/sbin/forewarnd" ]; then
     config=/etc/forewarn/forewarn.toml
     RUNTIME_DIRECTORY=/run/forewarn-actuator supervise forewarn-actuator forewarn-actuator "--groups haclient" "" \
         /usr/sbin/forewarn-actuator --config $config &
-    supervise forewarnd forewarn "--groups forewarn-admin,forewarn-read" "" /usr/sbin/forewarnd --config $config &
+    RUNTIME_DIRECTORY=/run/forewarn supervise forewarnd forewarn "--groups forewarn-admin,forewarn-read" "" \
+        /usr/sbin/forewarnd --config $config &
     probe=/usr/sbin/forewarn-probe
     supervise forewarn-probe forewarn-probe "--clear-groups" "" $probe bmc --config $config &
     supervise forewarn-probe-disk forewarn-disk "--groups disk" "+sys_rawio,+sys_admin" $probe disk --config $config &
