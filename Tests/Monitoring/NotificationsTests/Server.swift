@@ -120,7 +120,8 @@ struct Server {
     private mutating func report(_ probe: String, _ readings: [Reading]) {
         guard !deadProbes.contains(probe) else { return }
         var report = ProbeReport(
-            probe: probe, source: "test", sequence: UInt64(stage.seconds), observedAt: now, wallTime: 0,
+            probe: probe, source: "test", sequence: UInt64(stage.seconds), observedAt: now,
+            wallTime: Double(stage.now.wall),
             durationMilliseconds: 1,
             outcome: .complete, readings: readings)
         if probe == "bmc" { report.parts = parts }
