@@ -73,8 +73,18 @@ struct MariaDBRejoin {
             throw OperationsError("The primary has moved. Run forewarn rejoin again.")
         }
         if !ranges.isEmpty { try await server.saveLog(after: ranges.compactMap(\.shared), to: file) }
-        // Its next measurement would be too late for a crash of the primary during the copy.
-        try await SuccessionKeeper(cluster).record(.measuredReplica(.diverged), of: server.id, on: local)
-        try await server.replace(withCopyOf: host)
+        try await server.replace(withCopyOf: host) { try await awaitBan(of: server.id) }
+    }
+
+    /// Only the lag agent's own verdict lasts: a measurement that is still running would overwrite any other.
+    private func awaitBan(of id: String) async throws {
+        for _ in 0..<120 {
+            let succession: Succession? = SuccessionRecord(of: id, in: try await cluster.read())?.succession
+            if succession?.lag[local] == .diverged, succession?.mayPromote(local) == false { return }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        throw OperationsError(
+            "\(id) could still be promoted on \(local), so its data was not changed. Check that its lag resource runs, and run forewarn rejoin again."
+        )
     }
 }

@@ -50,7 +50,8 @@ struct MariaDBServer {
 
     /// Until the last step, this server has a transaction that the primary lacks. So an interrupted copy counts as diverged,
     /// and is never promoted.
-    func replace(withCopyOf host: String) async throws {
+    /// - Parameter awaitBan: returns once that is in effect.
+    func replace(withCopyOf host: String, awaitBan: () async throws -> Void) async throws {
         // The dump's position must come after everything that the primary has applied as a replica.
         try await query("FLUSH USER_RESOURCES", on: host)
         let dump: [String] = there(host) + ["--all-databases", "--routines", "--events", "--single-transaction"]
@@ -58,7 +59,9 @@ struct MariaDBServer {
         let drops: [String] = try await query("SHOW DATABASES").compactMap(\.first).filter {
             !Self.systemSchemas.contains($0)
         }.map { "DROP DATABASE `\($0.replacing("`", with: "``"))`;" }
-        try await query("STOP SLAVE; FLUSH USER_RESOURCES; SET sql_log_bin = 0; " + drops.joined())
+        try await query("STOP SLAVE; FLUSH USER_RESOURCES")
+        try await awaitBan()
+        try await query("SET sql_log_bin = 0; " + drops.joined())
         try await run(
             #"mariadb-dump "$login" "${@:2}" | mariadb "$login" ${1:+"$1"} --init-command='SET sql_log_bin = 0'"#,
             [here.first ?? ""] + dump
