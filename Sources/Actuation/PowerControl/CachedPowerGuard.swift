@@ -2,7 +2,7 @@ internal import HealthModel
 
 /// Decides when "off" counts from a BMC that may answer from a cache: the BMC must have answered a power-off command, and
 /// "off" must have lasted long enough.
-struct CachedPowerGuard {
+struct CachedPowerGuard: Hashable {
     private let cacheTime: Duration
     private(set) var hasSeenOn: Bool = false
     private var isAccepted: Bool = false

@@ -9,7 +9,7 @@ package import HealthModel
 /// An answer to a question that had to be repeated may hide another answer, which came late and was dropped. It does not
 /// confirm what was read before. Where packets get lost all the time there is no other kind: then `patience` of them in a row
 /// after the first are taken.
-package struct PowerConfirmation: Sendable {
+package struct PowerConfirmation: Hashable, Sendable {
     /// Shortest time between the two readings.
     package static let pause: Duration = .milliseconds(100)
 
@@ -26,7 +26,7 @@ package struct PowerConfirmation: Sendable {
         case notOff
     }
 
-    private struct First {
+    private struct First: Hashable {
         let readAt: MonotonicInstant
         let session: Int
         /// Of the readings of off that led here, those that could not confirm.

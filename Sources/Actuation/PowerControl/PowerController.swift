@@ -70,7 +70,7 @@ package struct PowerController {
     private func readStatus(isToBeBelieved: Bool) throws(PowerError) -> ChassisPowerState {
         var isDoubted = false
         var reason: String?
-        return try persistence(statusDeadline(), allowance: timing.loginAllowance).run {
+        return try link(statusDeadline(), allowance: timing.loginAllowance).poll {
             (session, _) throws(PowerError) in
             let state = try session.readPower()
             note("chassis power reads \(state.rawValue)")
@@ -78,12 +78,11 @@ package struct PowerController {
             isDoubted = false
             if state == .off, isToBeBelieved { isDoubted = try session.isStarting() }
             guard state == .unknown || isDoubted else { return .done(state) }
-            return .again(notBefore: clock.now().advanced(by: PowerTiming.longestPoll), inNewSession: false)
-        } failed: { _ in
+            return .again(notBefore: clock.now().advanced(by: PowerTiming.longestPoll))
         } overdue: {
             PowerError(
                 .notConfirmed, device: device,
-                detail: isDoubted ? Self.doubt : reason ?? "it does not say whether the power is on or off")
+                detail: isDoubted ? StartingBMCGuard.doubt : reason ?? "it does not say whether the power is on or off")
         }
     }
 
@@ -101,132 +100,13 @@ package struct PowerController {
 
     /// - Parameter isToBeCut: the power-down is given also where the chassis reads off already, because that was refuted.
     private func off(by deadline: PowerDeadline, isToBeCut: Bool) throws(PowerError) -> MeasuredOff {
-        var hasReadOn: Bool = isToBeCut
-        let result: MeasuredOff = try confirmOff(by: deadline, isToBeCut: isToBeCut, hasReadOn: &hasReadOn)
+        var machine: PowerOffMachine = PowerOffMachine(
+            device: device, timing: timing, isToBeCut: isToBeCut, isDisproved: crossCheck?.isDisproved == true,
+            startedAt: clock.now())
+        let result: MeasuredOff = try link(deadline).run(&machine)
         // A change from "on" needs no witness, so the usual fencing never waits for the cluster.
-        let state: ChassisPowerState = try crossChecked(hasReadOn ? .on : .off, isToBeBelieved: true)
-        return hasReadOn || state == .off ? result : try off(by: deadline, isToBeCut: true)
-    }
-
-    private func confirmOff(by deadline: PowerDeadline, isToBeCut: Bool, hasReadOn: inout Bool) throws(PowerError)
-        -> MeasuredOff
-    {
-        let startedAt: MonotonicInstant = clock.now()
-        var firstOffAt: MonotonicInstant?
-        var confirmation = PowerConfirmation()
-        var command = RepeatedCommand()
-        var cache: CachedPowerGuard? = timing.cacheTime.map { CachedPowerGuard(cacheTime: $0) }
-        var reason: String?
-        var lastState: ChassisPowerState?
-        // Some say for ever that they are starting, and know the power all the same: those that said it beside "on" too, and
-        // have answered ever since, so that they did not restart in between.
-        var startsWhileOn: Bool?
-        var answeredAt: MonotonicInstant?
-        var isDoubted = false
-        // What such a BMC says is no sign of when the power goes, so that it gets the time that the slowest need.
-        let powerWait = isToBeCut ? max(timing.powerWait, PowerTiming.longestCut) : timing.powerWait
-        var persistence = persistence(deadline)
-        // One that lost its mains together with the node answers before it knows its users; no account is locked by a name.
-        persistence.awaited = [.usernameRejected, .notFound]
-        persistence.laterDeadline = { cache?.waitEnd?.advanced(by: PowerTiming.confirmationTime) }
-        return try persistence.run { (session, number) throws(PowerError) in
-            let askedAt: MonotonicInstant = clock.now()
-            // A session that failed in between does not shorten the wait.
-            let settled: MonotonicInstant? = isToBeCut ? command.givenAt?.advanced(by: powerWait) : nil
-            if let settled, askedAt < settled { return .again(notBefore: settled, inNewSession: false) }
-            let needsCommand: Bool = cache?.needsCommand == true
-            var state = try needsCommand ? session.readUnverifiedPower() : session.readPower()
-            let sentAt: MonotonicInstant = session.readingSentAt ?? askedAt
-            if let settled, sentAt < settled { return .again(notBefore: settled, inNewSession: false) }
-            let receivedAt = clock.now()
-            lastState = state
-            note("chassis power reads \(state.rawValue) (session \(number))")
-            hasReadOn = hasReadOn || state == .on
-            // No command either: in a split, it could end the only node that is able to fence.
-            if state == .off, !hasReadOn, crossCheck?.isDisproved == true { throw BMCCrossCheck.refusal(device) }
-            // No BMC restarts in less, and a slow one needs most of it for a new session.
-            if let answeredAt, answeredAt.age(at: receivedAt) > .seconds(5) + powerWait { startsWhileOn = nil }
-            answeredAt = receivedAt
-            // Whoever does not answer that is switched off all the same.
-            if state == .on, startsWhileOn == nil { startsWhileOn = (try? session.isStarting()) ?? false }
-            isDoubted = false
-            if state == .off, startsWhileOn != true { isDoubted = try session.isStarting() }
-            if isDoubted {
-                note(Self.doubt)
-                state = .unknown
-            }
-            reason = session.unknownPowerReason
-            firstOffAt = state == .off && !needsCommand ? firstOffAt ?? receivedAt : nil
-            if cache?.doubts(state, at: sentAt) == true {
-                reason = "that may be a cached state; see power_cache_time"
-                if let cache, !needsCommand {
-                    let next: MonotonicInstant = cache.nextReading(
-                        after: receivedAt, taking: sentAt.age(at: receivedAt))
-                    return .again(notBefore: next, inNewSession: false)
-                }
-                state = .unknown
-            }
-            let mayHide = sentAt.age(at: receivedAt) >= session.repeatsAfter
-            if mayHide { note("the request was repeated: an earlier response may be lost") }
-            switch confirmation.observed(
-                state, sentAt: sentAt, receivedAt: receivedAt, session: number, mayHideAnother: mayHide)
-            {
-            case .confirmed:
-                guard isToBeCut, command.givenAt == nil else {
-                    return .done(
-                        MeasuredOff(
-                            outcome: cache?.hasSeenOn ?? command.wasGiven ? .poweredOff : .alreadyOff,
-                            untilOff: startedAt.age(at: firstOffAt ?? receivedAt),
-                            untilConfirmed: startedAt.age(at: receivedAt)))
-                }
-                do throws(PowerError) {
-                    try cut(session, &command)
-                } catch {
-                    // Who calls it off and takes no command has cut nothing.
-                    guard error.code != .interrupted else { throw error }
-                    throw PowerError(.notConfirmed, device: device, detail: Self.contradiction)
-                }
-                confirmation.failed()
-                firstOffAt = nil
-                return .again(notBefore: clock.now().advanced(by: powerWait), inNewSession: false)
-            case .readAgain(let instant):
-                command.tookEffect()
-                return .again(notBefore: instant, inNewSession: true)
-            case .notOff:
-                guard needsCommand || command.isDue(at: receivedAt, pace: transport.pace) else {
-                    return .again(notBefore: receivedAt.advanced(by: command.poll()), inNewSession: false)
-                }
-                let pause: Duration = command.givenAt == nil ? powerWait : .zero
-                do throws(PowerError) {
-                    try cut(session, &command)
-                } catch {
-                    // An unclear state explains a rejection better than the BMC does.
-                    guard error.code == .commandRejected, let reason else { throw error }
-                    throw PowerError(error.code, device: device, detail: "\(error.detail); \(reason)")
-                }
-                cache?.commandAccepted()
-                return .again(notBefore: clock.now().advanced(by: pause), inNewSession: false)
-            }
-        } failed: { error in
-            cache?.failed(error)
-            confirmation.failed()
-            firstOffAt = nil
-            // An error code is an answer, and normal while the chassis changes.
-            if error.code != .bmcError, error.code != .busy { startsWhileOn = nil }
-        } overdue: {
-            isDoubted
-                ? PowerError(.notConfirmed, device: device, detail: Self.doubt)
-                : overdue(wanted: .off, lastState, reason)
-        }
-    }
-
-    private func cut(_ session: any PowerSession, _ command: inout RepeatedCommand) throws(PowerError) {
-        // Told to end since the power was read: no command follows.
-        try clock.endIfInterrupted(device)
-        command.willGive()
-        try session.powerDown()
-        note("power-down accepted")
-        command.given(at: clock.now())
+        let state: ChassisPowerState = try crossChecked(machine.hasReadOn ? .on : .off, isToBeBelieved: true)
+        return machine.hasReadOn || state == .off ? result : try off(by: deadline, isToBeCut: true)
     }
 
     /// Switches the power on and reads it back once.
@@ -261,7 +141,7 @@ package struct PowerController {
             note("it reads on, and no power-on was sent: it was never off, or does not stay off")
         }
         throw PowerError(
-            .notConfirmed, device: device, detail: Self.contradiction
+            .notConfirmed, device: device, detail: PowerOffMachine.contradiction
         )
     }
 }
@@ -269,11 +149,6 @@ package struct PowerController {
 // MARK: - Parts
 
 extension PowerController {
-    private static let contradiction = "it reads on right after \"off\", without a power-on command"
-    /// It may not have found out yet how the chassis is.
-    private static let doubt =
-        "it says \"off\" while it is starting or being updated, which is not trusted; restart the BMC if that does not end"
-
     /// - Parameter isOnUntold: whether it read on before a power-up was given, also if that came after the deadline.
     private func on(by deadline: PowerDeadline, allowance: Duration = .zero, isOnUntold: inout Bool) throws(PowerError)
         -> OnOutcome
@@ -281,7 +156,7 @@ extension PowerController {
         isOnUntold = false
         var command = RepeatedCommand(limit: 1 + timing.powerUpRetries)
         var lastState: ChassisPowerState?
-        return try persistence(deadline, allowance: allowance).run {
+        return try link(deadline, allowance: allowance).poll {
             (session, number) throws(PowerError) in
             let state = try session.readUnverifiedPower()
             lastState = state
@@ -289,8 +164,8 @@ extension PowerController {
             isOnUntold = state == .on && !command.wasGiven
             if state == .on { return .done(command.wasGiven ? .poweredOn : .alreadyOn) }
             let now = clock.now()
-            guard command.isDue(at: now, pace: transport.pace) else {
-                return .again(notBefore: now.advanced(by: command.poll()), inNewSession: false)
+            guard command.isDue(at: now, slowestAnswer: transport.pace?.slowestAnswer ?? .zero) else {
+                return .again(notBefore: now.advanced(by: command.poll()))
             }
             try clock.endIfInterrupted(device)
             let pause: Duration = command.givenAt == nil ? timing.powerWait : .zero
@@ -298,17 +173,16 @@ extension PowerController {
             try session.powerUp()
             note("power-up accepted")
             command.given(at: clock.now())
-            return .again(notBefore: clock.now().advanced(by: pause), inNewSession: false)
-        } failed: { _ in
+            return .again(notBefore: clock.now().advanced(by: pause))
         } overdue: {
-            overdue(wanted: .on, lastState)
+            PowerError(wanted: .on, lastRead: lastState, device: device)
         }
     }
 
-    private func persistence(_ deadline: PowerDeadline, allowance: Duration = .zero) -> PowerPersistence {
-        PowerPersistence(
-            device: device, transport: transport, clock: clock, timing: timing, limit: deadline, note: note,
-            loginAllowance: allowance)
+    private func link(_ deadline: PowerDeadline, allowance: Duration = .zero) -> PowerLink {
+        PowerLink(
+            device: device, transport: transport, clock: clock, timing: timing, limit: deadline,
+            loginAllowance: allowance, note: note)
     }
 
     private func offDeadline() -> PowerDeadline {
@@ -321,57 +195,5 @@ extension PowerController {
 
     private func deadline(in timeout: Duration, atMost longest: Duration) -> PowerDeadline {
         PowerDeadline(from: clock.now(), timeout: timeout, longest: longest, answerTimeout: timing.loginTimeout)
-    }
-
-    private func overdue(wanted: ChassisPowerState, _ last: ChassisPowerState?, _ reason: String? = nil) -> PowerError {
-        let read = last.map { "it last read \($0.rawValue)" } ?? "it was never read"
-        return PowerError(
-            .notConfirmed, device: device,
-            detail: "wanted \(wanted.rawValue), \(read)" + (reason.map { ": \($0)" } ?? ""))
-    }
-}
-
-/// A power command that is given again when it was accepted and shows no effect.
-private struct RepeatedCommand {
-    /// When the BMC last accepted it.
-    private(set) var givenAt: MonotonicInstant?
-    private var isExpectedToShow = false
-    private var left: Int
-    private var pauses = Backoff(from: PowerTiming.shortestPoll, to: PowerTiming.longestPoll)
-
-    init(limit: Int = .max) {
-        left = limit
-    }
-
-    /// Given, or at least sent: an answer that got lost does not mean that nothing was done.
-    private(set) var wasGiven = false
-
-    /// Whether it should be given now that the reading shows that it has not taken effect.
-    func isDue(at now: MonotonicInstant, pace: RequestPace?) -> Bool {
-        guard left > 0 else { return false }
-        guard let givenAt, isExpectedToShow else { return true }
-        // A slow BMC would otherwise get a command after every reading.
-        return givenAt.age(at: now) >= PowerTiming.commandInterval + (pace?.slowestAnswer ?? .zero) * 2
-    }
-
-    mutating func willGive() {
-        wasGiven = true
-    }
-
-    mutating func given(at now: MonotonicInstant) {
-        givenAt = now
-        isExpectedToShow = true
-        left -= 1
-        pauses.reset()
-    }
-
-    /// It was seen to work; should that be undone, it is given again at once.
-    mutating func tookEffect() {
-        isExpectedToShow = false
-    }
-
-    /// The pause until the next reading.
-    mutating func poll() -> Duration {
-        pauses.advance()
     }
 }

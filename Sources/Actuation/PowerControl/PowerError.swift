@@ -1,7 +1,7 @@
 internal import HealthModel
 
 /// Why power control could not do, or could not confirm, what was asked.
-package struct PowerError: Error, Equatable, Sendable {
+package struct PowerError: Error, Hashable, Sendable {
     /// A stable word for the cause.
     package struct Code: RawRepresentable, Hashable, Sendable {
         package let rawValue: String
@@ -74,6 +74,13 @@ package struct PowerError: Error, Equatable, Sendable {
         self.code = code
         self.device = device
         self.detail = detail
+    }
+
+    /// The deadline came although the BMC answered.
+    init(wanted: ChassisPowerState, lastRead: ChassisPowerState?, reason: String? = nil, device: String) {
+        let read: String = lastRead.map { "it last read \($0.rawValue)" } ?? "it was never read"
+        let detail: String = "wanted \(wanted.rawValue), \(read)" + (reason.map { ": \($0)" } ?? "")
+        self.init(.notConfirmed, device: device, detail: detail)
     }
 
     /// Whether the same may succeed when tried again a moment later. Never true for a refused user or password: trying

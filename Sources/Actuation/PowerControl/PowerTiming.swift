@@ -71,7 +71,7 @@ package struct PowerTiming: Hashable, Sendable {
 }
 
 /// A pause that doubles up to a longest one.
-struct Backoff {
+struct Backoff: Hashable {
     private let shortest: Duration
     private let longest: Duration
     private var next: Duration
