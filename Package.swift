@@ -83,11 +83,13 @@ let package = Package(
         .target(name: "RedfishClient", dependencies: ["Curl", "HealthModel", "LinuxAccess"], swiftSettings: strict),
         .target(
             name: "RedfishProbe",
-            dependencies: ["Curl", "HealthModel", "LinuxAccess", "ProbeRuntime", "RedfishClient", "ReportFormats"],
+            dependencies: [
+                "Curl", "HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime", "RedfishClient", "ReportFormats",
+            ],
             swiftSettings: strict),
         .target(
             name: "AgentConfiguration",
-            dependencies: ["HealthModel", "LinuxAccess", .product(name: "TOMLKit", package: "TOMLKit")],
+            dependencies: ["HealthModel", "LinuxAccess", "Migrations", .product(name: "TOMLKit", package: "TOMLKit")],
             swiftSettings: strict),
         .target(
             name: "PolicyConfiguration", dependencies: ["AgentConfiguration", "HealthPolicy"], swiftSettings: strict),
@@ -98,7 +100,7 @@ let package = Package(
         .target(
             name: "Cluster",
             dependencies: [
-                "HealthModel", "LinuxAccess", "CPacemaker", "CXML",
+                "HealthModel", "LinuxAccess", "Migrations", "CPacemaker", "CXML",
                 .product(name: "Subprocess", package: "swift-subprocess"),
                 .product(name: "SystemPackage", package: "swift-system"),
                 .product(name: "Logging", package: "swift-log"),
@@ -117,14 +119,17 @@ let package = Package(
             ],
             swiftSettings: strict),
         .target(
-            name: "HealthStore", dependencies: ["HealthAssessment", "HealthModel", "LinuxAccess"], swiftSettings: strict
-        ),
+            name: "HealthStore", dependencies: ["HealthAssessment", "HealthModel", "LinuxAccess", "Migrations"],
+            swiftSettings: strict),
 
         .target(name: "ActuatorClient", dependencies: ["HealthModel", "LinuxAccess"], swiftSettings: strict),
 
         // Parsers of other tools' output, shared by the probes and `assess`.
         .target(
             name: "ReportFormats", dependencies: ["DriveData", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+
+        // Stored files, and all knowledge of what earlier releases wrote.
+        .target(name: "Migrations", dependencies: ["HealthModel", "LinuxAccess"], swiftSettings: strict),
 
         // The senses: siblings that never import each other.
         .target(name: "DriveData", dependencies: ["HealthModel"], swiftSettings: strict),
@@ -134,10 +139,14 @@ let package = Package(
             name: "ProbeRuntime", dependencies: ["HealthModel", "LinuxAccess", "TerminalText"], swiftSettings: strict),
         .target(
             name: "DiskProbe",
-            dependencies: ["DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"],
+            dependencies: [
+                "DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime",
+                "ReportFormats",
+            ],
             swiftSettings: strict),
         .target(
-            name: "KernelProbe", dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"],
+            name: "KernelProbe",
+            dependencies: ["HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime", "ReportFormats"],
             swiftSettings: strict),
         .target(name: "UPSProbe", dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime"], swiftSettings: strict),
         .target(

@@ -1,6 +1,6 @@
-internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
+internal import Migrations
 
 /// When a power-off was asked of the fencer.
 package struct PowerOffOrder: Equatable, Sendable {
@@ -43,12 +43,13 @@ package actor FencingLedger {
         case refused(String)
     }
 
-    static let sizeLimit = 1 << 20
     /// Oldest entries are dropped beyond this; at two a day it is more than half a year.
     static let entryLimit = 512
     private static let day = Duration.seconds(86_400)
 
     private let path: String
+    /// Never set aside: without it the budget would be whole again.
+    private let file: StoredFile<[Entry]>
     private let budget: Int
     private let boot: String
     private let clock: ActuatorClock
@@ -58,6 +59,7 @@ package actor FencingLedger {
     ///   - budget: power-offs within 24 hours.
     package init(path: String, budget: Int, boot: String, clock: ActuatorClock) {
         self.path = path
+        file = StoredFile(.powerOffs, path: path, sizeLimit: 1 << 20)
         self.budget = budget
         self.boot = boot
         self.clock = clock
@@ -80,10 +82,7 @@ package actor FencingLedger {
             nonce: nonce, node: node, reason: reason, at: order.at, before: order.before.isEmpty ? nil : order.before,
             boot: boot, instant: clock.now())
         do {
-            let encoder = JSONEncoder()
-            encoder.outputFormatting = [.sortedKeys]
-            try PrivateFile.replace(
-                path, with: Array(try encoder.encode((entries + [entry]).suffix(FencingLedger.entryLimit))))
+            try file.save((entries + [entry]).suffix(FencingLedger.entryLimit))
         } catch {
             return .refused("The power-off cannot be recorded, so it is not done: \(error)")
         }
@@ -106,20 +105,12 @@ package actor FencingLedger {
         }
     }
 
-    private struct Damage: Error, CustomStringConvertible {
-        let description = "The file is truncated or is not a list of power-offs."
-    }
-
     private func sentence(_ error: any Error) -> String {
         "The record of earlier power-offs cannot be read, so duplicate requests cannot be detected and no node is powered off: "
             + "\(error) Look at \(path), and move it away only if no power-off happened within 24 hours."
     }
 
-    private func load() throws -> [Entry] {
-        guard let bytes = try PrivateFile.read(path, limit: FencingLedger.sizeLimit) else { return [] }
-        guard let entries = try? JSONDecoder().decode([Entry].self, from: Data(bytes)) else { throw Damage() }
-        return entries
-    }
+    private func load() throws -> [Entry] { try file.read() ?? [] }
 
     /// Within one boot by the boot clock, across boots by wall time; an entry from the future counts, because a clock
     /// that was set back must not refill the budget.

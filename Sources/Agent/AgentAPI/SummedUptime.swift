@@ -9,7 +9,7 @@ package struct SummedUptime: Codable, Sendable {
     private var boot: String
     /// What it read when this boot began.
     private var offset: Int64
-    /// 0 when it was created, which therefore stands for any time in a file of 0.4.0.
+    /// 0 when it was created, which therefore stands for any time that was stored without an uptime.
     package private(set) var seconds: Int64 = 0
     private var storedAt: Int64?
 

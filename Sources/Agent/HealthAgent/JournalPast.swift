@@ -85,8 +85,6 @@ struct JournalPast: Sendable {
     }
 
     private mutating func judge(_ kind: JournalEntry.Kind, _ entry: JournalDocument) {
-        // Earlier versions wrote no points, and a score only with a colour: the last one holds no longer.
-        if entry.detail["confidence"]?.string == "confirmed", entry.detail["penalty"]?.whole == nil { score = nil }
         switch kind {
         case .start, .stop:
             // Whatever is still there is written down again.

@@ -3,12 +3,13 @@ internal import FoundationEssentials
 internal import HealthPolicy
 package import HealthStore
 internal import LinuxAccess
+internal import Migrations
 
 /// The decision state in its fixed file. A file that cannot be opened for writing is read all the same, and tried again
-/// with every save; meanwhile the state is kept in a `RuntimeCopy`.
+/// with every save; meanwhile the state is kept in a copy under /run.
 package actor StateFileStore: AgentStateStore {
     private let path: String
-    private let copy: RuntimeCopy?
+    private let copy: StoredFile<AgentState>?
     /// The file was gone at the start, although a daemon has run here before.
     private let wasMissing: Bool
     private var file: DecisionStateFile?
@@ -24,7 +25,7 @@ package actor StateFileStore: AgentStateStore {
         throws(DecisionStateError)
     {
         self.path = path
-        copy = runtimeDirectory.map { RuntimeCopy(of: path, in: $0) }
+        copy = runtimeDirectory.map { StoredFile(.decisionState, copyOf: path, in: $0) }
         let journal: String = URL(filePath: path).deletingLastPathComponent().appending(path: "journal").path
         wasMissing = !FileName.exists(path) && FileName.exists(journal)
         // An empty file would pass for that of a new node, so the first save makes it.
@@ -37,11 +38,21 @@ package actor StateFileStore: AgentStateStore {
     }
 
     package func load() async throws -> AgentState? {
-        if let unsaved: AgentState = copy?.load() {
-            wasLoaded = true
-            try? await save(unsaved)
-            return unsaved
+        let unsaved: (value: AgentState?, error: StoredFileError?)? = copy?.load()
+        var state: AgentState
+        if let newest: AgentState = unsaved?.value {
+            (state, wasLoaded) = (newest, true)
+        } else if let error: StoredFileError = unsaved?.error {
+            state = try await loadFile() ?? AgentState()
+            state.loss = "\(error) Moves, latched findings and holds since \(path) was last written are unknown"
+        } else {
+            return try await loadFile()
         }
+        try? await save(state)
+        return state
+    }
+
+    private func loadFile() async throws -> AgentState? {
         if wasMissing { throw DecisionStateError(missing: path) }
         isUnread = true
         let state: AgentState?
@@ -52,9 +63,13 @@ package actor StateFileStore: AgentStateStore {
         } catch let error as DecisionStateError {
             if error.code == .foreign { foreign = error }
             guard error.code == .unavailable, error.underlying?.isPermissionDenied != true,
-                let stored: [UInt8] = DecisionStateSnapshot.newestContent(at: path)
+                let stored: [UInt8] = try? PrivateFile.read(path, limit: DecisionStateSnapshot.size)
             else { throw error }
-            state = try DecisionStateSnapshot.decode(stored, of: path)
+            do throws(DecisionStateError) {
+                state = try DecisionStateSnapshot.decode(stored, of: path)
+            } catch let unusable {
+                throw unusable.code == .newerVersion ? unusable : error
+            }
             isUnread = false
         }
         wasLoaded = true
@@ -67,7 +82,7 @@ package actor StateFileStore: AgentStateStore {
             try await write(state)
             copy?.remove()
         } catch let error as DecisionStateError where error.code == .unavailable && !isUnread {
-            throw copy?.save(state) == true ? KeptUntilReboot(cause: error) : error
+            throw (try? copy?.save(state)) != nil ? KeptUntilReboot(cause: error) : error
         }
     }
 

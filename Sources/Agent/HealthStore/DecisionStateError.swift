@@ -46,6 +46,10 @@ package struct DecisionStateError: Error, Equatable, Sendable {
         self.init(.missing, path: path)
     }
 
+    init(newer format: Int, path: String) {
+        self.init(.newerVersion, path: path, detail: "format \(format), this one knows \(StateSlot.currentVersion)")
+    }
+
     /// For what `FixedFile` throws when the file is opened.
     init(opening path: String, _ error: SystemCallError) {
         // The errors of a file that is being made name it by another path.

@@ -1,5 +1,5 @@
-import FoundationEssentials
 import LinuxAccess
+import Migrations
 
 /// What the decision engine must still know after a crash: one preallocated file of two checksummed slots, written in
 /// place. A save costs no new disk block, so it works on a full disk, and a crash at any byte of it leaves the content
@@ -57,9 +57,7 @@ package actor DecisionStateFile {
     }
 
     private func refuseNewerVersion() throws(DecisionStateError) {
-        guard let version = slots.newerVersion else { return }
-        let detail = "format \(version), this one knows \(StateSlot.currentVersion)"
-        throw DecisionStateError(.newerVersion, path: path, detail: detail)
+        if let version = slots.newerVersion { throw DecisionStateError(newer: Int(version), path: path) }
     }
 }
 
@@ -72,10 +70,15 @@ extension DecisionStateFile {
     ) throws(DecisionStateError) -> Content? {
         guard let bytes = try loadBytes() else { return nil }
         do {
-            return try JSONDecoder().decode(Content.self, from: Data(bytes))
+            return try StoredFormat.decisionState.decode(Content.self, from: bytes)
         } catch {
-            let reason = Printable.clean("\(error)", limit: 200)
-            throw DecisionStateError(.undecodable, path: path, detail: "\(keepAside()); \(reason)")
+            switch error {
+            case .newer(let format):
+                slots.newerVersion = UInt32(clamping: format)
+                throw DecisionStateError(newer: format, path: path)
+            case .undecodable(let reason):
+                throw DecisionStateError(.undecodable, path: path, detail: "\(keepAside()); \(reason)")
+            }
         }
     }
 
@@ -92,14 +95,12 @@ extension DecisionStateFile {
     }
 
     package func save<Content: Encodable & Sendable>(_ content: Content) throws(DecisionStateError) {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys]
-        let data: Data
+        let bytes: [UInt8]
         do {
-            data = try encoder.encode(content)
+            bytes = try StoredFormat.decisionState.encode(content)
         } catch {
             throw DecisionStateError(.undecodable, path: path, detail: Printable.clean("\(error)", limit: 200))
         }
-        try save(bytes: [UInt8](data))
+        try save(bytes: bytes)
     }
 }

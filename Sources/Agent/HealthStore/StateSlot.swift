@@ -1,7 +1,9 @@
+internal import Migrations
+
 /// One of the two slots of the decision state file: a frame of 32 bytes, then the content. Numbers are little-endian.
 ///
 ///     0  8  magic "FOREWARN"
-///     8  4  version of the content
+///     8  4  format of the content
 ///    12  4  length of the content in bytes
 ///    16  8  generation: the larger one is the newer slot
 ///    24  8  CRC-64/XZ of the 24 bytes before and of the content
@@ -13,7 +15,7 @@ struct StateSlot: Equatable {
     static let frameSize = 32
     /// Longest content in bytes.
     static let capacity = size - frameSize
-    static let currentVersion: UInt32 = 1
+    static let currentVersion: UInt32 = UInt32(StoredFormat.decisionState.current)
     private static let magic = Array("FOREWARN".utf8)
 
     let version: UInt32

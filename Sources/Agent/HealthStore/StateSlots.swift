@@ -7,8 +7,8 @@ struct StateSlots {
     private let file: FixedFile
     /// The newest valid slot; nil if both are damaged.
     private(set) var newest: StateSlot?
-    /// A valid slot of a version that this program does not know.
-    private(set) var newerVersion: UInt32?
+    /// The format of a valid slot that this program does not know.
+    var newerVersion: UInt32?
     /// Where the next save goes: 0 or 1.
     private var target = 0
 
@@ -33,8 +33,8 @@ struct StateSlots {
         newest = newestIndex.flatMap { slots[$0] }
         target = newestIndex == 0 ? 1 : 0
         // The state may not change for months, and would hang on one copy so long.
-        if slots[target] == nil, let newest, newest.generation > 0, newest.version == StateSlot.currentVersion {
-            try? write(newest.content)
+        if slots[target] == nil, let newest, newest.generation > 0, newest.version <= StateSlot.currentVersion {
+            try? write(newest.content, version: newest.version)
         }
     }
 
@@ -67,8 +67,9 @@ struct StateSlots {
         try? write(content)
     }
 
-    private mutating func write(_ content: [UInt8]) throws(SystemCallError) {
-        let slot = StateSlot(generation: (newest?.generation ?? 0) + 1, content: content)
+    private mutating func write(_ content: [UInt8], version: UInt32 = StateSlot.currentVersion) throws(SystemCallError)
+    {
+        let slot = StateSlot(version: version, generation: (newest?.generation ?? 0) + 1, content: content)
         try file.write(slot.bytes, at: target * StateSlot.size)
         newest = slot
         target = 1 - target

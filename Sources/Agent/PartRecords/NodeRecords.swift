@@ -3,7 +3,7 @@ package import HealthAssessment
 package import HealthModel
 
 /// What the daemon keeps for operators rather than for decisions: problems, parts, the event log and a mute. It does no I/O.
-/// Its JSON is `problems.json`, so new stored members must be optional.
+/// Its JSON is `problems.json`.
 package struct NodeRecords: Codable, Sendable {
     private enum CodingKeys: CodingKey {
         case version, book, catalog, log, mute, partMutes, fencings, uptime, drains

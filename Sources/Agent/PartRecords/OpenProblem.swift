@@ -12,11 +12,11 @@ struct OpenProblem: Codable, Sendable {
         var isConfirmed: Bool = true
         /// Seconds since 1970. A restart loses the readings that showed growth, so none is believed to be absent until then.
         var heldUntil: Int64 = 0
-        var heldUntilUptime: Int64?
+        var heldUntilUptime: Int64 = 0
 
-        /// In seconds. A file of 0.4.0 has only the wall clock's time.
+        /// In seconds.
         func remainingHold(at now: Clocks) -> Int64 {
-            max(0, heldUntilUptime.map { 0 &- now.age(of: heldUntil, uptime: $0) } ?? heldUntil &- now.wall)
+            max(0, 0 &- now.age(of: heldUntil, uptime: heldUntilUptime))
         }
     }
 
@@ -25,8 +25,8 @@ struct OpenProblem: Codable, Sendable {
     private(set) var peak: ProblemDocument
     private var faults: [String: Fault] = [:]
     private var faulty: FaultyPart = FaultyPart()
-    /// nil in the files of 0.3.0, as is `advice`.
-    private var growth: CounterGrowth?
+    private var growth: CounterGrowth = CounterGrowth()
+    /// nil until the first update.
     private var advice: Advice?
     /// Thresholds that are overridden later silence it; these do not.
     private let overridesAtStart: [String]
@@ -43,7 +43,7 @@ struct OpenProblem: Codable, Sendable {
     var signature: Set<String> {
         Set(
             faults.map { "\($0) \($1.isConfirmed) \($1.finding.severity.order)" } + [
-                document.part?.serial ?? "", "\(growth?.doublings ?? 0)",
+                document.part?.serial ?? "", "\(growth.doublings)",
             ] + (faulty.arrays ?? []))
     }
 
@@ -112,7 +112,7 @@ struct OpenProblem: Codable, Sendable {
         for finding in confirmed {
             faults[finding.id] = Fault(
                 finding: finding, heldUntil: faults[finding.id]?.heldUntil ?? 0,
-                heldUntilUptime: faults[finding.id]?.heldUntilUptime)
+                heldUntilUptime: faults[finding.id]?.heldUntilUptime ?? 0)
         }
         let shown: [Fault] = shown
         guard !shown.isEmpty else {
@@ -216,14 +216,13 @@ struct OpenProblem: Codable, Sendable {
             }
             advice = "No action is needed. This ends by itself when the rebuild is complete."
         }
-        var growth: CounterGrowth = growth ?? CounterGrowth()
         let counts: [String: Double] = shown.filter(\.isConfirmed).reduce(into: [:]) {
             $0.merge(look.evidence.counts(behind: $1.finding), uniquingKeysWith: max)
         }
         let hasGrown: Bool = growth.read(counts)
         if growth.doublings > 0 { next.levels["doublings"] = growth.doublings }
         next.advice = advice.text()
-        (document, self.growth, self.advice) = (next, growth, advice)
+        (document, self.advice) = (next, advice)
 
         let isSamePart: Bool = next.isMissing != true && next.part?.serial == peak.part?.serial
         let (rank, peakRank): ((Finding.Severity, Finding.Severity, Int), (Finding.Severity, Finding.Severity, Int)) = (

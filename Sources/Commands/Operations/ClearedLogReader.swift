@@ -1,5 +1,4 @@
 internal import AgentConfiguration
-internal import FoundationEssentials
 package import HealthPolicy
 internal import HealthStore
 internal import LinuxAccess
@@ -47,13 +46,11 @@ package enum ClearedLogReader {
         } catch {
             return .unreadable(error.description + (error.isPermissionDenied ? " Run sudo forewarn scan." : ""))
         }
-        guard let content: [UInt8] = DecisionStateSnapshot.newestContent(of: file) else {
+        do {
+            let state: State? = try DecisionStateSnapshot.decode(file, of: path)
+            return .known(state?.assessor.acknowledged ?? .none)
+        } catch {
             return .unreadable("\(path) is damaged or from a newer version. Check forewarn status.")
         }
-        guard !content.isEmpty else { return .known(.none) }
-        guard let state = try? JSONDecoder().decode(State.self, from: Data(content)) else {
-            return .unreadable("\(path) cannot be decoded. Check forewarn status.")
-        }
-        return .known(state.assessor.acknowledged)
     }
 }

@@ -16,6 +16,8 @@ package struct Configuration: Equatable, Sendable {
     package var monitor: Monitor = Monitor()
     package var notify: Notify = Notify()
     package var channels: [Channel] = []
+    /// A warning for each retired setting in the file.
+    package var retirements: [String] = []
 
     package struct Node: Equatable, Sendable {
         /// nil: ask the cluster.

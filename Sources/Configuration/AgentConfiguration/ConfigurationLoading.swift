@@ -1,12 +1,13 @@
 import HealthModel
 import LinuxAccess
+import Migrations
 
 extension Configuration {
     /// It exists from `forewarn leave` until `rejoin` has succeeded.
     package static let departureRecord: String = "/etc/forewarn/left-cluster"
     /// In bytes; the largest that makes sense has some thousand.
     static let sizeLimit = 1 << 20
-    /// Of the file's format. It grows when a key changes its name or meaning, and the two formats before are still read then.
+    /// Of the file's format. It grows when a key changes its meaning; a key that goes becomes a `RetiredSetting`.
     static let version = 1
 
     /// Reads and checks a file. The file must belong to root or to the user of this process, and nobody else may be able
@@ -71,6 +72,7 @@ extension Configuration {
             let problem = ConfigurationProblem(position: sources.position(of: ["version"]), message: message)
             throw ConfigurationError(file: file, problems: [problem])
         }
+        let retirements: [String] = RetiredSetting.all.filter { $0.apply(to: &document) }.map(\.warning)
         let overrides = document.removeValue(forKey: OverrideReader.section)
         let channels = document.removeValue(forKey: ChannelKeys.section)
         var reader = ConfigurationReader(document: document, sources: sources)
@@ -80,7 +82,8 @@ extension Configuration {
             policy: Policy(&reader),
             cluster: Cluster(&reader), paths: Paths(&reader), access: Access(&reader),
             overrides: OverrideReader.read(overrides, reportingTo: &reader),
-            monitor: Monitor(&reader), notify: Notify(&reader), channels: Channel.read(channels, reportingTo: &reader))
+            monitor: Monitor(&reader), notify: Notify(&reader), channels: Channel.read(channels, reportingTo: &reader),
+            retirements: retirements)
         configuration.checkAcrossSections(&reader)
         guard reader.problems.isEmpty else { throw ConfigurationError(file: file, problems: reader.problems) }
         return configuration

@@ -22,7 +22,7 @@ package struct PartGroup: Codable, Hashable, Sendable {
         guard let needed = Int(rest[0]), (1...64).contains(needed) else { return nil }
         self.needed = needed
         parts = rest.count < 2 ? [] : rest[1].split(separator: ",", omittingEmptySubsequences: false).map(String.init)
-        // Release 0.3.0 accepted "gpus" as the name of a group of listed parts.
+        // Only GPUs may also be listed.
         if let known: Known = Known(rawValue: name), known != .gpus || parts.isEmpty {
             guard rest.count == 1 else { return nil }
         } else {

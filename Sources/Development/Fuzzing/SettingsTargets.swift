@@ -1,6 +1,7 @@
 internal import AgentAPI
 internal import HealthModel
 internal import LinuxAccess
+internal import Migrations
 
 @testable import AgentConfiguration
 @testable import HealthStore
@@ -39,7 +40,8 @@ enum SettingsTargets {
             _ = (SBDSettings(String(decoding: $0, as: UTF8.self)), SBDDisk($0))
         },
         FuzzTarget("stored-state", seeds: [Array("{}".utf8)]) {
-            _ = (DecisionStateSnapshot.newestContent(of: $0), StateSlot(bytes: $0))
+            _ = (try? DecisionStateSnapshot.decode($0, of: "fuzz") as JSONValue?, StateSlot(bytes: $0))
+            for format in StoredFormat.allCases { _ = try? format.migrated($0) }
             _ = UndoRecord.parse(String(decoding: $0, as: UTF8.self)[...])
         },
         FuzzTarget("domain", texts: [domain]) {

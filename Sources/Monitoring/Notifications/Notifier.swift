@@ -2,6 +2,7 @@ internal import AgentAPI
 package import AgentConfiguration
 internal import HealthModel
 internal import LinuxAccess
+internal import Migrations
 
 /// Polls the daemon, stores the queue and starts deliveries. Delivery is at least once, and no channel waits for another.
 package actor Notifier {
@@ -11,13 +12,14 @@ package actor Notifier {
     private let configuration: Configuration
     private let hasRefusedFile: Bool
     private let senders: [Sender]
-    private let file: StateFile
+    private let file: StoredFile<NotifierState>
     private let log: @Sendable (String) -> Void
     private var state: NotifierState
     private var sending: Set<String> = []
     /// The channels whose files have not been found usable yet.
     private var unchecked: Set<String>
     private var isUnsaved: Bool = false
+    private var isSaveFailing: Bool = false
     private var writer: Task<Void, Never>?
 
     /// - Parameter hasRefusedFile: `configuration` is an earlier one.
@@ -29,9 +31,12 @@ package actor Notifier {
         self.log = log
         senders = configuration.channels.map(Sender.init)
         unchecked = Set(configuration.channels.map(\.name))
-        file = StateFile(directory: configuration.monitor.stateDirectory, log: log)
+        file = StoredFile(
+            .notifications, path: configuration.monitor.stateDirectory + "/notifications.json", sizeLimit: 128 << 20)
         let host: String? = configuration.node.name ?? KernelFile.line("/proc/sys/kernel/hostname")
-        state = file.load() ?? NotifierState(node: host ?? "localhost", at: .now)
+        let (stored, error): (NotifierState?, StoredFileError?) = file.load()
+        if let error { log("\(error) Active problems are notified again.") }
+        state = stored ?? NotifierState(node: host ?? "localhost", at: .now)
     }
 
     /// Runs until cancelled. A delivery that is cut short by the end of the process is repeated at the next start.
@@ -141,7 +146,11 @@ package actor Notifier {
             var isStored: Bool = true
             while isUnsaved, isStored {
                 isUnsaved = false
-                isStored = await file.save(state)
+                let error: StoredFileError? = await file.saveInBackground(state)
+                if let error, !isSaveFailing {
+                    log("The queue cannot be stored; it is still sent, but a restart would lose it: \(error)")
+                }
+                (isStored, isSaveFailing) = (error == nil, error != nil)
             }
             (isUnsaved, writer) = (!isStored, nil)
         }

@@ -22,8 +22,7 @@ struct NotifierState: Codable, Sendable {
     private var mutedUntil: Int64?
     private var mutedUntilUptime: Int64?
     private var uptime: SummedUptime?
-    /// nil in the files of 0.3.0.
-    private var muteSummary: MuteSummary?
+    private var muteSummary: MuteSummary = MuteSummary()
     /// The notice ids of muted parts.
     private var mutedParts: Set<String> = []
     private var isDaemonUp: Bool = false
@@ -43,7 +42,7 @@ struct NotifierState: Codable, Sendable {
 
     /// - Returns: whether the state has to be stored.
     mutating func update(_ poll: Poll, _ configuration: Configuration, at moment: Moment) -> Bool {
-        let before: (EventTracker, PeerMemory, [String: ProblemTracker.Course]?, Int64?) = (
+        let before: (EventTracker, PeerMemory, [String: ProblemTracker.Course], Int64?) = (
             events, peers, problems.courses, mutedUntilUptime
         )
         var now: Moment = moment
@@ -66,12 +65,12 @@ struct NotifierState: Codable, Sendable {
                 (keys + repeating).flatMap { [$0, "advisory/\($0)"] }.map { Notice.id(.finding, key: $0) })
         }
         notifying = configuration.channels.filter { $0.kind != .heartbeat }.map(\.name)
-        var summary: MuteSummary = muteSummary ?? MuteSummary()
+        var summary: MuteSummary = muteSummary
         let afterMute: Notice? = status.flatMap {
             summary.update(
                 $0, isMuted: { isMuted(at: now) || mutedParts.contains($0) }, active: problems.active, at: now.wall)
         }
-        let hasSummaryChanged: Bool = summary != muteSummary ?? MuteSummary()
+        let hasSummaryChanged: Bool = summary != muteSummary
         muteSummary = summary
         // The first poll after a mute finds whatever has changed during it.
         let changes: [Notice] =
@@ -82,7 +81,7 @@ struct NotifierState: Codable, Sendable {
         var isChanged: Bool =
             !changes.isEmpty || hasSummaryChanged || before != (events, peers, problems.courses, mutedUntilUptime)
         let isSilent: Bool = isMuted(at: now)
-        if isSilent || problems.courses?.isEmpty == false || !problems.active.isEmpty {
+        if isSilent || !problems.courses.isEmpty || !problems.active.isEmpty {
             isChanged = uptime?.takeWrite(isMuted: isSilent) == true || isChanged
         }
         for channel in configuration.channels {

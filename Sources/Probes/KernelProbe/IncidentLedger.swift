@@ -18,8 +18,7 @@ struct IncidentLedger: Codable, Sendable {
     private var sequence: Int?
     private var episodes: [String: Episode] = [:]
     var hardware: HardwareBaseline = HardwareBaseline()
-    /// nil in the files of release 0.3.0.
-    private var links: LinkWidths?
+    private var links: LinkWidths = LinkWidths()
 
     init(boot: String) {
         self.boot = boot
@@ -39,9 +38,7 @@ struct IncidentLedger: Codable, Sendable {
     }
 
     mutating func readLinks(of cards: [PCICard], in tree: KernelTree) {
-        var widths: LinkWidths = links ?? LinkWidths()
-        widths.read(cards, in: tree)
-        links = widths
+        links.read(cards, in: tree)
     }
 
     /// - Returns: how many records were lost before this one; nil if it has been read before.
@@ -76,7 +73,7 @@ struct IncidentLedger: Codable, Sendable {
             var lost: Measurement = episode.measurement(of: episode.component, at: time)
             lost.states = (lost.states + [.removed]).sorted()
             return lost
-        } + hardware.measurements + (links?.measurements ?? [])
+        } + hardware.measurements + links.measurements
     }
 
     /// A crash loses the time since the last save, which matters only while an episode runs.

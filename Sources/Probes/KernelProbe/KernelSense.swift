@@ -1,5 +1,6 @@
 package import HealthModel
 package import LinuxAccess
+internal import Migrations
 package import ProbeRuntime
 internal import ReportFormats
 
@@ -15,7 +16,7 @@ package actor KernelSense: Sense {
     private let executor: QueueExecutor = QueueExecutor(label: "forewarn.kernel")
     private let tree: KernelTree
     private let clock: @Sendable () -> MonotonicInstant
-    private let file: LedgerFile?
+    private let file: StoredFile<IncidentLedger>?
     private var ledger: IncidentLedger
     private var devices: DeviceIndex
     /// As at the start of the probe.
@@ -40,8 +41,12 @@ package actor KernelSense: Sense {
     ) {
         (source, self.tree, self.clock) = (path, tree, clock)
         let boot: String = tree.word("/proc/sys/kernel/random/boot_id") ?? ""
-        let file: LedgerFile? = stateDirectory.map(LedgerFile.init)
-        var ledger: IncidentLedger = file?.load() ?? IncidentLedger(boot: boot)
+        let file: StoredFile<IncidentLedger>? = stateDirectory.map {
+            StoredFile(.kernelIncidents, path: "\($0)/kernel.json")
+        }
+        let stored: (value: IncidentLedger?, error: StoredFileError?)? = file?.load()
+        if let error = stored?.error { StandardError.log("\(error) Only what is still in the kernel log is counted.") }
+        var ledger: IncidentLedger = stored?.value ?? IncidentLedger(boot: boot)
         let isNewBoot: Bool = ledger.resume(boot: boot)
         let cards: [PCICard] = PCICard.all(in: tree)
         ledger.hardware.read(cards, in: tree, isNewBoot: isNewBoot)
@@ -101,7 +106,10 @@ package actor KernelSense: Sense {
 
     private func save() {
         ledger.prepareToSave(uptime: uptime, isStopping: isStopping)
-        file?.save(ledger)
+        // The drive that the log complains about may hold this file.
+        file?.saveInBackground(ledger) { error in
+            if let error { StandardError.log("\(error) The error counts will not survive a reboot.") }
+        }
     }
 
     private func nextIncident() async -> SenseWake? {

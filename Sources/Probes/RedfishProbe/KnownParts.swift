@@ -1,6 +1,6 @@
-internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
+internal import Migrations
 internal import ProbeRuntime
 
 /// The parts of earlier passes, so that neither a renumbered nor an unread part looks pulled.
@@ -18,14 +18,15 @@ struct KnownParts {
 
     private static let limit: Int = 4096
 
-    private let path: String?
+    private let file: StoredFile<[Entry]>?
     private var entries: [Entry] = []
 
     /// - Parameter directory: keeps the parts across a restart of the probe, which the daemon outlives.
     init(directory: String?) {
-        path = directory.map { "\($0)/parts.json" }
-        guard let path, let bytes: [UInt8] = try? PrivateFile.read(path, limit: 8 << 20) else { return }
-        entries = (try? JSONDecoder().decode([Entry].self, from: Data(bytes))) ?? []
+        file = directory.map { StoredFile(.redfishParts, path: "\($0)/parts.json") }
+        guard let stored = file?.load() else { return }
+        if let error = stored.error { StandardError.log("\(error) Renumbered parts may be reported as missing.") }
+        entries = stored.value ?? []
     }
 
     /// The parts under their lasting IDs, followed by the known parts that this walk could not read.
@@ -58,7 +59,7 @@ struct KnownParts {
 
     private func save() {
         do {
-            if let path { try PrivateFile.replace(path, with: Array(try JSONEncoder().encode(entries))) }
+            try file?.save(entries)
         } catch {
             StandardError.log("\(error) After a restart, renumbered parts may be reported as missing.")
         }

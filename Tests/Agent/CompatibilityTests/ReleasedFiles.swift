@@ -1,5 +1,6 @@
 import FoundationEssentials
 import HealthModel
+import Migrations
 import Testing
 
 /// What the programs of a release stored and answered. `lab/tools/record_fixtures.py` recorded the files, and they are never edited.
@@ -28,11 +29,20 @@ final class ReleasedFiles {
 
     func data(_ name: String) throws -> Data { try Data(contentsOf: URL(filePath: path(name))) }
 
-    /// A renamed optional member decodes as absent without any error, so the value is encoded again and compared.
+    private static let formats: [String: StoredFormat] = [
+        "AgentState": .decisionState, "HistoryChapter": .historyChapter, "NodeRecords": .problems,
+        "NotifierState": .notifications, "IncidentLedger": .kernelIncidents,
+    ]
+
+    /// A renamed optional member decodes as absent without any error, so the value is encoded again and compared with the
+    /// migrated content.
     @discardableResult
     static func whole<Value: Codable>(_ type: Value.Type, _ data: Data) throws -> Value {
-        let value = try JSONDecoder().decode(type, from: data)
-        let lost = try lost(of: JSONValue(Array(data)), in: JSONValue(Array(JSONEncoder().encode(value))), "\(type)")
+        let format: StoredFormat? = formats["\(type)"]
+        let migrated: [UInt8] = try format?.migrated(Array(data)) ?? Array(data)
+        let value = try JSONDecoder().decode(type, from: Data(migrated))
+        let again: [UInt8] = try format?.encode(value) ?? Array(JSONEncoder().encode(value))
+        let lost = try lost(of: JSONValue(migrated), in: JSONValue(again), "\(type)")
         #expect(lost.isEmpty)
         return value
     }

@@ -1,5 +1,6 @@
 import AgentConfiguration
 import FoundationEssentials
+import Migrations
 import Testing
 
 @testable import Notifications
@@ -10,7 +11,8 @@ import Testing
     @Test(arguments: ReleasedFiles.later) func queuedNotificationsAreStillDue(release: String) throws {
         let files = try ReleasedFiles(release)
         try ReleasedFiles.whole(NotifierState.self, files.data("monitor/notifications.json"))
-        let state = try #require(StateFile(directory: files.path("monitor")) { Issue.record("\($0)") }.load())
+        let file = StoredFile<NotifierState>(.notifications, path: files.path("monitor/notifications.json"))
+        let state = try #require(file.load().value)
         let channels = try Configuration.load(path: files.path("monitor/forewarn.toml")).channels
         #expect(channels.count == 2)
         for channel in channels {

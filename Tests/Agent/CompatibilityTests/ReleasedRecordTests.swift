@@ -3,6 +3,7 @@ import Cluster
 import FoundationEssentials
 import HealthModel
 import HealthPolicy
+import Migrations
 import PartRecords
 import Testing
 
@@ -26,7 +27,8 @@ import Testing
     @Test(arguments: ReleasedFiles.since("0.3.0")) func kernelIncidents(release: String) throws {
         let files = try ReleasedFiles(release)
         try ReleasedFiles.whole(IncidentLedger.self, files.data("kernel.json"))
-        let ledger = try #require(LedgerFile(directory: files.folder).load())
+        let file = StoredFile<IncidentLedger>(.kernelIncidents, path: files.path("kernel.json"))
+        let ledger = try #require(file.load().value)
         let link = ledger.measurements(uptime: 1500) { $0 }.first { $0.component.name == "eth2" }
         #expect(link?.quantities.first { $0.name == .transmitHangs }?.value == 1)
     }

@@ -34,7 +34,7 @@ import Testing
             bad = try TextFile.read(path)
             if kind == "truncated" { bad = Array("nonsense".utf8) + bad[8..<65_576] }
             if kind == "newer version" {
-                bad = StateSlot(version: 2, generation: 9, content: [1]).bytes
+                bad = StateSlot(version: StateSlot.currentVersion + 1, generation: 9, content: [1]).bytes
                 bad += [UInt8](repeating: 0, count: 131_072 - bad.count)
             }
         default: break

@@ -65,6 +65,18 @@ import Testing
         }
     }
 
+    @Test(arguments: [#"{"decision":"#, #"{"format":99}"#])
+    func anUnusableCopyIsALossThatOutlivesARestart(copy: String) async throws {
+        let directory: TemporaryDirectory = try TemporaryDirectory()
+        try await store(in: directory.path).save(AgentState(mode: "act"))
+        try PrivateFile.replace("\(run.path)/decision.state.unsaved", with: Array(copy.utf8))
+        for _ in 1...2 {
+            let state: AgentState? = try await store(in: directory.path).load()
+            #expect(state?.mode == "act" && state?.loss?.contains("decision.state.unsaved") == true)
+        }
+        #expect(FileName.exists("\(run.path)/decision.state.unsaved") == copy.contains("format"))
+    }
+
     @Test func aMissingFileBesideAJournalIsDamage() async throws {
         let directory: TemporaryDirectory = try TemporaryDirectory()
         try PrivateFile.replace("\(directory.path)/journal", with: [])

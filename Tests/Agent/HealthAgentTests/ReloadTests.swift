@@ -229,7 +229,7 @@ import Testing
     @Test(arguments: ["newer", "too long", "link", "directory"])
     func noReloadActsWhileAWholeStateLiesUnread(kind: String) async throws {
         let file = "\(directory.path)/state"
-        let slot = StateSlot(version: kind == "newer" ? 2 : 1, generation: 9, content: [1]).bytes
+        let slot = StateSlot(version: kind == "newer" ? 99 : 1, generation: 9, content: [1]).bytes
         let bytes = slot + [UInt8](repeating: 0, count: (kind == "too long" ? 131_073 : 131_072) - slot.count)
         switch kind {
         case "link": try FileManager.default.createSymbolicLink(atPath: file, withDestinationPath: "elsewhere")

@@ -134,14 +134,14 @@ import Testing
 
     @Test func aNewerVersionIsRefusedWhateverItsGenerationAndNotOverwritten() async throws {
         let known = StateSlot(generation: 9, content: [1]).bytes
-        let unknown = StateSlot(version: 2, generation: 3, content: [2]).bytes
+        let unknown = StateSlot(version: 99, generation: 3, content: [2]).bytes
         try directory.write([UInt8](repeating: 0, count: 131_072), to: "state")
         try directory.overwrite(known, at: 0, of: "state")
         try directory.overwrite(unknown, at: StateSlot.size, of: "state")
         let file = try DecisionStateFile(path: path)
         let loading = await #expect(throws: DecisionStateError.self) { try await file.loadBytes() }
         #expect(loading?.code == .newerVersion)
-        #expect(loading?.description.contains("format 2") == true)
+        #expect(loading?.description.contains("format 99") == true)
         let saving = await #expect(throws: DecisionStateError.self) { try await file.save(bytes: [3]) }
         #expect(saving?.code == .newerVersion)
     }
@@ -210,12 +210,21 @@ import Testing
         #expect(try await file.load(DecisionState.self) == state)
     }
 
+    @Test func newerContentIsNeitherSetAsideNorOverwritten() async throws {
+        let file = try DecisionStateFile(path: path)
+        try await file.save(bytes: Array(#"{"format":99}"#.utf8))
+        let loading = await #expect(throws: DecisionStateError.self) { try await file.load(DecisionState.self) }
+        let saving = await #expect(throws: DecisionStateError.self) { try await file.save(DecisionState()) }
+        #expect(loading?.code == .newerVersion && saving?.code == .newerVersion && !FileName.exists(path + ".bad"))
+    }
+
     @Test func typedContentIsJSON() async throws {
         let file = try DecisionStateFile(path: path)
         #expect(try await file.load([String: Int].self) == nil)
         try await file.save(["b": 2, "a": 1])
-        #expect(try await file.loadBytes() == Array(#"{"a":1,"b":2}"#.utf8))
-        #expect(try await file.load([String: Int].self) == ["a": 1, "b": 2])
+        let format: Int = Int(StateSlot.currentVersion)
+        #expect(try await file.loadBytes() == Array(#"{"a":1,"b":2,"format":\#(format)}"#.utf8))
+        #expect(try await file.load([String: Int].self) == ["a": 1, "b": 2, "format": format])
         let error = await #expect(throws: DecisionStateError.self) { try await file.load([Int].self) }
         #expect(error?.code == .undecodable)
     }

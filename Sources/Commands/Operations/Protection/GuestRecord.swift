@@ -17,7 +17,7 @@ struct GuestRecord: Codable, Equatable {
     /// Of libvirt's definition at the adoption.
     var digest: String = ""
     var prepared: [String] = []
-    /// nil in a record of release 0.3.0.
+    /// nil lets the running guest decide every part, until an update records one.
     var baseline: DomainMerge.Baseline?
     /// Of the definition that `virsh edit` starts from. For a guest that was undefined while it ran, libvirt keeps offering
     /// that old definition, without later changes.

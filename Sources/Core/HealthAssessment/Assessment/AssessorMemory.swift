@@ -1,19 +1,18 @@
-/// The assessor's storage record in `decision.state` and in history checkpoints, version 1. Property names are the file
-/// format, and new ones must be optional.
+/// The assessor's storage record in `decision.state` and in history checkpoints. Property names are the file format.
 package struct AssessorMemory: Codable, Equatable, Sendable {
     package var latches: [LatchedFinding]
     package var acknowledged: SELAcknowledgement
     /// Senses that once told something of this node.
     package var relied: Set<String>
-    /// Replicated devices that were there, by name; nil without any, and in what earlier versions wrote.
+    /// Replicated devices that were there, by name; nil without any.
     var replicas: [String: Replica]?
-    /// How many sensors each probe has read; nil without any, and in what earlier versions wrote.
+    /// How many sensors each probe has read; nil without any.
     var sensorCounts: [String: Int]?
-    /// Those of `relied` that were never heard; nil without any, and in what earlier versions wrote.
+    /// Those of `relied` that were never heard; nil without any.
     var awaited: Set<String>?
-    /// nil without any, and in what earlier versions wrote.
+    /// nil without any.
     var drives: [KnownDrive]?
-    /// nil without any, and in what earlier versions wrote.
+    /// nil without any.
     var fans: FittedFans?
     /// The number of paths of each multipath drive; nil without any.
     var paths: [String: Int]?
@@ -39,25 +38,6 @@ package struct AssessorMemory: Codable, Equatable, Sendable {
         self.latches = latches
         self.acknowledged = acknowledged
         self.relied = relied
-    }
-
-    package init(from decoder: any Decoder) throws {
-        let container = try decoder.container(keyedBy: CodingKeys.self)
-        latches = try container.decode([LatchedFinding].self, forKey: .latches)
-        acknowledged = try container.decode(SELAcknowledgement.self, forKey: .acknowledged)
-        // Not in what the first version wrote.
-        relied = try container.decodeIfPresent(Set<String>.self, forKey: .relied) ?? []
-        replicas = try container.decodeIfPresent([String: Replica].self, forKey: .replicas)
-        sensorCounts = try container.decodeIfPresent([String: Int].self, forKey: .sensorCounts)
-        awaited = try container.decodeIfPresent(Set<String>.self, forKey: .awaited)
-        drives = try container.decodeIfPresent([KnownDrive].self, forKey: .drives)
-        fans = try container.decodeIfPresent(FittedFans.self, forKey: .fans)
-        paths = try container.decodeIfPresent([String: Int].self, forKey: .paths)
-        clearedIncidents = try container.decodeIfPresent(ClearedIncidents.self, forKey: .clearedIncidents)
-        malfunctions = try container.decodeIfPresent([String: RejectedPass].self, forKey: .malfunctions)
-        growth = try container.decodeIfPresent([GrowthRecord].self, forKey: .growth)
-        accepted = try container.decodeIfPresent([AcceptedCounters].self, forKey: .accepted)
-        carried = try container.decodeIfPresent([CarriedFinding].self, forKey: .carried)
     }
 
     /// Where nothing is known of the node's senses yet, these are missed until each has looked once: a service that never

@@ -26,8 +26,7 @@ struct ProblemTracker: Codable, Sendable {
 
     /// Notified and not yet resolved, with the newest evidence.
     private(set) var active: [String: Notice] = [:]
-    /// nil in the files of 0.2.0.
-    private(set) var courses: [String: Course]?
+    private(set) var courses: [String: Course] = [:]
     /// Active problems that were notified as `Problems.lost`.
     private var lost: Set<String> = []
     private var debounce: Debounce = Debounce()
@@ -35,7 +34,7 @@ struct ProblemTracker: Codable, Sendable {
     /// - Parameter delay: how long a change must last. Findings begin at once, because the daemon has confirmed them.
     mutating func update(_ problems: Problems, delay: Duration, at now: Moment) -> [Notice] {
         debounce.nextPoll()
-        courses = (courses ?? [:]).filter { _, course in
+        courses = courses.filter { _, course in
             course.resolvedAt.map { now.clocks.age(of: $0, uptime: course.resolvedAtUptime) < Self.flapWindow } ?? true
         }
         var changes: [Notice] = problems.present.compactMap { problem in
@@ -44,7 +43,7 @@ struct ProblemTracker: Codable, Sendable {
                 known.startedAt == problem.startedAt
                     || problems.dismissed[problem.id]?.contains(known.startedAt) != true
             else {
-                if active[problem.id] != nil { courses?[problem.id] = nil }
+                if active[problem.id] != nil { courses[problem.id] = nil }
                 return begin(problem, problems, delay: delay, at: now)
             }
             return follow(problem, known: known, problems, delay: delay, at: now)
@@ -62,11 +61,11 @@ struct ProblemTracker: Codable, Sendable {
             let since: Int64 = found.kind == .finding || problems.settled.contains(found.id)
                 ? found.startedAt : debounce.settled("begin \(found.id)", for: delay, at: now)
         else { return nil }
-        let returns: Int = courses?[found.id].map { $0.returns + 1 } ?? 0
+        let returns: Int = courses[found.id].map { $0.returns + 1 } ?? 0
         (problem.startedAt, problem.incident, problem.change) = (
             since, "\(found.id)@\(since)", returns > 0 ? .flapping : nil
         )
-        courses?[found.id] = Course(
+        courses[found.id] = Course(
             levels: problems.levels(of: found.id), returns: returns,
             isRebuilding: problems.records[found.id]?.isRebuilding)
         active[found.id] = problem
@@ -93,7 +92,7 @@ struct ProblemTracker: Codable, Sendable {
             (levels[Self.unobserved], problem.change) = (1, .unobserved)
         }
         active[found.id] = problem
-        var course: Course = courses?[found.id] ?? Course(levels: levels)
+        var course: Course = courses[found.id] ?? Course(levels: levels)
         let risen: [String] = levels.filter { $1 > course.levels[$0] ?? -1 }.map(\.key)
         course.levels.merge(levels, uniquingKeysWith: max)
         // After a lasting improvement, the same worsening is news again. An array does not hover.
@@ -105,7 +104,7 @@ struct ProblemTracker: Codable, Sendable {
         }
         let wasRebuilding: Bool = course.isRebuilding == true
         course.isRebuilding = problems.records[found.id]?.isRebuilding
-        courses?[found.id] = course
+        courses[found.id] = course
         if problem.severity > known.severity {
             problem.change = .escalated
         } else if risen.contains(where: { $0 != Self.unobserved }) {
@@ -120,13 +119,13 @@ struct ProblemTracker: Codable, Sendable {
 
     private mutating func end(_ known: Notice, _ problems: Problems, delay: Duration, at now: Moment) -> Notice? {
         guard let outcome: ProblemDocument.Outcome = problems.outcome(of: known) else { return nil }
-        let returns: Int = outcome == .resolved ? courses?[known.id]?.returns ?? 0 : 0
+        let returns: Int = outcome == .resolved ? courses[known.id]?.returns ?? 0 : 0
         let wait: Duration = returns == 0 ? delay : delay * (10 << min(returns, 5))
         guard let since: Int64 = debounce.settled("end \(known.id)", for: wait, at: now) else { return nil }
         active[known.id] = nil
         // A peer or daemon that is restarted twice is not flapping.
         let mayFlap: Bool = outcome == .resolved && [.finding, .alarm].contains(known.kind)
-        courses?[known.id] =
+        courses[known.id] =
             mayFlap ? Course(levels: [:], returns: returns, resolvedAt: now.wall, resolvedAtUptime: now.uptime) : nil
         guard known.state != .event else { return nil }
         var problem: Notice = known

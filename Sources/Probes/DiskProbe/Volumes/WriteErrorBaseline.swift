@@ -1,17 +1,18 @@
-internal import FoundationEssentials
 internal import LinuxAccess
+internal import Migrations
 internal import ProbeRuntime
 
 /// The fewest write errors seen on each btrfs member. The counters outlive repairs, so only growth shows a stale copy.
 /// The file changes only for a new member or a reset, never when a drive fails.
 struct WriteErrorBaseline {
-    private let path: String?
+    private let file: StoredFile<[String: Double]>?
     private var counts: [String: Double] = [:]
 
     init(directory: String?) {
-        path = directory.map { "\($0)/btrfs.json" }
-        guard let path, let bytes: [UInt8] = try? PrivateFile.read(path, limit: 1 << 20) else { return }
-        counts = (try? JSONDecoder().decode([String: Double].self, from: Data(bytes))) ?? [:]
+        file = directory.map { StoredFile(.btrfsErrors, path: "\($0)/btrfs.json") }
+        guard let stored = file?.load() else { return }
+        if let error = stored.error { StandardError.log("\(error) Which btrfs members are stale is forgotten.") }
+        counts = stored.value ?? [:]
     }
 
     mutating func growth(of member: String, to count: Double) -> Double {
@@ -19,7 +20,7 @@ struct WriteErrorBaseline {
         if counts.count >= 4096 { counts = [:] }
         counts[member] = count
         do {
-            if let path { try PrivateFile.replace(path, with: Array(try JSONEncoder().encode(counts))) }
+            try file?.save(counts)
         } catch {
             StandardError.log("\(error) A restart will forget which btrfs members are stale.")
         }

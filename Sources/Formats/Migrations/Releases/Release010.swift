@@ -1,0 +1,9 @@
+internal import HealthModel
+
+extension Release {
+    static let v010: Release = Release(
+        format: 1,
+        steps: [
+            .adding("relied", [], at: "assessor", in: .decisionState)
+        ])
+}
