@@ -2,7 +2,7 @@ internal import ClusterModel
 package import HealthModel
 package import HealthPolicy
 
-/// Two nodes with one service under node health, for tests of the decision engine. `ClusterModel` places the service.
+/// Two nodes with one service, for tests of the decision engine. `ClusterModel` places the service.
 package struct SimulatedPair: Sendable {
     package static let names = ["node-a", "node-b"]
 
@@ -25,6 +25,7 @@ package struct SimulatedPair: Sendable {
     package var hasQuorumDevice = false
     /// Every move of the service: from, to.
     package var moves: [(from: String?, to: String?)] = []
+    private var preferences: [ClusterModel.Preference] = []
 
     package init() {}
 
@@ -39,7 +40,8 @@ package struct SimulatedPair: Sendable {
             node.permanent = permanent[name].map(AttributeReading.integer) ?? .absent
             return node
         }
-        var model: ClusterModel = ClusterModel(nodes: nodes, method: .nodeHealth)
+        var model: ClusterModel = ClusterModel(nodes: nodes, method: .preferences)
+        model.preferences = preferences
         model.services = [ClusterModel.Service("app", on: service)]
         model.services[0].failsOn = banned
         (model.quorate, model.maintenance, model.transition) = (quorate, maintenance, transition)
@@ -62,9 +64,20 @@ package struct SimulatedPair: Sendable {
         settle()
     }
 
-    // MARK: - What the actuator would say
+    // MARK: - The actuator
 
-    package func view(of local: String, at now: MonotonicInstant) -> ClusterView { model.view(of: local, at: now) }
+    /// Writes the preferences that were planned for the request, and its level.
+    package mutating func write(_ request: PreviewRequest) {
+        preferences = model.applying(request).preferences
+        if let level = request.level { transient[request.node] = level.wireValue }
+    }
+
+    package func view(of local: String, at now: MonotonicInstant) -> ClusterView {
+        var view: ClusterView = model.view(of: local, at: now)
+        let nodes: [String] = Self.names.map { "\([transient[$0], permanent[$0]]) \(standby[$0] != nil)" }
+        view.revision = "\(nodes) \(service ?? "") \(preferences)"
+        return view
+    }
 
     package func reading(at now: MonotonicInstant) -> [NodeStatement] {
         Self.names.map { name in

@@ -61,8 +61,7 @@ struct ProgressCheck {
                 && (side.attributes[$0].health.level?.isEvacuation == true || side.cib.permanent[$0].isMark
                     || side.cib.standby[$0]?.mark?.owner == StandbyMark.agentOwner)
         }
-        // Node health cannot steer the workload past an excluded node.
-        return (world.scenario.usesPreferences || world.nodeCount == 2) && evacuated * 2 < world.nodeCount
+        return evacuated * 2 < world.nodeCount
             && side.quorate && side.unclean.isEmpty && !side.cib.maintenance && side.cib.bans.isEmpty
             && side.cib.binds.isEmpty
             && world.transition(asSeenBy: node) == .idle

@@ -13,12 +13,10 @@ struct Scenario: Sendable {
     var replicated: Bool
     /// The probes read a replicated device that no resource names, and the link that carries its data.
     var readsReplica = false
-    /// Resource 0 has stickiness INFINITY: no health value moves it. Not drawn: the seeds stay what they were.
+    /// Resource 0 has stickiness INFINITY: no preference moves it. Not drawn: the seeds stay what they were.
     var sticks: Bool { seed % 5 == 2 }
-    /// The rest are clusters that still use node health.
-    var usesPreferences: Bool { seed % 13 < 9 }
     /// Without any, Pacemaker moves resources back unless a preference stays.
-    var stickiness: Int { usesPreferences && nodes == 2 && seed % 13 < 3 ? 0 : Simulation.stickiness }
+    var stickiness: Int { nodes == 2 && seed % 13 < 3 ? 0 : Simulation.stickiness }
     var hasUPS: Bool = false
     var mode: AgentMode
     var faults: [Fault]

@@ -104,7 +104,7 @@ extension Simulation {
             changeCIB(on: agent.node) { $0.preferences = preferences }
         }
         let level: HealthLevel? = action.kind.publishedLevel
-        guard scenario.usesPreferences, level != nil || action.kind == .updatePreferences else { return true }
+        guard level != nil || action.kind == .updatePreferences else { return true }
         guard let plan = agent.plans.removeValue(forKey: level) else { return level?.isEvacuation == false }
         let isDropped: Bool = mutation == .dropsNeededPreferences && level?.isEvacuation == false
         guard let preferences = isDropped ? [] : plan.preferences else { return true }

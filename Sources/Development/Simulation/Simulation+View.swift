@@ -64,16 +64,14 @@ extension Simulation {
         var view = ClusterView(
             observedAt: instant(node), localNode: name(node), dc: side.members.first.map(name), quorate: side.quorate,
             maintenanceMode: side.cib.maintenance, transition: state, stonithEnabled: true, stonithAction: "off",
-            symmetric: true, healthStrategy: "progressive", healthBase: ClusterModel.healthBase, nodes: nodes,
+            symmetric: true, healthStrategy: nil, healthBase: nil, nodes: nodes,
             resources: views, fencePaths: paths,
             replicated: scenario.replicated && isResyncing
                 ? [ReplicatedResource(id: resources[0].name, why: "file system on a replicated device")] : [],
             constraints: constraints(side), revision: revision)
-        if scenario.usesPreferences {
-            view.placement = .preferences
-            view.preferences = side.cib.preferences.map {
-                PreferenceView(id: "", from: $0.owner, to: $0.node, resources: [$0.service])
-            }
+        view.placement = .preferences
+        view.preferences = side.cib.preferences.map {
+            PreferenceView(id: "", from: $0.owner, to: $0.node, resources: [$0.service])
         }
         return (view, facts)
     }
@@ -136,7 +134,7 @@ extension Simulation {
             agents[node]?.previewed.standby = request
             agents[node]?.standbyPlan = plan
         }
-        if scenario.usesPreferences, request.level != nil || request == .preferences(node: request.node) {
+        if request.level != nil || request == .preferences(node: request.node) {
             agents[node]?.plans[request.level] = plan
         }
         return preview

@@ -33,19 +33,6 @@ import Testing
         #expect(stage.cluster.ownStatement?.nextValue == nil)
     }
 
-    /// With little stickiness neither change moves the service, and both together do.
-    @Test func aChangeOfThePeerSinceTheFirstSimulationIsSeen() async {
-        let stage = await AgentStage()
-        stage.cluster.change {
-            ($0.stickiness, $0.transient["b"]) = (100, .integer(-500))
-            $0.whenWeAnnounceAValue = { $0.transient["b"] = .integer(0) }
-        }
-        await stage.settle()
-        #expect(await !turns(.yellow, stage).contains("publish -500"))
-        #expect(stage.cluster.service == "a")
-        #expect(await stage.journal.first(.refused)?.message.contains("it would now move svc") == true)
-    }
-
     @Test func itWaitsForOneThatThePeerHasAnnounced() async {
         let stage = await AgentStage()
         await stage.settle()

@@ -14,6 +14,7 @@ final class SimulatedCluster: ActuatorPort {
         var service = "a"
         var transient: [String: AttributeReading] = ["a": .integer(0), "b": .integer(0)]
         var permanent: [String: AttributeReading] = ["a": .integer(-500), "b": .integer(-500)]
+        var preferences: [ClusterModel.Preference] = []
         var standby: [String: StandbyMark] = [:]
         var online: Set<String> = ["a", "b"]
         var unclean: Set<String> = []
@@ -116,17 +117,7 @@ final class SimulatedCluster: ActuatorPort {
         }
         return try ask(words) { model in
             defer { model.duringASimulation?(&model) }
-            var after = model
-            switch request {
-            case .health(let node, let value): after.transient[node] = .integer(value)
-            case .standby(let node): after.standby[node] = Self.anyMark
-            case .limitedMove, .limitedStandby, .preferences: break
-            case .unstandby(let node): after.standby[node] = nil
-            }
-            Self.place(&after)
-            return PlacementPreview(
-                request: request, observedAt: self.clock.now, before: Self.placements(model),
-                after: Self.placements(after))
+            return Self.cluster(model).preview(request, at: self.clock.now)
         }
     }
 
@@ -169,46 +160,43 @@ final class SimulatedCluster: ActuatorPort {
 
     // MARK: - What Pacemaker would do
 
-    private static let anyMark = StandbyMark(owner: "x", reason: "x", since: 0, until: nil, id: "x")
-
     private static func apply(_ verb: ActuatorVerb, _ model: inout Model) {
         switch verb {
-        case .publishHealth(let value): model.transient["a"] = .integer(value)
+        case .publishHealth(let value):
+            model.preferences = cluster(model).applying(.level(HealthLevel(wireValue: value), on: "a")).preferences
+            model.transient["a"] = .integer(value)
+        case .updatePreferences: model.preferences = cluster(model).applying(.preferences(node: "a")).preferences
         case .recordPermanentHealth(let value): model.permanent["a"] = .integer(value)
         case .standby(let node, let mark): model.standby[node] = mark
         case .liftStandby(let node, _): model.standby[node] = nil
         case .fencePeer(let node, _, _): model.online.remove(node)
         case .observe, .revision, .readHealth, .preview, .testFencing, .state, .stopWorkload, .resumeWorkload,
-            .powerOnPeer, .retryMigration, .banGuests,
-            .updatePreferences:
+            .powerOnPeer, .retryMigration, .banGuests:
             break
         }
         if model.movesAtOnce { place(&model) }
     }
 
     private static func place(_ model: inout Model) {
-        var cluster = ClusterModel(nodes: ["a", "b"].map(ClusterModel.Node.init), method: .nodeHealth)
+        model.service = cluster(model).placement()[0].at ?? model.service
+    }
+
+    private static func cluster(_ model: Model) -> ClusterModel {
+        var cluster = ClusterModel(nodes: ["a", "b"].map(ClusterModel.Node.init), method: .preferences)
+        cluster.preferences = model.preferences
         for name in ["a", "b"] {
             cluster[name]?.online = model.online.contains(name)
             cluster[name]?.standby = model.standby[name] != nil
             cluster[name]?.transient = model.transient[name] ?? .absent
             cluster[name]?.permanent = model.permanent[name] ?? .absent
         }
-        cluster.services = [ClusterModel.Service("svc", on: model.service)]
+        cluster.services = [ClusterModel.Service("svc", on: model.online.contains(model.service) ? model.service : nil)]
         cluster.services[0].stickiness = model.stickiness
-        model.service = cluster.placement()[0].at ?? model.service
+        return cluster
     }
 
     func finishMove() {
         change { Self.place(&$0) }
-    }
-
-    private static func placements(_ model: Model) -> [Placement] {
-        [
-            Placement(
-                resource: "svc", role: "Started", node: model.online.contains(model.service) ? model.service : nil,
-                isFenceDevice: false, isCloneInstance: false)
-        ]
     }
 
     private func view(of model: Model) -> ClusterView {
@@ -231,12 +219,15 @@ final class SimulatedCluster: ActuatorPort {
                 target: $0, device: "fence-\($0)", node: $0 == "a" ? "b" : "a", proved: true, since: 1,
                 evidence: "fence-\($0) was monitored")
         }
-        return ClusterView(
+        var view = ClusterView(
             observedAt: clock.now, localNode: "a", dc: "b", quorate: true, maintenanceMode: false,
             transition: model.transition, stonithEnabled: true, stonithAction: "off", symmetric: true,
-            healthStrategy: "progressive", healthBase: 100_000, nodes: nodes, resources: [service],
+            healthStrategy: nil, healthBase: nil, nodes: nodes, resources: [service],
             fencePaths: model.fencePaths ?? paths,
             replicated: [], revision: model.revision)
+        view.placement = .preferences
+        view.preferences = Self.cluster(model).view(of: "a", at: clock.now).preferences
+        return view
     }
 
     private func peerSpeaks(_ model: inout Model) {
@@ -252,9 +243,9 @@ final class SimulatedCluster: ActuatorPort {
     private static func words(_ verb: ActuatorVerb) -> String {
         switch verb {
         case .observe, .revision, .readHealth, .preview, .testFencing, .state, .stopWorkload, .resumeWorkload,
-            .powerOnPeer, .retryMigration, .banGuests,
-            .updatePreferences:
+            .powerOnPeer, .retryMigration, .banGuests:
             "?"
+        case .updatePreferences: "update preferences"
         case .publishHealth(let value): "publish \(value)"
         case .recordPermanentHealth(let value): "permanent \(value)"
         case .standby(let node, _): "standby \(node)"

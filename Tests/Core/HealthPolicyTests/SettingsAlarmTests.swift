@@ -21,7 +21,7 @@ import Testing
     @Test(arguments: [(nil, true), (0, true), (89_999, true), (90_000, false), (100_000, false), (1_000_000, true)])
     func aHealthBaseThatLetsNoEvacuationThroughIsAnAlarm(base: Int?, isAlarm: Bool) {
         var view = SimulatedPair().view(of: "node-a", at: MonotonicInstant(nanoseconds: 0))
-        view.healthBase = base
+        (view.placement, view.healthStrategy, view.healthBase) = (.nodeHealth, "progressive", base)
         #expect(SettingsCheck.alarms(view).map(\.message).contains { $0.contains("node-health-base") } == isAlarm)
     }
 

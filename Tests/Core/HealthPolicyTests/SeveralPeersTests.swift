@@ -14,7 +14,6 @@ import Testing
 
         init(_ count: Int) {
             view = SimulatedPair().view(of: "node-a", at: now)
-            view.placement = .preferences
             view.nodes = Array(repeating: view.nodes[0], count: count)
             for (index, letter) in "abcdefghijklmnop".prefix(count).enumerated() {
                 view.nodes[index].name = "node-\(letter)"

@@ -74,7 +74,10 @@ struct SimulatedAgent: Sendable {
         switch action.kind {
         case .announce(let intent): speak(&pair, at: now, announcing: intent)
         case .publishHealth where isRefused: outcome.status = .refused
-        case .publishHealth(let value): pair.transient[node] = value
+        case .publishHealth(let value):
+            let level = HealthLevel(wireValue: value)
+            pair.write(previews.map(\.request).last { $0.level == level } ?? .level(level, on: node))
+        case .updatePreferences: pair.write(.preferences(node: node))
         case .recordPermanentHealth(let value): pair.permanent[node] = value
         case .standby(let name, let mark): pair.standby[name] = mark
         case .liftStandby(let name, let id):
@@ -82,7 +85,7 @@ struct SimulatedAgent: Sendable {
             if pair.leftMarks[name]?.id == id { pair.leftMarks[name] = nil }
         case .fencePeer(let name, _, _): pair.powerOff(name)
         case .withdraw, .requestPowerOff, .withdrawPowerOffRequest, .stopWorkload, .resumeWorkload, .powerOnPeer,
-            .retryMigration, .banGuests, .updatePreferences:
+            .retryMigration, .banGuests:
             break
         }
         engine.finished(action, outcome, before)
