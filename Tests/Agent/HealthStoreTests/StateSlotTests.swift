@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func theLayoutIsFixed() {
-        let bytes = StateSlot(generation: 0x0203, content: [0x7A]).bytes
+        let bytes = StateSlot(version: 1, generation: 0x0203, content: [0x7A]).bytes
         #expect(Array(bytes[0..<24]) == Array("FOREWARN".utf8) + [1, 0, 0, 0, 1, 0, 0, 0, 3, 2, 0, 0, 0, 0, 0, 0])
     }
 
