@@ -17,6 +17,8 @@ CREATE DATABASE lab;
 CREATE TABLE lab.numbers (number bigint PRIMARY KEY);
 GRANT INSERT ON lab.* TO writer@'%' IDENTIFIED BY 'lab-secret';
 """
+# All nodes share /tmp, where a starting server deletes the temporary tables of the others.
+TEMPORARY: str = "/dev/shm"
 CLIENT: list[str] = ["/usr/bin/mariadb", "--no-defaults", "--batch", "--unbuffered", "--skip-column-names"]
 
 
@@ -42,13 +44,14 @@ class MariaDB(Database):
             run(["cp", "-aT", "/etc/mysql", disk / "etc-mysql"])
             shutil.chown(disk / "mysql", "mysql", "mysql")
             nodes.enter(node, ["install", "-d", "-o", "mysql", "/var/log/mysql", "/run/mysqld"])
-        nodes.enter(first, ["mariadb-install-db", "--user=mysql", "--skip-test-db"], timeout=PATIENCE)
-        nodes.enter(first, ["mariadbd", "--user=mysql", "--bootstrap"], timeout=PATIENCE, text_input=ACCOUNTS)
+        options = ["--user=mysql", f"--tmpdir={TEMPORARY}"]
+        nodes.enter(first, ["mariadb-install-db", *options, "--skip-test-db"], timeout=PATIENCE)
+        nodes.enter(first, ["mariadbd", *options, "--bootstrap"], timeout=PATIENCE, text_input=ACCOUNTS)
         for node in topology.nodes():
             disk = nodes.directory(node) / "disk"
             if node != first:
                 run(["cp", "-aT", nodes.directory(first) / "disk/mysql", disk / "mysql"], PATIENCE)
-            text = f"[mysqld]\nbind_address = 0.0.0.0\nskip_name_resolve\n{self.settings(node)}"
+            text = f"[mysqld]\nbind_address = 0.0.0.0\nskip_name_resolve\ntmpdir = {TEMPORARY}\n{self.settings(node)}"
             (disk / "etc-mysql/mariadb.conf.d/70-cluster.cnf").write_text(text)
 
     def configuration(self) -> str:
