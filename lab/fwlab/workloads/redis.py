@@ -24,6 +24,8 @@ repl-diskless-sync-delay 0
 class SetClient(Writer):
     """Redis promises to keep only what WAIT has confirmed."""
 
+    waits: bool = True
+
     @contextlib.contextmanager
     def connect(self, done: threading.Event) -> Iterator[Callable[[int], str]]:
         with socket.create_connection((ADDRESS, 6379), timeout=2) as link, link.makefile("rwb", buffering=0) as stream:
@@ -33,7 +35,8 @@ class SetClient(Writer):
                 return stream.readline().strip()
 
             def write(number: int) -> str:
-                return "stored" if ask(f"SADD numbers {number}") == ask("WAIT 1 1000") == b":1" else ""
+                is_added = ask(f"SADD numbers {number}") == b":1"
+                return "stored" if is_added and (not self.waits or ask("WAIT 1 1000") == b":1") else ""
 
             ask(f"AUTH {PASSWORD}")
             yield write
