@@ -14,13 +14,25 @@ struct GaleraMajority {
             let isDrained: Bool = view.nodes.contains {
                 $0.standby && $0.standbyMark?.owner != StandbyMark.agentOwner
             }
+            let others: [NodeView] = view.nodes.filter {
+                cib.memberNames.contains($0.name) && !members.contains($0.name)
+            }
+            let command: String? = (others.first { !$0.online || $0.standby } ?? others.first).map { start(id, on: $0) }
             return ReadinessCheck(
                 "replication", subject: id, affects: .crashRecovery, isPlanned: isDrained,
                 "a crash of \(members[0]) or \(members[1]) would stop \(id)",
                 detail: "Galera needs a majority of its members, and only those two are running",
-                remedy: cib.hasSeveralPeers
-                    ? "Bring a third member back." : "Add an arbitrator (garbd), or set the agent's two_node_mode.")
+                remedy: command.map { "To start a third, run \($0)." }
+                    ?? "Add an arbitrator (garbd), or set the agent's two_node_mode.",
+                commands: command.map { [$0] } ?? [])
         }
+    }
+
+    private func start(_ id: String, on node: NodeView) -> String {
+        let name: String = node.name.shellWord
+        guard node.online else { return "forewarn recover \(name)" }
+        return node.standby
+            ? "forewarn undrain \(name)" : "crm_resource --cleanup --resource \(id.shellWord) --node \(name)"
     }
 
     /// An arbitrator on another machine shows only in the size that ocf:forewarn:replica-lag measures.
