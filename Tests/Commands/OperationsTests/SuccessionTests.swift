@@ -6,12 +6,14 @@ import Testing
 
 /// Pacemaker's own scheduler, on the configuration that `SuccessionKeeper` writes.
 @Suite struct SuccessionTests {
+    private static let lagResource = #"clone lags "$(rsc lag forewarn:replica-lag resource=db)""#
+
     /// node-a is the primary, and has measured node-b.
     private func pair(_ agent: String = "mysql", replica: ReplicaLag, hasQuorumDevice: Bool = false) async throws
         -> SavedPair
     {
         let pair = try SavedPair(document: await SavedPair.correct.value)
-        try await shell(pair, "database \(agent); settle; settle")
+        try await shell(pair, "database \(agent); \(Self.lagResource); settle; settle")
         try await record(.measuredPrimary(["node-b": replica], hasQuorumDevice: hasQuorumDevice), on: "node-a", pair)
         return pair
     }
@@ -130,6 +132,12 @@ import Testing
     func releasingLeavesNothingBehindUnlessACopyIsStale(lag: ReplicaLag) async throws {
         let pair = try await pair(replica: lag)
         try await record(.released, on: "node-a", pair)
+        #expect(try pair.configuration().contains("forewarn-primary"), "a lag resource that only moves")
+        try await shell(pair, "meta lags target-role Stopped")
+        try await record(.released, on: "node-b", pair)
+        await #expect(throws: ClusterError.self, "a measurement that was still running") {
+            try await record(.measuredPrimary([:], hasQuorumDevice: false), on: "node-a", pair)
+        }
         #expect(try pair.configuration().contains("forewarn-primary") == (lag == .disconnected))
     }
 }

@@ -1,5 +1,6 @@
 """What an operator does with a database copy that was left behind, at the shipped settings."""
 
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -101,3 +102,44 @@ def test_mariadb_rebuild(drill):
         database.wait_current()
         database.client.check_stored(primary, lambda: database.stored(primary))
         drill.until("the new copy", lambda: min(database.stored(replica)) == min(database.stored(primary)), 10)
+
+
+@pytest.mark.seconds(150)
+def test_mariadb_flush(drill):
+    """A FLUSH on the replica is logged, but changes no data. It stays harmless when its binary log has expired,
+    and hides no write."""
+    database = MariaDB()
+
+    def measured(node):
+        time.sleep(12)
+        return cluster.attribute(node, "mariadb-lag-status")
+
+    with database.running() as primary:
+        replica = profile.other(primary)
+        mariadb.sql(replica, "FLUSH TABLES; FLUSH BINARY LOGS; USE lab; flush privileges; ANALYZE TABLE numbers")
+        drill.check(measured(replica) == "current", "a FLUSH counts as a write")
+        mariadb.sql(replica, "FLUSH BINARY LOGS; DO SLEEP(2); PURGE BINARY LOGS BEFORE NOW(); FLUSH TABLES")
+        drill.check(measured(replica) == "current", "a FLUSH in an expired log counts as a write")
+        wait_plan(drill, primary, 0, "Dry run")
+        drain(drill, primary)
+        expect(drill, primary, f"rejoin --timeout {PATIENCE}s", 0)
+        database.check_writes()
+        mariadb.sql(primary, "INSERT INTO lab.numbers VALUES (-1); FLUSH BINARY LOGS; FLUSH TABLES")
+        drill.check(measured(primary) == "diverged", "a FLUSH hides a write")
+        told = expect(drill, primary, f"rejoin --discard-data --timeout {PATIENCE}s", 0)
+        drill.check("run forewarn rejoin" not in told, "rejoin advises itself")
+        drill.check(-1 not in database.stored(primary), "the rebuild kept the stray write")
+
+
+@pytest.mark.seconds(60)
+@pytest.mark.parametrize("kind", [PostgreSQL, MariaDB], ids=["pgsql", "mariadb"])
+def test_lag_disabled(drill, kind):
+    """The ban on promotions goes with the lag resource, and returns with it."""
+    database = kind()
+    lag = "mariadb-lag-clone" if kind is MariaDB else "pg-lag"
+    with database.running():
+        for role, is_banned in ("Stopped", False), ("Started", True):
+            resources.command("crm_resource", "--resource", lag, "--meta", "-p", "target-role", "-v", role)
+            time.sleep(12)
+            bans = cluster.preferences("forewarn-primary-")
+            drill.check(bool(bans) == is_banned, f"with the lag resource {role}, the bans are {bans}")

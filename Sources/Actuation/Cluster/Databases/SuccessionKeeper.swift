@@ -39,6 +39,14 @@ package struct SuccessionKeeper {
         guard let record: SuccessionRecord = SuccessionRecord(of: resource, in: cib) else {
             return try await publishLag(event, of: resource, on: node, in: cib)
         }
+        switch event {
+        // A lag resource also stops when it moves.
+        case .released where record.isMeasured: return
+        // Nothing would ever lift a ban that it caused.
+        case .measuredPrimary where !record.isMeasured:
+            throw ClusterError(.badRequest, "\(resource) has no enabled lag resource, so nothing was recorded.")
+        default: break
+        }
         let old: Succession = record.succession
         var new: Succession = old
         new.apply(event, on: node, instances: record.instances, at: Int64(WallClock.now()))

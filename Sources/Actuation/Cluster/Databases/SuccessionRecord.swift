@@ -52,6 +52,15 @@ package struct SuccessionRecord {
         cib.memberNames.reduce(into: [:]) { $0[$1] = instance(on: $1) }
     }
 
+    /// A lag resource is configured for it, and not disabled.
+    var isMeasured: Bool {
+        let graph: ResourceGraph = ResourceGraph(cib)
+        return cib.primitives.contains {
+            ["pgsql-lag", "replica-lag"].contains($0["type"]) && CIBReading.parameters(of: $0)["resource"] == resource
+                && graph.meta("target-role", of: $0, in: cib)?.lowercased() != "stopped"
+        }
+    }
+
     package var hasPrimary: Bool { instances.values.contains(.promoted) }
 
     /// PAF's promotion fails if a standby has received more WAL, and a restarted primary has received none. So the copies that

@@ -19,6 +19,7 @@ struct MariaDBRejoin {
             if rebuilds || lag == .diverged { try await rebuild(server, from: primary, host: host) }
             try await server.attach(to: host)
             console.say("\(server.id): \(local) is attached to the primary on \(primary).")
+            _ = try await waitForLagAgent(of: server.id) { $0.lag[local] != .diverged }
         }
     }
 
@@ -78,13 +79,20 @@ struct MariaDBRejoin {
 
     /// Only the lag agent's own verdict lasts: a measurement that is still running would overwrite any other.
     private func awaitBan(of id: String) async throws {
-        for _ in 0..<120 {
-            let succession: Succession? = SuccessionRecord(of: id, in: try await cluster.read())?.succession
-            if succession?.lag[local] == .diverged, succession?.mayPromote(local) == false { return }
-            try await Task.sleep(for: .milliseconds(500))
-        }
+        if try await waitForLagAgent(of: id, until: { $0.lag[local] == .diverged && !$0.mayPromote(local) }) { return }
         throw OperationsError(
             "\(id) could still be promoted on \(local), so its data was not changed. Check that its lag resource runs, and run forewarn rejoin again."
         )
+    }
+
+    /// false after a minute.
+    private func waitForLagAgent(of id: String, until holds: (Succession) -> Bool) async throws -> Bool {
+        for _ in 0..<120 {
+            if let record = SuccessionRecord(of: id, in: try await cluster.read()), holds(record.succession) {
+                return true
+            }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        return false
     }
 }

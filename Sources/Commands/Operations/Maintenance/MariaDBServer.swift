@@ -59,7 +59,7 @@ struct MariaDBServer {
         let drops: [String] = try await query("SHOW DATABASES").compactMap(\.first).filter {
             !Self.systemSchemas.contains($0)
         }.map { "DROP DATABASE `\($0.replacing("`", with: "``"))`;" }
-        try await query("STOP SLAVE; FLUSH USER_RESOURCES")
+        try await query("STOP SLAVE; DROP DATABASE IF EXISTS forewarn_rebuild")
         try await awaitBan()
         try await query("SET sql_log_bin = 0; " + drops.joined())
         try await run(
