@@ -3,7 +3,6 @@
 import abc
 import contextlib
 import shutil
-import socket
 import threading
 from collections.abc import Callable, Iterator
 
@@ -11,7 +10,7 @@ from .. import agent, cluster, profile, topology
 from .. import node as nodes
 from ..shell import LabError, Violation, run
 from ..workloads import hypervisor, mariadb, postgresql, redis, resources, shared_disk, vm
-from ..workloads.database import ADDRESS, Database
+from ..workloads.database import Database
 from ..workloads.postgresql_agents import PAF, PostgreSQL
 from ..workloads.resources import PATIENCE
 from ..workloads.writer import Acknowledgement, Writer, in_background
@@ -173,25 +172,14 @@ class Galera(MariaDB):
         return True
 
 
-class CountingClient(Writer):
+class CountingClient(redis.SetClient):
     """Also records the writes that WAIT did not confirm."""
 
-    @contextlib.contextmanager
-    def connect(self, done: threading.Event) -> Iterator[Callable[[int], str]]:
-        with socket.create_connection((ADDRESS, 6379), timeout=2) as link, link.makefile("rwb", buffering=0) as stream:
-
-            def ask(command: str) -> bytes:
-                stream.write(f"{command}\r\n".encode())
-                return stream.readline().strip()
-
-            def write(number: int) -> str:
-                script = "redis.call('SADD', KEYS[1], ARGV[1]) redis.call('INCR', KEYS[2]) return 1"
-                if ask(f'EVAL "{script}" 2 numbers writes {number}') != b":1":
-                    return ""
-                return "confirmed" if ask("WAIT 1 50") == b":1" else "stored"
-
-            ask(f"AUTH {redis.PASSWORD}")
-            yield write
+    def write(self, ask: Callable[[str], bytes], number: int) -> str:
+        script = "redis.call('SADD', KEYS[1], ARGV[1]) redis.call('INCR', KEYS[2]) return 1"
+        if ask(f'EVAL "{script}" 2 numbers writes {number}') != b":1":
+            return ""
+        return "confirmed" if ask("WAIT 1 50") == b":1" else "stored"
 
 
 class Redis(Replicated):

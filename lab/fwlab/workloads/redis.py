@@ -34,12 +34,12 @@ class SetClient(Writer):
                 stream.write(f"{command}\r\n".encode())
                 return stream.readline().strip()
 
-            def write(number: int) -> str:
-                is_added = ask(f"SADD numbers {number}") == b":1"
-                return "stored" if is_added and (not self.waits or ask("WAIT 1 1000") == b":1") else ""
-
             ask(f"AUTH {PASSWORD}")
-            yield write
+            yield lambda number: self.write(ask, number)
+
+    def write(self, ask: Callable[[str], bytes], number: int) -> str:
+        is_added = ask(f"SADD numbers {number}") == b":1"
+        return "stored" if is_added and (not self.waits or ask("WAIT 1 1000") == b":1") else ""
 
 
 class Redis(Database):
