@@ -5,7 +5,7 @@ SHELL := lab/tools/make-shell
 ifndef SIDE_BY_SIDE
 .NOTPARALLEL:
 endif
-.PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-numbers drill-long soak endurance chaos judge backtest bench throughput simulate sweep latency footprint fuzz model oracle \
+.PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-numbers drill-long soak endurance chaos judge bench throughput simulate sweep latency footprint fuzz model oracle \
 	lint format clean release recovery demo demo-programs test-packages core-test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check \
 	history image test-kubernetes test-kubelet test-slurm
 
@@ -43,7 +43,7 @@ SKIP_LONG := $(if $(FULL),,--skip '$(LONG)')
 # Each run takes a few minutes; one that hangs is ended, and says where.
 RUN_TESTS := lab/tools/swift-test 1200 $(BUILT) $(if $(FILTER),,$(SKIP_LONG))
 RUN_CHECKS := FOREWARN_TARGETS='$(TARGETS)' $(RUN_TESTS) $(FEW_AT_A_TIME)
-# Labelled files and time series of real machines, for judge and backtest.
+# Labelled files of real machines, for judge.
 DATA ?= ../shared/data
 MEASURE := .build/release/forewarn-measure
 # How many labs share the drills of `make test` and `make test-full`.
@@ -277,9 +277,6 @@ chaos: installed ## MINUTES=30 of random faults on the pair by SEED=n: one write
 
 judge: build ## the rules against the labelled files of DATA=DIR: confusion matrix and every disagreement
 	$(MEASURE) judge --data "$(DATA)"
-
-backtest: build ## the disk predictor against the time series of DATA=DIR, beside two baselines
-	$(MEASURE) backtest --data "$(DATA)"
 
 bench: build ## the benchmarks of docs/development/benchmarks.md that have no target of their own
 	@lab/tools/install-packages bench

@@ -33,7 +33,6 @@ let package = Package(
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
-        .package(url: "https://github.com/apple/swift-numerics", from: "1.1.1"),
         .package(url: "https://github.com/LebJe/TOMLKit", .upToNextMinor(from: "0.6.0")),
     ],
     targets: [
@@ -54,14 +53,11 @@ let package = Package(
 
         // Pure: no I/O and no clock.
         .target(name: "HealthModel", swiftSettings: strict),
-        .target(
-            name: "HealthAssessment",
-            dependencies: ["HealthModel", .product(name: "RealModule", package: "swift-numerics")],
-            swiftSettings: strict),
+        .target(name: "HealthAssessment", dependencies: ["HealthModel"], swiftSettings: strict),
         .target(name: "HealthPolicy", dependencies: ["HealthAssessment", "HealthModel"], swiftSettings: strict),
         .target(name: "AgentCore", dependencies: ["HealthModel", "HealthPolicy"], swiftSettings: strict),
 
-        // What entered a decision, kept to be run through the policy again.
+        // Readings and decisions, kept for `forewarn replay`.
         .target(name: "History", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
 
         .target(name: "ClusterModel", dependencies: ["HealthModel"], swiftSettings: strict),

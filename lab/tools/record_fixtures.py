@@ -150,7 +150,6 @@ def record_agents(out: pathlib.Path) -> None:
     for sequence, sectors in enumerate((120, 120, 120, 300, 300), start=1):
         report_drives(failing, sequence, L1=110, L2=sectors)
     agent.command(failing, "ack", "L1", "--reason", "old count", check=True)
-    wait_for("the drive history", (disk / "forewarn/drives.history").exists, 90)
     record_monitor(failing, out)
     record_scan(failing, out)
     record_kernel(failing, out)

@@ -58,14 +58,12 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var wrong: Int
         /// 0...1.
         package var precision: Double
-        package var demoted: Bool
 
-        package init(rule: String, right: Int, wrong: Int, precision: Double, demoted: Bool) {
+        package init(rule: String, right: Int, wrong: Int, precision: Double) {
             self.rule = rule
             self.right = right
             self.wrong = wrong
             self.precision = precision
-            self.demoted = demoted
         }
     }
 

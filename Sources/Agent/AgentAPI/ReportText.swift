@@ -43,8 +43,7 @@ package enum ReportText {
         for rule in ledger.rules {
             let percent = Int((rule.precision * 100).rounded())
             lines.append(
-                "  \(rule.rule): right in \(rule.right) of \(rule.right + rule.wrong) (\(percent) %)"
-                    + (rule.demoted ? ", demoted to advisory" : ""))
+                "  \(rule.rule): right in \(rule.right) of \(rule.right + rule.wrong) (\(percent) %)")
         }
         return lines
     }

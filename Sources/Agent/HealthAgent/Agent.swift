@@ -194,8 +194,6 @@ package struct Agent: Sendable {
         let missingGroup = try ([configuration.access.adminGroup] + clusterGroups)
             .first { try UserDatabase.gid(named: $0) == nil }
         await loop.watchInstallation(Installation(program: ChildProcess.ownProgram, missingGroup: missingGroup))
-        let drives = DriveHistoryKeeper(loop: loop, store: DriveHistoryFile(path: "\(directory)/drives.history"))
-        await drives.restore()
         let keepers: [any Service] =
             history.map {
                 [
@@ -214,7 +212,7 @@ package struct Agent: Sendable {
         var agent = Agent(
             decision: DecisionService(loop: loop) { readiness.isReached },
             services: [
-                reloads, HeartbeatService(loop: loop), drives, FencingWatch(loop: loop, port: connection()),
+                reloads, HeartbeatService(loop: loop), FencingWatch(loop: loop, port: connection()),
                 ProbeIngest(listener: listener, authorities: authorities, loop: loop, logger: logger), desk, api,
             ] + keepers + (probes.map { [ProbeSupervisor(loop: loop, world: $0)] } ?? []), logger: logger)
         agent.probation = probation

@@ -213,8 +213,7 @@ struct CommandSession {
             let place: String =
                 entry.isRequestOfPeer ? "on the node that asked to be powered off" : "of the evacuation"
             let hint: String = entry.rules.isEmpty ? "; to rate a rule, give the verdict on the entry \(place)" : ""
-            let demotion: String = machine.ledger.demotionAlarm.map { ". \($0.message)" } ?? ""
-            phase = .applied(.ok, "Entry \(entry.number) is a \(request.reason ?? "") alarm\(hint)\(demotion)")
+            phase = .applied(.ok, "Entry \(entry.number) is a \(request.reason ?? "") alarm\(hint)")
             return []
         }
     }

@@ -57,9 +57,9 @@ struct JournalRecorder {
         switch record {
         case .reviewed(let assessment, let statements):
             return chronicle.changes(assessment) + chronicle.requests(statements, besides: node)
-        case .step(let decision, let input, .settled(let carriedOut)):
+        case .decided(let decision, let carriedOut):
             guard let note = chronicle.decided(decision, carriedOut: carriedOut) else { break }
-            unexplainedSince = input.now
+            unexplainedSince = decision.decidedAt
             return [note]
         case .finished(let action, let outcome): return finished(action, outcome)
         case .abandoned(let action):
@@ -75,7 +75,7 @@ struct JournalRecorder {
             return [
                 Chronicle.note(.alarm, alarm, adding: ["owner": hold.owner, "reason": hold.reason, "hold": "over"])
             ]
-        case .verdict(let entry, let owner, let demoted, _): return [Self.note(entry, owner: owner, demoted: demoted)]
+        case .verdict(let entry, let owner): return [Self.note(entry, owner: owner)]
         case .mode(let mode, let previous, let underWay): return [Self.note(mode, previous: previous, underWay)]
         case .unreachable(let failure, isNew: true):
             logger.warning(
@@ -113,7 +113,7 @@ struct JournalRecorder {
             ])
     }
 
-    private static func note(_ entry: DecisionLedger.Entry, owner: String, demoted: [String]) -> Note {
+    private static func note(_ entry: DecisionLedger.Entry, owner: String) -> Note {
         let verdict: String = entry.verdict?.rawValue ?? ""
         return Note(
             kind: .verdict,
@@ -121,7 +121,7 @@ struct JournalRecorder {
                 "Entry \(entry.number) (\(entry.causes.map(Finding.label).joined(separator: ", "))) was a \(verdict) alarm",
             detail: [
                 "entry": .integer(Int64(entry.number)), "verdict": .string(verdict), "owner": .string(owner),
-                "rules": .array(entry.rules.map(JSONValue.string)), "demoted": .array(demoted.map(JSONValue.string)),
+                "rules": .array(entry.rules.map(JSONValue.string)),
             ])
     }
 

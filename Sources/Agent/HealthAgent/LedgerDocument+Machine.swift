@@ -11,8 +11,7 @@ extension LedgerDocument {
             entries: ledger.entries.map(\.document), withoutMove: (ledger.withoutMove ?? []).map(\.document),
             rules: ledger.tallies.sorted { $0.key < $1.key }.map { rule, tally in
                 LedgerDocument.Rule(
-                    rule: rule, right: tally.right, wrong: tally.wrong, precision: tally.precision,
-                    demoted: ledger.demoted.contains(rule))
+                    rule: rule, right: tally.right, wrong: tally.wrong, precision: tally.precision)
             }, waiting: ledger.waiting?.number, forgotten: ledger.forgotten, forgottenUntil: ledger.forgottenUntil)
     }
 }

@@ -45,7 +45,7 @@ package struct RecordedAgent {
         self.patience = patience
         self.logger = logger
         self.journal = JournalRecorder(journal, logger: logger)
-        self.history = history.map { HistoryRecorder($0, boot: time.boot) }
+        self.history = history.map { HistoryRecorder($0) }
         self.history?.write(machine.checkpoint, isStart: true, at: time.moment)
     }
 
@@ -80,7 +80,7 @@ package struct RecordedAgent {
                 advance(id) { $0.received(answer, $1) }
             case .evaluated: journal.update(alarms, node: machine.node, at: now)
             case .record(let record):
-                history?.write(record, machine.engine, at: now)
+                history?.write(record, at: now)
                 journal.write(record, node: machine.node, at: now)
                 if case .statements(let statements) = record { rememberReasons(statements) }
             }

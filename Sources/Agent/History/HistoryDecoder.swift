@@ -4,6 +4,7 @@ internal import HealthPolicy
 /// Reads what `HistoryEncoder` wrote. What means nothing is refused, whatever it is.
 struct HistoryDecoder {
     private var tables = HistoryTables()
+    private var firstFormat: FirstFormatEvents = FirstFormatEvents()
     private var last = MonotonicInstant.zero
     /// Nothing can be understood before a chapter.
     private(set) var isOpen = false
@@ -20,7 +21,7 @@ struct HistoryDecoder {
             guard words.count == 3, now.isPlausible, let chapter = HistoryText.value(HistoryChapter.self, words[2]),
                 chapter.wall.isFinite
             else { return nil }
-            tables = HistoryTables()
+            (tables, firstFormat) = (HistoryTables(), FirstFormatEvents())
             last = now
             isOpen = true
             return [HistoryEntry(at: now, event: .chapter(chapter))]
@@ -30,53 +31,33 @@ struct HistoryDecoder {
         guard now.isPlausible else { return nil }
         last = now
         let rest = words.dropFirst(2)
-        if letter == "D" { return step(rest, at: now) }
-        return event(letter, rest, at: now).map { [HistoryEntry(at: now, event: $0)] }
+        if let event = event(letter, rest, at: now) { return [HistoryEntry(at: now, event: event)] }
+        return firstFormat.decode(letter, Array(rest), at: now)
     }
 
     private mutating func event(
         _ letter: Substring, _ words: ArraySlice<Substring>, at now: MonotonicInstant
     ) -> HistoryEvent? {
         if letter == "R" { return report(words, at: now) }
-        guard let first = words.first else {
-            return letter == "A" ? .assessed : letter == "X" ? .previewsForgotten : nil
-        }
+        guard let first = words.first else { return nil }
         let second = words.dropFirst().first
         switch letter {
-        case "N": return first == "-" ? .day(nil) : Int(first).map { .day($0) }
         case "W": return HistoryText.real(first).map { .wall($0) }
-        case "B": return HistoryText.bytes(first).map { .drives($0) }
+        case "G": return NodeHealth(rawValue: String(first)).map { .assessed($0) }
         case "V":
-            guard let seen = instant(first, before: now), let second, let view = Self.element(second, &tables.views)
+            guard let seen = HistoryText.instant(first, before: now), let second,
+                let view = Self.element(second, &tables.views)
             else {
                 return nil
             }
             return .view(view.seen(at: seen))
         case "U": return Self.element(first, &tables.messages).map { .unreachable($0) }
         case "S", "T": return statement(words, isWhole: letter == "T", at: now)
-        case "P":
-            guard let seen = instant(first, before: now), let second,
-                let preview = Self.element(second, &tables.previews)
-            else { return nil }
-            return .previewed(preview.seen(at: seen))
-        case "F":
-            return HistoryText.value(HistoryOutcome.self, first).flatMap {
-                $0.outcome.finishedAt.isPlausible ? .finished($0.action, $0.outcome) : nil
-            }
-        case "H":
-            return first == "null"
-                ? .hold(nil) : HistoryText.value(DecisionState.OperatorHold.self, first).map { .hold($0) }
-        case "K": return HistoryText.value(ClearResult.self, first).map { .cleared($0) }
-        case "M": return HistoryText.value([String].self, first).map { .demoted($0) }
+        case "Q": return HistoryText.value([Component]?.self, first).map { .cleared(parts: $0) }
+        case "E": return HistoryText.value(RecordedDecision.self, first).map { .decided($0) }
         case "L": return Int(first).map { .lost($0) }
         default: return nil
         }
-    }
-
-    private func instant(_ text: Substring, before now: MonotonicInstant) -> MonotonicInstant? {
-        guard let age = HistoryText.number(text) else { return nil }
-        let instant = MonotonicInstant(nanoseconds: now.nanoseconds &- age)
-        return instant.isPlausible ? instant : nil
     }
 
     private static func element<Element: Codable>(_ text: Substring, _ table: inout Recent<Element>) -> Element? {
@@ -88,7 +69,8 @@ struct HistoryDecoder {
 
     private mutating func report(_ words: ArraySlice<Substring>, at now: MonotonicInstant) -> HistoryEvent? {
         let words = Array(words)
-        guard words.count >= 3, let seen = instant(words[0], before: now), let step = HistoryText.number(words[1]),
+        guard words.count >= 3, let seen = HistoryText.instant(words[0], before: now),
+            let step = HistoryText.number(words[1]),
             let head = Self.element(words[2], &tables.heads),
             tables.slots[head.probe] != nil || tables.slots.count < HistoryTables.nameLimit
         else { return nil }
@@ -116,7 +98,7 @@ struct HistoryDecoder {
             }
             return .statement(statement)
         }
-        guard words.count >= 2, let seen = instant(words[0], before: now), let index = Int(words[1]),
+        guard words.count >= 2, let seen = HistoryText.instant(words[0], before: now), let index = Int(words[1]),
             tables.statements.indices.contains(index)
         else { return nil }
         var statement = tables.statements[index]
@@ -130,25 +112,5 @@ struct HistoryDecoder {
         }
         tables.statements[index] = statement
         return .statement(statement)
-    }
-
-    private mutating func step(_ words: ArraySlice<Substring>, at now: MonotonicInstant) -> [HistoryEntry]? {
-        let words = Array(words)
-        guard words.count == 4, let ending = HistoryStep.Ending(rawValue: String(words[1])),
-            let gist = Self.element(words[3], &tables.gists)
-        else { return nil }
-        var entries: [HistoryEntry] = []
-        if words[0] != "-" {
-            guard let judged = instant(words[0], before: now) else { return nil }
-            entries.append(HistoryEntry(at: judged, event: .assessed))
-        }
-        var nonce: String?
-        if words[2] != "-" {
-            nonce = HistoryText.value(String.self, words[2])
-            guard nonce != nil else { return nil }
-        }
-        entries.append(
-            HistoryEntry(at: now, event: .step(HistoryStep(ending: ending, nonce: nonce, decision: gist))))
-        return entries
     }
 }

@@ -11,8 +11,6 @@ package final class HistoryInbox: Sendable {
         /// Dropped since the last fetch.
         var lost = 0
         var wantsChapter = false
-        var gist: DecisionGist?
-        var day: Int??
         var offset: Double?
         var assessor: AssessorConfiguration?
     }
@@ -51,13 +49,9 @@ package final class HistoryInbox: Sendable {
             state.weight += Self.weight(of: event)
             if case .chapter(let chapter) = event {
                 state.wantsChapter = false
-                state.day = .some(chapter.day)
                 state.offset = chapter.wall
             }
-            if case .step(let step) = event, step.ending == .settled, state.gist?.agrees(with: step.decision) != true {
-                state.gist = step.decision
-                return true
-            }
+            if case .decided = event { return true }
             return before < limit / 4 && state.weight >= limit / 4
         }
         if isPressing { press() }
@@ -69,17 +63,14 @@ package final class HistoryInbox: Sendable {
     }
 
     /// A report, with what the node's clock shows where that has changed.
-    package func note(_ report: ProbeReport, at instant: MonotonicInstant, wall: Double, day: NodeDay?) {
+    package func note(_ report: ProbeReport, at instant: MonotonicInstant, wall: Double) {
         let offset = wall - Double(instant.nanoseconds) / 1e9
-        let (newDay, newOffset) = state.withLock { state in
-            let newDay = state.day != .some(day?.day)
+        let newOffset = state.withLock { state in
             let newOffset = offset.isFinite && abs((state.offset ?? -.infinity) - offset) > 0.5
-            state.day = .some(day?.day)
             if newOffset { state.offset = offset }
-            return (newDay, newOffset)
+            return newOffset
         }
         if newOffset { note(.wall(offset), at: instant) }
-        if newDay { note(.day(day?.day), at: instant) }
         note(.report(report), at: instant)
     }
 

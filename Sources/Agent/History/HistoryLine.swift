@@ -1,10 +1,10 @@
 /// The frame of one line: checksum, number within its file, and what happened, separated by tabs.
 ///
-///     5d41402a 1f C {"boot":...}<TAB>R ...
+///     5d41402a 1f C {"node":...}<TAB>R ...
 enum HistoryLine {
     /// The first line of each file, before the file's own number.
     static let magic = "forewarn-history/"
-    static let currentVersion = 1
+    static let currentVersion = 2
 
     static func framed(_ text: String) -> [UInt8] {
         let bytes = Array(text.utf8)

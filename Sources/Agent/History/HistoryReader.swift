@@ -92,11 +92,11 @@ package struct HistoryReader {
             throw Refusal(description: "\(name) is not a Forewarn history file.")
         }
         let words = text.dropFirst(HistoryLine.magic.count).split(separator: " ")
-        guard words.first == "\(HistoryLine.currentVersion)" else {
+        guard (1...HistoryLine.currentVersion).contains(words.first.flatMap { Int($0) } ?? 0) else {
             throw Refusal(
                 description:
                     "\(name) was written in format \(Printable.clean(String(words.first ?? "?"), limit: 20)), and "
-                    + "this version reads format \(HistoryLine.currentVersion): use the forewarn that belongs to it.",
+                    + "this version reads up to format \(HistoryLine.currentVersion): use the forewarn that belongs to it.",
                 isOtherFormat: true)
         }
         guard words.count == 2, let number = Int(words[1]) else {

@@ -9,8 +9,6 @@ struct HistoryTables {
     var sequences: [String: UInt64] = [:]
     /// As of no instant.
     var views = Recent<ClusterView>()
-    var previews = Recent<PreviewKnowledge>()
-    var gists = Recent<DecisionGist>()
     /// Why the cluster cannot be asked: it may be so for days, and is tried every second.
     var messages = Recent<String>()
     var statements: [NodeStatement] = []

@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import HealthModel
 
 /// The words of a history's lines: JSON without a blank, and numbers to the base of 36.
 enum HistoryText {
@@ -34,26 +35,10 @@ enum HistoryText {
     /// JSON holds no other numbers either.
     static func real(_ text: Substring) -> Double? { Double(text).flatMap { $0.isFinite ? $0 : nil } }
 
-    static func hexadecimal(_ bytes: [UInt8]) -> String {
-        let digits = Array("0123456789abcdef".utf8)
-        return String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
-    }
-
-    static func bytes(_ text: Substring) -> [UInt8]? {
-        let digits = Array(text.utf8)
-        guard digits.count % 2 == 0 else { return nil }
-        func value(_ digit: UInt8) -> UInt8? {
-            switch digit {
-            case 0x30...0x39: digit - 0x30
-            case 0x61...0x66: digit - 0x61 + 10
-            default: nil
-            }
-        }
-        var bytes: [UInt8] = []
-        for index in stride(from: 0, to: digits.count, by: 2) {
-            guard let high = value(digits[index]), let low = value(digits[index + 1]) else { return nil }
-            bytes.append(high << 4 | low)
-        }
-        return bytes
+    /// From its age in nanoseconds.
+    static func instant(_ text: Substring, before now: MonotonicInstant) -> MonotonicInstant? {
+        guard let age = number(text) else { return nil }
+        let instant = MonotonicInstant(nanoseconds: now.nanoseconds &- age)
+        return instant.isPlausible ? instant : nil
     }
 }

@@ -64,8 +64,8 @@ package struct HistoryWriter {
                 miss(1, "An event cannot be written down.")
                 continue
             }
-            words += more
-            length += more.reduce(0) { $0 + $1.utf8.count + 1 }
+            words.append(more)
+            length += more.utf8.count + 1
             if length > Self.lineLength { flush(&words, &length) }
         }
         flush(&words, &length)

@@ -6,7 +6,7 @@ package struct ReplaySummary: Sendable {
     package var node = ""
     package var mode = ""
     /// The configuration of the last chapter.
-    package var then: (decision: DecisionConfiguration, assessor: AssessorConfiguration?)?
+    package var then: AssessorConfiguration?
     /// Wall time of the first and the last event, seconds since 1970.
     package private(set) var first: Double?
     package private(set) var last: Double?
@@ -14,12 +14,12 @@ package struct ReplaySummary: Sendable {
     /// Places where something is missing.
     package var gaps = 0
     package var reports = 0
-    /// Decisions that were compared: each once while it stands.
+    /// Recorded decisions, each once while it stands.
     package var decisions = 0
+    /// Assessments that were compared.
+    package var assessments = 0
     package var differences = 0
-    /// Actions that were done then and would not be now.
-    package var unwanted = 0
-    /// Steps that were not compared, because the assessor had yet to learn what the recorded one knew.
+    /// Assessments that were not compared, because the assessor had yet to learn what the recorded one knew.
     package var unheard = 0
     /// As in `HistoryEvent.wall`.
     var wall: Double = 0
@@ -31,6 +31,4 @@ package struct ReplaySummary: Sendable {
     }
 
     func wallTime(at instant: MonotonicInstant) -> Double { wall + Double(instant.nanoseconds) / 1e9 }
-
-    func wallSeconds(at instant: MonotonicInstant) -> Int64 { Int64(exactly: wallTime(at: instant).rounded()) ?? 0 }
 }

@@ -8,29 +8,8 @@ struct PolicyChange: Codable, Equatable {
     var then: String
     var now: String
 
-    /// - Parameters:
-    ///   - oldAssessor: nil where it was not recorded.
-    static func between(
-        _ oldDecision: DecisionConfiguration, _ oldAssessor: AssessorConfiguration?, _ decision: DecisionConfiguration,
-        _ assessor: AssessorConfiguration
-    ) -> [PolicyChange] {
-        let old = words(oldDecision) + (oldAssessor.map { words($0) } ?? [])
-        let new = words(decision) + words(assessor)
-        return zip(old, new).filter { $0.1 != $1.1 }.map { PolicyChange(key: $0.0, then: $0.1, now: $1.1) }
-    }
-
-    private static func words(_ decision: DecisionConfiguration) -> [(String, String)] {
-        [
-            ("score_margin", "\(decision.scoreMargin)"), ("move_interval", text(decision.moveInterval)),
-            ("recovery_dwell", text(decision.recoveryDwell)),
-            ("recovery_dwell_limit", text(decision.recoveryDwellLimit)),
-            ("recovery", decision.recoversByItself ? "dwell" : "latched"),
-            ("moves_per_day", decision.movesPerDay.map { "\($0)" } ?? "unlimited"),
-            ("peer_time_to_live", text(decision.peerTimeToLive)), ("watch_interval", text(decision.watchInterval)),
-            ("vacate_deadline", text(decision.vacateDeadline)), ("intent_settle", text(decision.intentSettle)),
-            ("environment_plan", decision.environmentPlan.rawValue),
-            ("environment_delay", text(decision.consolidateAfter)),
-        ]
+    static func between(_ old: AssessorConfiguration, _ new: AssessorConfiguration) -> [PolicyChange] {
+        zip(words(old), words(new)).filter { $0.1 != $1.1 }.map { PolicyChange(key: $0.0, then: $0.1, now: $1.1) }
     }
 
     private static func words(_ assessor: AssessorConfiguration) -> [(String, String)] {

@@ -1,12 +1,11 @@
 internal import FoundationEssentials
 internal import HealthModel
-internal import HealthPolicy
 internal import History
 internal import LinuxAccess
 
 /// One thing that a replay has to say.
 enum ReplayRecord {
-    case difference(ReplayDifference)
+    case result(ReplayResult)
     case gap(String)
     case summary(ReplaySummary, configuration: String, changes: [PolicyChange])
 
@@ -14,17 +13,8 @@ enum ReplayRecord {
 
     var text: [String] {
         switch self {
-        case .difference(let difference):
-            var lines = [
-                "\(Self.time(difference.wall))  then: \(Self.words(difference.then))",
-                "\(String(repeating: " ", count: 20))  now:  \(Self.words(difference.now))",
-            ]
-            if difference.assumedPlacement {
-                lines.append(
-                    String(repeating: " ", count: 28)
-                        + "no simulation was recorded: the placement is assumed to succeed")
-            }
-            return lines
+        case .result(let result):
+            return ["\(Self.time(result.wall))  \(Printable.clean(Self.words(result.kind), limit: 1000))"]
         case .gap(let sentence): return ["(gap) \(Printable.clean(sentence, limit: 512))"]
         case .summary(let summary, let configuration, let changes):
             var lines = [
@@ -33,28 +23,24 @@ enum ReplayRecord {
             ]
             lines += changes.map { "  \($0.key) = \($0.now), then \($0.then)" }
             lines.append(
-                "\(summary.reports) reports, \(summary.starts) starts, \(summary.gaps) gaps; \(summary.decisions) decisions "
-                    + "compared, \(summary.differences) differ"
-                    + (summary.unwanted > 0 ? "; \(summary.unwanted) actions were done that would not be now" : "")
-                    + (summary.unheard > 0 ? "; \(summary.unheard) steps after a gap were not compared" : ""))
+                "\(summary.reports) reports, \(summary.starts) starts, \(summary.gaps) gaps, \(summary.decisions) decisions; "
+                    + "health compared \(summary.assessments) times, \(summary.differences) differences"
+                    + (summary.unheard > 0 ? "; not compared \(summary.unheard) times after a gap" : ""))
             return lines
         }
     }
 
-    private static func words(_ side: ReplayDifference.Side) -> String {
-        switch side {
-        case .decision(let gist):
-            let closed = gist.closed.isEmpty ? "" : "; gate closed: \(gist.closed.joined(separator: ", "))"
-            let causes = gist.causes.isEmpty ? "" : " for \(gist.causes.joined(separator: ", "))"
-            let step = gist.value.isEmpty ? gist.step : "\(gist.step) \(gist.value)"
-            return Printable.clean(
-                "\(step), \(gist.health.rawValue), wants \(gist.wanted.rawValue)\(causes), on \(gist.held.rawValue)"
-                    + "\(closed). \(gist.reason)", limit: 1000)
-        case .clear(.refused(let why)): return Printable.clean("clear refused: \(why)", limit: 1000)
-        case .clear(.cleared(let lifted, let remaining)):
-            return Printable.clean(
-                "cleared: lifted \(lifted.joined(separator: ", ")); kept \(remaining.joined(separator: ", "))",
-                limit: 1000)
+    private static func words(_ kind: ReplayResult.Kind) -> String {
+        func because(_ findings: [String]) -> String {
+            findings.isEmpty ? "" : " for \(findings.joined(separator: ", "))"
+        }
+        switch kind {
+        case .difference(let then, let now, let findings):
+            return "DIFFERS  was \(then.rawValue), would be \(now.rawValue)\(because(findings))"
+        case .decision(let decision):
+            let closed = decision.closed.isEmpty ? "" : "; gate closed: \(decision.closed.joined(separator: ", "))"
+            return "decided  \(decision.step), wants \(decision.wanted)\(because(decision.causes)), on \(decision.held)"
+                + "\(closed). \(decision.reason)"
         }
     }
 
@@ -66,25 +52,14 @@ enum ReplayRecord {
 
     // MARK: - JSON
 
-    private struct Side: Encodable {
-        var decision: DecisionGist?
-        var clear: ClearResult?
-
-        init(_ side: ReplayDifference.Side) {
-            switch side {
-            case .decision(let gist): decision = gist
-            case .clear(let result): clear = result
-            }
-        }
-    }
-
     private struct Document: Encodable {
         var kind: String
         var wall: Double?
         var atMilliseconds: Int64?
-        var then: Side?
-        var now: Side?
-        var assumedPlacement: Bool?
+        var then: NodeHealth?
+        var now: NodeHealth?
+        var findings: [String]?
+        var decision: RecordedDecision?
         var message: String?
         var node: String?
         var mode: String?
@@ -97,7 +72,7 @@ enum ReplayRecord {
         var reports: Int?
         var decisions: Int?
         var differences: Int?
-        var unwantedActions: Int?
+        var assessments: Int?
         var uncomparedSteps: Int?
     }
 
@@ -105,13 +80,14 @@ enum ReplayRecord {
     var json: String? {
         var document: Document
         switch self {
-        case .difference(let difference):
-            document = Document(kind: "difference")
-            document.wall = difference.wall
-            document.atMilliseconds = difference.at.nanoseconds / 1_000_000
-            document.then = Side(difference.then)
-            document.now = Side(difference.now)
-            document.assumedPlacement = difference.assumedPlacement
+        case .result(let result):
+            switch result.kind {
+            case .difference(let then, let now, let findings):
+                document = Document(kind: "difference", then: then, now: now, findings: findings)
+            case .decision(let decision): document = Document(kind: "decision", decision: decision)
+            }
+            document.wall = result.wall
+            document.atMilliseconds = result.at.nanoseconds / 1_000_000
         case .gap(let sentence):
             document = Document(kind: "gap")
             document.message = sentence
@@ -128,7 +104,7 @@ enum ReplayRecord {
             document.reports = summary.reports
             document.decisions = summary.decisions
             document.differences = summary.differences
-            document.unwantedActions = summary.unwanted
+            document.assessments = summary.assessments
             document.uncomparedSteps = summary.unheard
         }
         let encoder = JSONEncoder()

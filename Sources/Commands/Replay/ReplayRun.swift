@@ -17,8 +17,8 @@ package enum ReplayOutcome: Int32, Sendable {
     case configuration = 78
 }
 
-/// `forewarn replay FILE|DIR...`: runs what was recorded through the present policy, and prints each decision that
-/// differs as it is found.
+/// `forewarn replay FILE|DIR...`: runs what was recorded through the assessor, and prints the recorded decisions and
+/// where the node's health would differ.
 package struct ReplayRun {
     package enum Format: String, CaseIterable, Sendable {
         case text
@@ -60,8 +60,8 @@ package struct ReplayRun {
             complain(error.description)
             return .configuration
         }
-        let (decision, assessor) = (DecisionConfiguration(configuration), AssessorConfiguration(configuration))
-        var replayer = Replayer(decision: decision, assessor: assessor)
+        let assessor = AssessorConfiguration(configuration)
+        var replayer = Replayer(assessor)
         do throws(HistoryReader.Refusal) {
             var files: [String] = []
             for path in paths { files += try HistoryReader.files(at: path) }
@@ -72,7 +72,7 @@ package struct ReplayRun {
             return .notAHistory
         }
         let summary = replayer.summary
-        let changes = summary.then.map { PolicyChange.between($0.decision, $0.assessor, decision, assessor) } ?? []
+        let changes = summary.then.map { PolicyChange.between($0, assessor) } ?? []
         show(.summary(summary, configuration: source, changes: changes))
         return summary.differences == 0 ? .same : .differs
     }
@@ -130,7 +130,7 @@ package struct ReplayRun {
 extension Replayer {
     fileprivate mutating func take(_ item: HistoryReader.Item) -> ReplayRecord? {
         switch item {
-        case .entry(let entry): return take(entry).map { .difference($0) }
+        case .entry(let entry): return take(entry).map { .result($0) }
         case .gap(let sentence):
             gap()
             return .gap(sentence)

@@ -7,7 +7,8 @@ extension Configuration {
         let names: [String] = overrides.filter(\.usesKernelName).compactMap(\.component?.text).map {
             "the override of \"\($0)\" can pass to another drive at a reboot: use the serial number from forewarn sensors"
         }
-        return names + channels.flatMap { channel in channel.fileWarnings.map { "channel \(channel.name): \($0)" } }
+        return retirements + names
+            + channels.flatMap { channel in channel.fileWarnings.map { "channel \(channel.name): \($0)" } }
     }
 }
 

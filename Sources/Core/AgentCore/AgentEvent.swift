@@ -1,5 +1,4 @@
 package import HealthModel
-package import HealthPolicy
 
 /// The time of an event on both clocks.
 package struct Moment: Sendable {
@@ -43,7 +42,6 @@ package enum AgentEvent: Sendable {
 
     case fencingTestsDue
     case fencingTested(FencingTest)
-    case driveHistoryRestored(DriveLedger)
     /// These drives are gone, and their arrays have been rebuilt on others.
     case drivesReplaced([Component])
 }

@@ -84,7 +84,6 @@ package struct AgentStateMachine {
         self.assessor = assessor
         engine = DecisionEngine(configuration: settings.decision, state: state.decision)
         ledger = state.ledger ?? DecisionLedger()
-        self.assessor.demote(ledger.belowFloor)
         assessment = self.assessor.assess(at: now.instant)
         persistence = StatePersistence(stored)
         modes = ModeControl(configured: settings.mode, recorded: state.mode)
@@ -125,8 +124,7 @@ package struct AgentStateMachine {
     }
 
     package var checkpoint: Checkpoint {
-        Checkpoint(
-            node: node, mode: mode, engine: engine, assessor: assessor, demoted: ledger.belowFloor, cluster: cluster)
+        Checkpoint(node: node, mode: mode, engine: engine, assessor: assessor, cluster: cluster)
     }
 
     package var alarms: [Alarm] {
@@ -135,7 +133,7 @@ package struct AgentStateMachine {
         var all: [Alarm?] = decision?.alarmDetails ?? []
         if isPreviewTooSlow { all.append(derived.slowPreview) }
         if decision?.reportsFault != true { all.append(derived.unhealthy) }
-        all += [standalone.alarm, cluster.alarm, ledger.demotionAlarm]
+        all += [standalone.alarm, cluster.alarm]
         all += powerOffs.alarms + fencing.alarms(of: node)
         all += [
             startup.alarm, modes.installationAlarm(isStandalone: settings.isStandalone), derived.leftoverEvacuation,
@@ -243,16 +241,14 @@ package struct AgentStateMachine {
         case .fencingTested(let test):
             guard fencing.took(test) else { return }
             received(FencingBook.report([test], at: Moment(test.testedAt, wall: moment.wall), isSweep: false))
-        case .driveHistoryRestored(let drives): assessor.driveLedger = drives
         case .drivesReplaced(let drives):
             guard case .cleared = assessor.clear(parts: drives, at: now) else { return }
-            out.record(.checkpoint(checkpoint))
+            out.record(.cleared(parts: drives))
             out.add(.wakeSoon)
         }
     }
 
     private mutating func received(_ report: ProbeReport) {
-        assessor.dayIs(NodeDay(wall: moment.wall, boot: run.boot))
         assessor.received(report, at: now)
         out.record(.report(report))
         out.add(.wakeSoon)
@@ -365,16 +361,16 @@ package struct AgentStateMachine {
         if startup.blocks(next, at: now, mode: mode, node: node)
             || memo?.covers(ShadowMemo(assessment, engine, cluster, at: now)) == true
         {
-            out.record(.step(next, input, .unchanged))
+            out.record(.considered(next))
             return .stating
         }
         switch next.step {
         case .refresh where limits.mayRead(cluster):
-            out.record(.step(next, input, .intermediate))
+            out.record(.considered(next))
             cluster.read(at: now, &out)
             return .deciding
         case .preview(let request) where limits.mayPreview(cluster, at: now):
-            out.record(.step(next, input, .intermediate))
+            out.record(.considered(next))
             cluster.preview(request, at: now, &out)
             return .deciding
         case .act(let action) where mode.allows(action) && pending == nil:
@@ -397,9 +393,6 @@ package struct AgentStateMachine {
         let (release, local, releases) = (run.release, node, cluster.statements.releases)
         changeMode { $0.compare(version: release, of: local, with: releases) }
         expireHold()
-        for (entry, verdict) in ledger.selfTestVerdicts(assessor, assessment) {
-            _ = judge(entry, verdict, owner: "self-test")
-        }
         out.record(.reviewed(assessment, cluster.statements.all))
     }
 
@@ -408,7 +401,7 @@ package struct AgentStateMachine {
         isPreviewTooSlow = if case .preview = next.step { true } else { false }
         if !next.wanted.isEvacuation { persistence.evacuationNotWanted() }
         updateLedger(input) { $0.decided(next) }
-        out.record(.step(next, input, .settled(carriedOut: carriedOut)))
+        out.record(.decided(next, carriedOut: carriedOut))
     }
 
     private mutating func advise(_ steps: Int, hasPreviewed: Bool, isLate: Bool) -> Evaluation.Phase {
@@ -617,7 +610,10 @@ package struct AgentStateMachine {
         case .acknowledge(let component):
             answer = .acknowledged(assessor.acceptCounters(of: component, at: now))
             out.record(.checkpoint(checkpoint))
-        case .verdict(let entry, let verdict, let owner): answer = .judged(judge(entry, verdict, owner: owner))
+        case .verdict(let number, let verdict, let owner):
+            let entry: DecisionLedger.Entry? = ledger.judge(number, verdict)
+            if let entry { out.record(.verdict(entry, owner: owner)) }
+            answer = .judged(entry)
         }
         out.add(.answer(id, answer))
         commands.finishWhenSaved(id, informsPeer: engine.state.hold != previous && cluster.isReachable)
@@ -634,7 +630,7 @@ package struct AgentStateMachine {
             assess()
             // A step makes the engine take in the peers' statements. Its result is left to the next evaluation.
             let input: DecisionInput = nextInput()
-            out.record(.step(engine.step(input), input, .command))
+            out.record(.considered(engine.step(input)))
             current.plan(engine, hooks.planInput(input), isFencing: pending != nil, &out)
             activity = .commanding(current)
         case .ended(let answer):
@@ -673,32 +669,18 @@ package struct AgentStateMachine {
         let result: ClearResult =
             if let parts { assessor.clear(parts: parts, at: now) } else { assessor.clear(at: now) }
         guard case .cleared(let lifted, _) = result else { return result }
+        out.record(.cleared(parts: parts))
         let remaining: [Finding] = assessor.assess(at: now).findings
         // A command about one part ends the recovery dwell only if that part kept the node unhealthy.
         let isRepaired: Bool =
             before.health == .red
             && !remaining.contains { $0.confidence == .confirmed && $0.severity >= .failing && $0.scope == .node }
-        guard parts == nil || isRepaired else {
-            out.record(.checkpoint(checkpoint))
-            return result
-        }
+        guard parts == nil || isRepaired else { return result }
         engine.cleared(keeping: remaining)
         verdicts.cleared()
         let isDangerous: Bool = remaining.contains { $0.consequence == .corruptsData && $0.confidence == .confirmed }
         if !lifted.isEmpty, !isDangerous { ledger.cleared() }
-        out.record(parts == nil ? .cleared(result) : .checkpoint(checkpoint))
         return result
-    }
-
-    private mutating func judge(_ number: Int, _ verdict: DecisionLedger.Verdict, owner: String) -> DecisionLedger
-        .Entry?
-    {
-        let before: [String] = ledger.demoted
-        guard let entry = ledger.judge(number, verdict) else { return nil }
-        assessor.demote(ledger.belowFloor)
-        let demoted: [String] = ledger.demoted.filter { !before.contains($0) }
-        out.record(.verdict(entry, owner: owner, newlyDemoted: demoted, belowFloor: ledger.belowFloor))
-        return entry
     }
 
     // MARK: - Settings
@@ -706,7 +688,7 @@ package struct AgentStateMachine {
     private mutating func reload(_ next: AgentSettings) {
         let previous: AgentMode = mode
         settings = next
-        engine = DecisionEngine(configuration: next.decision, resuming: engine)
+        engine.configure(next.decision)
         assessor.setOverrides(next.overrides)
         persistence.acknowledgeLoss()
         modes.configure(next.mode)
@@ -742,7 +724,7 @@ package struct AgentStateMachine {
         verdicts.observe(
             assessment, settings.decision.dwellRule, validFor: settings.decision.peerTimeToLive, at: now,
             wall: Int64(moment.wall))
-        out.record(.assessed)
+        out.record(.assessed(assessment.health))
     }
 
     private mutating func nextInput() -> DecisionInput {
@@ -760,7 +742,7 @@ package struct AgentStateMachine {
 
     private mutating func updateLedger(_ input: DecisionInput, _ change: (inout LedgerUpdate) -> Void) {
         var update: LedgerUpdate = LedgerUpdate(
-            ledger: ledger, engine: engine, assessor: assessor, input: input, lastView: cluster.lastView, mode: mode)
+            ledger: ledger, engine: engine, input: input, lastView: cluster.lastView, mode: mode)
         change(&update)
         ledger = update.ledger
     }

@@ -10,8 +10,6 @@ package protocol AssessorPort: Sendable {
     mutating func clear(parts: [Component], at now: MonotonicInstant) -> ClearResult
     mutating func acceptCounters(of name: String, at now: MonotonicInstant) -> AcceptResult
     mutating func revokeCounters(of parts: [Component]) -> Bool
-    /// Findings of these rules only advise.
-    mutating func demote(_ rules: [String])
     mutating func setOverrides(_ entries: [HealthOverride])
     /// The cluster was read.
     mutating func workloadUses(_ paths: WorkloadPaths?)
@@ -19,22 +17,6 @@ package protocol AssessorPort: Sendable {
     mutating func peerLinkWorked(at instant: MonotonicInstant)
     /// What must outlive the daemon.
     var memory: AssessorMemory { get }
-    /// What a drive's own tests said; nil of anything else.
-    func tests(of component: Component) -> DriveTests?
-    /// The node's own day, said before each report.
-    mutating func dayIs(_ day: NodeDay?)
-    /// What drives counted day by day: too much for the decision state, and no decision needs it.
-    var driveLedger: DriveLedger { get set }
-}
-
-/// For whoever foretells nothing.
-extension AssessorPort {
-    package func tests(of component: Component) -> DriveTests? { nil }
-    package mutating func dayIs(_ day: NodeDay?) {}
-    package var driveLedger: DriveLedger {
-        get { DriveLedger() }
-        set {}
-    }
 }
 
 extension AssessorPort {
@@ -47,7 +29,6 @@ extension AssessorPort {
     package mutating func clear(parts: [Component], at now: MonotonicInstant) -> ClearResult {
         .refused("This assessor knows no parts.")
     }
-    package mutating func demote(_ rules: [String]) {}
     package mutating func workloadUses(_ paths: WorkloadPaths?) {}
     package mutating func peerLinkWorked(at instant: MonotonicInstant) {}
     package var paths: WorkloadPaths? { nil }

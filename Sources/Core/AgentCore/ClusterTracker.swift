@@ -100,7 +100,6 @@ package struct ClusterTracker: Sendable {
     mutating func invalidate(at now: MonotonicInstant, _ out: inout Outbox) {
         previews = []
         isOutdated = true
-        out.record(.previewsDiscarded)
         if pending != nil { read(at: now, &out) }
     }
 
@@ -115,17 +114,17 @@ package struct ClusterTracker: Sendable {
             let isUnchanged: Bool = view.revision != nil && view.revision == lastView?.revision
             adopt(view, isUnchanged: isUnchanged, at: now, &out)
             heard(received, at: view.observedAt, &out)
-            for preview in renewing where isUnchanged { store(preview.seen(at: view.observedAt), &out) }
+            for preview in renewing where isUnchanged { store(preview.seen(at: view.observedAt)) }
         case (.read, _):
             out.record(.unreachable(reply.failure, isNew: unreachableSince == nil))
             knowledge = .unreachable(reply.failure.message)
             (attemptedAt, unreachableSince, settledRevision) = (now, unreachableSince ?? now, nil)
             audibleSince = [:]
         case (.preview, .preview(let preview)):
-            store(.preview(preview), &out)
+            store(.preview(preview))
             renewIfOutlasted(since: since, viewTimeToLive, at: now, &out)
         case (.preview(let request, let renewsFailure), _):
-            store(.failed(request, at: now, message: reply.failure.message), &out)
+            store(.failed(request, at: now, message: reply.failure.message))
             if renewsFailure { renewIfOutlasted(since: since, viewTimeToLive, at: now, &out) }
         }
     }
@@ -155,10 +154,9 @@ package struct ClusterTracker: Sendable {
         out.record(.view(view))
     }
 
-    private mutating func store(_ preview: PreviewKnowledge, _ out: inout Outbox) {
+    private mutating func store(_ preview: PreviewKnowledge) {
         previews.removeAll { $0.request == preview.request }
         previews.append(preview)
-        out.record(.previewed(preview))
     }
 
     /// A preview that outlasts the view would do so every time, and nothing is done on an old view (I2). So the cluster

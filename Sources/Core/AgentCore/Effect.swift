@@ -30,26 +30,16 @@ package enum Request: Sendable {
 
 /// Something that the machine took in, decided or did, in that order.
 package enum Record: Sendable {
-    package enum StepKind: Sendable {
-        /// A read or a preview follows.
-        case intermediate
-        case settled(carriedOut: Bool)
-        /// The previous decision remains in force.
-        case unchanged
-        /// Taken only to update the engine before an operator's plan.
-        case command
-    }
-
     case report(ProbeReport)
-    case assessed
+    case assessed(NodeHealth)
     /// The assessment and statements on which the next step is decided.
     case reviewed(Assessment, [NodeStatement])
     case view(ClusterView)
     case unreachable(RequestFailure, isNew: Bool)
     case statements([NodeStatement])
-    case previewed(PreviewKnowledge)
-    case previewsDiscarded
-    case step(Decision, DecisionInput, StepKind)
+    /// A step of the engine that leaves the previous decision in force.
+    case considered(Decision)
+    case decided(Decision, carriedOut: Bool)
     case stepLimitReached
     case finished(Action, ActionOutcome)
     /// An operator's command or a reload came between the decision and the request.
@@ -57,10 +47,11 @@ package enum Record: Sendable {
     case operatorActed(Action, ActionOutcome)
     case hold(DecisionState.OperatorHold?)
     case holdExpired(DecisionState.OperatorHold)
-    case cleared(ClearResult)
-    case verdict(DecisionLedger.Entry, owner: String, newlyDemoted: [String], belowFloor: [String])
+    /// nil for the whole node.
+    case cleared(parts: [Component]?)
+    case verdict(DecisionLedger.Entry, owner: String)
     case mode(AgentMode, previous: String?, underWay: Action?)
-    /// The engine was changed other than by a step, so a replay has to continue from this state.
+    /// The settings or the acknowledged counters have changed, which a replay has to follow.
     case checkpoint(Checkpoint)
 }
 
@@ -69,7 +60,6 @@ package struct Checkpoint: Sendable {
     package let mode: AgentMode
     package let engine: DecisionEngine
     package let assessor: any AssessorPort
-    package let demoted: [String]
     package let cluster: ClusterTracker
 }
 

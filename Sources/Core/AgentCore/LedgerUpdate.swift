@@ -1,11 +1,10 @@
-package import HealthModel
-package import HealthPolicy
+internal import HealthModel
+internal import HealthPolicy
 
 /// Enters one decision or outcome in the ledger that `forewarn report` shows.
 struct LedgerUpdate {
     private(set) var ledger: DecisionLedger
     let engine: DecisionEngine
-    let assessor: any AssessorPort
     let input: DecisionInput
     let lastView: ClusterView?
     let mode: AgentMode
@@ -146,8 +145,7 @@ struct LedgerUpdate {
             // In place of an evacuation, whose entry takes the verdict for the rules.
             let rules = assessment.health == .red ? [] : news.map(\.rule)
             ledger.avoids(
-                causes: news.map(\.id), rules: rules, wall: input.wall, testMarks: testMarks(news),
-                grounds: grounds)
+                causes: news.map(\.id), rules: rules, wall: input.wall, grounds: grounds)
         }
         if grounds.stoppedBy == nil { ledger.avoidPassed(grounds.gate) }
         if stands { ledger.avoided(.already) }
@@ -181,13 +179,6 @@ struct LedgerUpdate {
         if case .fencePeer(let node, let nonce, _) = action.kind { ledger.fenced(node, nonce: nonce, outcome.status) }
     }
 
-    private func testMarks(_ causes: [Finding]) -> [String: Int] {
-        let marks = causes.prefix(DecisionLedger.causeLimit).compactMap { cause in
-            assessor.tests(of: cause.component).map { (cause.component.id, $0.hours) }
-        }
-        return Dictionary(marks) { first, _ in first }
-    }
-
     private mutating func addEntry(_ decision: Decision, causes: [Finding], value: Int) {
         let follows = evacuation(before: decision)
         // One episode counts once for a rule.
@@ -196,8 +187,7 @@ struct LedgerUpdate {
         let causes = added.isEmpty ? causes : added
         ledger.decided(
             causes: causes.map(\.id), rules: causes.map(\.rule), value: value, carriedOut: false,
-            wall: input.wall, testMarks: testMarks(causes),
-            grounds: DecisionLedger.Grounds(decision, causes: causes), follows: follows?.number)
+            wall: input.wall, grounds: DecisionLedger.Grounds(decision, causes: causes), follows: follows?.number)
     }
 
     /// The entry of an evacuation that leaves only the power-off to `decision`: it has emptied this node, or would have.
@@ -209,31 +199,6 @@ struct LedgerUpdate {
         let isEmptied = decision.held.isEvacuation && DecisionEngine.workload(on: view.localNode, in: view).isEmpty
         let wouldBe = mode != .act && !entry.carriedOut && ledger.escalated(to: .powerOff) != nil
         return isEmptied || wouldBe ? entry : nil
-    }
-}
-
-extension DecisionLedger {
-    /// A drive's next self-test can show whether its alarm was true. An operator's verdict takes precedence.
-    func selfTestVerdicts(_ assessor: any AssessorPort, _ assessment: Assessment) -> [(Int, Verdict)] {
-        guard allEntries.contains(where: { $0.verdict == nil && $0.testMarks != nil }) else { return [] }
-        return diagnosed(
-            by: { assessor.tests(of: Component(kind: .drive, id: $0, name: $0)) },
-            standing: Set(assessment.findings.map(\.id)))
-    }
-
-    package var demotionAlarm: Alarm? {
-        func sentence(_ beginning: String, _ rules: [String]) -> [String] {
-            let words = rules.compactMap { rule in
-                tallies[rule].map { "\(rule) (right in \($0.right) of \($0.total))" }
-            }
-            return words.isEmpty ? [] : ["\(beginning): \(words.joined(separator: ", "))"]
-        }
-        let sentences =
-            sentence("These rules were demoted after false alarms and now only advise", demoted)
-            + sentence(
-                "These rules were wrong more often than right, but still cause a power-off because the fault can corrupt data",
-                belowFloor.filter { !demoted.contains($0) })
-        return sentences.isEmpty ? nil : Alarm(.rulesDemoted, .warning, sentences.joined(separator: ". "))
     }
 }
 

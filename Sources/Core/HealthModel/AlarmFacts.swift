@@ -50,8 +50,6 @@ package struct AlarmFacts: Sendable {
             [.shared]),
         .drainUnfinished: AlarmFacts(
             "a drain is unfinished", "Run forewarn drain again, or forewarn undrain.", [.shared]),
-        .driveHistoryUnreadable: AlarmFacts("the drive history cannot be read", checkDisk),
-        .driveHistoryUnwritable: AlarmFacts("the drive history cannot be written", checkDisk),
         .environmentLocal: AlarmFacts(
             "this node's cooling or power is failing", "Restore cooling or power.", [.needsHealth]),
         .environmentShared: AlarmFacts(
@@ -129,7 +127,6 @@ package struct AlarmFacts: Sendable {
         .restartedWithFault: AlarmFacts(
             "the node has restarted with its fault", "Repair it, then run forewarn clear there.",
             [.needsHealth, .ownHealth]),
-        .rulesDemoted: AlarmFacts("a rule was demoted after false alarms", "Run forewarn report."),
         .serviceDown: AlarmFacts("a service is down", "Run crm_mon -1rf."),
         .shutdownImminent: AlarmFacts(
             "the node is about to shut down", "Remove the cause, or drain the node if its peer will last longer.",

@@ -21,8 +21,6 @@ package struct Finding: Codable, Hashable, Sendable {
     package var advice: String
     /// Its newest reading was a good one, and it takes more of them to end it. nil is no.
     package var isReceding: Bool?
-    /// Its rule was wrong too often, and only advises. nil is no.
-    package var isDemoted: Bool?
     /// The state of the part itself, where `severity` is lower because the workload does not depend on it.
     package var partSeverity: Severity?
     /// The entity of a sensor whose name other sensors share: "power supply 2".

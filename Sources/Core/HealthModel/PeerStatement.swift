@@ -44,7 +44,7 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var critical: [String]?
     /// The shared causes that this node has good readings for; nil for none.
     package var unaffected: [String]?
-    /// Only an extension or a demoted rule says that its mains are lost. nil is no; said only with `consolidates`.
+    /// Only an extension says that its mains are lost. nil is no; said only with `consolidates`.
     package var mainsUnsure: Bool?
     /// Nodes that this one could not switch off if they died now, by its own newest tests; nil for none that is known.
     package var cannotFence: [String]?

@@ -25,10 +25,8 @@ extension FuzzTarget {
     private static let chapter: String = {
         var encoder = HistoryEncoder()
         let chapter = HistoryChapter(
-            boot: "b", node: "a", mode: "act", isStart: true,
-            engine: DecisionEngine(configuration: DecisionConfiguration(), state: DecisionState()),
-            memory: AssessorMemory(), demoted: [], day: nil, wall: 0, assessor: nil)
-        return encoder.encode(HistoryEntry(at: MonotonicInstant(nanoseconds: 1), event: .chapter(chapter)))?.first ?? ""
+            node: "a", mode: "act", isStart: true, memory: AssessorMemory(), wall: 0, assessor: nil)
+        return encoder.encode(HistoryEntry(at: MonotonicInstant(nanoseconds: 1), event: .chapter(chapter))) ?? ""
     }()
 
     private static let file = HistoryLine.framed("forewarn-history/1 1") + HistoryLine.framed("1 " + chapter)
@@ -37,6 +35,7 @@ extension FuzzTarget {
         (#"R 5 1 1 {"schema":"forewarn.probe/1","probe":"disk","source":"s","outcome":{"status":"complete"}} "#
             + #"0{"kind":"measurement","measurement":{"component":{"kind":"drive","id":"a","name":"a"},"#
             + #""condition":"answered","identity":{},"quantities":[{"name":"t","value":40,"unit":"celsius","#
-            + #""kind":"gauge"}],"states":[],"notes":[]}}"# + "\nR 5 1 1 0 0:0=41\nR 5 1 1 0 0\nA 3\nX 1\nL 1 3\n")
+            + #""kind":"gauge"}],"states":[],"notes":[]}}"#
+            + "\nR 5 1 1 0 0:0=41\nR 5 1 1 0 0\nG 3 red\nQ 1 null\nD 1 0 s - 0\nL 1 3\n")
             .utf8)
 }

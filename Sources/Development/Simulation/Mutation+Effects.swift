@@ -219,9 +219,9 @@ extension Mutation {
             (well.assessment.health, well.assessment.complete) = (.green, true)
             return engine.step(well)
         case .ignoresUrgentBudget:
-            var record: EngineCheckpoint = engine.checkpoint
-            record.state.moves.removeAll { $0.urgent == true && $0.isSeen }
-            engine = DecisionEngine(configuration: engine.configuration, resuming: record)
+            var state: DecisionState = engine.state
+            state.moves.removeAll { $0.urgent == true && $0.isSeen }
+            if state != engine.state { engine = DecisionEngine(configuration: engine.configuration, state: state) }
             return engine.step(input)
         case .forgetsPowerOffs:
             var state = engine.state

@@ -107,7 +107,7 @@ final class NodeAgent {
 
     private func observe(_ record: Record) {
         switch record {
-        case .step(let decision, _, _):
+        case .considered(let decision), .decided(let decision, _):
             decidedAt = world.now
             world.coverage.decided(decision)
             world.digest(UInt64(decision.gate.count))
@@ -119,7 +119,7 @@ final class NodeAgent {
             world.coverage.acted(action, outcome)
             world.note("\(name): \(Simulation.words(action)): \(outcome.status.rawValue) \(outcome.message)")
         case .hold(let hold): world.checker.hold(node, hold != nil)
-        case .cleared:
+        case .cleared(parts: nil):
             world.checker.cleared(node)
             world.note("an operator clears \(name)")
         default: break

@@ -7,8 +7,8 @@ internal import Simulation
 struct ForewarnMeasure: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "forewarn-measure",
-        abstract: "Measures rules, disk predictor and policy, on recorded data and in simulation.",
-        subcommands: [BacktestCommand.self, JudgeCommand.self, SimulateCommand.self, ThroughputCommand.self])
+        abstract: "Measures rules and policy, on recorded data and in simulation.",
+        subcommands: [JudgeCommand.self, SimulateCommand.self, ThroughputCommand.self])
 
     struct Options: ParsableArguments {
         @Option(help: "The folder with the recorded data.")
@@ -16,14 +16,6 @@ struct ForewarnMeasure: ParsableCommand {
 
         @Option(name: .shortAndLong, help: "text or json.")
         var output = MeasureOutput.text
-    }
-
-    struct BacktestCommand: ParsableCommand {
-        static let configuration = CommandConfiguration(
-            commandName: "backtest", abstract: "The disk predictor on daily SMART values with real failures.")
-        @OptionGroup var options: Options
-
-        func run() throws { print(try options.output.render(try Backtest.run(data: options.data))) }
     }
 }
 

@@ -6,10 +6,10 @@ extension Forewarn {
     struct Replay: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "replay",
-            abstract: "Tests a configuration against recorded decisions.",
+            abstract: "Tests a configuration against recorded readings.",
             discussion: """
-                Prints each decision that would differ, and changes nothing. Exit codes: 0 no difference, 1 \
-                differences, 64 usage error, 65 unreadable history, 78 invalid configuration.
+                Prints the recorded decisions and where the node's health would differ. Changes nothing. Exit codes: \
+                0 no difference, 1 differences, 64 usage error, 65 unreadable history, 78 invalid configuration.
 
                 EXAMPLES:
                   forewarn replay --config new.toml /var/lib/forewarn

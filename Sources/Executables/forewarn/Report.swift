@@ -27,7 +27,8 @@ extension Forewarn {
             commandName: "verdict",
             abstract: "Marks a report entry as a true or false alarm.",
             discussion: """
-                A rule with at least four verdicts, most of them false, stops causing evacuations on this node.
+                forewarn report counts the verdicts of each rule. They change no decision: to limit a rule, add an \
+                [[override]].
 
                 EXAMPLES:
                   forewarn verdict 3 false

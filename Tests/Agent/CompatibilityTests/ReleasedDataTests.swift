@@ -31,7 +31,9 @@ import Testing
         ("0.2.0", "node-b", 188, 8), ("0.3.0", "node-a", 168, 14), ("0.3.0", "node-b", 176, 9),
         ("0.4.0", "node-a", 173, 15), ("0.4.0", "node-b", 178, 9),
     ])
-    func historyReplaysToTheSameDecisions(release: String, node: String, reports: Int, decisions: Int) throws {
+    func historyReplaysToTheSameHealthAndListsItsDecisions(release: String, node: String, reports: Int, decisions: Int)
+        throws
+    {
         let files = try ReleasedFiles(release)
         let lines = Mutex<[String]>([])
         _ = ReplayRun(paths: [files.path(node)], configurationPath: files.path("forewarn.toml"), format: .json) {
@@ -44,22 +46,21 @@ import Testing
         let summary = try JSONValue(Array(#require(all.last).utf8))
         let counts = ["reports", "decisions", "gaps", "differences"].map { summary[$0]?.integer }
         #expect(counts == [reports, decisions, 0, 0], "\(all)")
+        #expect(summary["assessments"]?.integer ?? 0 > 50)
+        let steps = try all.compactMap { try JSONValue(Array($0.utf8))["decision", "step"]?.string }
+        #expect(steps.count == decisions && steps.contains(node == "node-a" ? "request-power-off" : "fence-peer"))
     }
 
     @Test(arguments: ReleasedFiles.releases) func historyCheckpoints(release: String) throws {
         let events = try ReleasedFiles(release).data("node-a/history.00000001").split { $0 == 0x0A || $0 == 0x09 }
         let checkpoints = events.filter { $0.contains(#""engine":"#.utf8) }.map { $0.drop { $0 != UInt8(ascii: "{") } }
         #expect(checkpoints.count >= 2)
-        for checkpoint in checkpoints { try ReleasedFiles.whole(HistoryChapter.self, checkpoint) }
-    }
-
-    @Test(arguments: ReleasedFiles.releases) func driveHistory(release: String) async throws {
-        let files = try ReleasedFiles(release)
-        let drives: Int = ReleasedFiles.since("0.4.0").contains(release) ? 2 : 1
-        let ledger = try #require(try await DriveHistoryFile(path: files.path("node-a/drives.history")).load())
-        #expect(ledger.driveCount == drives && ledger.dayCount == drives)
-        try await DriveHistoryFile(path: files.path("again")).save(ledger)
-        #expect(try files.data("again") == files.data("node-a/drives.history"))
+        for checkpoint in checkpoints {
+            var members = try JSONDecoder().decode([String: JSONValue].self, from: checkpoint)
+            // A replay runs only the assessor.
+            for unread in ["engine", "previews", "boot", "day", "demoted"] { members[unread] = nil }
+            try ReleasedFiles.whole(HistoryChapter.self, JSONEncoder().encode(members))
+        }
     }
 
     @Test(arguments: ReleasedFiles.releases, ["node-a", "node-b"])

@@ -1,3 +1,4 @@
+import AgentAPI
 import AgentConfiguration
 import FoundationEssentials
 import HealthModel
@@ -45,6 +46,7 @@ struct SimulatedServer {
 
     var assessment: Assessment { assessor.assess(at: clock.now) }
     var faults: [String] { assessment.findings.filter { $0.severity > .advisory }.map(\.id) }
+    var openRules: [String] { records.events(node: "a", []).problems.filter { $0.outcome == nil }.map(\.rule) }
     private var wall: Int64 { 1_700_000_000 + clock.now.nanoseconds / 1_000_000_000 }
 
     /// - Returns: the health after each pass of the BMC probe.
@@ -78,9 +80,11 @@ struct SimulatedServer {
     /// Time passes without a report.
     func pause(seconds: Int) { clock.advance(by: .seconds(seconds)) }
 
-    mutating func restart() throws {
+    /// - Parameter edit: changes the stored JSON.
+    mutating func restart(editing edit: (String) -> String = { $0 }) throws {
         func stored<Value: Codable>(_ value: Value) throws -> Value {
-            try JSONDecoder().decode(Value.self, from: JSONEncoder().encode(value))
+            let json: String = edit(String(decoding: try JSONEncoder().encode(value), as: UTF8.self))
+            return try JSONDecoder().decode(Value.self, from: Data(json.utf8))
         }
         var memory = try stored(assessor.memory)
         records = try stored(records)

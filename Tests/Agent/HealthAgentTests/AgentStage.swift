@@ -107,20 +107,12 @@ final class Judge: Sendable {
 
     let freshness = Mutex(SenseStatus.Freshness.fresh)
 
-    private let told = Mutex<DriveTests?>(nil)
-
     private let hasEverySense = Mutex(true)
 
     /// False: red by a latch, while a sense has yet to report.
     var isComplete: Bool {
         get { hasEverySense.withLock { $0 } }
         set { hasEverySense.withLock { $0 = newValue } }
-    }
-
-    /// What every drive's own tests said.
-    var tests: DriveTests? {
-        get { told.withLock { $0 } }
-        set { told.withLock { $0 = newValue } }
     }
 
     func say(_ health: NodeHealth, _ findings: [Finding] = []) {
@@ -157,8 +149,6 @@ struct ScriptedAssessor: AssessorPort {
     }
 
     func assess(at now: MonotonicInstant) -> Assessment { judge.assessment(at: now) }
-
-    func tests(of component: Component) -> DriveTests? { judge.tests }
 
     mutating func clear(at now: MonotonicInstant) -> ClearResult {
         judge.say(.green)

@@ -9,7 +9,7 @@ import Testing
     @Test func aChapterWithoutAViewKnowsTheWorkload() {
         var chapter = Self.chapter(isStart: false)
         chapter.paths = WorkloadPaths(named: ["/data"])
-        var replayer = Replayer(decision: DecisionConfiguration(), assessor: AssessorConfiguration())
+        var replayer = Replayer(AssessorConfiguration())
         _ = replayer.take(HistoryEntry(at: Self.instant(0), event: .chapter(chapter)))
         #expect(replayer.assessor.paths == chapter.paths)
     }
@@ -21,23 +21,17 @@ import Testing
             let now = instant(Int64(round) * 10_000_000_123)
             entries.append(HistoryEntry(at: now, event: .report(report(round, at: now))))
             entries.append(HistoryEntry(at: now, event: .report(drives(round, at: now))))
-            entries.append(HistoryEntry(at: now.advanced(by: .microseconds(40)), event: .assessed))
-            entries.append(HistoryEntry(at: now.advanced(by: .microseconds(71)), event: .step(step(round))))
+            entries.append(
+                HistoryEntry(at: now.advanced(by: .microseconds(40)), event: .assessed(round > 20 ? .red : .green)))
+            entries.append(HistoryEntry(at: now.advanced(by: .microseconds(71)), event: .decided(decision(round))))
             entries.append(HistoryEntry(at: now, event: .statement(statement(round, at: now))))
         }
         let end = instant(500_000_000_000)
-        let action = ActionOutcome(status: .confirmed, message: "done \"so\"\tthus", finishedAt: end)
-        let hold = DecisionState.OperatorHold(
-            owner: "user.x", reason: "a reason", since: DecisionState.Stamp(boot: "b", at: end, node: "a"),
-            duration: .seconds(60))
         entries += [
-            .day(19_000), .day(nil), .wall(1_700_000_000.25), .drives([0, 1, 254, 255]), .view(view()), .view(view()),
-            .unreachable("It hangs, and\n\tsays nothing."), .unreachable("It hangs, and\n\tsays nothing."),
-            .previewed(preview()), .previewed(preview()),
-            .previewsForgotten, .hold(hold), .hold(nil), .cleared(.cleared(lifted: ["x"], remaining: [])),
-            .cleared(.refused("no")), .demoted(["a.b", "c"]), .lost(3),
+            .wall(1_700_000_000.25), .view(view()), .view(view()), .unreachable("It hangs, and\n\tsays nothing."),
+            .unreachable("It hangs, and\n\tsays nothing."), .cleared(parts: nil),
+            .cleared(parts: [Component(kind: .drive, id: "wwn-1", name: "A drive")]), .lost(3),
         ].map { HistoryEntry(at: end, event: $0) }
-        if case .act(let made) = act() { entries.append(HistoryEntry(at: end, event: .finished(made, action))) }
         return entries
     }
 
@@ -47,11 +41,10 @@ import Testing
         var read: [HistoryEntry] = []
         for entry in Self.story() {
             let written = encoder.encode(entry)
-            for words in try #require(written) {
-                #expect(!words.contains("\t") && !words.contains("\n"))
-                let again = decoder.decode(Substring(words))
-                read += try #require(again, "\(words)")
-            }
+            let words = try #require(written)
+            #expect(!words.contains("\t") && !words.contains("\n"))
+            let again = decoder.decode(Substring(words))
+            read += try #require(again, "\(words)")
         }
         #expect(read == Self.story().map(Self.timeless))
     }
@@ -66,7 +59,7 @@ import Testing
             var same = Self.report(1, at: now)
             same.sequence = UInt64(round)
             let words = encoder.encode(HistoryEntry(at: now, event: .report(same)))
-            sizes.append(try #require(words?.first).utf8.count)
+            sizes.append(try #require(words).utf8.count)
         }
         #expect(sizes[0] > 1000)
         #expect(sizes[1] < 30 && sizes[2] < 30, "\(sizes)")
@@ -78,7 +71,7 @@ import Testing
         _ = encoder.encode(HistoryEntry(at: Self.instant(1), event: .report(Self.report(1, at: Self.instant(1)))))
         let words = encoder.encode(
             HistoryEntry(at: Self.instant(2), event: .report(Self.report(2, at: Self.instant(2)))))
-        let text = try #require(words?.first)
+        let text = try #require(words)
         #expect(text.hasSuffix(" 0=42 1-11"), "\(text)")
     }
 
@@ -87,15 +80,16 @@ import Testing
     @Test func hostileWordsAreRefused() throws {
         var open = HistoryDecoder()
         var encoder = HistoryEncoder()
-        for entry in Self.story() { for words in encoder.encode(entry) ?? [] { _ = open.decode(Substring(words)) } }
+        for entry in Self.story() { _ = open.decode(Substring(encoder.encode(entry) ?? "")) }
         for words in [
             "", " ", "A", "A ", "A zzzzzzzzzzzzzzzz", "A 1y2p0ij32e8e7", "Z 0", "R 0", "R 0 0 0", "R 0 0 0 64",
             "R 0 0 0 -1", "R 0 0 0 0 99999", "R 0 0 0 0 3-1", "R 0 0 0 0 0-99999999999999999999", "R 0 0 0 0 0=x",
             "R 0 0 0 0 0:0=1", "R 0 0 0 1 0:9=1", "R 0 0 0 1 0:0", "R 0 0 0 0 9000{}", "R 0 0 0 {} 0", "V 0 0 7",
             "U 0 7", "U 0 x",
-            "V 0 0 {}", "V 0", "S 0 0 9", "S 0 0 -1", "S 0 0", "T 0 {}", "T 0 [", "P 0 0 12", "D 0 - s - 99",
-            "D 0 - q - 0", "D 0 - s x 0", "D 0 ! s - 0", "D 0 - s -", "F 0 {}", "H 0 {}", "K 0 {}", "M 0 {}", "L 0 x",
-            "N 0 x", "W 0 nan", "W 0 x", "B 0 abc", "B 0 0g", "C 0 {}", "C", "C 0",
+            "V 0 0 {}", "V 0", "S 0 0 9", "S 0 0 -1", "S 0 0", "T 0 {}", "T 0 [", "D 0 - s - 99",
+            "D 0 - s - {}", "D 0 ! s - 0", "D 0 - s -", "G 0", "G 0 blue", "Q 0 {}", "E 0 {}", "L 0 x", "W 0 nan",
+            "W 0 x",
+            "C 0 {}", "C", "C 0",
         ] {
             var decoder = open
             #expect(decoder.decode(Substring(words)) == nil, "\(words)")
@@ -129,12 +123,12 @@ import Testing
     }
 
     @Test func anotherFormatIsRefusedWithASentence() throws {
-        let later = HistoryLine.framed("forewarn-history/2 1") + HistoryLine.framed("1 A 0")
+        let later = HistoryLine.framed("forewarn-history/3 1") + HistoryLine.framed("1 A 0")
         let refusal = #expect(throws: HistoryReader.Refusal.self) {
             var reader = HistoryReader()
             try reader.read(later, name: "x") { _ in }
         }
-        #expect(refusal?.description.contains("format 2") == true)
+        #expect(refusal?.description.contains("format 3") == true)
         for other in [[], Array("hello".utf8), [UInt8](repeating: 0, count: 4096), Array("{\"a\":1}\n".utf8)] {
             #expect(throws: HistoryReader.Refusal.self) {
                 var reader = HistoryReader()
@@ -153,9 +147,8 @@ extension HistoryCodingTests {
 
     static func chapter(isStart: Bool) -> HistoryChapter {
         HistoryChapter(
-            boot: "boot-a", node: "a", mode: "act", isStart: isStart,
-            engine: DecisionEngine(configuration: DecisionConfiguration(), state: DecisionState()),
-            memory: AssessorMemory(), demoted: [], day: 19_000, wall: 1_700_000_000, assessor: AssessorConfiguration())
+            node: "a", mode: "act", isStart: isStart, memory: AssessorMemory(), wall: 1_700_000_000,
+            assessor: AssessorConfiguration())
     }
 
     static func report(_ round: Int, at now: MonotonicInstant) -> ProbeReport {
@@ -202,20 +195,10 @@ extension HistoryCodingTests {
             readAt: now.advanced(by: .milliseconds(-3)))
     }
 
-    static func step(_ round: Int) -> HistoryStep {
-        // A decision can be made by the engine only.
-        var engine = DecisionEngine(configuration: DecisionConfiguration(), state: DecisionState())
-        var decision = engine.step(
-            DecisionInput(
-                now: instant(0), boot: "b", wall: 0,
-                assessment: Assessment(
-                    assessedAt: instant(8), health: .green, score: HealthScore(points: 100), findings: [], senses: [],
-                    complete: true), cluster: .never, statements: [], previews: [], nonce: "n"))
-        decision.step = .wait
-        if round > 20 { decision.gate = [GateAnswer(.quorate, .no, "no quorum")] }
-        return HistoryStep(
-            ending: round % 5 == 0 ? .goesOn : .settled, nonce: round == 3 ? "a b\t" : nil,
-            decision: DecisionGist(decision, health: .green))
+    static func decision(_ round: Int) -> RecordedDecision {
+        RecordedDecision(
+            step: "wait", wanted: "observe", held: "observe", causes: [], closed: round > 20 ? ["quorate"] : [],
+            reason: "a b\t")
     }
 
     static func view() -> ClusterView {
@@ -226,43 +209,17 @@ extension HistoryCodingTests {
             resources: [], fencePaths: [], replicated: [])
     }
 
-    static func preview() -> PreviewKnowledge {
-        .failed(.standby(node: "a"), at: instant(11), message: "crm_simulate hangs")
-    }
-
-    /// An action can be made by the engine only.
-    static func act() -> Decision.Step {
-        var seen = view()
-        seen.nodes = ["a", "b"].map {
-            NodeView(
-                name: $0, id: $0, online: true, unclean: false, standby: false, maintenance: false, pending: false,
-                shutdown: false, isDC: false, transientHealth: .absent, permanentHealth: .absent, otherHealthTotal: 0,
-                standbyMark: nil, statement: nil)
-        }
-        var engine = DecisionEngine(configuration: DecisionConfiguration(), state: DecisionState())
-        let request = PreviewRequest.health(node: "a", value: 0)
-        return engine.step(
-            DecisionInput(
-                now: instant(8), boot: "b", wall: 0,
-                assessment: Assessment(
-                    assessedAt: instant(8), health: .green, score: HealthScore(points: 100), findings: [], senses: [],
-                    complete: true), cluster: .view(seen), statements: [],
-                previews: [.preview(PlacementPreview(request: request, observedAt: instant(8), before: [], after: []))],
-                nonce: "n")
-        ).step
-    }
-
     /// What stands in a history of it.
     static func timeless(_ entry: HistoryEntry) -> HistoryEntry { entry }
 
     static func file(_ entries: [HistoryEntry]) -> [UInt8] {
         var encoder = HistoryEncoder()
-        var bytes = HistoryLine.framed("forewarn-history/1 1")
+        var bytes = HistoryLine.framed("forewarn-history/2 1")
         for (number, part) in stride(from: 0, to: entries.count, by: 25).map({
             entries[$0..<min($0 + 25, entries.count)]
         })
         .enumerated() {
-            let words = part.flatMap { encoder.encode($0) ?? [] }
+            let words = part.compactMap { encoder.encode($0) }
             bytes += HistoryLine.framed("\(HistoryText.number(Int64(number + 1))) " + words.joined(separator: "\t"))
         }
         return bytes

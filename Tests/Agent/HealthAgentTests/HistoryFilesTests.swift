@@ -95,7 +95,7 @@ import Testing
     @Test func whatALaterVersionWroteIsLeftAlone() throws {
         let directory = try TemporaryDirectory()
         let path = HistoryFiles.path(7, in: directory.path)
-        let later = HistoryLine.framed("forewarn-history/2 7")
+        let later = HistoryLine.framed("forewarn-history/3 7")
         try Data(later).write(to: URL(filePath: path))
         var writer = HistoryWriter(directory: directory.path, limit: 1 << 20)
         _ = Self.run(&writer, rounds: 1...3)
@@ -111,20 +111,20 @@ import Testing
         var writer = HistoryWriter(directory: directory.path, limit: 1 << 20)
         let now = HistoryCodingTests.instant(1)
         inbox.note(.chapter(HistoryCodingTests.chapter(isStart: true)), at: now)
-        for _ in 0..<10 { inbox.note(.assessed, at: now) }
+        for _ in 0..<10 { inbox.note(.assessed(.green), at: now) }
         #expect(inbox.wantsChapter)
         writer.write(inbox.fetch())
         #expect(writer.status.wantsChapter && writer.status.lost == 7)
-        inbox.note(.previewsForgotten, at: now)
+        inbox.note(.assessed(.red), at: now)
         inbox.note(.chapter(HistoryCodingTests.chapter(isStart: false)), at: now)
         #expect(!inbox.wantsChapter)
-        inbox.note(.previewsForgotten, at: now)
+        inbox.note(.assessed(.red), at: now)
         writer.write(inbox.fetch())
         #expect(!writer.status.wantsChapter && writer.status.message == nil)
         let found = try Self.read(directory.path)
         // What was between the gap and the chapter was not kept either: 8 in all.
         let events = found.entries.map(\.event)
-        #expect(events.count == 4 && events[1] == .lost(8) && events[3] == .previewsForgotten, "\(events)")
+        #expect(events.count == 7 && events[4] == .lost(8) && events[6] == .assessed(.red), "\(events)")
     }
 
     /// A full disk costs history, says so, and is admitted in the file.

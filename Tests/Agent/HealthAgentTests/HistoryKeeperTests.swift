@@ -105,37 +105,76 @@ import Testing
         _ = try await Self.story(in: directory.path)
         let answer = try Self.replay(directory.path, Self.shipped, directory.path)
         #expect(answer.outcome == .same, "\(answer)")
-        #expect(answer.lines.count == 2 && answer.lines[1].contains("80 reports, 1 starts, 0 gaps"), "\(answer.lines)")
-        #expect(answer.lines[1].contains(" 0 differ"))
-        #expect(answer.lines[0].hasPrefix("a, 2023-11-14T23:13:20Z to 2023-11-14T"), "\(answer.lines)")
+        #expect(
+            answer.lines.contains { $0.contains("decided  announce, wants evacuate for temperature.upper-critical") })
+        let summary = Array(answer.lines.suffix(2))
+        #expect(summary[1].contains("80 reports, 1 starts, 0 gaps") && summary[1].hasSuffix(" 0 differences"))
+        #expect(summary[0].hasPrefix("a, 2023-11-14T23:13:20Z to 2023-11-14T"), "\(answer.lines)")
         let json = try Self.replay(directory.path, Self.shipped, directory.path, .json)
-        #expect(json.lines.count == 1 && json.lines[0].contains("\"kind\":\"summary\""), "\(json.lines)")
+        #expect(json.lines.last?.contains("\"kind\":\"summary\"") == true, "\(json.lines)")
     }
 
-    @Test func anotherMarginShutsTheGateThatWasOpen() async throws {
+    @Test(arguments: [
+        ("upper_critical = 99", "was red, would be yellow for temperature.upper-non-critical/temperature/CPU"),
+        ("ignore = true", "was red, would be green"),
+        ("upper_critical = 35", "was green, would be red for temperature.upper-critical/temperature/CPU"),
+    ])
+    func anOverrideShowsWhereHealthWouldDiffer(effect: String, difference: String) async throws {
         let directory = try TemporaryDirectory()
         _ = try await Self.story(in: directory.path)
-        let answer = try Self.replay(
-            directory.path, Self.shipped + "score_margin = 90\nacknowledge = [\"wide-margin\"]\n", directory.path)
+        let changed: String = Self.shipped + "[[override]]\ncomponent = 'CPU'\n\(effect)\nreason = 'trial'\n"
+        let answer = try Self.replay(directory.path, changed, directory.path)
         #expect(answer.outcome == .differs)
-        #expect(answer.lines.contains { $0.contains("then: announce -60000") }, "\(answer.lines)")
-        #expect(answer.lines.contains { $0.contains("now:  ") && $0.contains("gate closed: peer-better") })
-        #expect(answer.lines.contains("  score_margin = 90, then 10"))
+        #expect(answer.lines.contains { $0.hasSuffix("DIFFERS  \(difference)") }, "\(answer.lines)")
+        #expect(answer.lines.contains { $0.hasPrefix("  overrides = ") })
     }
 
-    @Test func aLongerDwellKeepsTheNodeEvacuated() async throws {
+    @Test func commandsAboutOnePartAreReplayed() async throws {
         let directory = try TemporaryDirectory()
-        _ = try await Self.story(in: directory.path)
-        let longer = Self.shipped.replacing("recovery_dwell = \"2m\"", with: "recovery_dwell = \"30m\"")
-        let answer = try Self.replay(directory.path, longer, directory.path)
-        #expect(answer.outcome == .differs)
-        let then = answer.lines.filter { $0.contains("then: ") }
-        #expect(then.first?.contains("publish-health 0") == true, "\(answer.lines)")
-        #expect(answer.lines.first { $0.contains("now: ") }?.contains("now:  wait") == true)
+        let stand = await Stand(
+            directory: directory.path, configuration: try Configuration.parse(Self.shipped, file: "x"))
+        let (worn, other) = (
+            Component(kind: .drive, id: "1", name: "sda"), Component(kind: .drive, id: "2", name: "sdb")
+        )
+        func health(after command: OperatorCommand? = nil, with drives: [Component]) async -> NodeHealth {
+            if let command { await stand.loop.send(.command(1, command)) }
+            for _ in 0..<5 {
+                let now: MonotonicInstant = stand.clock.now
+                let readings: [Reading] = drives.map {
+                    let sectors = Quantity(.reallocatedSectors, $0 == worn ? 120 : 0, .count, kind: .counter)
+                    return .measurement(Measurement(component: $0, quantities: [sectors]))
+                }
+                await stand.loop.send(
+                    .report(
+                        ProbeReport(
+                            probe: "disk", source: "drives", sequence: UInt64(now.nanoseconds), observedAt: now,
+                            wallTime: 1, durationMilliseconds: 1, outcome: .complete, readings: readings, sweep: true)))
+                await stand.pass(1, celsius: 40)
+            }
+            return await stand.loop.status().health
+        }
+        #expect(await health(with: [worn, other]) != .green)
+        #expect(await health(after: .acknowledge(component: "sda"), with: [worn, other]) == .green)
+        #expect(await health(after: .revokeAcknowledgement([worn]), with: [worn, other]) != .green)
+        #expect(await health(with: [other]) != .green)
+        #expect(await health(after: .clearParts([worn]), with: [other]) == .green)
+        let answer = try Self.replay(directory.path, Self.shipped, directory.path)
+        #expect(answer.outcome == .same, "\(answer)")
+    }
+
+    /// No step of the engine runs there.
+    @Test func aStandaloneServerIsComparedToo() async throws {
+        let directory = try TemporaryDirectory()
+        let text: String = "[node]\nstandalone = true\n"
+        let stand = await Stand(directory: directory.path, configuration: try Configuration.parse(text, file: "x"))
+        await stand.pass(10, celsius: 95)
+        #expect(try Self.replay(directory.path, text, directory.path).outcome == .same)
+        let ignoring: String = text + "[[override]]\ncomponent = 'CPU'\nignore = true\nreason = 'trial'\n"
+        #expect(try Self.replay(directory.path, ignoring, directory.path).outcome == .differs)
     }
 
     /// The oldest file is gone, or something was lost: from the next chapter on, and once the assessor knows what the
-    /// recorded one knew, decisions are compared again.
+    /// recorded one knew, health is compared again.
     @Test func fromAChapterInTheMiddleNothingDiffersEither() async throws {
         let directory = try TemporaryDirectory()
         let configuration = try Configuration.parse(Self.shipped, file: "x")
@@ -155,19 +194,16 @@ import Testing
         let chapters = entries.indices.filter { if case .chapter = entries[$0].event { true } else { false } }
         #expect(chapters.count == 3)
         for begin in chapters {
-            var replayer = Replayer(
-                decision: DecisionConfiguration(configuration), assessor: AssessorConfiguration(configuration))
-            let differences = entries[begin...].compactMap { replayer.take($0) }
-            #expect(differences.isEmpty, "\(differences)")
-            #expect(replayer.summary.decisions > 0)
+            var replayer = Replayer(AssessorConfiguration(configuration))
+            let results = entries[begin...].compactMap { replayer.take($0) }
+            #expect(replayer.summary.differences == 0 && replayer.summary.assessments > 0, "\(results)")
             #expect((replayer.summary.unheard > 0) == (begin != 0))
         }
         // A gap in the middle: what lies between it and the chapter behind it is not compared.
         entries.insert(HistoryEntry(at: entries[20].at, event: .lost(5)), at: 20)
-        var replayer = Replayer(
-            decision: DecisionConfiguration(configuration), assessor: AssessorConfiguration(configuration))
-        #expect(entries.compactMap { replayer.take($0) }.isEmpty)
-        #expect(replayer.summary.gaps == 1 && replayer.summary.decisions > 0)
+        var replayer = Replayer(AssessorConfiguration(configuration))
+        for entry in entries { _ = replayer.take(entry) }
+        #expect(replayer.summary.gaps == 1 && replayer.summary.assessments > 0 && replayer.summary.differences == 0)
     }
 
     @Test func whatIsNoHistoryIsRefused() throws {
@@ -187,7 +223,7 @@ import Testing
         try PrivateFile.replace("\(directory.path)/history.00000002", with: [UInt8](repeating: 0, count: 5000))
         let answer = try Self.replay(directory.path, Self.shipped, directory.path)
         #expect(answer.outcome == .same && answer.complaints.isEmpty)
-        #expect(answer.lines.first?.hasPrefix("(gap)") == true && answer.lines.last?.contains("1 gaps") == true)
+        #expect(answer.lines.contains { $0.hasPrefix("(gap)") } && answer.lines.last?.contains("1 gaps") == true)
     }
 
     /// A disk that takes nothing is an alarm and stops nothing.

@@ -77,6 +77,8 @@ import Testing
         try await DecisionStateFile(path: path).save(bytes: Array(Self.full.utf8))
         let state = try #require(try await StateFileStore(path: path).load())
         let written = try JSONDecoder().decode(JSONValue.self, from: JSONEncoder().encode(state))
-        #expect(written == (try JSONDecoder().decode(JSONValue.self, from: Data(Self.full.utf8))))
+        // Only rule demotion read these two.
+        let kept = Self.full.replacing(#""testMarks":{"sda":3},"#, with: "").replacing(#","isDemoted":true"#, with: "")
+        #expect(written == (try JSONDecoder().decode(JSONValue.self, from: Data(kept.utf8))))
     }
 }

@@ -5,6 +5,12 @@ import Testing
 @Suite struct OverrideReaderTests {
     static let first = "[[override]]\ncomponent = 'FAN4  '\nignore = true\nreason = '''\nLüfter\nfehlt\n'''\n"
 
+    @Test func anOverrideOfARetiredRuleLoadsWithAWarning() throws {
+        let text: String = "[[override]]\nrule = 'drive.forecast'\nignore = true\nreason = 'noisy'\n"
+        let warnings: [String] = try Configuration.parse(Self.first + text, file: "f").warnings
+        #expect(warnings.count == 1 && warnings.allSatisfy { $0.contains("drive.forecast") && $0.contains("remove") })
+    }
+
     @Test func everyEffectIsRead() throws {
         let text =
             Self.first + "[[override]]\nrule = 'fan.*'\nmax_severity = 'advisory'\nreason = 'b'\n"

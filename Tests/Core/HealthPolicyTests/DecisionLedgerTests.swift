@@ -16,17 +16,10 @@ import Testing
         return ledger
     }
 
-    @Test func aRuleIsDemotedOnlyByEnoughVerdicts() {
-        #expect(ledger([.falseAlarm, .falseAlarm, .falseAlarm]).demoted.isEmpty)
-        #expect(ledger([.falseAlarm, .falseAlarm, .falseAlarm, .trueAlarm]).demoted == ["x.y"])
-        #expect(ledger([.falseAlarm, .falseAlarm, .trueAlarm, .trueAlarm]).demoted.isEmpty)
-    }
-
     @Test func aLaterWordReplacesAnEarlierOne() {
         var ledger = ledger([.falseAlarm, .falseAlarm, .falseAlarm, .falseAlarm])
         for number in 1...3 { _ = ledger.judge(number, .trueAlarm) }
         #expect(ledger.tallies["x.y"] == DecisionLedger.Tally(right: 3, wrong: 1))
-        #expect(ledger.demoted.isEmpty)
     }
 
     @Test func anEntryThatIsNotThereIsNoVerdict() {
@@ -40,94 +33,10 @@ import Testing
         #expect(ledger.tallies["x.y"]?.right == 100)
     }
 
-    // MARK: - The next diagnostic
-
-    private func mistrusted(_ marks: [String: Int], besides: [String] = []) -> DecisionLedger {
-        var ledger = DecisionLedger()
-        _ = ledger.decided(
-            causes: ["drive.pending-sectors/drive/sda"] + besides, rules: ["drive.pending-sectors"], value: -60_000,
-            carriedOut: true, wall: 1, testMarks: marks)
-        return ledger
-    }
-
-    private func verdict(
-        _ ledger: DecisionLedger, _ tests: [String: DriveTests], standing: Set<String> = []
-    ) -> DecisionLedger.Verdict? {
-        ledger.diagnosed(by: { tests[$0] }, standing: standing).first?.verdict
-    }
-
-    @Test func aTestOfTheWholeSurfaceThatPassesLaterMakesItFalse() {
-        let ledger = mistrusted(["sda": 100])
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 101)]) == .falseAlarm)
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 100)]) == nil, "in the same hour")
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 99)]) == nil)
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 120)]) == nil)
-        #expect(verdict(ledger, [:]) == nil)
-    }
-
-    @Test func whatStillStandsIsNotFalse() {
-        let ledger = mistrusted(["sda": 100])
-        let passed = ["sda": DriveTests(hours: 120, passedAt: 101)]
-        #expect(verdict(ledger, passed, standing: ["drive.pending-sectors/drive/sda"]) == nil)
-        #expect(verdict(ledger, passed, standing: ["drive.pending-sectors/drive/sdb"]) == .falseAlarm)
-    }
-
-    @Test func aTestThatFindsAFaultLaterMakesItTrue() {
-        let ledger = mistrusted(["sda": 100])
-        let both = DriveTests(hours: 130, passedAt: 125, failedAt: 101)
-        #expect(verdict(ledger, ["sda": both], standing: ["drive.pending-sectors/drive/sda"]) == .trueAlarm)
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 130, failedAt: 100)]) == nil)
-    }
-
-    @Test func oneTestSpeaksForAllFindingsOfItsDrive() {
-        let passed = ["sda": DriveTests(hours: 120, passedAt: 101)]
-        #expect(verdict(mistrusted(["sda": 100], besides: ["drive.smart-failed/drive/sda"]), passed) == .falseAlarm)
-        #expect(verdict(mistrusted(["sda": 100, "sdb": 5], besides: ["drive.smart-failed/drive/sdb"]), passed) == nil)
-    }
-
-    /// A drive's test says nothing of the fan beside it.
-    @Test func causesWithoutATestKeepItFromBeingFalse() {
-        let ledger = mistrusted(["sda": 100], besides: ["fan.lower-critical/fan/1"])
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 101)]) == nil)
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 120, failedAt: 101)]) == .trueAlarm)
-    }
-
-    @Test func aTestOfTheSurfaceSaysNothingOfACable() {
-        let ledger = mistrusted(["sda": 100], besides: ["drive.offline/drive/sda"])
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 101)]) == nil)
-    }
-
-    @Test func theRulesOfTheMediumExist() {
-        let known = MeasurementBook.standard.rows.map(\.rule.id)
-        #expect(DecisionLedger.rulesOfTheMedium.filter { RuleBook.rule($0) == nil && !known.contains($0) } == [])
-    }
-
-    @Test func oneTestJudgesOnlyTheLastOfWhatCameAgainAndAgain() {
-        var ledger = mistrusted(["sda": 100])
-        let first = ledger.entries[0]
-        ledger.decided(
-            causes: first.causes, rules: first.rules, value: first.value, carriedOut: true, wall: 2,
-            testMarks: ["sda": 101])
-        let judged = ledger.diagnosed(by: { _ in DriveTests(hours: 120, passedAt: 110) }, standing: [])
-        #expect(judged.map(\.number) == [2])
-    }
-
-    @Test func aPersonsWordStands() {
-        var ledger = mistrusted(["sda": 100])
-        _ = ledger.judge(1, .trueAlarm)
-        #expect(verdict(ledger, ["sda": DriveTests(hours: 120, passedAt: 101)]) == nil)
-    }
-
     @Test func anotherCauseIsAnotherIncidentAlsoWithoutCalmInBetween() {
         let ledger = ledger([.trueAlarm])
         #expect(!ledger.isNews(causes: ["x.y/fan/1", "x.y/fan/2"], moves: true))
         #expect(ledger.isNews(causes: ["x.y/fan/2"], moves: true))
-    }
-
-    @Test(arguments: ["memory.uncorrectable-error", "memory.edac-uncorrected"])
-    func whatCorruptsDataIsNotCalledDemoted(rule: String) {
-        let ledger = ledger(Array(repeating: .falseAlarm, count: 4), rule: rule)
-        #expect(ledger.belowFloor == [rule] && ledger.demoted.isEmpty)
     }
 
     @Test func whatWasStoppedMakesRoomFirstAndAnswersForItsOwnCause() {

@@ -39,7 +39,7 @@ import Testing
     @Test func modelAndPolicyImportTheStandardLibraryOnly() throws {
         let tree = try SourceTree.read("Sources")
         #expect(tree.imports(of: "HealthModel").isEmpty)
-        #expect(tree.imports(of: "HealthAssessment") == ["HealthModel", "RealModule"])
+        #expect(tree.imports(of: "HealthAssessment") == ["HealthModel"])
         #expect(tree.imports(of: "HealthPolicy") == ["HealthAssessment", "HealthModel"])
         #expect(!tree.modules(reachedFrom: "PartRecords").contains("HealthPolicy"))
         #expect(tree.imports(of: "AgentCore") == ["HealthModel", "HealthPolicy"])

@@ -6,8 +6,6 @@ package import HealthModel
 /// It reads no clock and does no I/O, and the order of readings within a report matters only among log entries.
 package struct Assessor: Sendable {
     package private(set) var configuration: AssessorConfiguration
-    /// Rules that were wrong too often. Their findings are at most degraded.
-    package private(set) var demoted: Set<String> = []
     /// From the newest cluster read; nil before the first.
     package private(set) var paths: WorkloadPaths?
 
@@ -62,20 +60,10 @@ package struct Assessor: Sendable {
         return memory
     }
 
-    /// Daily drive counters, which are stored in a file of their own.
-    package var driveLedger: DriveLedger {
-        get { measurements.forecaster.ledger }
-        set { measurements.forecaster.ledger = newValue }
-    }
-
     // MARK: - Input
 
-    package mutating func demote(_ rules: [String]) { demoted = Set(rules) }
     package mutating func workloadUses(_ paths: WorkloadPaths?) { self.paths = paths }
     package mutating func peerLinkWorked(at instant: MonotonicInstant) { linkGrace.peerLinkWorked(at: instant) }
-
-    /// Call before each report. Drives are not forecast without a day.
-    package mutating func dayIs(_ day: NodeDay?) { measurements.forecaster.today = day }
 
     package mutating func setOverrides(_ entries: [HealthOverride]) {
         let resolved: [HealthOverride] = aliases.resolve(entries, sensors, measurements)
@@ -151,7 +139,7 @@ package struct Assessor: Sendable {
         let freshness = freshness(at: now)
         let awaitingSweep = eventLog.waitingFindings(sensors)
         let list = FindingList(
-            collectFindings(freshness, awaitingSweep), without: ended, demoted: demoted, configuration.overrideSet,
+            collectFindings(freshness, awaitingSweep), without: ended, configuration.overrideSet,
             at: now)
         let isComplete = freshness.isComplete
         let mayBeFailing = awaitingSweep.contains {
@@ -198,7 +186,7 @@ package struct Assessor: Sendable {
 
     private func collectFindings(_ freshness: ProbeFreshness, _ awaitingSweep: [JudgedFinding]) -> [JudgedFinding] {
         let reporter = TrackReporter(
-            overrides: configuration.overrideSet, demoted: demoted, latches: latchStore, suspicions: eventLog.suspicions
+            overrides: configuration.overrideSet, latches: latchStore, suspicions: eventLog.suspicions
         )
         var all = SensorFindings.all(in: sensors, checkedAgainst: measurements, reporter, freshness, configuration)
         all += latchStore.findings
@@ -255,11 +243,6 @@ package struct Assessor: Sendable {
         }
         return configured ?? SensorGroups(sensors.records, configuration).reserve(for: finding)
             ?? Reserve(reportedFor: finding.component, measurements)
-    }
-
-    /// nil for anything but a drive that reports its power-on hours.
-    package func tests(of component: Component) -> DriveTests? {
-        measurements.records(of: ComponentKey(component)).compactMap(\.tests).first
     }
 
     func findingsWithoutOverrides(at now: MonotonicInstant) -> [Finding] {
@@ -356,9 +339,8 @@ package struct Assessor: Sendable {
         let failure = SupposedFailure(part)
         let sensor = sensors.records[failure.sensorKey]
         let readings = sensor.map(failure.readings(of:)) ?? failure.readings(in: measurements[part.probe])
+        // Invented readings must not feed trends.
         let before = sensors
-        // Invented readings must feed neither forecasts nor trends.
-        dayIs(nil)
         if sensor != nil { sensors.endMalfunction(of: part.probe) }
         for instant in SupposedFailure.instants(after: now, configuration) {
             let pass = ProbePass(

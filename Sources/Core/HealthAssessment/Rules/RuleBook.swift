@@ -10,7 +10,7 @@ enum RuleBook {
         + MemoryRules.rows + MemoryRules.derivedRows + DriveSlotRules.rows + ProcessorRules.rows
         + ProcessorRules.interruptRows
         + RedundancyRules.rows + RedundancyRules.derivedRows + BMCRules.rows + BMCRules.derivedRows
-        + TrendRules.derivedRows + ForecastRules.derivedRows + ReadRules.derivedRows
+        + TrendRules.derivedRows + ReadRules.derivedRows
         + PlatformRules.rows + SensorRules.derivedRows
 
     private static let byID: [String: Rule] = Dictionary(rows.map { ($0.id, $0) }) { first, _ in first }

@@ -10,7 +10,7 @@ package struct RuleFacts: Sendable {
     let advice: Advice?
 
     private static let all: [String: RuleFacts] = {
-        let slow: [String] = (TrendRules.derivedRows + ForecastRules.derivedRows).map(\.id)
+        let slow: [String] = TrendRules.derivedRows.map(\.id)
         let plain: [(String, RuleFacts)] = RuleBook.rows.map {
             ($0.id, RuleFacts($0, window: slow.contains($0.id) ? .seconds(86_400) : .zero))
         }
@@ -53,10 +53,5 @@ package struct RuleFacts: Sendable {
     private init(_ rule: Rule, window: Duration) {
         (family, rank, self.window) = (rule.family.isEmpty ? rule.id : rule.family, rule.rank, window)
         advice = rule.advice
-    }
-
-    package static func corruptsData(_ id: String) -> Bool {
-        (RuleBook.rule(id) ?? MeasurementBook.standard.rows.first { $0.rule.id == id }?.rule)?.consequence
-            == .corruptsData
     }
 }

@@ -28,9 +28,7 @@ package struct RecoveryDwell: Equatable, Sendable {
     /// An operator has declared the node repaired.
     package var isCleared: Bool
 
-    package init(healthySince: MonotonicInstant? = nil, isCleared: Bool = false) {
-        (self.healthySince, self.isCleared) = (healthySince, isCleared)
-    }
+    package init(isCleared: Bool = false) { self.isCleared = isCleared }
 
     /// nil if the node is not healthy, or waits for an operator.
     package func remaining(_ rule: Rule, incidents: Int, at now: MonotonicInstant) -> Duration? {

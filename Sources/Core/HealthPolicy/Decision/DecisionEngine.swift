@@ -7,26 +7,26 @@ package import HealthModel
 /// Each component owns its state, reads the same immutable `DecisionContext` and returns a `Proposal`. The engine passes
 /// events to them and sets their priority.
 package struct DecisionEngine: Equatable, Sendable {
-    package let configuration: DecisionConfiguration
+    package private(set) var configuration: DecisionConfiguration
 
     private var evacuation: Evacuation
     private var avoidance: Avoidance
-    private var mark: DangerMark
+    private var mark: DangerMark = DangerMark()
     private var selfPowerOff: SelfPowerOff
     private var peerPowerOff: PeerPowerOff
-    private var migrations: MigrationRecovery
-    private var upkeep: PreferenceUpkeep
+    private var migrations: MigrationRecovery = MigrationRecovery()
+    private var upkeep: PreferenceUpkeep = PreferenceUpkeep()
 
     private var peers: PeerTracker
     private var environment: SharedEnvironment
-    private var link: ServiceLinkWatch
-    private var battery: BatteryShutdown
+    private var link: ServiceLinkWatch = ServiceLinkWatch()
+    private var battery: BatteryShutdown = BatteryShutdown()
     private var peerPowerOn: PeerPowerOn
-    private var readiness: ReadinessWatch
-    private var retries: RetrySchedule
+    private var readiness: ReadinessWatch = ReadinessWatch()
+    private var retries: RetrySchedule = RetrySchedule()
     private var uptime: UptimeLog
     /// Runs while the DC is not idle.
-    private var transition: ConditionTimer
+    private var transition: ConditionTimer = ConditionTimer()
     private var hold: DecisionState.OperatorHold?
 
     package mutating func step(_ input: DecisionInput) -> Decision {
@@ -220,6 +220,13 @@ package struct DecisionEngine: Equatable, Sendable {
         mark.cleared()
     }
 
+    /// After a reload.
+    package mutating func configure(_ configuration: DecisionConfiguration) {
+        self.configuration = configuration
+        evacuation.configure(configuration)
+        peers.timeToLive = configuration.peerTimeToLive
+    }
+
     package mutating func setHold(_ hold: DecisionState.OperatorHold?) { self.hold = hold }
 
     /// As after a restart: the next statement has no intent, and a move that is still needed is announced again.
@@ -400,66 +407,30 @@ package struct DecisionEngine: Equatable, Sendable {
 
     /// After a restart.
     package init(configuration: DecisionConfiguration, state: DecisionState) {
-        var record = EngineCheckpoint(configuration: configuration, state: state)
-        // A dangerous finding may have followed the clear without being saved, so a restart needs a new clear.
-        record.state.mayLiftMark = nil
-        self.init(configuration: configuration, resuming: record)
-    }
-
-    /// After a reload.
-    package init(configuration: DecisionConfiguration, resuming earlier: DecisionEngine) {
-        self.init(configuration: configuration, resuming: earlier.checkpoint)
-    }
-
-    package init(configuration: DecisionConfiguration, resuming record: EngineCheckpoint) {
         self.configuration = configuration
-        evacuation = Evacuation(record, configuration)
-        avoidance = Avoidance(record)
-        mark = DangerMark(record)
-        selfPowerOff = SelfPowerOff(record)
-        peerPowerOff = PeerPowerOff(record)
-        upkeep = PreferenceUpkeep(record)
-        migrations = MigrationRecovery(record)
-        peers = PeerTracker(record, timeToLive: configuration.peerTimeToLive)
-        environment = SharedEnvironment(record)
-        link = ServiceLinkWatch(record)
-        battery = BatteryShutdown(record)
-        peerPowerOn = PeerPowerOn(record)
-        readiness = ReadinessWatch(record)
-        retries = RetrySchedule(record)
-        uptime = UptimeLog(record)
-        transition = ConditionTimer(since: record.busySince)
-        hold = record.state.hold
+        evacuation = Evacuation(state, configuration)
+        avoidance = Avoidance(state)
+        selfPowerOff = SelfPowerOff(state)
+        peerPowerOff = PeerPowerOff(state)
+        peers = PeerTracker(timeToLive: configuration.peerTimeToLive)
+        environment = SharedEnvironment(state)
+        peerPowerOn = PeerPowerOn(state)
+        uptime = UptimeLog(state)
+        hold = state.hold
     }
 
     /// What has to survive a restart.
-    package var state: DecisionState { durableComponents.state }
-
-    /// Everything, for a replay.
-    package var checkpoint: EngineCheckpoint {
-        var record = durableComponents
-        upkeep.save(to: &record)
-        migrations.save(to: &record)
-        peers.save(to: &record)
-        link.save(to: &record)
-        battery.save(to: &record)
-        readiness.save(to: &record)
-        retries.save(to: &record)
-        record.busySince = transition.since
-        return record
-    }
-
-    private var durableComponents: EngineCheckpoint {
-        var record = EngineCheckpoint(configuration: configuration, state: DecisionState())
-        evacuation.save(to: &record)
-        avoidance.save(to: &record)
-        mark.save(to: &record)
-        selfPowerOff.save(to: &record)
-        peerPowerOff.save(to: &record)
-        peerPowerOn.save(to: &record)
-        environment.save(to: &record)
-        uptime.save(to: &record)
-        record.state.hold = hold
-        return record
+    package var state: DecisionState {
+        var state: DecisionState = DecisionState()
+        evacuation.save(to: &state)
+        avoidance.save(to: &state)
+        mark.save(to: &state)
+        selfPowerOff.save(to: &state)
+        peerPowerOff.save(to: &state)
+        peerPowerOn.save(to: &state)
+        environment.save(to: &state)
+        uptime.save(to: &state)
+        state.hold = hold
+        return state
     }
 }

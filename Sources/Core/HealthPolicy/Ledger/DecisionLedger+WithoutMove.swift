@@ -20,11 +20,11 @@ extension DecisionLedger {
     /// An entry for findings that none names yet. It stands for as long as one of them is left.
     /// - Parameter grounds: with `stoppedBy` while the value cannot be published.
     package mutating func avoids(
-        causes: [String], rules: [String], wall: Int64, testMarks: [String: Int], grounds: Grounds
+        causes: [String], rules: [String], wall: Int64, grounds: Grounds
     ) {
         guard standing.count < Self.standingAvoidLimit else { return }
         let entry = next(
-            causes: causes, rules: rules, value: RungValue.avoid, wall: wall, testMarks: testMarks, grounds: grounds)
+            causes: causes, rules: rules, value: RungValue.avoid, wall: wall, grounds: grounds)
         standingAvoids = (standingAvoids ?? []) + [entry.number]
         keep(entry)
     }
@@ -70,7 +70,7 @@ extension DecisionLedger {
             passes(withoutMoveAt: index, grounds)
             return
         }
-        keep(next(causes: causes, rules: [], value: RungValue.evacuate, wall: wall, testMarks: [:], grounds: grounds))
+        keep(next(causes: causes, rules: [], value: RungValue.evacuate, wall: wall, grounds: grounds))
     }
 
     package mutating func fenced(_ node: String, nonce: String, _ status: ActionOutcome.Status) {

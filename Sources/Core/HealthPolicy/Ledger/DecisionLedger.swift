@@ -22,9 +22,6 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         /// How the action ended; nil for what was only recorded, or has not ended.
         package var outcome: String?
         package var verdict: Verdict?
-        /// Power-on hours at the decision of each drive among the causes, by its id: only what its own tests say later
-        /// judges it. nil in what earlier versions wrote.
-        package var testMarks: [String: Int]?
         /// nil in what earlier versions wrote.
         package var grounds: Grounds?
         /// The number of the evacuation to which this adds a power-off; nil if it is an evacuation itself.
@@ -98,9 +95,6 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     static let entryLimit = 32
     package static let causeLimit = 4
     static let ruleLimit = 64
-    /// A rule that was judged so often at least, and right in less than half, only advises.
-    package static let demotionVerdicts = 4
-    package static let demotionPrecision = 0.5
 
     package init() {}
 
@@ -208,10 +202,10 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     /// - Returns: the entry's number.
     @discardableResult
     package mutating func decided(
-        causes: [String], rules: [String], value: Int, carriedOut: Bool, wall: Int64, testMarks: [String: Int] = [:],
+        causes: [String], rules: [String], value: Int, carriedOut: Bool, wall: Int64,
         grounds: Grounds? = nil, follows: Int? = nil
     ) -> Int {
-        var entry = next(causes: causes, rules: rules, value: value, wall: wall, testMarks: testMarks, grounds: grounds)
+        var entry = next(causes: causes, rules: rules, value: value, wall: wall, grounds: grounds)
         (entry.carriedOut, entry.follows) = (carriedOut, follows)
         let earlier = grounds.flatMap { escalated(to: $0.rung) }
         incident = Incident(
@@ -228,13 +222,13 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
 
     /// An entry with the next number.
     mutating func next(
-        causes: [String], rules: [String], value: Int, wall: Int64, testMarks: [String: Int], grounds: Grounds?
+        causes: [String], rules: [String], value: Int, wall: Int64, grounds: Grounds?
     ) -> Entry {
         last += 1
         return Entry(
             number: last, wall: wall, causes: Array(causes.prefix(Self.causeLimit)),
             rules: Array(rules.prefix(Self.causeLimit)), value: value, carriedOut: false, outcome: nil, verdict: nil,
-            testMarks: testMarks.isEmpty ? nil : testMarks, grounds: grounds)
+            grounds: grounds)
     }
 
     mutating func forget(_ gone: Entry) { forgottenUntil = max(gone.wall, forgottenUntil ?? gone.wall) }
@@ -273,17 +267,6 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         for entry in gone { forget(entry) }
         (entries, withoutMove) = ([], nil)
         return !gone.isEmpty
-    }
-
-    /// Rules that were wrong too often, in order.
-    package var belowFloor: [String] {
-        tallies.filter { $0.value.total >= Self.demotionVerdicts && $0.value.precision < Self.demotionPrecision }
-            .map(\.key).sorted()
-    }
-
-    /// Those of them that only advise: what can corrupt data is acted on whatever its record.
-    package var demoted: [String] {
-        belowFloor.filter { !RuleFacts.corruptsData($0) }
     }
 }
 

@@ -3,17 +3,17 @@ import HealthModel
 /// Retries failed live migrations. With `on-fail=block` the guest keeps running on its source, but Pacemaker neither
 /// monitors nor moves it until the failure is cleared.
 struct MigrationRecovery: Equatable, Sendable {
-    private typealias Attempts = EngineCheckpoint.MigrationAttempts
+    private struct Attempts: Equatable {
+        var count: Int = 0
+        /// nil while a retry is under way.
+        var blockedSince: MonotonicInstant?
+    }
 
     /// The pause before each retry. The first lets the target's readiness report catch up with the failure. There are few,
     /// because a guest that never converges is slowed by every attempt.
     private static let pauses: [Duration] = [.seconds(10), .seconds(60), .seconds(300)]
 
-    private var attempts: [String: Attempts]
-
-    init(_ record: EngineCheckpoint) { attempts = record.migrations?.attempts ?? [:] }
-
-    func save(to record: inout EngineCheckpoint) { record.migrations = attempts.nilIfEmpty.map { .init(attempts: $0) } }
+    private var attempts: [String: Attempts] = [:]
 
     mutating func observe(_ view: ClusterView, at now: MonotonicInstant) {
         let local: [GuestView] = Self.localGuests(in: view)

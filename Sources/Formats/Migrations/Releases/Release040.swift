@@ -7,5 +7,9 @@ extension Release {
             // Only the wall clock timed it, so the uptime must never end it.
             .adding("heldUntilUptime", .integer(.max), at: "book.open.*.faults.*", in: .problems)
         ],
-        settings: [])
+        settings: [
+            RetiredSetting(
+                "override", "rule", value: "drive.forecast", becomes: "drive.forecast",
+                "Forewarn no longer predicts drive failures; remove this override")
+        ])
 }

@@ -1,23 +1,16 @@
 internal import HealthModel
 
-/// The node's findings after demotions and overrides, and the health that follows from them.
+/// The node's findings after overrides, and the health that follows from them.
 struct FindingList {
     private var entries: [JudgedFinding]
     private let now: MonotonicInstant
 
     init(
-        _ collected: [JudgedFinding], without ended: Set<String>, demoted: Set<String>, _ overrides: OverrideSet,
+        _ collected: [JudgedFinding], without ended: Set<String>, _ overrides: OverrideSet,
         at now: MonotonicInstant
     ) {
         (entries, self.now) = (collected, now)
         guard !entries.isEmpty else { return }
-        // A few false alarms must not remove the only protection against data corruption.
-        for index in entries.indices
-        where demoted.contains(entries[index].finding.rule) && entries[index].finding.consequence != .corruptsData {
-            entries[index].finding.isDemoted = true
-            entries[index].finding.lower(
-                to: .degraded, because: "its rule is demoted after too many false alarms, so it only advises")
-        }
         entries = overrides.applied(to: entries)
         // Many empty fan headers cost no more than one.
         let headers = entries.indices.filter { entries[$0].finding.rule == SensorRules.neverTurned.id }

@@ -55,8 +55,8 @@ package enum SharedCause: String, Codable, Sendable, CaseIterable {
 extension Finding {
     package var isUrgent: Bool { consequence != .none || isSharedStop || cutsService == true }
 
-    /// Not what an extension or a demoted rule says: their word never ends in a power-off.
-    package var countsForThePlan: Bool { !ExtensionLimit.isFromExtension(self) && isDemoted != true }
+    /// Not what an extension says: its word never ends in a power-off.
+    package var countsForThePlan: Bool { !ExtensionLimit.isFromExtension(self) }
 
     /// It is so hot that the node may cut its own power, or its battery is nearly empty.
     package var isSharedStop: Bool {
@@ -80,7 +80,7 @@ extension Assessment {
         return SharedCause.allCases.filter(found.contains)
     }
 
-    /// Not by the word of an extension or of a demoted rule. What is only suspected is among them.
+    /// Not by the word of an extension. What is only suspected is among them.
     package var sharedStops: [Finding] { findings.filter { $0.isSharedStop && $0.countsForThePlan } }
 
     /// One of `sharedStops` is confirmed.

@@ -3,7 +3,6 @@ internal import HealthModel
 /// Turns one component's tracks into findings: of each rule family the worst confirmed one, unless a latch reports it.
 struct TrackReporter {
     let overrides: OverrideSet
-    let demoted: Set<String>
     let latches: LatchStore
     let suspicions: [String: LogSuspicion]
 
@@ -30,16 +29,11 @@ struct TrackReporter {
         }
     }
 
-    /// A capped or demoted rule hides none that counts for more, or a worsening part would improve its node.
+    /// A capped rule hides none that counts for more, or a worsening part would improve its node.
     private func hides(_ higher: FindingTrack, _ lower: FindingTrack) -> Bool {
         guard higher.confirmed || (higher.lapsed && !lower.confirmed), higher.rule.family == lower.rule.family,
-            higher.rule.rank > lower.rule.rank, let ceiling = overrides.ceiling(higher.rule.id, lower.component),
-            ceiling >= min(lower.rule.severity, overrides.ceiling(lower.rule.id, lower.component) ?? .advisory)
+            higher.rule.rank > lower.rule.rank, let ceiling = overrides.ceiling(higher.rule.id, lower.component)
         else { return false }
-        return !demoted.contains(higher.rule.id) || evacuates(higher.rule) || !evacuates(lower.rule)
-    }
-
-    private func evacuates(_ rule: Rule) -> Bool {
-        rule.severity > .degraded && (rule.consequence == .corruptsData || !demoted.contains(rule.id))
+        return ceiling >= min(lower.rule.severity, overrides.ceiling(lower.rule.id, lower.component) ?? .advisory)
     }
 }

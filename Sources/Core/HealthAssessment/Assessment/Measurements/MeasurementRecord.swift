@@ -27,8 +27,6 @@ struct MeasurementRecord: Sendable {
     private(set) var states: [StateName] = []
     /// Of a replicated device: what it said last.
     private(set) var replicaWords: [String] = []
-    /// Of a drive: what its own tests said last.
-    private(set) var tests: DriveTests?
     /// Of a drive that has not answered since the restart: what was known before.
     var former: KnownDrive?
     var tracks = TrackSet()
@@ -81,7 +79,6 @@ struct MeasurementRecord: Sendable {
             if component.kind == .drive, let number = measurement.identity["serial"], !number.isEmpty {
                 serial = "\(number) \(measurement.identity["model"] ?? "")"
             }
-            if component.kind == .drive { tests = DriveTests(measurement) }
             trends.read(measurement, at: instant)
         }
         let verdict = MeasurementVerdict(

@@ -3,7 +3,6 @@ internal import HealthModel
 /// Follows every component that is not a BMC sensor: drives, arrays, links, memory and hwmon inputs.
 struct MeasurementTracker: Sendable {
     let book: MeasurementBook
-    var forecaster: DriveForecaster = DriveForecaster()
     private(set) var byProbe: [String: MeasuredSense] = [:]
     /// The drives from before the restart, until the first sweep.
     private var formerDrives: [KnownDrive]
@@ -64,7 +63,6 @@ struct MeasurementTracker: Sendable {
                 record.wall = pass.wall
                 if let growth { record.resume(growth, at: pass.instant) }
                 Self.evaluate(measurement, accepted: counts, &record, pass, configuration, latches: &latches)
-                forecaster.received(measurement, &record, pass, configuration)
                 coverage.count(measurement, answeredBefore: record.readAt != nil)
             }
         }
@@ -151,8 +149,7 @@ struct MeasurementTracker: Sendable {
             case .unmeasured where measurement.condition != .answered: track.stands(at: pass.instant)
             // An idle mirror has no latency to compare.
             case .unmeasured where track.rule.id == VolumeRules.slowDrive: track.stands(at: pass.instant)
-            // The forecaster updates its own track.
-            case .unmeasured: if track.rule.id != ForecastRules.drive.id { track.wasUnreadable() }
+            case .unmeasured: track.wasUnreadable()
             }
         }
     }

@@ -7,16 +7,8 @@ import HealthModel
 struct BatteryShutdown: Equatable, Sendable {
     private static let probeGracePeriod: Duration = .seconds(120)
 
-    private var charged: ConditionTimer
-    private var silent: ConditionTimer
-
-    init(_ record: EngineCheckpoint) {
-        (charged, silent) = (ConditionTimer(since: record.chargedSince), ConditionTimer(since: record.upsSilentSince))
-    }
-
-    func save(to record: inout EngineCheckpoint) {
-        (record.chargedSince, record.upsSilentSince) = (charged.since, silent.since)
-    }
+    private var charged: ConditionTimer = ConditionTimer()
+    private var silent: ConditionTimer = ConditionTimer()
 
     mutating func observe(_ input: DecisionInput) {
         charged.update(input.assessment.ups == .charged, at: input.now)

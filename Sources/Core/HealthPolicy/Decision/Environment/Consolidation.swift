@@ -80,8 +80,8 @@ struct Consolidation {
             < (context.view.workload(on: peer.name).count, status.score ?? 0, context.node)
     }
 
-    /// Where heat made the plan due, the loss has to last as long. An extension or a demoted rule counts only if the peer has
-    /// no better evidence either.
+    /// Where heat made the plan due, the loss has to last as long. An extension counts only if the peer has no better
+    /// evidence either.
     private func hasLostMains(like peer: PeerStatement) -> Bool {
         let minimum = own.sharedCauses.contains(.heat) ? context.configuration.consolidateAfter : nil
         return (peer.mainsUnsure == true ? own.findings : own.findingsForThePlan).contains { finding in
@@ -114,7 +114,7 @@ struct Consolidation {
         }
         guard own.sharedCausesForThePlan.contains(cause) else {
             return
-                "stay, because on \(node) only an extension or a demoted rule reports it, which never causes a power-off"
+                "stay, because on \(node) only an extension reports it, which never causes a power-off"
         }
         guard status.consolidates == true else {
             return "stay, because environment_plan is \"consolidate\" on \(node) only; set it on both"

@@ -5,10 +5,6 @@ struct OneSidedEnvironment: Equatable, Sendable {
     private let since: MonotonicInstant
     private let causes: [SharedCause]
 
-    init(_ record: EngineCheckpoint.OneSided) { (since, causes) = (record.since, record.causes) }
-
-    var record: EngineCheckpoint.OneSided { .init(since: since, causes: causes) }
-
     /// nil unless the condition holds now.
     /// - Parameter peers: the fresh statement of each possible target; nil for one that is silent.
     init?(_ own: Assessment, peers: [PeerStatement?], continuing earlier: Self?, at now: MonotonicInstant) {
@@ -61,7 +57,7 @@ extension Assessment {
         return SharedCause.allCases.filter { cause in findings.contains { $0.criticalCause == cause } }
     }
 
-    /// Measured, and without a finding, not even a suspected or demoted one.
+    /// Measured, and without a finding, not even a suspected one.
     var unaffectedCauses: [String] {
         (monitoredEnvironment ?? []).filter { name in
             !findings.contains { SharedCause(id: $0.rule)?.rawValue == name }

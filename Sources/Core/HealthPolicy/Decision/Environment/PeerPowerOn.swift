@@ -9,11 +9,11 @@ struct PeerPowerOn: Equatable, Sendable {
     private static let bootTime: Duration = .seconds(900)
 
     private var shed: DecisionState.ShedPeer?
-    private var normal: ConditionTimer
+    private var normal: ConditionTimer = ConditionTimer()
 
-    init(_ record: EngineCheckpoint) { (shed, normal) = (record.state.shed, ConditionTimer(since: record.normalSince)) }
+    init(_ state: DecisionState) { shed = state.shed }
 
-    func save(to record: inout EngineCheckpoint) { (record.state.shed, record.normalSince) = (shed, normal.since) }
+    func save(to state: inout DecisionState) { state.shed = shed }
 
     mutating func observe(_ input: DecisionInput) {
         guard let known = shed else { return normal.reset() }

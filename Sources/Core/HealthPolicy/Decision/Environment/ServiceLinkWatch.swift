@@ -5,10 +5,6 @@ import HealthModel
 struct ServiceLinkWatch: Equatable, Sendable {
     private var lastDown: MonotonicInstant?
 
-    init(_ record: EngineCheckpoint) { lastDown = record.linkDownAt }
-
-    func save(to record: inout EngineCheckpoint) { record.linkDownAt = lastDown }
-
     mutating func observe(_ input: DecisionInput) {
         if input.assessment.hasServiceLink == false { lastDown = input.now }
     }

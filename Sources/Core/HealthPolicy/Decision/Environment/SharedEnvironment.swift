@@ -19,19 +19,16 @@ struct SharedEnvironment: Equatable, Sendable {
 
     private(set) var heat: Heat
     /// By the name of the cause: one that follows another does not inherit its time.
-    private var sharedSince: [String: MonotonicInstant]
+    private var sharedSince: [String: MonotonicInstant] = [:]
     private var oneSided: OneSidedEnvironment?
 
-    init(_ record: EngineCheckpoint) {
-        heat = record.state.coolsDown == true ? .shared : record.state.coolingSince.map(Heat.cooling) ?? .normal
-        sharedSince = record.causesSharedSince ?? [:]
-        oneSided = record.oneSided.map(OneSidedEnvironment.init)
+    init(_ state: DecisionState) {
+        heat = state.coolsDown == true ? .shared : state.coolingSince.map(Heat.cooling) ?? .normal
     }
 
-    func save(to record: inout EngineCheckpoint) {
-        if heat == .shared { record.state.coolsDown = true }
-        if case .cooling(let since) = heat { record.state.coolingSince = since }
-        (record.causesSharedSince, record.oneSided) = (sharedSince.nilIfEmpty, oneSided?.record)
+    func save(to state: inout DecisionState) {
+        if heat == .shared { state.coolsDown = true }
+        if case .cooling(let since) = heat { state.coolingSince = since }
     }
 
     /// The causes that both nodes of an intact pair report.

@@ -16,9 +16,9 @@ struct Avoidance: Equatable, Sendable {
 
     private var changes: [Stamp]
 
-    init(_ record: EngineCheckpoint) { changes = record.state.mildChanges ?? [] }
+    init(_ state: DecisionState) { changes = state.mildChanges ?? [] }
 
-    func save(to record: inout EngineCheckpoint) { record.state.mildChanges = changes.nilIfEmpty }
+    func save(to state: inout DecisionState) { state.mildChanges = changes.nilIfEmpty }
 
     var hasStamps: Bool { !changes.isEmpty }
 

@@ -39,11 +39,10 @@ struct Evacuation: Equatable, Sendable {
     /// When the evacuated node last had no peer to move to. Deadlines count from then.
     private var lastAlone: MonotonicInstant?
 
-    init(_ record: EngineCheckpoint, _ configuration: DecisionConfiguration) {
-        handshake = Handshake(record, settleTime: configuration.intentSettle)
-        recovery = Recovery(record, configuration)
-        budget = MoveBudget(record.state.moves)
-        let state: DecisionState = record.state
+    init(_ state: DecisionState, _ configuration: DecisionConfiguration) {
+        handshake = Handshake(settleTime: configuration.intentSettle)
+        recovery = Recovery(state, configuration)
+        budget = MoveBudget(state.moves)
         let order: Order = Order(
             level: HealthLevel(wireValue: state.evacuateValue), startedAt: state.evacuatedAt, standbyID: state.aside)
         phase =
@@ -52,15 +51,17 @@ struct Evacuation: Equatable, Sendable {
             case .standby: .inStandby(order)
             case .evacuate, .powerOff: .evacuated(order)
             }
-        lastAlone = record.aloneAt
     }
 
-    func save(to record: inout EngineCheckpoint) {
-        handshake.save(to: &record)
-        recovery.save(to: &record)
-        record.state.moves = budget.moves
-        (record.state.held, record.state.evacuateValue) = (rung, order.level.wireValue)
-        (record.state.evacuatedAt, record.state.aside, record.aloneAt) = (order.startedAt, order.standbyID, lastAlone)
+    func save(to state: inout DecisionState) {
+        recovery.save(to: &state)
+        state.moves = budget.moves
+        (state.held, state.evacuateValue) = (rung, order.level.wireValue)
+        (state.evacuatedAt, state.aside) = (order.startedAt, order.standbyID)
+    }
+
+    mutating func configure(_ configuration: DecisionConfiguration) {
+        (handshake.settleTime, recovery.configuration) = (configuration.intentSettle, configuration)
     }
 
     /// The rung that was last put into effect.

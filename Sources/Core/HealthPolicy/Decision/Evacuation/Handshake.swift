@@ -19,31 +19,12 @@ struct Handshake: Equatable, Sendable {
         case yielding(until: MonotonicInstant)
     }
 
-    private let settleTime: Duration
-    private var phase: Phase
+    var settleTime: Duration
+    private var phase: Phase = .idle
     /// The nonce of the peer's intent that this node last gave way to.
     private var yieldedTo: String?
 
-    init(_ record: EngineCheckpoint, settleTime: Duration) {
-        self.settleTime = settleTime
-        yieldedTo = record.yieldedTo
-        if let saved = record.announced {
-            let own = Announcement(intent: saved.intent, at: saved.at, rounds: saved.rounds)
-            phase = saved.published ? .published(own, valueAt: saved.publishedAt) : .announced(own)
-        } else {
-            phase = record.backOffUntil.map(Phase.yielding) ?? .idle
-        }
-    }
-
-    func save(to record: inout EngineCheckpoint) {
-        record.yieldedTo = yieldedTo
-        if case .yielding(let until) = phase { record.backOffUntil = until }
-        record.announced = announcement.map {
-            .init(
-                intent: $0.intent, at: $0.at, rounds: $0.rounds, published: phase != .announced($0),
-                publishedAt: valueAt)
-        }
-    }
+    init(settleTime: Duration) { self.settleTime = settleTime }
 
     var intent: PeerStatement.Intent? { announcement?.intent }
 

@@ -5,10 +5,6 @@ import HealthModel
 struct PreferenceUpkeep: Equatable, Sendable {
     private var checkedRevision: String?
 
-    init(_ record: EngineCheckpoint) { checkedRevision = record.preferencesCheckedAt }
-
-    func save(to record: inout EngineCheckpoint) { record.preferencesCheckedAt = checkedRevision }
-
     mutating func evaluate(_ context: DecisionContext) -> Proposal? {
         let view: ClusterView = context.view
         guard view.usesPreferences, let level = context.local.transientHealth.level,

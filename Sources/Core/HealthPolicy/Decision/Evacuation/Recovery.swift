@@ -3,19 +3,18 @@ import HealthModel
 /// When an evacuated node may return to service: once an operator has cleared it or, unless configured otherwise, after a
 /// healthy dwell that grows with each recent evacuation.
 struct Recovery: Equatable, Sendable {
-    private let configuration: DecisionConfiguration
+    var configuration: DecisionConfiguration
     private var dwell: RecoveryDwell
     private var evacuations: [Stamp]
 
-    init(_ record: EngineCheckpoint, _ configuration: DecisionConfiguration) {
+    init(_ state: DecisionState, _ configuration: DecisionConfiguration) {
         self.configuration = configuration
-        dwell = RecoveryDwell(healthySince: record.wellSince, isCleared: record.state.mayRecover == true)
-        evacuations = record.state.evacuations ?? []
+        dwell = RecoveryDwell(isCleared: state.mayRecover == true)
+        evacuations = state.evacuations ?? []
     }
 
-    func save(to record: inout EngineCheckpoint) {
-        record.wellSince = dwell.healthySince
-        (record.state.evacuations, record.state.mayRecover) = (evacuations.nilIfEmpty, dwell.isCleared ? true : nil)
+    func save(to state: inout DecisionState) {
+        (state.evacuations, state.mayRecover) = (evacuations.nilIfEmpty, dwell.isCleared ? true : nil)
     }
 
     var hasStamps: Bool { !evacuations.isEmpty }

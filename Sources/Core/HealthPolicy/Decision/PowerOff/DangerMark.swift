@@ -3,11 +3,10 @@ import HealthModel
 /// The permanent health value in the CIB. It marks a node that can corrupt data, survives a reboot and the loss of the agent's
 /// state, and is removed only after an operator's clear.
 struct DangerMark: Equatable, Sendable {
-    private var isCleared: Bool
+    /// Not restored at a start: a dangerous finding may have followed the clear without being saved.
+    private var isCleared: Bool = false
 
-    init(_ record: EngineCheckpoint) { isCleared = record.state.mayLiftMark == true }
-
-    func save(to record: inout EngineCheckpoint) { record.state.mayLiftMark = isCleared ? true : nil }
+    func save(to state: inout DecisionState) { state.mayLiftMark = isCleared ? true : nil }
 
     func isSet(on local: NodeView) -> Bool { local.carriesMark && !isCleared }
 

@@ -20,11 +20,10 @@ struct PeerPowerOff: Equatable, Sendable {
 
     private var attempts: [Attempt]
     /// By node rather than by request, so that new nonces do not restart the grace period.
-    private var refusedSince: [String: MonotonicInstant]
+    private var refusedSince: [String: MonotonicInstant] = [:]
 
-    init(_ record: EngineCheckpoint) {
-        refusedSince = record.refusedSince ?? [:]
-        attempts = record.state.fenced.filter { $0.nonce.utf8.count <= DecisionState.longestNonce }.map {
+    init(_ state: DecisionState) {
+        attempts = state.fenced.filter { $0.nonce.utf8.count <= DecisionState.longestNonce }.map {
             Attempt(
                 node: $0.node, nonce: $0.nonce, at: $0.at,
                 phase: $0.succeeded ? .off : $0.isOpen == true ? .unconfirmed : .failed,
@@ -32,9 +31,8 @@ struct PeerPowerOff: Equatable, Sendable {
         }
     }
 
-    func save(to record: inout EngineCheckpoint) {
-        record.refusedSince = refusedSince.nilIfEmpty
-        record.state.fenced = attempts.map {
+    func save(to state: inout DecisionState) {
+        state.fenced = attempts.map {
             .init(
                 node: $0.node, nonce: $0.nonce, at: $0.at, succeeded: $0.phase == .off, standbyLifted: $0.isClosed,
                 isOpen: $0.phase == .unconfirmed ? true : nil)

@@ -43,39 +43,37 @@ struct SelfPowerOff: Equatable, Sendable {
     private var withdrawn: Request?
     /// The findings for which this node has been powered off.
     private var answered: [String]
-    private var obstructed: ConditionTimer
+    private var obstructed: ConditionTimer = ConditionTimer()
     /// The one of several peers that is asked.
     private var askedPeer: String?
     /// The latest evaluation found only guests outside the cluster in the way.
     private(set) var awaitsGuests: Bool = false
 
-    init(_ record: EngineCheckpoint) {
+    init(_ state: DecisionState) {
         func load(_ saved: DecisionState.OwnPowerOff) -> Request {
             Request(
                 nonce: saved.nonce, cause: saved.cause, otherCauses: saved.also ?? [], rule: saved.reason,
                 since: saved.since,
                 phase: saved.requested ? .sent : .preparing)
         }
-        current = record.state.powerOff.map(load)
-        postponed = record.state.putOff.map(load)
-        withdrawn = record.state.withdrawn.map(load)
-        answered = record.state.answeredCauses
-        askedPeer = record.state.askedPeer
-        obstructed = ConditionTimer(since: record.withoutFencerSince)
+        current = state.powerOff.map(load)
+        postponed = state.putOff.map(load)
+        withdrawn = state.withdrawn.map(load)
+        answered = state.answeredCauses
+        askedPeer = state.askedPeer
     }
 
-    func save(to record: inout EngineCheckpoint) {
+    func save(to state: inout DecisionState) {
         func store(_ request: Request) -> DecisionState.OwnPowerOff {
             .init(
                 nonce: request.nonce, cause: request.cause, also: request.otherCauses.nilIfEmpty, reason: request.rule,
                 since: request.since, requested: request.phase == .sent)
         }
-        record.state.powerOff = current.map(store)
-        record.state.putOff = postponed.map(store)
-        record.state.withdrawn = withdrawn.map(store)
-        record.state.answeredCauses = answered
-        record.state.askedPeer = current == nil ? nil : askedPeer
-        record.withoutFencerSince = obstructed.since
+        state.powerOff = current.map(store)
+        state.putOff = postponed.map(store)
+        state.withdrawn = withdrawn.map(store)
+        state.answeredCauses = answered
+        state.askedPeer = current == nil ? nil : askedPeer
     }
 
     /// Of the power-off under way, and the ID of its standby.

@@ -55,17 +55,10 @@ struct PeerTrack: Equatable, Sendable {
     /// when it was seen to grow twice. An old text that stands there again does not grow.
     private var other: Series?
 
-    private typealias Series = EngineCheckpoint.Series
-
-    init(_ record: EngineCheckpoint.Peer) {
-        (content, readAt, boot, sequence) = (record.content, record.readAt, record.boot, record.sequence)
-        (provedAt, leftBoots, other) = (record.provedAt, record.leftBoots, record.other)
-    }
-
-    var record: EngineCheckpoint.Peer {
-        .init(
-            content: content, readAt: readAt, boot: boot, sequence: sequence, provedAt: provedAt, leftBoots: leftBoots,
-            other: other)
+    private struct Series: Equatable {
+        let boot: String
+        var sequence: UInt64
+        var growths: Int = 0
     }
 
     init(_ reading: StatementReading, at: MonotonicInstant) {

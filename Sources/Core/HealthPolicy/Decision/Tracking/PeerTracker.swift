@@ -2,15 +2,10 @@ import HealthModel
 
 /// The statements of the other nodes, and whether they are fresh.
 struct PeerTracker: Equatable, Sendable {
-    private let timeToLive: Duration
-    private var tracks: [String: PeerTrack]
+    var timeToLive: Duration
+    private var tracks: [String: PeerTrack] = [:]
 
-    init(_ record: EngineCheckpoint, timeToLive: Duration) {
-        self.timeToLive = timeToLive
-        tracks = record.peers.mapValues(PeerTrack.init)
-    }
-
-    func save(to record: inout EngineCheckpoint) { record.peers = tracks.mapValues(\.record) }
+    init(timeToLive: Duration) { self.timeToLive = timeToLive }
 
     mutating func observe(_ input: DecisionInput) {
         let local = input.view?.localNode

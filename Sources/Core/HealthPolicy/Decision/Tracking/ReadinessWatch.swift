@@ -5,21 +5,10 @@ struct ReadinessWatch: Equatable, Sendable {
     /// Longer than a restart of the services and the first pass of every probe.
     private static let gracePeriod: Duration = .seconds(300)
 
-    private var unknownSince: [String: MonotonicInstant]
-    private var unfenceable: ConditionTimer
+    private var unknownSince: [String: MonotonicInstant] = [:]
+    private var unfenceable: ConditionTimer = ConditionTimer()
     /// The time in a drain's mark is not used, because the wall clock may be stepped.
-    private var drained: ConditionTimer
-
-    init(_ record: EngineCheckpoint) {
-        unknownSince = record.unknownSince ?? [:]
-        unfenceable = ConditionTimer(since: record.unprovedSince)
-        drained = ConditionTimer(since: record.drainedSince)
-    }
-
-    func save(to record: inout EngineCheckpoint) {
-        record.unknownSince = unknownSince.nilIfEmpty
-        (record.unprovedSince, record.drainedSince) = (unfenceable.since, drained.since)
-    }
+    private var drained: ConditionTimer = ConditionTimer()
 
     mutating func observe(_ context: DecisionContext) {
         let (local, now) = (context.local, context.now)

@@ -2,17 +2,17 @@ import HealthModel
 
 /// Spaces out the attempts of an action that fails, and raises an alarm when it keeps failing.
 struct RetrySchedule: Equatable, Sendable {
+    private struct Streak: Equatable {
+        let since: MonotonicInstant
+        let last: MonotonicInstant
+        let message: String
+    }
+
     /// Failures further apart than this are unrelated.
     private static let streakGap: Duration = .seconds(120)
 
-    private var notBefore: [String: MonotonicInstant]
-    private var streaks: [String: EngineCheckpoint.Failure]
-
-    init(_ record: EngineCheckpoint) { (notBefore, streaks) = (record.retryAfter, record.failing ?? [:]) }
-
-    func save(to record: inout EngineCheckpoint) {
-        (record.retryAfter, record.failing) = (notBefore, streaks.nilIfEmpty)
-    }
+    private var notBefore: [String: MonotonicInstant] = [:]
+    private var streaks: [String: Streak] = [:]
 
     /// nil if the action may be attempted now.
     func nextAttempt(of kind: Action.Kind, at now: MonotonicInstant) -> MonotonicInstant? {
@@ -47,7 +47,7 @@ struct RetrySchedule: Equatable, Sendable {
         streaks[key] = .init(since: streak(key, at: now)?.since ?? now, last: now, message: result.outcome.message)
     }
 
-    private func streak(_ key: String, at now: MonotonicInstant) -> EngineCheckpoint.Failure? {
+    private func streak(_ key: String, at now: MonotonicInstant) -> Streak? {
         streaks[key].flatMap { $0.last.age(at: now) < Self.streakGap ? $0 : nil }
     }
 
@@ -62,7 +62,6 @@ struct RetrySchedule: Equatable, Sendable {
         return .seconds(2 + (result.input.view.map { view in view.peers.count { $0.name < view.localNode } } ?? 0))
     }
 
-    /// Stored in checkpoints.
     private static func key(_ kind: Action.Kind) -> String {
         switch kind {
         case .announce: "announce"

@@ -20,9 +20,9 @@ struct UptimeLog: Equatable, Sendable {
 
     private var last: DecisionState.Uptime?
 
-    init(_ record: EngineCheckpoint) { last = record.state.seen }
+    init(_ state: DecisionState) { last = state.seen }
 
-    func save(to record: inout EngineCheckpoint) { record.state.seen = last }
+    func save(to state: inout DecisionState) { state.seen = last }
 
     /// - Returns: the reboot since the last call, if there was one.
     mutating func advance(_ input: DecisionInput, hasStamps: Bool) -> Reboot? {

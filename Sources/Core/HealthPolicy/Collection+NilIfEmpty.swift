@@ -1,0 +1,3 @@
+extension Collection {
+    var nilIfEmpty: Self? { isEmpty ? nil : self }
+}
