@@ -1,4 +1,4 @@
-# The commands of this repository; `make help` lists them. Each can be run again.
+# The commands of this repository; `make help` lists the everyday ones. Each can be run again.
 SHELL := lab/tools/make-shell
 .DEFAULT_GOAL := help
 # What is built needs the packages that are installed before it.
@@ -58,8 +58,17 @@ SEEDS ?= 1000
 WITH_LAB = if [ -e "/run/netns/$${FOREWARN_LAB_PREFIX:-fwlab}-sw" ]; then echo "a lab is up already; run: lab/lab down" >&2; exit 1; fi; \
 	trap 'lab/lab down' EXIT; trap 'exit 130' INT TERM;
 
-help: ## this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
+# What `make help` shows, in this order.
+EVERYDAY := demo check test test-full lint format build deb rpm image bench release-check clean
+DESCRIBE := awk -F ':.*\#\# ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
+
+help:
+	@for target in $(EVERYDAY) help-all; do grep "^$$target:.*## " Makefile; done | $(DESCRIBE)
+
+.PHONY: help-all
+help-all: help ## also the single suites, measurements and build steps
+	@echo
+	@grep -E '^[a-z0-9-]+:.*## ' Makefile | grep -v $(patsubst %,-e '^%:',$(EVERYDAY) help-all) | $(DESCRIBE)
 
 packages: ## install the Debian packages that the build and the lab lack (as root)
 	@lab/tools/install-packages
