@@ -3,10 +3,6 @@ internal import HealthModel
 /// How one operation of a primitive is configured.
 struct OperationSettings {
     private static let defaultTimeout: Duration = .seconds(20)
-    private static let units: [String: Int] = [
-        "": 1000, "s": 1000, "sec": 1000, "ms": 1, "msec": 1, "m": 60_000, "min": 60_000, "h": 3_600_000,
-        "hr": 3_600_000,
-    ]
 
     let definition: XMLTree?
     private let operation: String
@@ -18,7 +14,9 @@ struct OperationSettings {
         definition = primitive.children("operations").flatMap(\.children).first { $0["name"] == operation }
     }
 
-    var timeout: Duration { value("timeout").flatMap(Self.duration) ?? Self.defaultTimeout }
+    var timeout: Duration {
+        value("timeout").flatMap(ClusterTime.duration).flatMap { $0 > .zero ? $0 : nil } ?? Self.defaultTimeout
+    }
 
     func value(_ name: String) -> String? {
         let rules: RuleContext = RuleContext(resource: primitive, operation: operation)
@@ -53,19 +51,5 @@ struct OperationSettings {
 
     private static func modify(_ element: XMLTree) -> String {
         "cibadmin --modify --scope resources --xml-text \(element.serialised.shellWord)"
-    }
-
-    /// "90", "10min" or "PT1H30M"; nil for anything else, and for zero.
-    static func duration(_ text: String) -> Duration? {
-        var rest: Substring = text.lowercased().filter { $0 != " " }.trimmingPrefix("pt")
-        var total: Duration = .zero
-        while !rest.isEmpty {
-            let digits: Substring = rest.prefix(while: \.isNumber)
-            let unit: Substring = rest[digits.endIndex...].prefix { !$0.isNumber }
-            guard let count = Int32(digits), let length = units[String(unit)] else { return nil }
-            total += .milliseconds(Int(count) * length)
-            rest = rest[unit.endIndex...]
-        }
-        return total > .zero ? total : nil
     }
 }

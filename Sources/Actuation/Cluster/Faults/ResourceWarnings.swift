@@ -40,7 +40,7 @@ package struct ResourceWarnings {
             !monitors.contains(where: { Self.isPromotedRole($0["role"]) })
         else { return [] }
         // Pacemaker tells two monitors apart by their interval.
-        let taken: [Duration] = monitors.compactMap { $0["interval"].flatMap(OperationSettings.duration) }
+        let taken: [Duration] = monitors.compactMap { $0["interval"].flatMap(ClusterTime.interval) }
         let interval: Int = (10...).first { !taken.contains(.seconds($0)) } ?? 10
         let command: String = OperationSettings("monitor", of: primitive, in: cib).command(
             adding: [("interval", "\(interval)s"), ("timeout", "60s"), ("role", cib.promotedRole)], "promoted")

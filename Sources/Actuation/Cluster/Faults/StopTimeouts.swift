@@ -23,7 +23,7 @@ package struct StopTimeouts: Sendable {
                 continue
             }
             advice[agent] = metadata.child("actions")?.children.first { $0["name"] == "stop" }?["timeout"]
-                .flatMap(OperationSettings.duration)
+                .flatMap(ClusterTime.duration)
         }
     }
 

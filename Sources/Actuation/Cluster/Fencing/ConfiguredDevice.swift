@@ -47,7 +47,7 @@ package struct ConfiguredDevice: Sendable {
         kind = FenceAgentKind(type: type)
         needsUnfencing = CIBReading.meta("provides", of: primitive)?.lowercased() == "unfencing"
         hasRecurringMonitor = primitive.descendants("op").contains {
-            $0["name"] == "monitor" && ClusterTime.duration($0["interval"] ?? "0") != .zero
+            $0["name"] == "monitor" && ClusterTime.interval($0["interval"] ?? "0") != .zero
                 && PacemakerBoolean.holds($0["enabled"] ?? "true")
         }
         if type == "fence_forewarn", let time = CIBReading.meta("forewarn-power-off-ms", of: primitive) {
@@ -231,7 +231,7 @@ package struct ConfiguredDevice: Sendable {
         for word in words("pcmk_delay_base", "; \t") {
             let parts: [Substring] = word.split(separator: ":", maxSplits: 1)
             if parts.count == 1 || parts.first?.lowercased() == node.lowercased() {
-                let base: Duration = parts.last.flatMap { ClusterTime.duration(String($0)) } ?? .zero
+                let base: Duration = parts.last.flatMap { ClusterTime.interval(String($0)) } ?? .zero
                 return randomDelay > .zero ? min(base, randomDelay) : base
             }
         }
@@ -239,5 +239,5 @@ package struct ConfiguredDevice: Sendable {
     }
 
     /// Up to which Pacemaker draws a delay by chance, for any node.
-    package var randomDelay: Duration { text("pcmk_delay_max").flatMap { ClusterTime.duration($0) } ?? .zero }
+    package var randomDelay: Duration { text("pcmk_delay_max").flatMap { ClusterTime.interval($0) } ?? .zero }
 }

@@ -41,10 +41,10 @@ package struct FencingConfiguration: Sendable {
     }
 
     package var timeout: Duration {
-        FencingOption.timeout.value(in: cib.options).flatMap(ClusterTime.duration) ?? .seconds(60)
+        FencingOption.timeout.value(in: cib.options).flatMap(ClusterTime.interval) ?? .seconds(60)
     }
 
-    package var priorityDelay: Duration { cib.options["priority-fencing-delay"].flatMap(ClusterTime.duration) ?? .zero }
+    package var priorityDelay: Duration { cib.options["priority-fencing-delay"].flatMap(ClusterTime.interval) ?? .zero }
 
     /// sbd sets `have-watchdog` where it runs.
     package var runsSBD: Bool { PacemakerBoolean.holds(cib.options["have-watchdog"]) }
