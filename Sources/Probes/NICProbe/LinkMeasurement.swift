@@ -1,5 +1,6 @@
 internal import HealthModel
 internal import LinuxAccess
+internal import ReportFormats
 
 /// Makes the measurement of one link.
 struct LinkMeasurement {
@@ -106,6 +107,8 @@ struct LinkMeasurement {
 
     private var counters: [Quantity] {
         var found: [QuantityName: UInt64] = CounterName.normalise(details.counters)
+        // The kernel counts the packets of every link. A driver's count can include those of the port's other functions.
+        (found[.receivedPackets], found[.transmittedPackets]) = (nil, nil)
         func count(_ name: QuantityName, _ value: UInt64?) {
             guard let value else { return }
             found[name] = max(found[name] ?? 0, value)
