@@ -158,7 +158,7 @@ let package = Package(
             swiftSettings: strict),
         .target(
             name: "MemoryProbe",
-            dependencies: ["CSQLite", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
+            dependencies: ["CSQLite", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"],
             swiftSettings: strict),
         .target(
             name: "SystemProbe", dependencies: ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],

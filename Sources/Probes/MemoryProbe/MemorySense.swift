@@ -2,6 +2,7 @@ internal import DeviceEvents
 internal import HealthModel
 internal import LinuxAccess
 package import ProbeRuntime
+internal import ReportFormats
 
 /// Errors of memory, processors and PCI Express as the kernel counts them, and rasdaemon's record. Needs no right.
 ///
@@ -12,7 +13,7 @@ package actor MemorySense: Sense {
     private let executor = QueueExecutor(label: "forewarn.memory")
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
-    private let controllers: MemoryControllers
+    private let sys: String
     private let pci: PCIErrors
     private let throttling: ProcessorThrottling
     private let checks: MachineChecks
@@ -33,7 +34,7 @@ package actor MemorySense: Sense {
     package init(_ configuration: MemoryConfiguration = MemoryConfiguration(), isolation: DeviceIsolation? = nil) {
         self.isolation = isolation
         source = "\(configuration.sys)/devices/system/edac"
-        controllers = MemoryControllers(sys: configuration.sys)
+        sys = configuration.sys
         pci = PCIErrors(sys: configuration.sys)
         throttling = ProcessorThrottling(sys: configuration.sys)
         checks = MachineChecks(sys: configuration.sys, proc: configuration.proc)
@@ -53,9 +54,9 @@ package actor MemorySense: Sense {
         if case .devices(let names) = request {
             isSweep = false
             measurements = known.filter { names.contains($0.address) }.compactMap { $0.read() }
-            if names.contains(where: { !$0.contains(":") }) { measurements += controllers.read() }
+            if names.contains(where: { !$0.contains(":") }) { measurements += MemoryControllers.read(sys: sys) }
         } else {
-            measurements = controllers.read() + known.compactMap { $0.read() }
+            measurements = MemoryControllers.read(sys: sys) + known.compactMap { $0.read() }
             measurements += ProcessorThrottling.read(processors)
             if let checks = checks.read() { measurements.append(checks) }
             if let record = await readRecord(isSweep: request == .sweep, &outcome) { measurements.append(record) }

@@ -1,13 +1,12 @@
 import HealthModel
 import HealthTestKit
 import LinuxAccess
+import ReportFormats
 import Testing
-
-@testable import MemoryProbe
 
 @Suite struct MemoryControllersTests {
     private func read(_ tree: MemoryTree) -> [String: Measurement] {
-        let measurements = MemoryControllers(sys: "\(tree.tree.root)/sys").read()
+        let measurements = MemoryControllers.read(sys: "\(tree.tree.root)/sys")
         return Dictionary(uniqueKeysWithValues: measurements.map { ($0.component.id, $0) })
     }
 

@@ -1,5 +1,4 @@
 package import HealthModel
-package import LinuxAccess
 
 /// A measurement in the making, from files that may be missing, unreadable or nonsense. What is not there is left out;
 /// what is there and cannot be believed decides the condition: it is never taken for zero.

@@ -1,40 +1,41 @@
-internal import HealthModel
+package import HealthModel
 internal import LinuxAccess
-internal import ProbeRuntime
 
 /// Corrected and uncorrected errors by memory module, and those that a controller could not place.
 ///
 /// Source: Documentation/driver-api/edac.rst, Documentation/admin-guide/ras.rst.
-struct MemoryControllers {
-    let root: String
+package struct MemoryControllers {
     /// More than any machine has: a guard against a tree gone mad.
     static let limit = 1024
 
-    init(sys: String) {
-        root = "\(sys)/devices/system/edac/mc"
+    /// The files of the running kernel, or saved ones.
+    let count: (String) -> KernelAnswer<UInt64>
+    let line: (String) -> String?
+    let names: (String) -> [String]
+
+    package static func read(sys: String) -> [Measurement] {
+        let root: String = "\(sys)/devices/system/edac/mc"
+        let live: MemoryControllers = MemoryControllers(
+            count: KernelFile.count, line: { KernelFile.line($0) }, names: { (try? KernelFile.names(in: $0)) ?? [] })
+        return live.numbered("mc", in: root).flatMap { live.controller($0.name, at: "\(root)/\($0.name)") }
     }
 
-    func read() -> [Measurement] {
-        numbered("mc", in: root).flatMap { controller($0.name, number: $0.index) }
-    }
-
-    private func controller(_ name: String, number: Int) -> [Measurement] {
-        let path = "\(root)/\(name)"
+    func controller(_ name: String, at path: String) -> [Measurement] {
         // The totals first: what is counted between the two reads is then missing from the rest, not invented in it.
         let total = (
-            corrected: KernelFile.count("\(path)/ce_count"), uncorrected: KernelFile.count("\(path)/ue_count")
+            corrected: count("\(path)/ce_count"), uncorrected: count("\(path)/ue_count")
         )
         var parts = modules(path, controller: name)
         if parts.isEmpty { parts = rows(path, controller: name) }
 
-        let kind = KernelFile.line("\(path)/mc_name") ?? "memory controller"
+        let kind = line("\(path)/mc_name") ?? "controller"
         var draft = MeasurementDraft(
             Component(kind: .memory, id: name, name: "\(kind) \(name)"), identity: ["controller": kind])
         add(
-            .correctedErrors, total: total.corrected, unplaced: KernelFile.count("\(path)/ce_noinfo_count"), parts,
+            .correctedErrors, total: total.corrected, unplaced: count("\(path)/ce_noinfo_count"), parts,
             to: &draft)
         add(
-            .uncorrectedErrors, total: total.uncorrected, unplaced: KernelFile.count("\(path)/ue_noinfo_count"), parts,
+            .uncorrectedErrors, total: total.uncorrected, unplaced: count("\(path)/ue_noinfo_count"), parts,
             to: &draft)
         return [draft.finished(otherwise: "\(path) has no error counters; see whether its driver is loaded.")] + parts
     }
@@ -59,15 +60,15 @@ struct MemoryControllers {
         (numbered("dimm", in: path) + numbered("rank", in: path)).compactMap { entry in
             let directory = "\(path)/\(entry.name)"
             // An empty slot has a directory with some drivers.
-            if KernelFile.count("\(directory)/size").value == 0 { return nil }
-            let label = KernelFile.line("\(directory)/dimm_label")
+            if count("\(directory)/size").value == 0 { return nil }
+            let label = line("\(directory)/dimm_label")
             var identity: [String: String] = [:]
             identity["label"] = label
-            identity["location"] = KernelFile.line("\(directory)/dimm_location")
-            identity["type"] = KernelFile.line("\(directory)/dimm_mem_type")
-            identity["mode"] = KernelFile.line("\(directory)/dimm_edac_mode")
-            let corrected = KernelFile.count("\(directory)/dimm_ce_count")
-            let uncorrected = KernelFile.count("\(directory)/dimm_ue_count")
+            identity["location"] = line("\(directory)/dimm_location")
+            identity["type"] = line("\(directory)/dimm_mem_type")
+            identity["mode"] = line("\(directory)/dimm_edac_mode")
+            let corrected = count("\(directory)/dimm_ce_count")
+            let uncorrected = count("\(directory)/dimm_ue_count")
             // Before Linux 4.7 a module had no counters; its row has.
             if case .absent = corrected, case .absent = uncorrected { return nil }
             var draft = MeasurementDraft(
@@ -86,8 +87,8 @@ struct MemoryControllers {
         numbered("csrow", in: path).flatMap { row -> [Measurement] in
             let directory = "\(path)/\(row.name)"
             // The row's own counts before those of its channels, as with the controller.
-            let corrected = KernelFile.count("\(directory)/ce_count")
-            let uncorrected = KernelFile.count("\(directory)/ue_count")
+            let corrected = count("\(directory)/ce_count")
+            let uncorrected = count("\(directory)/ue_count")
             let channels = (0..<16).compactMap { channel(of: directory, "\(controller)/\(row.name)", $0) }
             let labels = channels.compactMap { $0.identity["label"] }
             var draft = MeasurementDraft(
@@ -101,22 +102,21 @@ struct MemoryControllers {
     }
 
     private func channel(of directory: String, _ row: String, _ number: Int) -> Measurement? {
-        let corrected = KernelFile.count("\(directory)/ch\(number)_ce_count")
+        let corrected = count("\(directory)/ch\(number)_ce_count")
         if case .absent = corrected { return nil }
-        let label = KernelFile.line("\(directory)/ch\(number)_dimm_label")
+        let label = line("\(directory)/ch\(number)_dimm_label")
         var draft = MeasurementDraft(
             Component(
                 kind: .memory, id: "\(row)/ch\(number)",
                 name: label ?? "\(row.replacing("/", with: " ")) channel \(number)"))
         draft.measurement.identity["label"] = label
         draft.add(.correctedErrors, corrected)
-        draft.add(.uncorrectedErrors, KernelFile.count("\(directory)/ch\(number)_ue_count"))
+        draft.add(.uncorrectedErrors, count("\(directory)/ch\(number)_ue_count"))
         return draft.measurement
     }
 
     private func numbered(_ prefix: String, in directory: String) -> [(name: String, index: Int)] {
-        let names = (try? KernelFile.names(in: directory)) ?? []
-        let numbered = names.compactMap { name -> (name: String, index: Int)? in
+        let numbered = names(directory).compactMap { name -> (name: String, index: Int)? in
             KernelText.index(of: name, after: prefix).map { (name: name, index: $0) }
         }
         return Array(numbered.sorted { $0.index < $1.index }.prefix(MemoryControllers.limit))
