@@ -94,7 +94,8 @@ package struct Explanation: Sendable {
         }
         guard time >= begins else {
             return .refused(
-                "The journal of \(localNode) begins at \(WallText.utc(begins)), after the requested time")
+                "The journal of \(localNode) begins at \(CivilDate.text(Int64(exactly: begins.rounded(.down)) ?? 0)) UTC, after the requested time"
+            )
         }
         var document = past.document(node: localNode, begins: begins)
         if let other {

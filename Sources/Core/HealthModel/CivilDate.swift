@@ -1,39 +1,34 @@
-/// Conversion between Gregorian dates and days since 1970-01-01, for the years 1970 to 9999.
-package enum CivilDate {
-    /// nil if the calendar has no such day.
-    package static func days(year: Int, month: Int, day: Int) -> Int? {
-        guard (1970...9999).contains(year), (1...12).contains(month), day >= 1,
-            day <= start(year, month + 1) - start(year, month)
-        else { return nil }
-        return start(year, month) + day - 1
-    }
+// Only functions that do no I/O and read no clock.
+internal import func Glibc.gmtime_r
+internal import func Glibc.strftime
+internal import func Glibc.timegm
+internal import struct Glibc.tm
 
-    /// Days outside the supported years give the first or last supported day.
-    package static func date(days: Int) -> (year: Int, month: Int, day: Int) {
-        let days: Int = min(max(days, 0), start(10_000, 1) - 1)
-        var year: Int = 1970 + days / 366
-        while start(year + 1, 1) <= days { year += 1 }
-        let month: Int = (1...12).count { start(year, $0) <= days }
-        return (year, month, days - start(year, month) + 1)
+/// Dates in UTC, for the years 1970 to 9999.
+package enum CivilDate {
+    private static let lastSecond: Int64 = 253_402_300_799
+
+    /// Days since 1970-01-01; nil if the calendar has no such day.
+    package static func days(year: Int, month: Int, day: Int) -> Int? {
+        guard (1970...9999).contains(year), (1...12).contains(month), (1...31).contains(day) else { return nil }
+        var parts: tm = tm()
+        (parts.tm_year, parts.tm_mon, parts.tm_mday) = (Int32(year - 1900), Int32(month - 1), Int32(day))
+        let seconds: Int = timegm(&parts)
+        // timegm(3) turns 30 February into a day of March.
+        return parts.tm_mday == day ? seconds / 86_400 : nil
     }
 
     /// "2026-01-31 12:00:05", from seconds since 1970.
-    package static func text(_ time: Int64) -> String {
-        let seconds: Int = Int(max(0, time))
-        let (year, month, day): (Int, Int, Int) = date(days: seconds / 86_400)
-        func padded(_ numbers: [Int], _ separator: String) -> String {
-            numbers.map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: separator)
+    package static func text(_ time: Int64) -> String { text(time, format: "%F %T") }
+
+    /// - Parameter format: of strftime(3). A time outside the supported years gives the first or last second.
+    package static func text(_ time: Int64, format: String) -> String {
+        var (seconds, parts): (Int, tm) = (Int(min(max(0, time), lastSecond)), tm())
+        gmtime_r(&seconds, &parts)
+        return String(unsafeUninitializedCapacity: 64) { buffer in
+            buffer.withMemoryRebound(to: CChar.self) { text in
+                text.baseAddress.map { strftime($0, text.count, format, &parts) } ?? 0
+            }
         }
-        return padded([year, month, day], "-") + " "
-            + padded([seconds / 3600 % 24, seconds / 60 % 60, seconds % 60], ":")
-    }
-
-    private static let daysBeforeMonth: [Int] = [0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334, 365]
-
-    /// The first day of a month; month 13 is the end of the year.
-    private static func start(_ year: Int, _ month: Int) -> Int {
-        func leapDays(through year: Int) -> Int { year / 4 - year / 100 + year / 400 }
-        return (year - 1970) * 365 + daysBeforeMonth[month - 1] + leapDays(through: month > 2 ? year : year - 1)
-            - leapDays(through: 1969)
     }
 }

@@ -6,7 +6,7 @@
 
 #define FUNCTIONS(X) \
     X(global_init) X(easy_init) X(easy_cleanup) X(easy_reset) X(easy_setopt) X(easy_perform) X(easy_getinfo) \
-    X(easy_strerror) X(slist_append) X(slist_free_all) X(version_info)
+    X(easy_strerror) X(slist_append) X(slist_free_all) X(version_info) X(getdate)
 
 #define DECLARE(name) __typeof__(curl_##name) *name;
 static struct { FUNCTIONS(DECLARE) } library;
@@ -20,11 +20,15 @@ static void load(void) {
     is_loaded = library.global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK;
 }
 
-void *ccurl_open(void) {
+static bool is_available(void) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, load);
-    return is_loaded ? library.easy_init() : NULL;
+    return is_loaded;
 }
+
+time_t ccurl_date(const char *text) { return is_available() ? library.getdate(text, NULL) : -1; }
+
+void *ccurl_open(void) { return is_available() ? library.easy_init() : NULL; }
 
 bool ccurl_supports(const char *protocol) {
     const char *const *name = library.version_info(CURLVERSION_FIRST)->protocols;

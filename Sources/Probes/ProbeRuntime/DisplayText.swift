@@ -3,15 +3,6 @@ internal import LinuxAccess
 
 /// Times and numbers as a person reads them.
 package enum DisplayText {
-    /// "2026-01-31 23:59:59", by the proleptic Gregorian calendar.
-    package static func utc(_ seconds: Int64) -> String {
-        let (year, month, day) = CivilDate.date(days: Int(seconds / 86400))
-        let clock = Int(seconds % 86400)
-        func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
-        return "\(year)-\(two(month))-\(two(day))"
-            + " \(two(clock / 3600)):\(two(clock / 60 % 60)):\(two(clock % 60))"
-    }
-
     /// Up to two decimals, without trailing zeros.
     package static func number(_ value: Double) -> String {
         guard value.magnitude < 1e15 else { return "\(value)" }
@@ -29,7 +20,7 @@ package enum DisplayText {
     }
 
     /// The time of day, "2026-01-31 23:59:59" (UTC).
-    package static func now() -> String { utc(Int64(WallClock.now())) }
+    package static func now() -> String { CivilDate.text(Int64(WallClock.now())) }
 
     /// What a device, a file or the kernel says, fit for a terminal.
     package static func clean(_ text: String) -> String { Printable.clean(text) }

@@ -59,7 +59,7 @@ extension ProbeReport {
 
     private static func row(_ entry: SELEntry) -> [String] {
         [
-            String(entry.recordID), entry.timestamp.map(DisplayText.utc) ?? "-", entry.component.name,
+            String(entry.recordID), entry.timestamp.map(CivilDate.text) ?? "-", entry.component.name,
             entry.direction?.rawValue ?? "-", entry.state.rawValue, entry.event,
         ]
     }

@@ -20,6 +20,7 @@ extension AssessorBench {
         ("fan*", "FAN 1", true), ("FAN", "FAN 1", false), ("*1", "FAN 11", true), ("*1", "FAN 12", false),
         ("FAN ?", "FAN 12", false), ("FAN[4-6A]", "FAN5", true), ("FAN[!4-6]", "FAN5", false), ("a[", "A[", true),
         ("DIMM [A1]", "DIMM [A1]", true), ("[9-1]", "5", false), ("3.3V", "3x3V", false), ("*a*b*", "xaxxb", true),
+        ("L?fter*", "LÜFTER 1", true), ("a\\*", "a\\b", true), ("*", ".a/b", true),
     ])
     func glob(pattern: String, name: String, matches: Bool) { #expect(NamePattern(pattern).matches(name) == matches) }
 

@@ -38,7 +38,17 @@ import Testing
 
     @Test func modelAndPolicyImportTheStandardLibraryOnly() throws {
         let tree = try SourceTree.read("Sources")
-        #expect(tree.imports(of: "HealthModel").isEmpty)
+        #expect(tree.imports(of: "HealthModel") == ["Glibc"])
+        // Single declarations for dates and globs, so that no I/O or clock is within reach.
+        let lines: [Substring] = tree.files.filter { $0.target == "HealthModel" }.flatMap(\.lines)
+        let imported: [Substring] = lines.filter { !SourceTree.File.imports(in: [$0]).isEmpty }.compactMap {
+            $0.split(separator: ".").last
+        }
+        #expect(
+            Set(imported) == [
+                "gmtime_r", "strftime", "timegm", "tm", "fnmatch", "FNM_NOESCAPE", "newlocale", "uselocale", "locale_t",
+                "LC_CTYPE_MASK",
+            ])
         #expect(tree.imports(of: "HealthAssessment") == ["HealthModel"])
         #expect(tree.imports(of: "HealthPolicy") == ["HealthAssessment", "HealthModel"])
         #expect(!tree.modules(reachedFrom: "PartRecords").contains("HealthPolicy"))

@@ -70,18 +70,6 @@ struct PrettyReportTests {
         #expect(DisplayText.number(value) == text)
     }
 
-    @Test(
-        "dates",
-        arguments: zip(
-            [Int64(0), 951_782_399, 951_782_400, 1_709_251_199, 4_107_542_399],
-            [
-                "1970-01-01 00:00:00", "2000-02-28 23:59:59", "2000-02-29 00:00:00", "2024-02-29 23:59:59",
-                "2100-02-28 23:59:59",
-            ]))
-    func dates(seconds: Int64, text: String) {
-        #expect(DisplayText.utc(seconds) == text)
-    }
-
     @Test("what was measured is one table, a component's name once, and nothing of a device reaches the terminal raw")
     func measurements() {
         let drive = Measurement(

@@ -1,3 +1,4 @@
+internal import FoundationEssentials
 internal import HealthModel
 
 /// The fencer's record of one node (`stonith_admin --history`).
@@ -61,23 +62,10 @@ struct FenceHistory: Equatable {
 
     /// "2026-11-22 21:28:14Z", also with fractions of a second and with an offset "+01:00"; nil for anything else.
     static func seconds(of text: String) -> Int64? {
-        let words = text.split(separator: " ", maxSplits: 1)
-        guard words.count == 2 else { return nil }
-        let date = words[0].split(separator: "-").compactMap { Int($0) }
-        let clock = words[1].prefix(8).split(separator: ":").compactMap { Int64($0) }
-        guard date.count == 3, clock.count == 3, let days = CivilDate.days(year: date[0], month: date[1], day: date[2])
-        else {
+        let words: [Substring] = text.split(separator: " ")
+        guard words.count >= 2, let date = try? Date("\(words[0])T\(words[1...].joined())", strategy: .iso8601) else {
             return nil
         }
-        guard let offset = offset(of: words[1].dropFirst(8).drop { $0 == "." || $0.isNumber }) else { return nil }
-        return Int64(days) * 86_400 + clock[0] * 3_600 + clock[1] * 60 + clock[2] - offset
-    }
-
-    private static func offset(of text: Substring) -> Int64? {
-        let trimmed = text.filter { $0 != " " }
-        if trimmed == "Z" { return 0 }
-        let parts = trimmed.dropFirst().split(separator: ":").compactMap { UInt8($0) }
-        guard parts.count == 2, let sign = trimmed.first, sign == "+" || sign == "-" else { return nil }
-        return (Int64(parts[0]) * 3_600 + Int64(parts[1]) * 60) * (sign == "-" ? -1 : 1)
+        return Int64(date.timeIntervalSince1970)
     }
 }

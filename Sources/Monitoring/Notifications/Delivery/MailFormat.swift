@@ -1,12 +1,12 @@
 internal import FoundationEssentials
-internal import Glibc
+internal import HealthModel
 
 /// A message as plain-text mail (RFC 5322, RFC 2045).
 enum MailFormat {
     static func bytes(_ message: Message, from: String, to: [String], at time: Int64) -> [UInt8] {
         let body: Data = Data((message.text + "\n").replacing("\n", with: "\r\n").utf8)
         var lines: [String] = [
-            "Date: \(date(time))",
+            "Date: \(CivilDate.text(time, format: "%a, %d %b %Y %T +0000"))",
             "From: Forewarn <\(from)>",
             "To: \(to.joined(separator: ",\r\n "))",
             "Subject: \(headerWords(message.title).joined(separator: "\r\n "))",
@@ -39,14 +39,5 @@ enum MailFormat {
             chunks[chunks.count - 1] += scalar.utf8
         }
         return chunks.map { "=?UTF-8?B?\(Data($0).base64EncodedString())?=" }
-    }
-
-    private static func date(_ time: Int64) -> String {
-        var seconds: time_t = time_t(time)
-        var parts: tm = tm()
-        gmtime_r(&seconds, &parts)
-        var buffer: [UInt8] = [UInt8](repeating: 0, count: 64)
-        let count: Int = strftime(&buffer, buffer.count, "%a, %d %b %Y %H:%M:%S +0000", &parts)
-        return String(decoding: buffer.prefix(count), as: UTF8.self)
     }
 }

@@ -12,7 +12,10 @@ typedef size_t (*ccurl_data_callback)(char *_Nonnull data, size_t size, size_t c
 typedef int (*ccurl_debug_callback)(
     void *_Nullable handle, curl_infotype type, char *_Nullable data, size_t size, void *_Nonnull context);
 
-/* NULL if libcurl cannot be loaded. The other functions may be called only after this has succeeded. */
+/* curl_getdate(3); -1 also if libcurl cannot be loaded. */
+time_t ccurl_date(const char *_Nonnull text);
+
+/* NULL if libcurl cannot be loaded. The functions below may be called only after this has succeeded. */
 void *_Nullable ccurl_open(void);
 /* Whether it was built with this URL scheme. */
 bool ccurl_supports(const char *_Nonnull protocol);
