@@ -189,7 +189,7 @@ let package = Package(
         .target(
             name: "AgentAPI",
             dependencies: [
-                "HealthModel", "TerminalText", .product(name: "NIOCore", package: "swift-nio"),
+                "HealthModel", "LinuxAccess", "TerminalText", .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"), .product(name: "NIOHTTP1", package: "swift-nio"),
             ],
             swiftSettings: strict),

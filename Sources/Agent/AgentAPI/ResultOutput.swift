@@ -1,4 +1,5 @@
 internal import Glibc
+internal import LinuxAccess
 internal import Synchronization
 
 /// The result of a program, on standard output: one that could not be written whole is a failure.
@@ -18,7 +19,12 @@ package final class ResultOutput: Sendable {
     /// After a line that could not be written there is no other one: what comes out is the beginning of the result.
     package func line(_ text: String) {
         trouble.withLock { trouble in
-            if trouble == nil { trouble = StandardStream.write(text, to: descriptor) }
+            guard trouble == nil else { return }
+            do throws(SystemCallError) {
+                if try !ResultLine.write(text, to: descriptor) { trouble = EPIPE }
+            } catch {
+                trouble = error.errno
+            }
         }
     }
 

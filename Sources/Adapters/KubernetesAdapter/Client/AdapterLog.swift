@@ -6,7 +6,7 @@ struct AdapterLog {
     private var lastError: (any Error)?
 
     static func write(_ text: String) {
-        try? ResultLine.write("\(KubeTime.text(Int64(WallClock.now()))) \(Printable.clean(text, limit: 2048))")
+        _ = try? ResultLine.write("\(KubeTime.text(Int64(WallClock.now()))) \(Printable.clean(text, limit: 2048))")
     }
 
     mutating func failed(_ error: any Error) {
