@@ -32,4 +32,21 @@ package enum DurationText {
         }
         return "\(Int64(duration / .milliseconds(1)))ms"
     }
+
+    /// An approximate time in a sentence: "1.5 s", "90 s", "12 min", "5 h", "3 d".
+    ///
+    /// - Parameter roundingUp: for a wait, so that the time named is enough.
+    package static func words(_ duration: Duration, roundingUp: Bool = false) -> String {
+        func count(_ length: Int64) -> Int64 {
+            let (whole, rest): (Int64, Int64) = duration.wholeMilliseconds.quotientAndRemainder(dividingBy: length)
+            return whole + (roundingUp && rest > 0 ? 1 : 0)
+        }
+        return switch duration {
+        case ..<Duration.seconds(10): "\(count(100) / 10).\(count(100) % 10) s"
+        case ..<Duration.seconds(120): "\(count(1000)) s"
+        case ..<Duration.seconds(7200): "\(count(60_000)) min"
+        case ..<(day * 2): "\(count(3_600_000)) h"
+        default: "\(count(86_400_000)) d"
+        }
+    }
 }

@@ -14,11 +14,6 @@ package enum DisplayText {
         return "\(sign)\(whole).\(digits)"
     }
 
-    /// "1.5 s".
-    package static func seconds(_ duration: Duration) -> String {
-        number(Double(duration.components.seconds) + Double(duration.components.attoseconds) / 1e18) + " s"
-    }
-
     /// The time of day, "2026-01-31 23:59:59" (UTC).
     package static func now() -> String { CivilDate.text(Int64(WallClock.now())) }
 

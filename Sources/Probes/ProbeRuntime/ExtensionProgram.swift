@@ -1,3 +1,4 @@
+internal import HealthModel
 internal import LinuxAccess
 
 /// One executable of somebody else's in the directory of extensions.
@@ -15,9 +16,6 @@ package struct ExtensionProgram: Hashable, Sendable {
     static let limit = 32
     /// What goes before the settings, in a line of its own near the beginning of the file.
     private static let mark = "forewarn-probe:"
-    private static let units: [(suffix: String, unit: Duration)] = [
-        ("ms", .milliseconds(1)), ("s", .seconds(1)), ("m", .seconds(60)), ("h", .seconds(3600)),
-    ]
 
     /// The programs of a directory, by name, and a sentence for each file that is none.
     ///
@@ -62,21 +60,14 @@ package struct ExtensionProgram: Hashable, Sendable {
             guard let mark = words.firstIndex(where: { $0.hasSuffix(mark) }), mark <= 1 else { continue }
             for word in words[(mark + 1)...] {
                 let parts = word.split(separator: "=", maxSplits: 1)
-                guard parts.count == 2, let duration = duration(parts[1]) else { continue }
+                guard parts.count == 2, let duration = DurationText.parse(String(parts[1])), duration > .zero else {
+                    continue
+                }
                 settings[String(parts[0])] = duration
             }
             return settings
         }
         return settings
-    }
-
-    /// "500ms", "15s", "10m", "24h".
-    private static func duration(_ text: Substring) -> Duration? {
-        let digits = text.prefix { $0.isASCII && $0.isNumber }
-        guard (1...6).contains(digits.count), let number = Int(digits), number > 0,
-            let unit = units.first(where: { $0.suffix == text.dropFirst(digits.count) })
-        else { return nil }
-        return unit.unit * number
     }
 
     private static func isName(_ name: String) -> Bool {

@@ -37,7 +37,7 @@ package struct ExtensionSense: Sense {
         case .failed(let sentence): return failed("extension-failed", sentence)
         case .silent(let isStuck):
             let end = isStuck ? " It cannot even be killed." : ""
-            return failed("timeout", "It did not end within \(DisplayText.seconds(program.deadline)).\(end)")
+            return failed("timeout", "It did not end within \(DurationText.format(program.deadline)).\(end)")
         case .stillStuck:
             return failed("timeout", "An earlier run of it still hangs in the kernel; no second one is begun.")
         }

@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// Reads in a process of its own, started from this program for one read, so that a device that hangs in the kernel
 /// costs that process and nothing else. One that cannot be killed is abandoned and counted; while it lives, no second one
 /// is started for the same device.
@@ -29,7 +31,7 @@ package enum IsolatedAnswer: Equatable, Sendable {
         case .silent(let isStuck):
             let end = isStuck ? ", and its read hangs in the kernel." : "."
             return .failure(
-                DeviceSilence(sentence: "\(name) did not answer within \(DisplayText.seconds(deadline))\(end)"))
+                DeviceSilence(sentence: "\(name) did not answer within \(DurationText.format(deadline))\(end)"))
         case .stillStuck:
             return .failure(DeviceSilence(sentence: "An earlier read of \(name) still hangs in the kernel."))
         }

@@ -171,12 +171,12 @@ package actor SenseRunner {
     }
 
     private func overrun() -> SenseResult {
-        failed("The probe \(sense.name) did not answer within \(DisplayText.seconds(limits.deadline)).")
+        failed("The probe \(sense.name) did not answer within \(DurationText.format(limits.deadline)).")
     }
 
     private func stillUnderWay(since began: MonotonicInstant, _ now: MonotonicInstant) -> SenseResult {
         failed(
-            "A reading of the probe \(sense.name) begun \(DisplayText.seconds(began.age(at: now))) ago has not ended.")
+            "A reading of the probe \(sense.name) begun \(DurationText.words(began.age(at: now))) ago has not ended.")
     }
 
     private func failed(_ message: String) -> SenseResult {
@@ -234,7 +234,7 @@ package actor SenseRunner {
     private func tell(_ turn: SenseSchedule.Turn?) {
         switch turn {
         case .slowed(let pause):
-            log("the probe \(sense.name) keeps failing: it is polled every \(DisplayText.seconds(pause)) or less often")
+            log("the probe \(sense.name) keeps failing: it is polled every \(DurationText.words(pause)) or less often")
         case .recovered, nil: break
         }
     }

@@ -56,7 +56,7 @@ package struct StartBrake: Sendable {
     private func wait(_ pause: Duration, after failures: Int) async {
         guard failures > 0 else { return }
         let sentence =
-            "failure \(failures) in a row: waiting \(DisplayText.seconds(pause)); see the journal for the cause; systemctl restart skips the wait"
+            "failure \(failures) in a row: waiting \(DurationText.words(pause)); see the journal for the cause; systemctl restart skips the wait"
         StandardError.log(sentence)
         notifier.status(sentence)
         let end = clock.now().advanced(by: pause)

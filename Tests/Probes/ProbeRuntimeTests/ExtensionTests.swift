@@ -50,7 +50,8 @@ import Testing
         ("# forewarn-probe: interval=5m deadline=30s", ["interval": 300, "deadline": 30]),
         ("#forewarn-probe: interval=1h", ["interval": 3600]),
         ("// x forewarn-probe: interval=1h", [:]),
-        ("# forewarn-probe: interval=0s deadline=9999999s other", [:]),
+        ("# forewarn-probe: interval=0s deadline=9999999999999s other", [:]),
+        ("# forewarn-probe: interval=1h30m", ["interval": 5400]),
         ("# forewarn-probe: interval=", [:]),
     ])
     func settings(line: String, seconds: [String: Int]) {
@@ -184,7 +185,7 @@ import Testing
                 "extension-failed",
                 "Extension noisy: The read of noisy printed more than is allowed, so nothing of it is used."
             ),
-            "hangs": ("timeout", "Extension hangs: It did not end within 0.05 s."),
+            "hangs": ("timeout", "Extension hangs: It did not end within 50ms."),
             "refused": (
                 "refused",
                 "Extension refused: It may not report a component of the kind \"bmc\": that was left out."

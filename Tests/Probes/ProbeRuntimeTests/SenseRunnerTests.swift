@@ -124,7 +124,7 @@ import Testing
             clock.advance(by: .seconds(5))
             let overrun = try #require(await reports.next())
             #expect(overrun.outcome.status == .failed && overrun.outcome.code == "timeout")
-            #expect(overrun.outcome.message == "The probe s did not answer within 5 s.")
+            #expect(overrun.outcome.message == "The probe s did not answer within 5s.")
             #expect(overrun.readings.isEmpty && !overrun.isSweep)
             clock.advance(by: .seconds(10))
             let reminder = try #require(await reports.next())
@@ -137,7 +137,7 @@ import Testing
             #expect(recovered.outcome == .complete)
             #expect(sense.requests == [.sweep, .sweep])
         }
-        #expect(log.lines == ["The probe s did not answer within 5 s.", "s: a script is read again"])
+        #expect(log.lines == ["The probe s did not answer within 5s.", "s: a script is read again"])
     }
 
     @Test func theBreakerIsToldOnce() async throws {

@@ -76,20 +76,10 @@ extension Hypothesis {
         case .holdLifted(let owner): "the hold of \(owner) were lifted by forewarn unhold"
         case .peerHoldLifted(let node): "the hold on \(node) were lifted by forewarn unhold there"
         case .everythingPlaced: "crm_simulate found a place for everything"
-        case .later(let duration): "nothing else changed for \(Self.time(duration))"
+        case .later(let duration): "nothing else changed for \(DurationText.words(duration, roundingUp: true))"
         }
     }
 
     /// The rule that stands in front of a finding's id.
     private static func rule(_ finding: String) -> Substring { finding.prefix { $0 != "/" } }
-
-    /// "90 s", "12 min", "5 h"; rounded up, so that the time named is enough.
-    static func time(_ duration: Duration) -> String {
-        let seconds = max(1, (duration.wholeMilliseconds + 999) / 1000)
-        if seconds < 300 { return "\(seconds) s" }
-        let minutes = (seconds + 59) / 60
-        if minutes < 300 { return "\(minutes) min" }
-        let hours = (minutes + 59) / 60
-        return hours < 72 ? "\(hours) h" : "\((hours + 23) / 24) d"
-    }
 }
