@@ -34,14 +34,10 @@ package enum TextFile {
         }
     }
 
-    /// As UTF-8, if the text has the mark of UTF-16 (RFC 2781, section 3.2) or starts with 16 ASCII characters in it.
+    /// As UTF-8, if the text has the byte order mark of UTF-16 (RFC 2781, section 3.2).
     package static func fromUTF16(_ bytes: [UInt8]) -> [UInt8]? {
-        func isASCII(lowByte: Int) -> Bool {
-            bytes.count >= 32
-                && (0..<32).allSatisfy { $0 % 2 == lowByte ? (0x09...0x7E).contains(bytes[$0]) : bytes[$0] == 0 }
-        }
-        let isLittle = bytes.starts(with: [0xFF, 0xFE]) || isASCII(lowByte: 0)
-        guard isLittle || bytes.starts(with: [0xFE, 0xFF]) || isASCII(lowByte: 1) else { return nil }
+        let isLittle: Bool = bytes.starts(with: [0xFF, 0xFE])
+        guard isLittle || bytes.starts(with: [0xFE, 0xFF]) else { return nil }
         let units = (0..<(bytes.count / 2)).lazy.map { index -> UInt16 in
             let (first, second) = (UInt16(bytes[2 * index]), UInt16(bytes[2 * index + 1]))
             return isLittle ? second << 8 | first : first << 8 | second
