@@ -33,7 +33,6 @@ let package = Package(
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
-        .package(url: "https://github.com/LebJe/TOMLKit", .upToNextMinor(from: "0.6.0")),
     ],
     targets: [
         // C: each module has exactly one Swift importer.
@@ -50,6 +49,7 @@ let package = Package(
         .target(name: "CPacemaker", cSettings: strictC),
         .target(name: "CServiceMemory", cSettings: strictC),
         .target(name: "CSensors", cSettings: strictC),
+        .target(name: "CTOML", cxxSettings: [.treatAllWarnings(as: .error)]),
 
         // Pure: no I/O and no clock.
         .target(name: "HealthModel", swiftSettings: strict),
@@ -85,7 +85,7 @@ let package = Package(
             swiftSettings: strict),
         .target(
             name: "AgentConfiguration",
-            dependencies: ["HealthModel", "LinuxAccess", "Migrations", .product(name: "TOMLKit", package: "TOMLKit")],
+            dependencies: ["CTOML", "HealthModel", "LinuxAccess", "Migrations"],
             swiftSettings: strict),
         .target(
             name: "PolicyConfiguration", dependencies: ["AgentConfiguration", "HealthPolicy"], swiftSettings: strict),

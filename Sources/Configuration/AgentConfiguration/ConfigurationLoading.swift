@@ -43,30 +43,12 @@ extension Configuration {
 
     /// Checks a text. `file` is for messages only.
     package static func parse(_ text: String, file: String) throws(ConfigurationError) -> Configuration {
-        // The parser's C interface would take a NUL for the end of the text and leave the rest out silently.
-        if let offset = text.unicodeScalars.firstIndex(of: "\0") {
-            let before = text.unicodeScalars[..<offset]
-            let position = SourcePosition(
-                line: before.count { $0 == "\n" } + 1, column: before.reversed().prefix { $0 != "\n" }.count + 1)
-            let problem = ConfigurationProblem(position: position, message: "There is a NUL here: remove it.")
-            throw ConfigurationError(file: file, problems: [problem])
-        }
-        // The parser limits the depth of values but not of dotted keys, and goes down them by recursion.
-        guard dotsOutsideComments(in: text) <= 4096 else {
-            let problem = ConfigurationProblem(
-                position: SourcePosition(line: 1, column: 1),
-                message:
-                    "There are more than 4096 dots outside the comments of this file, which no configuration needs: is it the right file?"
-            )
-            throw ConfigurationError(file: file, problems: [problem])
-        }
         var document: [String: ConfigurationValue]
+        let sources: SourceMap
         switch TOMLDocument.parse(text) {
-        case .success(let parsed): document = parsed
+        case .success(let parsed): (document, sources) = (parsed.table, parsed.sources)
         case .failure(let problem): throw ConfigurationError(file: file, problems: [problem])
         }
-        // After the parser, which takes no value that is nested deeper than a stack is.
-        let sources = SourceMap(text)
         // Alone: of a format that is not known, no other key can be called wrong.
         if let message = complaint(aboutVersion: document.removeValue(forKey: "version")) {
             let problem = ConfigurationProblem(position: sources.position(of: ["version"]), message: message)
@@ -112,16 +94,6 @@ extension Configuration {
     /// What an empty file means.
     package static func defaults() throws(ConfigurationError) -> Configuration {
         try parse("", file: "the defaults")
-    }
-
-    /// A number sign before a quotation mark may be inside a key, so only a line that begins with it counts as a comment then.
-    private static func dotsOutsideComments(in text: String) -> Int {
-        Array(text.utf8).split(separator: UInt8(ascii: "\n")).reduce(0) { count, line in
-            guard line.first(where: { !" \t".utf8.contains($0) }) != UInt8(ascii: "#") else { return count }
-            let tail: Int = line.lastIndex(where: "\"'".utf8.contains) ?? line.startIndex
-            let end: Int = line[tail...].firstIndex(of: UInt8(ascii: "#")) ?? line.endIndex
-            return count + line[..<end].count { $0 == UInt8(ascii: ".") }
-        }
     }
 
     private static func complaint(aboutVersion value: ConfigurationValue?) -> String? {

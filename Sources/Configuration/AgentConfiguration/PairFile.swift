@@ -37,8 +37,8 @@ package struct PairFile: Equatable, Sendable {
         guard !bytes.contains(0) else { throw Problem(description: "\(path) is not UTF-8 text. Save it as UTF-8.") }
         switch TOMLDocument.parse(String(decoding: bytes, as: UTF8.self)) {
         case .failure(let problem): throw ConfigurationError(file: path, problems: [problem])
-        case .success(let table):
-            do { try read(.table(table)) } catch { throw Problem(description: "\(path): \(error)") }
+        case .success(let document):
+            do { try read(.table(document.table)) } catch { throw Problem(description: "\(path): \(error)") }
         }
     }
 

@@ -6,7 +6,7 @@ import Testing
     private static let mail = "type = 'mail'\nurl = 'smtp://localhost'\nfrom = 'a@b.example'\n"
 
     @Test(arguments: [
-        ("", "1:3: A channel of type \"webhook\" needs either `url` or `url_file`"),
+        ("", "1:1: A channel of type \"webhook\" needs either `url` or `url_file`"),
         ("type = 'email'\nto = ['a@b']", "2:1: `type` must be one of"),
         ("type = 'hook'", "2:1: A channel of type \"hook\" needs a `command`"),
         ("url = 'https://u:p@h.example/'", "2:1: `url` must be a URL with its scheme"),
@@ -21,7 +21,7 @@ import Testing
             "3:1: Unknown key `cafile` in [[channel]]: did you mean `ca_file`?"
         ),
         ("url = 'https://h.example'\nto = ['a@b']", "3:1: A channel of type \"webhook\" does not use `to`"),
-        ("url = 'https://h.example'\n[[channel]]\nurl = 'https://h.example'", "3:3: Two channels are named"),
+        ("url = 'https://h.example'\n[[channel]]\nurl = 'https://h.example'", "3:1: Two channels are named"),
         ("type = 'ntfy'\nurl = 'https://h.example/'", "3:1: The URL must end with the ntfy topic"),
         (mail, "2:1: A channel of type \"mail\" needs at least one address"),
         (mail + "to = [\"a@b\\r\\nBcc: c@d\"]", "5:1: `to` must be a bare mail address"),

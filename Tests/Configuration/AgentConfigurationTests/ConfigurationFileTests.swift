@@ -57,7 +57,7 @@ import Testing
 
     @Test func aNULIsRefusedWithItsPlaceAndNotTakenForTheEnd() throws {
         let bytes = Array("[node]\n# x".utf8) + [0] + Array("\nnonsense\n".utf8)
-        #expect(try load(bytes) == ["2:4: There is a NUL here: remove it."])
+        #expect(try load(bytes) == ["2:4: There is a NUL here: remove it, or save the file as UTF-8."])
     }
 
     @Test func aHugeFileIsRefused() throws {

@@ -26,14 +26,14 @@ import Testing
     }
 
     @Test(arguments: [
-        ("rule='a';ignore=true", "8:3: This override has no `reason`"),
+        ("rule='a';ignore=true", "8:1: This override has no `reason`"),
         ("reason=' ';rule='a';ignore=true", "9:1: `reason` must have 1 to"),
-        ("reason='r';ignore=true", "8:3: This override would apply to everything"),
-        ("reason='r';component='*';ignore=true", "8:3: This override would apply to everything"),
+        ("reason='r';ignore=true", "8:1: This override would apply to everything"),
+        ("reason='r';component='*';ignore=true", "8:1: This override would apply to everything"),
         ("reason='r';component=['a'];ignore=true", "10:1: `component` must be a string"),
         ("reason='r';rule='a/b';ignore=true", "10:1: `rule` is the part"),
-        ("reason='r';rule='a'", "8:3: An override needs exactly one"),
-        ("reason='r';rule='a';ignore=true;max_severity='degraded'", "8:3: An override needs exactly one"),
+        ("reason='r';rule='a'", "8:1: An override needs exactly one"),
+        ("reason='r';rule='a';ignore=true;max_severity='degraded'", "8:1: An override needs exactly one"),
         ("reason='r';rule='a';ignore=false", "11:1: `ignore` must be true"),
         ("reason='r';rule='a';max_severity='yellow'", "11:1: `max_severity` must be"),
         ("reason='r';rule='a';upper_critical=3", "10:1: Thresholds belong to a sensor"),

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct SourceMapTests {
     private func place(_ text: String, _ path: String...) -> String {
-        let position = SourceMap(text).position(of: path)
+        guard let position = try? TOMLDocument.parse(text).get().sources.position(of: path) else { return "invalid" }
         return "\(position.line):\(position.column)"
     }
 
@@ -44,15 +44,21 @@ import Testing
         #expect(place("\n[a]\nb = 1", "x", "c") == "1:1")
     }
 
+    @Test func theElementsOfAnArrayAreFoundByTheirIndex() {
+        #expect(place("[[a]]\nb = 1\n[[a]]\n b = 1", "a", "1", "b") == "4:2")
+        #expect(place("[[a]]\nb = 1\n[[a]]", "a", "1", "b") == "3:1")
+        #expect(place("a = [{ b = 1 },\n{ b = 2 }]", "a", "1", "b") == "2:3")
+    }
+
     @Test func columnsCountCharactersNotBytes() {
         #expect(place("a = { \"ä\" = 1, b = 2 }", "a", "b") == "1:16")
     }
 
     @Test func anythingIsWalkedThroughToItsEnd() {
-        // Prefixes of a document with everything in it: none may hang or trap, whatever the parser would say.
+        // Parts of a document with everything in it: none may hang or trap.
         let text = Array("[a]\n'k' = [{x=\"\\\"\"}, '''q''']\n[[b]]\nc.\"d\" = \"\"\"e\"\"\"\n= ]})\n,")
-        for count in 0...text.count { _ = SourceMap(String(text.prefix(count))) }
-        for count in 0...text.count { _ = SourceMap(String(text.suffix(count))) }
+        for count in 0...text.count { _ = TOMLDocument.parse(String(text.prefix(count))) }
+        for count in 0...text.count { _ = TOMLDocument.parse(String(text.suffix(count))) }
     }
 }
 

@@ -5,7 +5,7 @@ import Testing
 @Suite struct ImportTests {
     static let system: Set<String> = [
         "CFreeIPMI", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CSensors", "CSQLite", "CUdev",
-        "CXML", "CArchive", "CCurl", "CPacemaker",
+        "CXML", "CArchive", "CCurl", "CPacemaker", "CTOML",
     ]
 
     static let actuation: Set<String> = ["ActuatorClient", "Cluster", "PowerControl", "CFreeIPMI", "Operations"]
@@ -73,7 +73,7 @@ import Testing
     @Test func heavyModulesStayInTheirRooms() throws {
         let rooms: [String: Set<String>] = [
             "Foundation": [],
-            "TOMLKit": ["AgentConfiguration"],
+            "CTOML": ["AgentConfiguration"],
             "Subprocess": ["Cluster"],
             "NIOPosix": ["AgentAPI", "WebServing"],
         ]
