@@ -7,6 +7,8 @@ import HealthModel
 /// The child has a session of its own, a minimal environment, "/" as its working directory, nothing on standard input,
 /// every signal at its default, and no descriptor of ours. At the deadline its whole session is killed. A process
 /// that is in an uninterruptible sleep cannot be killed: it is abandoned, said to be stuck, and reaped when it ends.
+///
+/// swift-subprocess starts all children on one thread, so a program on a hanging disk would delay every other reading.
 package enum ChildProcess {
     /// Where programs are looked for by what runs a shell script; LC_ALL so that numbers are written with a point.
     package static let environment = ["PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C"]
