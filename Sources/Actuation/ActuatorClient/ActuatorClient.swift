@@ -176,7 +176,7 @@ extension ActuatorVerb {
     fileprivate var mayBeRepeated: Bool {
         switch self {
         case .observe, .revision, .readHealth, .preview, .testFencing, .state: true
-        case .publishHealth, .recordPermanentHealth, .standby, .liftStandby, .fencePeer, .retryMigration, .banGuests,
+        case .move, .publish, .recordPermanentHealth, .standby, .liftStandby, .fencePeer, .retryMigration, .banGuests,
             .updatePreferences, .stopWorkload, .resumeWorkload, .powerOnPeer:
             false
         }

@@ -148,11 +148,13 @@ package struct ActuatorProgram: Sendable {
         if question == .observe { return String(decoding: try encoder.encode(await reader.observe()), as: UTF8.self) }
         let target: String
         if let node { target = node } else { target = try await reader.localName() }
+        let level: HealthLevel = HealthLevel(wireValue: value)
         let request: PreviewRequest =
             switch question {
             case .previewStandby: .standby(node: target)
             case .previewUnstandby: .unstandby(node: target)
-            case .previewHealth, .observe: .health(node: target, value: value)
+            case .previewHealth, .observe:
+                level.isEvacuation ? .move(node: target, level: level) : .publish(node: target, level: level)
             }
         let preview = try await simulator.preview(request)
         return String(decoding: try encoder.encode(preview), as: UTF8.self)

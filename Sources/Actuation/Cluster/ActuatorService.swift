@@ -41,13 +41,12 @@ package struct ActuatorService: Sendable {
         }
         self.clock = clock
         preferences = PreferenceWriter(runner: runner)
-        let recent = RecentHealthGround()
-        simulator = PlacementSimulator(runner: runner, now: clock.now, recent: recent, preferences: preferences) {
+        simulator = PlacementSimulator(runner: runner, now: clock.now, preferences: preferences) {
             await guests?.memory(from: $0) ?? GuestMemory()
         }
         statements = StatementWriter(runner: runner, reader: reader, clock: clock, addresses: addresses)
         health = HealthPublisher(
-            runner: runner, reader: reader, clock: clock, recent: recent, preferences: preferences,
+            runner: runner, reader: reader, clock: clock, preferences: preferences,
             attrdLife: { AttrdMemory.socket() })
         standby = StandbyKeeper(runner: runner, clock: clock)
         fencing = PeerFencing(
@@ -108,7 +107,8 @@ package struct ActuatorService: Sendable {
 
     private func act(_ verb: ActuatorVerb) async throws(ClusterError) -> ActionOutcome {
         switch verb {
-        case .publishHealth(let value): return try await health.publish(value)
+        case .move(let level): return try await health.move(at: level)
+        case .publish(let level): return try await health.publish(level)
         case .recordPermanentHealth(let value): return try await health.recordPermanent(value)
         case .updatePreferences:
             return await preferences.write(for: nil, of: try await reader.localName(), clock: clock)
@@ -160,7 +160,8 @@ extension ActuatorVerb {
         case .preview: "preview"
         case .testFencing: "test-fencing"
         case .state: "state"
-        case .publishHealth: "publish-health"
+        case .move: "move"
+        case .publish: "publish"
         case .recordPermanentHealth: "record-permanent-health"
         case .updatePreferences: "update-preferences"
         case .standby: "standby"

@@ -12,7 +12,6 @@ package struct CIBReading: Sendable {
     /// As Pacemaker stores it, for edits.
     package let stored: XMLTree
     package let options: [String: String]
-    package private(set) var placement: PlacementMethod = .preferences
 
     package init(_ tree: XMLTree) throws(ClusterError) {
         guard tree.name == "cib", tree.child("configuration") != nil else {
@@ -26,19 +25,6 @@ package struct CIBReading: Sendable {
         options = ordered.reduce(into: [:]) { result, set in
             result.merge(CIBReading.pairs(in: set)) { _, later in later }
         }
-        if hasForewarnHealthOptions { placement = .nodeHealth }
-    }
-
-    /// The options under which an evacuation value works, and a sign that they were set for Forewarn.
-    private var hasForewarnHealthOptions: Bool {
-        let health: HealthOptions = health
-        let bases: Range<Int> = (HealthPublisher.smallestSum - RungValue.evacuate)..<HealthOptions.infinity
-        guard health.strategy == "progressive", bases.contains(health.base ?? 0), isSymmetric else { return false }
-        return health.red == -20_000
-            || nodeNames.contains {
-                permanentAttributes(of: $0)[HealthAttribute.name] ?? transientAttributes(of: $0)[HealthAttribute.name]
-                    != nil
-            }
     }
 
     /// The location constraints without Forewarn's preferences and its bans on copies that were left behind.
@@ -52,14 +38,14 @@ package struct CIBReading: Sendable {
     package var isSymmetric: Bool { PacemakerBoolean.holds(options["symmetric-cluster"] ?? "true") }
 
     package func level(of node: String) -> AttributeReading {
-        AttributeReading(value: transientAttributes(of: node)[placement.levelAttribute])
+        AttributeReading(value: transientAttributes(of: node)[HealthLevel.attribute])
     }
 
-    /// With preferences only the mark is stored. One that was set under node health still counts.
+    /// Only the mark is stored. One that was set under node health still counts.
     func permanentLevel(of node: String) -> AttributeReading {
         let attributes: [String: String] = permanentAttributes(of: node)
-        let value: String? = attributes[placement.markAttribute] ?? attributes[HealthAttribute.name]
-        return value == nil && placement == .preferences ? AttributeReading(.unmarked) : AttributeReading(value: value)
+        let value: String? = attributes[HealthLevel.markAttribute] ?? attributes[NodeHealthScores.attribute]
+        return value == nil ? AttributeReading(.unmarked) : AttributeReading(value: value)
     }
 
     package func hasAgentStandby(_ node: String) -> Bool {

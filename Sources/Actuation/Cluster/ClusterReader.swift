@@ -153,7 +153,7 @@ extension ClusterView {
             observedAt: observedAt, localNode: local, dc: monitor.dc, quorate: monitor.quorate,
             maintenanceMode: monitor.maintenanceMode, transition: .unknown,
             stonithEnabled: monitor.stonithEnabled, stonithAction: FencingOption.action.value(in: cib.options),
-            symmetric: monitor.symmetric, healthStrategy: cib.health.strategy, healthBase: cib.health.base,
+            symmetric: monitor.symmetric,
             nodes: monitor.nodes.map {
                 NodeView(
                     $0, in: cib, statement: statements[$0.name], bundleHosts: monitor.bundleHosts, declared: declared)
@@ -166,7 +166,7 @@ extension ClusterView {
             revision: CIBReading.revision(of: cib.tree), hasQuorumDevice: hasQuorumDevice)
         let renamed = FencingOption.renamed(in: cib.options)
         renamedFencingOptions = renamed.isEmpty ? nil : renamed
-        placement = cib.placement
+        usesNodeHealth = NodeHealthScores.areUsed(in: cib) ? true : nil
         let written: [PreferenceView] = PreferenceConstraints(cib).views
         preferences = written.isEmpty ? nil : written
         let followers: Set<String> = ResourceUnits.replicaFollowers(in: cib)
@@ -197,7 +197,6 @@ extension NodeView {
             maintenance: node.maintenance, pending: node.pending, shutdown: node.shutdown, isDC: node.isDC,
             transientHealth: cib.level(of: node.name),
             permanentHealth: cib.permanentLevel(of: node.name),
-            otherHealthTotal: cib.health.othersTotal(permanent: permanent, transient: transient),
             // In standby by another word than ours: the mark was left behind, and the standby is somebody else's.
             standbyMark: node.standby && permanent["standby"] != StandbyEntry.word ? nil : mark,
             statement: statement,

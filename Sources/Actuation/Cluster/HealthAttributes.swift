@@ -68,12 +68,7 @@ package struct HealthOptions: Equatable, Sendable {
     /// The sum of all `#health-*` attributes of a node but ours; a transient value hides the permanent one of its name.
     func othersTotal(permanent: [String: String], transient: [String: String]) -> Int {
         permanent.merging(transient) { _, transient in transient }
-            .filter { $0.key.hasPrefix("#health") && $0.key != HealthAttribute.name }
+            .filter { $0.key.hasPrefix("#health") && $0.key != NodeHealthScores.attribute }
             .reduce(0) { max(-HealthOptions.infinity, min(HealthOptions.infinity, $0 + points($1.value))) }
     }
-}
-
-/// Our own health attribute.
-package enum HealthAttribute {
-    package static let name = "#health-forewarn"
 }

@@ -1,97 +1,74 @@
 package import HealthModel
 
-/// Writes the level of this node, transient or permanent, and reads it back.
+/// Writes this node's level with the preferences that were planned for it, or its mark, and reads them back.
 package struct HealthPublisher: Sendable {
-    /// The sum of a node's health attributes and the base stays at least this, so that no placement score of a healthy
-    /// resource becomes negative: two sick nodes then still run everything.
-    static let smallestSum = 20_000
-    /// The floor of our own total, whatever the base.
-    static let floor = -80_000
-
-    /// Our commands would take processor time from the move that the value sets off, of which every step is a process of a
-    /// resource agent: the read-back leaves a short one alone.
-    private static let pauses = [.milliseconds(800)] + ReadBack.pauses.dropFirst()
+    /// A new attribute makes Pacemaker abort and recompute its transition, so a short move is left to finish first.
+    private static let moveTime: Duration = .milliseconds(800)
 
     /// Has attrd write all that it holds to the CIB (attrd_updater(8)). When a node's controller is started anew, the peer's may
     /// delete the node's transient attributes from the CIB (seen with 2.1.5). attrd keeps them, and takes the same value for no change.
     private static let refresh = PacemakerCommand(.attrdUpdater, ["--refresh"])
-    /// Read-backs, 1.4 s of them, in which the CIB may merely be slow: a refresh also cuts short the dampening of others' attributes.
-    private static let lagsBeforeRefresh = 6
+    /// Read-backs, 1.3 s of them, in which the CIB may merely be slow: a refresh also cuts short the dampening of others' attributes.
+    private static let lagsBeforeRefresh = 7
 
     private let runner: any CommandRunner
     private let reader: ClusterReader
     private let clock: ActuatorClock
-    private let recent: RecentHealthGround
     private let memory: AttrdMemory
     private let preferences: PreferenceWriter
 
-    package init(runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock) {
-        self.init(runner: runner, reader: reader, clock: clock, recent: RecentHealthGround())
-    }
-
     init(
-        runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock, recent: RecentHealthGround,
-        preferences: PreferenceWriter? = nil, attrdLife: @escaping @Sendable () -> String? = { nil }
+        runner: any CommandRunner, reader: ClusterReader, clock: ActuatorClock, preferences: PreferenceWriter,
+        attrdLife: @escaping @Sendable () -> String? = { nil }
     ) {
         memory = AttrdMemory(life: attrdLife)
         self.runner = runner
         self.reader = reader
         self.clock = clock
-        self.recent = recent
-        self.preferences = preferences ?? PreferenceWriter(runner: runner)
+        self.preferences = preferences
     }
 
-    /// The status section, through attrd.
-    package func publish(_ value: Int) async throws(ClusterError) -> ActionOutcome {
+    /// Evacuates this node as it was last previewed for that level.
+    package func move(at level: HealthLevel) async throws(ClusterError) -> ActionOutcome {
+        guard level.isEvacuation else { return clock.outcome(.refused, "The level \(level) does not evacuate a node.") }
+        return try await writeWithPreferences(level)
+    }
+
+    package func publish(_ level: HealthLevel) async throws(ClusterError) -> ActionOutcome {
+        guard [.observe, .avoid].contains(level) else {
+            return clock.outcome(.refused, "The level \(level) is neither observe nor avoid.")
+        }
+        return try await writeWithPreferences(level)
+    }
+
+    private func writeWithPreferences(_ level: HealthLevel) async throws(ClusterError) -> ActionOutcome {
         let node = try await reader.localName()
         defer { memory.forget() }
-        let expected = AttributeReading.integer(value)
-        let ground: HealthGround
-        // What seems to be refused or written already is looked at afresh.
-        if let young = recent.ground(of: node, at: clock.now()), young.transient != expected,
-            HealthPublisher.refusal(of: value, on: node, with: young) == nil
-        {
-            ground = young
-        } else {
-            ground = HealthGround(try CIBReading(try await runner.document(CIBReading.command)), of: node)
-        }
-        if let refusal = HealthPublisher.refusal(of: value, on: node, with: ground) {
-            return clock.outcome(.refused, refusal)
-        }
-        guard ground.method == .preferences else { return try await write(value, of: node, ground) }
-        let placed: ActionOutcome = await preferences.write(for: HealthLevel(wireValue: value), of: node, clock: clock)
+        let placed: ActionOutcome = await preferences.write(for: level, of: node, clock: clock)
         guard placed.succeeded else { return placed }
-        if ground.hasLeftover {
-            _ = await runner.run(PacemakerCommand(.attrdUpdater, ["-n", HealthAttribute.name, "-D"]))
-        }
-        guard placed.status == .confirmed else { return try await write(value, of: node, ground) }
-        // A new attribute makes Pacemaker abort and recompute its transition, so a short move is left to finish.
-        if HealthLevel(wireValue: value).isEvacuation { await clock.pause(Self.pauses[0]) }
+        guard placed.status == .confirmed else { return try await write(level, of: node) }
+        if level.isEvacuation { await clock.pause(Self.moveTime) }
         // The workload moves whatever becomes of the attribute, so this is no failure.
-        let written: ActionOutcome? = try? await write(value, of: node, ground, pauses: ReadBack.pauses)
+        let written: ActionOutcome? = try? await write(level, of: node)
         return clock.outcome(
             written?.succeeded == true ? .confirmed : .unconfirmed,
             "\(placed.message) \(written?.message ?? "Its level could not be read.")")
     }
 
-    private func write(_ value: Int, of node: String, _ ground: HealthGround, pauses: [Duration] = Self.pauses)
-        async throws(ClusterError)
-        -> ActionOutcome
-    {
-        let (name, expected): (String, AttributeReading) = (ground.method.levelAttribute, .integer(value))
-        if ground.transient == expected, try await attrdValue(name, of: node) == expected {
+    /// The status section, through attrd.
+    private func write(_ level: HealthLevel, of node: String) async throws(ClusterError) -> ActionOutcome {
+        let (name, value, expected) = (HealthLevel.attribute, level.wireValue, AttributeReading(level))
+        if try await readCIB().level(of: node) == expected, try await attrdLevel(of: node) == expected {
             return clock.outcome(.already, "\(name) of \(node) is already \(value).")
         }
-        recent.forget()
         let command = PacemakerCommand(.attrdUpdater, ["-n", name, "-U", String(value)])
         if case .failed(let why) = WriteResult(await runner.run(command), of: command) {
             return clock.outcome(.failed, "\(name) \(value) was not written: \(why)")
         }
         var lags = 0
-        let seen = await ReadBack.confirms(clock, pauses: pauses) { () async throws(ClusterError) in
-            guard try await attrdValue(name, of: node) == expected else { return false }
-            let cib = try CIBReading(try await runner.document(CIBReading.command))
-            if HealthGround(cib, of: node).transient == expected { return true }
+        let seen = await ReadBack.confirms(clock) { () async throws(ClusterError) in
+            guard try await attrdLevel(of: node) == expected else { return false }
+            if try await readCIB().level(of: node) == expected { return true }
             lags += 1
             // Whether it helped shows in the next read-back.
             if lags == HealthPublisher.lagsBeforeRefresh { _ = await runner.run(HealthPublisher.refresh) }
@@ -108,11 +85,7 @@ package struct HealthPublisher: Sendable {
     package func read() async throws(ClusterError) -> AttributeReading {
         let life = memory.life()
         if let value = memory.value(in: life) { return .integer(value) }
-        var reading: AttributeReading = .absent
-        for method in [PlacementMethod.nodeHealth, .preferences] where reading.level == nil {
-            let found: AttributeReading = try await attrdValue(method.levelAttribute, of: try await reader.localName())
-            if found != .absent { reading = found }
-        }
+        let reading: AttributeReading = try await attrdLevel(of: try await reader.localName())
         memory.note(reading, in: life)
         return reading
     }
@@ -120,22 +93,21 @@ package struct HealthPublisher: Sendable {
     /// The nodes section, which survives attrd, a reboot and a fencing.
     package func recordPermanent(_ value: Int) async throws(ClusterError) -> ActionOutcome {
         let node = try await reader.localName()
-        let cib = try CIBReading(try await runner.document(CIBReading.command))
-        if let refusal = HealthPublisher.refusal(of: value, on: node, with: HealthGround(cib, of: node)) {
-            return clock.outcome(.refused, refusal)
-        }
         let expected = AttributeReading.integer(value)
+        guard [.marked, .unmarked].contains(expected.level) else {
+            return clock.outcome(.refused, "The permanent level \(value) neither sets nor removes the mark.")
+        }
+        let cib = try await readCIB()
         if cib.permanentLevel(of: node) == expected {
             return clock.outcome(.already, "The permanent level of \(node) is already \(value).")
         }
-        let name: String = cib.placement.markAttribute
+        let name: String = HealthLevel.markAttribute
         var changes: [[String]] = [["-n", name, "-v", String(value)]]
-        if cib.placement == .preferences, expected.level == .unmarked {
-            changes = [HealthAttribute.name, name].filter { cib.permanentAttributes(of: node)[$0] != nil }.map {
+        if expected.level == .unmarked {
+            changes = [NodeHealthScores.attribute, name].filter { cib.permanentAttributes(of: node)[$0] != nil }.map {
                 ["-n", $0, "-D"]
             }
         }
-        recent.forget()
         for change in changes {
             let command = PacemakerCommand(.crmAttribute, ["-N", node] + change + ["-l", "forever"])
             if case .failed(let why) = WriteResult(await runner.run(command), of: command) {
@@ -143,7 +115,7 @@ package struct HealthPublisher: Sendable {
             }
         }
         let seen = await ReadBack.confirms(clock) { () async throws(ClusterError) in
-            try CIBReading(try await runner.document(CIBReading.command)).permanentLevel(of: node) == expected
+            try await readCIB().permanentLevel(of: node) == expected
         }
         return seen
             ? clock.outcome(.confirmed, "The permanent level of \(node) is \(value).")
@@ -152,23 +124,13 @@ package struct HealthPublisher: Sendable {
                 "The permanent level \(value) of \(node) was written but could not be read back.")
     }
 
-    /// Why this value may not be written here; nil if it may.
-    private static func refusal(of value: Int, on node: String, with ground: HealthGround) -> String? {
-        guard value <= 0 else { return "A health value of \(value) is above 0: it would attract resources." }
-        // 0 never makes anything worse, so it may always be said.
-        guard value < 0, ground.method == .nodeHealth, let base = ground.options.base else { return nil }
-        let others = min(0, ground.others)
-        let floor = max(HealthPublisher.floor, HealthPublisher.smallestSum - base) - others
-        guard value >= floor else {
-            return "A health value of \(value) is below the floor of \(floor) (node-health-base \(base), other health "
-                + "attributes of \(node) \(others)): resources could be stopped on every node."
-        }
-        return nil
+    private func readCIB() async throws(ClusterError) -> CIBReading {
+        try CIBReading(try await runner.document(CIBReading.command))
     }
 
     /// What attrd itself holds. A deleted attribute has an empty value there, which is not a number.
-    private func attrdValue(_ name: String, of node: String) async throws(ClusterError) -> AttributeReading {
-        let command = PacemakerCommand(.attrdUpdater, ["-Q", "-A", "-n", name, "--output-as=xml"])
+    private func attrdLevel(of node: String) async throws(ClusterError) -> AttributeReading {
+        let command = PacemakerCommand(.attrdUpdater, ["-Q", "-A", "-n", HealthLevel.attribute, "--output-as=xml"])
         let result = await runner.run(command)
         if case .exited(code: StatementReading.doesNotExist) = result.ending { return .absent }
         if let error = ClusterError(result, of: command) { throw error }

@@ -7,30 +7,26 @@ package import HealthModel
 package struct PlacementSimulator: Sendable {
     private let runner: any CommandRunner
     private let now: @Sendable () -> MonotonicInstant
-    private let recent: RecentHealthGround
     private let preferences: PreferenceWriter
     private let memory: @Sendable (_ source: String) async -> GuestMemory
 
     package init(runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant) {
-        self.init(runner: runner, now: now, recent: RecentHealthGround())
+        self.init(runner: runner, now: now, preferences: PreferenceWriter(runner: runner))
     }
 
     init(
-        runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant, recent: RecentHealthGround,
-        preferences: PreferenceWriter? = nil,
+        runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant, preferences: PreferenceWriter,
         memory: @escaping @Sendable (String) async -> GuestMemory = { _ in GuestMemory() }
     ) {
         self.runner = runner
         self.now = now
-        self.recent = recent
         self.memory = memory
-        self.preferences = preferences ?? PreferenceWriter(runner: runner)
+        self.preferences = preferences
     }
 
     package func preview(_ request: PreviewRequest) async throws(ClusterError) -> PlacementPreview {
         let observedAt = now()
         let live = try CIBReading(try await runner.document(CIBReading.command))
-        recent.note(live, readAt: observedAt)
         return try await preview(request, on: live, at: observedAt)
     }
 
@@ -42,14 +38,13 @@ package struct PlacementSimulator: Sendable {
         }
         if let source = request.source { trial.memory = await memory(source) }
         var preview: PlacementPreview
-        if cib.placement == .preferences,
-            request.level != nil || request.limits != nil || request == .preferences(node: request.node)
-        {
+        switch request {
+        case .move, .publish, .preferences, .limitedStandby:
             preview = try await preferences.plan(for: request, on: cib, at: observedAt) { () throws(ClusterError) in
                 try await Self.plan(request, trial)
             }.preview
             preview.observedAt = observedAt
-        } else {
+        case .standby, .unstandby:
             preview = try await trial.run(PreviewEdit.apply(request, to: cib))
             if request.isStandby {
                 preferences.forgetStandby(of: request.node)
@@ -86,14 +81,13 @@ package struct PlacementSimulator: Sendable {
             plan.preview.guestsFirst = try await guestsFirst(before: plan.preview, in: tree, trial)
             return plan
         }
-        guard let level = request.level, level.isEvacuation else {
+        guard case .move(_, let level, let limits) = request else {
             // A level that attrd has just lost must not release an evacuated node's workload.
             guard let level = request.level ?? trial.cib.level(of: request.node).level else {
                 return PlacementPlan(preview: try await trial.run(trial.cib.stored))
             }
             return try await UpkeepPlanner(trial: trial).plan(for: level)
         }
-        let limits: MoveLimits = request.limits ?? MoveLimits()
         var planner: EvacuationPlanner = try await EvacuationPlanner(trial, level: level, limits: limits)
         return try await planner.plan()
     }

@@ -2,18 +2,16 @@ package import HealthModel
 
 /// Makes the change that a preview tries, in a copy of the CIB in memory.
 package enum PreviewEdit {
-    /// A level is applied as node health. Preferences need a plan.
+    /// Preferences need a plan, and a level alone changes no placement.
     static func apply(_ request: PreviewRequest, to cib: CIBReading) throws(ClusterError) -> XMLTree {
         switch request {
-        case .health(let node, let value), .limitedMove(let node, let value, _):
-            try setting(HealthAttribute.name, to: String(value), on: node, in: cib)
         case .standby(let node), .limitedStandby(let node, _): try settingStandby(true, of: node, in: cib.stored)
         case .unstandby(let node):
             try settingStandby(
                 false, of: node,
                 in: DrainPreferences.exist(on: node, in: cib)
                     ? DrainPreferences.removed(from: node, in: cib) : cib.stored)
-        case .preferences: cib.stored
+        case .move, .publish, .preferences: cib.stored
         }
     }
 

@@ -19,8 +19,8 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
     package var resources: [ResourceDocument]
     /// What the CIB shows to be in the way of failover; nil for nothing.
     package var faults: [ReadinessCheck]?
-    /// nil from an older agent, which uses node health.
-    package var placement: PlacementMethod?
+    /// "preferences", or "node-health" until setup has converted the cluster; nil while it is unreachable.
+    package var placement: String?
     /// Forewarn's location constraints; nil for none.
     package var preferences: [PreferenceView]?
     /// What Pacemaker is doing; nil for nothing.
@@ -63,7 +63,7 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
         }
         resources = view.resources.map(ResourceDocument.init)
         faults = view.faults
-        (placement, preferences) = (view.placement, view.preferences)
+        (placement, preferences) = (view.usesNodeHealth == true ? "node-health" : "preferences", view.preferences)
         let running: [ResourceAction] = view.runningActions(at: now)
         actions = running.isEmpty ? nil : running
     }

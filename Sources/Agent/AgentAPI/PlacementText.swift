@@ -22,13 +22,13 @@ enum PlacementText {
             return "The constraints \(PreferenceView.idPrefix)\(node)-* keep \(subject) off \(node)"
                 + (hasRecovered ? ", to prevent a move back. See forewarn doctor." : " until it has recovered.")
         }
-        guard cluster.placement == .preferences else { return preferences }
+        guard cluster.placement == "preferences" else { return preferences }
         return preferences
             + marked.map { "The attribute forewarn-mark makes \($0) a last resort until forewarn clear." }
     }
 
     static func details(_ cluster: ClusterDocument) -> [String] {
-        (cluster.placement.map { ["placement \($0.rawValue)"] } ?? [])
+        (cluster.placement.map { ["placement \($0)"] } ?? [])
             + (cluster.preferences ?? []).map { "location  \($0.id): \(words($0.resources)) on \($0.to)" }
     }
 

@@ -9,7 +9,8 @@ extension ActuatorVerb {
     package init?(_ action: Action) {
         switch action.kind {
         case .announce, .withdraw, .requestPowerOff, .withdrawPowerOffRequest: return nil
-        case .publishHealth(let value): self = .publishHealth(value: value)
+        case .move(let level): self = .move(level: level)
+        case .publish(let level): self = .publish(level: level)
         case .recordPermanentHealth(let value): self = .recordPermanentHealth(value: value)
         case .updatePreferences: self = .updatePreferences
         case .standby(let node, let mark): self = .standby(node: node, mark: mark)
@@ -32,7 +33,7 @@ extension Action.Kind {
         switch self {
         case .announce: "announce"
         case .withdraw: "withdraw"
-        case .publishHealth: "publish-health"
+        case .move, .publish: "publish-health"
         case .recordPermanentHealth: "record-permanent-health"
         case .updatePreferences: "update-preferences"
         case .standby: "standby"
@@ -54,7 +55,8 @@ extension Action.Kind {
         case .announce(let intent): "\(intent.value) \(intent.nonce)"
         case .withdraw, .withdrawPowerOffRequest, .updatePreferences, .resumeWorkload: ""
         case .stopWorkload(let mark): mark.id
-        case .publishHealth(let value), .recordPermanentHealth(let value): String(value)
+        case .move(let level), .publish(let level): level.description
+        case .recordPermanentHealth(let value): String(value)
         case .standby(let node, let mark): "\(node) \(mark.id)"
         case .liftStandby(let node, let markID): "\(node) \(markID)"
         case .banGuests(let node, let guests): ([node] + guests).joined(separator: " ")
@@ -65,7 +67,7 @@ extension Action.Kind {
     }
 
     /// Its outcome would undo a clear that is made meanwhile.
-    var marksNode: Bool { if case .standby = self { true } else { publishesEvacuation || self == .record(.marked) } }
+    var marksNode: Bool { if case .standby = self { true } else { isMove || self == .record(.marked) } }
 
     /// Takes seconds, and must not hold up the loop.
     package var takesLong: Bool {

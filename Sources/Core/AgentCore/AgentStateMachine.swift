@@ -274,6 +274,7 @@ package struct AgentStateMachine {
     }
 
     private mutating func viewChanged(_ view: ClusterView) {
+        changeMode { $0.isClusterOnNodeHealth = view.usesNodeHealth == true }
         assessor.workloadUses(view.paths)
         persistence.clusterRead(hasStatementOfThisBoot: cluster.statements.statement(of: node)?.boot == run.boot)
         if !powerOffs.isEmpty { powerOffs.review(view, cluster.statements, engine.state.fenced) }
@@ -455,7 +456,7 @@ package struct AgentStateMachine {
             ?? (isPreviewed ? engine.objection(toPublishing: level, input) : nil)
         if let objection { return refuseAction("\(level) is not published now: \(objection)") }
         pending?.checkPassed()
-        if isPreviewed { save() } else { cluster.preview(.level(level, on: node), at: now, &out) }
+        if isPreviewed { save() } else { cluster.preview(.publish(node: node, level: level), at: now, &out) }
     }
 
     private mutating func request(_ current: PendingAction) {
@@ -573,7 +574,7 @@ package struct AgentStateMachine {
             statement.notifies = true
         }
         statement.nextValue = pending?.nextLevel?.wireValue
-        if cluster.lastView?.placement == .nodeHealth { statement.prefers = true }
+        if modes.isClusterOnNodeHealth { statement.prefers = true }
         statement.release = AgentRun.compatibilityLevel
         statement.version = run.release == statement.release ? nil : run.release
         return statement

@@ -87,7 +87,7 @@ struct LedgerUpdate {
         var planned = decision
         (planned.wanted, planned.gate) = (.powerOff, [])
         if ledger.isNews(causes: causes.map(\.id), moves: false, wanted: .powerOff) {
-            addEntry(planned, causes: causes, value: RungValue.evacuate)
+            addEntry(planned, causes: causes, value: HealthLevel.evacuate.wireValue)
         } else if ledger.waiting == nil {
             return
         }
@@ -208,8 +208,7 @@ extension Action {
     /// It takes the workload away, marks a node that has none, or has it switched off.
     var evacuates: Bool {
         switch kind {
-        case .publishHealth: kind.publishesEvacuation
-        case .requestPowerOff: true
+        case .move, .requestPowerOff: true
         default: countsAsMove
         }
     }

@@ -21,13 +21,17 @@ struct ModeControl: Sendable {
     private var configured: AgentMode
     private var localFlaw: InstallationFlaw?
     private var versionMismatch: InstallationFlaw?
+    /// `SettingsCheck` raises its alarm.
+    var isClusterOnNodeHealth: Bool = false
 
     init(configured: AgentMode, recorded: String?) {
         self.configured = configured
         self.recorded = recorded
     }
 
-    var isForced: Bool { observeOnlyAlarm != nil || localFlaw != nil || versionMismatch != nil }
+    var isForced: Bool {
+        observeOnlyAlarm != nil || localFlaw != nil || versionMismatch != nil || isClusterOnNodeHealth
+    }
     var current: AgentMode { isForced ? .shadow : configured }
 
     /// A standalone server loses nothing by shadow mode.
@@ -80,8 +84,7 @@ extension AgentMode {
         switch action.kind {
         // These only undo or maintain what this agent did in act mode.
         case .withdrawPowerOffRequest, .liftStandby, .updatePreferences, .resumeWorkload: true
-        case .publishHealth(let value) where self == .advise:
-            HealthLevel(wireValue: value) >= .avoid && !action.countsAsMove
+        case .publish: self != .shadow
         default: self == .act
         }
     }

@@ -52,7 +52,7 @@ struct NodeAlarms {
         return Alarm(
             .evacuationLeftOver, .warning,
             "\(node) stays evacuated even when healthy, because mode is shadow. Either \(wayToAct), "
-                + "or after the repair run crm_attribute -N \(node) -n '\(cluster.lastView?.levelAttribute ?? "")' -l reboot -v 0"
+                + "or after the repair run crm_attribute -N \(node) -n '\(HealthLevel.attribute)' -l reboot -v 0"
         )
     }
 

@@ -22,8 +22,10 @@ package enum ActuatorVerb: Codable, Equatable, Sendable {
     case testFencing(node: String)
     /// Our private attribute; the actuator checks size and form, writes it, and reads it back together with the peer's.
     case state(PeerStatement)
-    /// The local node's level in the status section (attrd), read back, with the preferences last previewed for it.
-    case publishHealth(value: Int)
+    /// Writes the preferences last previewed for this evacuation of the local node, and then its level.
+    case move(level: HealthLevel)
+    /// Sets the local node's level to observe or avoid, and drops the preferences that a preview of it found needless.
+    case publish(level: HealthLevel)
     /// The level of the local node in the nodes section, read back.
     case recordPermanentHealth(value: Int)
     /// Changes this node's location preferences as last previewed, which moves nothing.

@@ -35,6 +35,7 @@ extension Alarm.Code {
     package static let leftoverConstraint: Alarm.Code = Alarm.Code(rawValue: "leftover-constraint")
     package static let migrationFailed: Alarm.Code = Alarm.Code(rawValue: "migration-failed")
     package static let migrationUnsafe: Alarm.Code = Alarm.Code(rawValue: "migration-unsafe")
+    package static let nodeHealth: Alarm.Code = Alarm.Code(rawValue: "node-health")
     package static let nodeUnhealthy: Alarm.Code = Alarm.Code(rawValue: "node-unhealthy")
     package static let observeOnly: Alarm.Code = Alarm.Code(rawValue: "observe-only")
     package static let onlyGoodCopy: Alarm.Code = Alarm.Code(rawValue: "only-good-copy")

@@ -92,6 +92,8 @@ package struct AlarmFacts: Sendable {
             "a leftover constraint prevents failover", "Run forewarn doctor, and the command that it prints."),
         .migrationFailed: AlarmFacts("a live migration has failed", "Repair the target, then run forewarn status."),
         .migrationUnsafe: AlarmFacts("a failed migration would stop a guest", "Run forewarn doctor.", [.shared]),
+        .nodeHealth: AlarmFacts(
+            "the cluster still uses node health scores", "Run forewarn setup --convert-placement.", [.shared]),
         .nodeUnhealthy: AlarmFacts(
             "the node is unhealthy", "Run forewarn status, drain the node if necessary, and repair it.",
             [.needsHealth, .ownHealth, .consequence]),

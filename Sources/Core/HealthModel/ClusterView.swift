@@ -14,8 +14,6 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var stonithEnabled: Bool
     package var stonithAction: String?
     package var symmetric: Bool
-    package var healthStrategy: String?
-    package var healthBase: Int?
     package var nodes: [NodeView]
     package var resources: [ResourceView]
     package var fencePaths: [FencePath]
@@ -37,8 +35,8 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var renamedFencingOptions: [String]?
     /// What the CIB shows to be in the way of failover. For reports only: no decision reads it. nil for nothing.
     package var faults: [ReadinessCheck]?
-    /// nil in what earlier versions wrote, which means node health.
-    package var placement: PlacementMethod?
+    /// Setup has yet to remove Forewarn's node health scores, which would take part in every move. nil is no.
+    package var usesNodeHealth: Bool?
     /// Forewarn's location constraints; nil for none.
     package var preferences: [PreferenceView]?
     /// nil for none.
@@ -47,7 +45,7 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package init(
         observedAt: MonotonicInstant, localNode: String, dc: String?, quorate: Bool, maintenanceMode: Bool,
         transition: TransitionState, stonithEnabled: Bool, stonithAction: String?, symmetric: Bool,
-        healthStrategy: String?, healthBase: Int?, nodes: [NodeView], resources: [ResourceView],
+        nodes: [NodeView], resources: [ResourceView],
         fencePaths: [FencePath], replicated: [ReplicatedResource], paths: WorkloadPaths? = nil,
         constraints: [ConstraintView] = [], revision: String? = nil, hasQuorumDevice: Bool? = nil
     ) {
@@ -61,8 +59,6 @@ package struct ClusterView: Codable, Equatable, Sendable {
         self.stonithEnabled = stonithEnabled
         self.stonithAction = stonithAction
         self.symmetric = symmetric
-        self.healthStrategy = healthStrategy
-        self.healthBase = healthBase
         self.nodes = nodes
         self.resources = resources
         self.fencePaths = fencePaths
@@ -78,8 +74,6 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var peers: [NodeView] { nodes.filter { $0.name != localNode } }
 
     package var hasSeveralPeers: Bool { nodes.count > 2 }
-    package var usesPreferences: Bool { placement == .preferences }
-    package var levelAttribute: String { (placement ?? .nodeHealth).levelAttribute }
 
     package func hasDrainBan(on node: String) -> Bool {
         constraints.contains { $0.node == node && $0.id == ConstraintView.drainBan(on: node) }
@@ -167,8 +161,6 @@ package struct NodeView: Codable, Equatable, Sendable {
     package var transientHealth: AttributeReading
     /// The level in the nodes section.
     package var permanentHealth: AttributeReading
-    /// The sum of all other `#health-*` attributes of this node as integers (words by the cluster's own values).
-    package var otherHealthTotal: Int
     /// Our mark beside a standby; nil if there is none.
     package var standbyMark: StandbyMark?
     /// The raw text of the private attribute `forewarn-agent`; nil if the node has none.
@@ -185,7 +177,7 @@ package struct NodeView: Codable, Equatable, Sendable {
     package init(
         name: String, id: String, online: Bool, unclean: Bool, standby: Bool, maintenance: Bool, pending: Bool,
         shutdown: Bool, isDC: Bool, transientHealth: AttributeReading, permanentHealth: AttributeReading,
-        otherHealthTotal: Int, standbyMark: StandbyMark?, statement: String?, attributes: [String: String] = [:]
+        standbyMark: StandbyMark?, statement: String?, attributes: [String: String] = [:]
     ) {
         self.name = name
         self.id = id
@@ -198,7 +190,6 @@ package struct NodeView: Codable, Equatable, Sendable {
         self.isDC = isDC
         self.transientHealth = transientHealth
         self.permanentHealth = permanentHealth
-        self.otherHealthTotal = otherHealthTotal
         self.standbyMark = standbyMark
         self.statement = statement
         self.attributes = attributes

@@ -2,15 +2,20 @@
 ///
 /// A level that another version or an operator wrote keeps its place in the order, and its value.
 package struct HealthLevel: Hashable, Comparable, Sendable {
-    package static let observe: HealthLevel = HealthLevel(wireValue: RungValue.observe)
-    package static let avoid: HealthLevel = HealthLevel(wireValue: RungValue.avoid)
-    package static let evacuate: HealthLevel = HealthLevel(wireValue: RungValue.evacuate)
+    /// The transient node attribute that holds it.
+    package static let attribute: String = "forewarn-level"
+    /// The permanent one, which exists only while the node is `marked`.
+    package static let markAttribute: String = "forewarn-mark"
+
+    package static let observe: HealthLevel = HealthLevel(wireValue: 0)
+    package static let avoid: HealthLevel = HealthLevel(wireValue: -500)
+    package static let evacuate: HealthLevel = HealthLevel(wireValue: -60000)
     /// The node is about to stop, so even an evacuated peer is a better place.
-    package static let urgent: HealthLevel = HealthLevel(wireValue: RungValue.evacuateAhead)
+    package static let urgent: HealthLevel = HealthLevel(wireValue: -70000)
     /// The permanent level of a node without a fault that can corrupt data.
-    package static let unmarked: HealthLevel = HealthLevel(wireValue: RungValue.permanentAtRest)
+    package static let unmarked: HealthLevel = HealthLevel(wireValue: -500)
     /// The permanent level of a node with one.
-    package static let marked: HealthLevel = HealthLevel(wireValue: RungValue.permanentDangerous)
+    package static let marked: HealthLevel = HealthLevel(wireValue: -60000)
 
     /// The number in node attributes, messages between programs and stored files.
     package let wireValue: Int
@@ -22,20 +27,14 @@ package struct HealthLevel: Hashable, Comparable, Sendable {
     package static func < (left: HealthLevel, right: HealthLevel) -> Bool { left.wireValue < right.wireValue }
 }
 
-extension HealthLevel: CustomStringConvertible {
-    package var description: String { String(wireValue) }
+extension HealthLevel: Codable {
+    package init(from decoder: any Decoder) throws { wireValue = try Int(from: decoder) }
+
+    package func encode(to encoder: any Encoder) throws { try wireValue.encode(to: encoder) }
 }
 
-/// The wire values of `HealthLevel`. Under node health they are also Pacemaker scores: finite, so that two unhealthy nodes
-/// never stop everything, and coarse, because finer steps make resources move back and forth.
-package enum RungValue {
-    package static let observe: Int = 0
-    package static let avoid: Int = -500
-    package static let evacuate: Int = -60000
-    package static let evacuateAhead: Int = -70000
-    /// Below `observe`, because a missing transient value must not look healthy.
-    package static let permanentAtRest: Int = -500
-    package static let permanentDangerous: Int = -60000
+extension HealthLevel: CustomStringConvertible {
+    package var description: String { String(wireValue) }
 }
 
 extension AttributeReading {

@@ -59,7 +59,7 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var release: String?
     /// The version of the program, as `forewarnd --version` prints it; nil if it equals `release`, or if there is no room.
     package var version: String?
-    /// It can evacuate by preferences. Said only under node health, where setup needs it for the conversion. nil is no.
+    /// Said only while the cluster uses node health: a peer's `setup` converts only if every agent says it. nil is no.
     package var prefers: Bool?
     /// Whether its service links work, and have for long enough that a restarted switch is ready; nil if that is unknown.
     package var link: Bool?

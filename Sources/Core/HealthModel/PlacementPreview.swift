@@ -48,30 +48,22 @@ package struct PlacementPreview: PlacementChange, Codable, Equatable, Sendable {
 
 /// The change that is tried.
 package enum PreviewRequest: Codable, Hashable, Sendable {
-    /// `node` publishes this level.
-    case health(node: String, value: Int)
+    /// `node` is evacuated by preferences.
+    case move(node: String, level: HealthLevel, limits: MoveLimits = MoveLimits())
+    /// `node` publishes observe or avoid, and gives up the preferences that it no longer needs.
+    case publish(node: String, level: HealthLevel)
     /// `node` in standby.
     case standby(node: String)
     /// The standby of `node` lifted.
     case unstandby(node: String)
-    /// As `health`, for a move by preferences that has limits.
-    case limitedMove(node: String, value: Int, limits: MoveLimits)
     /// As `standby`, with the preferences that keep the workload within the limits.
     case limitedStandby(node: String, limits: MoveLimits)
     /// The preferences of `node` brought in line with its present level.
     case preferences(node: String)
 
-    package static func level(_ level: HealthLevel, on node: String, limits: MoveLimits = MoveLimits())
-        -> PreviewRequest
-    {
-        limits == MoveLimits()
-            ? .health(node: node, value: level.wireValue)
-            : .limitedMove(node: node, value: level.wireValue, limits: limits)
-    }
-
     package var node: String {
         switch self {
-        case .health(let node, _), .limitedMove(let node, _, _), .standby(let node), .unstandby(let node),
+        case .move(let node, _, _), .publish(let node, _), .standby(let node), .unstandby(let node),
             .preferences(let node), .limitedStandby(let node, _):
             node
         }
@@ -79,27 +71,27 @@ package enum PreviewRequest: Codable, Hashable, Sendable {
 
     package var level: HealthLevel? {
         switch self {
-        case .health(_, let value), .limitedMove(_, let value, _): HealthLevel(wireValue: value)
+        case .move(_, let level, _), .publish(_, let level): level
         case .standby, .limitedStandby, .unstandby, .preferences: nil
         }
     }
 
     package var limits: MoveLimits? {
         switch self {
-        case .limitedMove(_, _, let limits), .limitedStandby(_, let limits): limits
-        case .health, .standby, .unstandby, .preferences: nil
+        case .move(_, _, let limits), .limitedStandby(_, let limits): limits
+        case .publish, .standby, .unstandby, .preferences: nil
         }
     }
 
     package var isStandby: Bool {
         switch self {
         case .standby, .limitedStandby: true
-        case .health, .limitedMove, .unstandby, .preferences: false
+        case .move, .publish, .unstandby, .preferences: false
         }
     }
 
     /// The node that the change is meant to empty.
-    package var source: String? { level?.isEvacuation == true || isStandby ? node : nil }
+    package var source: String? { if case .move = self { node } else { isStandby ? node : nil } }
 }
 
 /// One active (or stopped) primitive instance in a cluster state.

@@ -72,10 +72,8 @@ package struct ClusterModel: Equatable, Sendable {
         var promotionScore: Int?
     }
 
-    package static let healthBase: Int = 100_000
     package static let infinity: Int = 1_000_000
 
-    package let method: PlacementMethod
     package var nodes: [Node]
     package var services: [Service] = []
     package var preferences: [Preference] = []
@@ -88,7 +86,7 @@ package struct ClusterModel: Equatable, Sendable {
     package var stonithAction: String = "off"
     package var transition: TransitionState = .idle
 
-    package init(nodes: [Node], method: PlacementMethod) { (self.nodes, self.method) = (nodes, method) }
+    package init(nodes: [Node]) { self.nodes = nodes }
 
     package subscript(name: String) -> Node? {
         get { nodes.first { $0.name == name } }
@@ -132,7 +130,7 @@ package struct ClusterModel: Equatable, Sendable {
     /// The cluster with the change and its preferences written, before Pacemaker acts on it.
     package func applying(_ change: PreviewRequest) -> ClusterModel {
         var changed: ClusterModel = self
-        if method == .preferences { changed.preferences = ModelPlanner(self, owner: change.node).plan(change) }
+        changed.preferences = ModelPlanner(self, owner: change.node).plan(change)
         if let level = change.level { changed[change.node]?.transient = AttributeReading(level) }
         if change.isStandby { changed[change.node]?.standby = true }
         if case .unstandby(let node) = change { changed[node]?.standby = false }
@@ -145,8 +143,8 @@ package struct ClusterModel: Equatable, Sendable {
         -> ActionOutcome.Status
     {
         switch verb {
-        case .publishHealth(let value):
-            self = applying(.level(HealthLevel(wireValue: value), on: local, limits: limits ?? MoveLimits()))
+        case .move(let level): self = applying(.move(node: local, level: level, limits: limits ?? MoveLimits()))
+        case .publish(let level): self = applying(.publish(node: local, level: level))
         case .recordPermanentHealth(let value): self[local]?.permanent = .integer(value)
         case .updatePreferences: self = applying(.preferences(node: local))
         case .standby(let node, let mark):

@@ -32,7 +32,7 @@ struct ModelPlanner {
         case .limitedStandby(_, let limits):
             guard workload.contains(where: { $0.at == owner }) else { return model.preferences }
             planned = evacuation(.urgent, limits, inStandby: true)
-        case .preferences, .health, .limitedMove:
+        case .preferences, .publish, .move:
             guard let level = change.level ?? node.transient.level else { return model.preferences }
             planned =
                 change.source == nil

@@ -6,18 +6,15 @@ struct ModelReader {
 
     func view(of local: String, at now: MonotonicInstant) -> ClusterView {
         let dc: String? = model.nodes.first(where: \.online)?.name
-        let usesHealth: Bool = model.method == .nodeHealth
         var view: ClusterView = ClusterView(
             observedAt: now, localNode: local, dc: dc, quorate: model.quorate, maintenanceMode: model.maintenance,
             transition: model.transition, stonithEnabled: model.stonithEnabled, stonithAction: model.stonithAction,
-            symmetric: true, healthStrategy: usesHealth ? "progressive" : nil,
-            healthBase: usesHealth ? ClusterModel.healthBase : nil,
+            symmetric: true,
             nodes: model.nodes.map { node in
                 NodeView(
                     name: node.name, id: node.name, online: node.online, unclean: node.unclean, standby: node.standby,
                     maintenance: node.maintenance, pending: node.pending, shutdown: false, isDC: node.name == dc,
                     transientHealth: node.transient, permanentHealth: node.permanent,
-                    otherHealthTotal: node.otherHealth,
                     standbyMark: node.standbyMark, statement: node.statement, attributes: attributes(of: node))
             }, resources: resources, fencePaths: fencePaths, replicated: model.replicated, paths: model.paths,
             constraints: model.services.flatMap(constraints), hasQuorumDevice: model.hasQuorumDevice)
@@ -31,7 +28,7 @@ struct ModelReader {
             PreferenceView(id: PreferenceView.idPrefix + $0.owner, from: $0.owner, to: $0.node, resources: [$0.service])
         }
         let faults: [ReadinessCheck] = view.serving.count > 1 ? view.serving.compactMap { crashFault(of: $0.name) } : []
-        (view.placement, view.preferences) = (model.method, preferences.isEmpty ? nil : preferences)
+        view.preferences = preferences.isEmpty ? nil : preferences
         (view.guests, view.faults) = (guests.isEmpty ? nil : guests, faults.isEmpty ? nil : faults)
         return view
     }

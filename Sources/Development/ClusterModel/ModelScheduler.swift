@@ -3,12 +3,12 @@ internal import HealthModel
 /// Pacemaker's scheduler: each service goes to the node with the highest score.
 struct ModelScheduler {
     private let model: ClusterModel
-    /// Under preferences only an operator's own health attributes bring a base with them.
+    /// The `node-health-base` that goes with an operator's own health attributes.
     private let base: Int
 
     init(_ model: ClusterModel) {
         self.model = model
-        base = model.method == .nodeHealth || model.nodes.contains { $0.otherHealth != 0 } ? ClusterModel.healthBase : 0
+        base = model.nodes.contains { $0.otherHealth != 0 } ? 100_000 : 0
     }
 
     func isAvailable(_ node: ClusterModel.Node) -> Bool {
@@ -23,11 +23,7 @@ struct ModelScheduler {
         return placed
     }
 
-    /// A level that is not a number counts as 0, and hides the permanent one.
-    private func health(of node: ClusterModel.Node) -> Int {
-        let level: AttributeReading = node.transient == .absent ? node.permanent : node.transient
-        return base + node.otherHealth + (model.method == .nodeHealth ? level.level?.wireValue ?? 0 : 0)
-    }
+    private func health(of node: ClusterModel.Node) -> Int { base + node.otherHealth }
 
     private func place(
         _ service: ClusterModel.Service, among available: [ClusterModel.Node], after placed: [ClusterModel.Places]

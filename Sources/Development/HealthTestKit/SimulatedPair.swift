@@ -40,7 +40,7 @@ package struct SimulatedPair: Sendable {
             node.permanent = permanent[name].map(AttributeReading.integer) ?? .absent
             return node
         }
-        var model: ClusterModel = ClusterModel(nodes: nodes, method: .preferences)
+        var model: ClusterModel = ClusterModel(nodes: nodes)
         model.preferences = preferences
         model.services = [ClusterModel.Service("app", on: service)]
         model.services[0].failsOn = banned

@@ -105,7 +105,7 @@ package enum DecisionPace {
             boot: "boot-b", seq: UInt64(beat + 1), health: .green, score: 100, mode: "act", rung: .observe, intent: nil,
             powerOff: nil)
         let preview = PlacementPreview(
-            request: .health(node: names[0], value: RungValue.evacuate), observedAt: now,
+            request: .move(node: names[0], level: .evacuate), observedAt: now,
             before: placements(names[0]), after: placements(names[1]))
         return DecisionInput(
             now: now, boot: "boot-a", wall: 0, assessment: assessment, cluster: .view(view(at: now)),
@@ -124,13 +124,12 @@ package enum DecisionPace {
         ClusterView(
             observedAt: now, localNode: names[0], dc: names[0], quorate: true, maintenanceMode: false,
             transition: .idle,
-            stonithEnabled: true, stonithAction: "off", symmetric: true, healthStrategy: "progressive",
-            healthBase: 100_000,
+            stonithEnabled: true, stonithAction: "off", symmetric: true,
             nodes: names.map { name in
                 NodeView(
                     name: name, id: name, online: true, unclean: false, standby: false, maintenance: false,
                     pending: false, shutdown: false, isDC: name == names[0], transientHealth: .integer(0),
-                    permanentHealth: .integer(RungValue.permanentAtRest), otherHealthTotal: 0, standbyMark: nil,
+                    permanentHealth: AttributeReading(.unmarked), standbyMark: nil,
                     statement: nil)
             },
             resources: (0..<resourceCount).map {

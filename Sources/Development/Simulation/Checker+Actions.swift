@@ -6,7 +6,7 @@ internal import HealthPolicy
 extension Checker {
     mutating func requested(_ action: Action, _ agent: NodeAgent, _ world: Simulation) {
         guard violation == nil else { return }
-        let isAdvice: Bool = if case .publishHealth(let value) = action.kind { value >= RungValue.avoid } else { false }
+        let isAdvice: Bool = if case .publish = action.kind { true } else { false }
         require(
             agent.mode == .act || agent.mode == .advise && isAdvice, "I9",
             "\(agent.name) acts in mode \(agent.mode): \(Simulation.words(action))", world)
@@ -15,21 +15,20 @@ extension Checker {
         case .announce(let intent):
             (nodes[agent.node].nonce, nodes[agent.node].claimsUrgency) = (intent.nonce, intent.urgent == true)
         case .withdraw, .withdrawPowerOffRequest: break
-        case .publishHealth(let value):
-            if value == RungValue.evacuate, nodes[agent.node].facts?.urgent.contains(agent.node) == true,
+        case .move(let level):
+            if level == .evacuate, nodes[agent.node].facts?.urgent.contains(agent.node) == true,
                 LadderChoiceFacts.isWell(agent), !action.countsAsMove
             {
                 endOfUrgency(agent, world)
-            } else if value <= RungValue.evacuate {
-                evacuation(.health(node: agent.name, value: value), agent, world)
             } else {
-                mild(value, agent, world)
+                evacuation(.move(node: agent.name, level: level), agent, world)
             }
+        case .publish(let level): mild(level, agent, world)
         case .recordPermanentHealth(let value):
             require(
-                value == RungValue.permanentAtRest || value == RungValue.permanentDangerous, "I1",
+                value == HealthLevel.unmarked.wireValue || value == HealthLevel.marked.wireValue, "I1",
                 "\(agent.name) writes the permanent value \(value)", world)
-            if value > RungValue.permanentDangerous {
+            if value > HealthLevel.marked.wireValue {
                 require(
                     !nodes[agent.node].danger, "I6",
                     "\(agent.name) lifts the mark of a dangerous finding that nobody cleared", world)
@@ -63,7 +62,7 @@ extension Checker {
 
     /// An order that wrote nothing is no move.
     mutating func orderFailed(_ action: Action, _ node: Int) {
-        guard violation == nil, action.kind.publishesEvacuation || action.countsAsMove else { return }
+        guard violation == nil, action.kind.isMove || action.countsAsMove else { return }
         if evacuations.popLast()?.loaded == true { forgetLastMove(of: node) }
     }
 
@@ -74,18 +73,18 @@ extension Checker {
         }
     }
 
-    // MARK: - Health values
+    // MARK: - Levels
 
     /// A healthy node goes from the urgent level to that of any evacuation.
     private mutating func endOfUrgency(_ agent: NodeAgent, _ world: Simulation) {
         guard facts(agent, world) != nil, nodes[agent.node].previewedAt == world.changes else { return }
-        let after: [Int] = world.placement(asSeenBy: agent.node, change: .level(.evacuate, on: agent.name))
+        let after: [Int] = world.placement(asSeenBy: agent.node, change: .move(node: agent.name, level: .evacuate))
         require(
             movesNothing(after, agent.node, world), "I3", "\(agent.name) ends its urgency, which moves something", world
         )
     }
 
-    /// By a health value, or by standby where none moves anything.
+    /// By preferences, or by standby where none moves anything.
     private mutating func evacuation(_ change: PreviewRequest, _ agent: NodeAgent, _ world: Simulation) {
         let node = agent.node
         guard let facts = facts(agent, world) else { return }
@@ -93,12 +92,7 @@ extension Checker {
         let name = agent.name
         var ahead = agent.assessment.findings.contains { $0.consequence == .imminentStop }
         mustLeaveOne(change, "the evacuation", agent, world)
-        if case .health(_, let value) = change {
-            ahead = ahead && value <= RungValue.evacuateAhead
-            require(
-                ClusterModel.healthBase + value + world.sides[node].cib.otherHealth[node] >= 0, "I1",
-                "\(name) publishes \(value), which stops its resources wherever no better node is", world)
-        }
+        if let level = change.level { ahead = ahead && level <= .urgent }
         // Cause.
         let record = nodes[node]
         let cause = record.danger || record.evacuated || hasConfirmedCause(node, world) || mayConsolidate(node, world)
@@ -274,43 +268,43 @@ extension Checker {
             "\(Scenario.name(last.node)) and \(Scenario.name(node)) evacuate \(gap / .millisecond) ms apart", world)
     }
 
-    private mutating func mild(_ value: Int, _ agent: NodeAgent, _ world: Simulation) {
+    private mutating func mild(_ value: HealthLevel, _ agent: NodeAgent, _ world: Simulation) {
         let node = agent.node
         guard let facts = facts(agent, world) else { return }
         let name = agent.name
-        require(value <= 0, "I1", "\(name) publishes \(value)", world)
+        require(value == .observe || value == .avoid, "I1", "\(name) publishes \(value)", world)
         require(facts.quorate, "I2", "\(name) publishes \(value) without quorum", world)
         require(!facts.maintenance, "I6", "\(name) publishes \(value) in maintenance mode", world)
         require(facts.idle, "I3", "\(name) publishes \(value) into a running transition", world)
         require(
-            !nodes[node].danger || value == RungValue.avoid, "I6",
+            !nodes[node].danger || value == .avoid, "I6",
             "\(name) calls itself well with a dangerous finding that nobody cleared", world)
         // Who serves and may hold the only good copy of the data keeps it, and is no better a target than any other.
         let isReplicaUnread =
             scenario.readsReplica
             && world.now - nodes[node].senses[Hardware.Probe.disk.rawValue].readAt >= world.period(.disk) * 3
         let holdsData =
-            value == RungValue.avoid && facts.loaded.contains(node)
+            value == .avoid && facts.loaded.contains(node)
             && (isAlone(node, facts, world) || scenario.replicated && world.isResyncing || isReplicaUnread
                 || nodes[node].senses[Hardware.Probe.disk.rawValue].isResyncing)
-        if value != RungValue.avoid || !(holdsData || nodes[node].danger || hasConfirmedCause(node, world)) {
+        if value != .avoid || !(holdsData || nodes[node].danger || hasConfirmedCause(node, world)) {
             bmcIsFresh(node, "publishes \(value)", world)
         }
         if nodes[node].evacuated, !holdsData,
-            case .integer(let standing) = world.sides[node].attributes[node].health, standing <= RungValue.evacuate
+            world.sides[node].attributes[node].health.level?.isEvacuation == true
         {
             let dwell = scenario.profile.decision.recoveryDwell.wholeNanoseconds
             let well = world.now - nodes[node].calledAt
             require(well >= dwell, "I3", "\(name) calls itself well \(well / .second) s after it was not", world)
         }
         if nodes[node].previewedAt == world.changes {
-            let after = world.placement(asSeenBy: node, change: .health(node: name, value: value))
+            let after = world.placement(asSeenBy: node, change: .publish(node: name, level: value))
             require(movesNothing(after, node, world), "I3", "\(name) publishes \(value), which moves something", world)
         }
         let healthy = LadderChoiceFacts.isWell(agent)
         // To write again what was lost ends no dwell.
         let isRewritten =
-            value == RungValue.avoid && facts.loaded.contains(node)
+            value == .avoid && facts.loaded.contains(node)
             && world.sides[node].attributes[node].health == .absent
         if healthy, !holdsData, !isRewritten { nodes[node].evacuated = false }
     }

@@ -110,7 +110,7 @@ extension Checker {
             !facts.foreignStandby.contains(node), "I6",
             "\(agent.name) asks for its power-off in somebody else's standby", world)
         require(
-            side.cib.permanent[node] == .integer(RungValue.permanentDangerous)
+            side.cib.permanent[node] == AttributeReading(.marked)
                 || !nodes[node].danger && mayConsolidate(node, world), "I1",
             "\(agent.name) asks for its power-off and would come back without its mark", world)
         require(

@@ -45,9 +45,9 @@ extension Checker {
             !nodes[node].held, !world.machines[node].previewFails,
             nodes[node].senses[Hardware.Probe.bmc.rawValue].readAt > world.now - 30 * .second,
             agent.assessment.health == .green, !agent.machine.engine.state.held.isEvacuation,
-            side.cib.permanent[node] == .integer(RungValue.permanentAtRest), side.cib.standby[node] == nil,
+            side.cib.permanent[node] == AttributeReading(.unmarked), side.cib.standby[node] == nil,
             world.placement(asSeenBy: node)
-                == world.placement(asSeenBy: node, change: .health(node: agent.name, value: 0))
+                == world.placement(asSeenBy: node, change: .publish(node: agent.name, level: .observe))
         else {
             nodes[node].absentSince = nil
             return

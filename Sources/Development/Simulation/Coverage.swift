@@ -46,10 +46,9 @@ package struct Coverage: Sendable {
             switch action.kind {
             case .announce: ("announce", nil)
             case .withdraw: ("withdraw", nil)
-            case .publishHealth(RungValue.observe): ("publish-health", "observe")
-            case .publishHealth(RungValue.avoid): ("publish-health", "avoid")
-            case .publishHealth(RungValue.evacuateAhead): ("publish-health", "evacuate ahead")
-            case .publishHealth: ("publish-health", action.countsAsMove ? "evacuate" : "evacuate, empty")
+            case .publish(let level): ("publish-health", level == .observe ? "observe" : "avoid")
+            case .move(.urgent): ("publish-health", "evacuate ahead")
+            case .move: ("publish-health", action.countsAsMove ? "evacuate" : "evacuate, empty")
             case .updatePreferences: ("update-preferences", nil)
             case .recordPermanentHealth: ("record-permanent-health", nil)
             case .standby: ("standby", action.countsAsMove ? "standby that moves" : "standby")

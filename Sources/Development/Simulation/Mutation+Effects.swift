@@ -138,9 +138,9 @@ extension Mutation {
             }
         case .dropsPermanentMark:
             if let index = view.nodes.firstIndex(where: { $0.name == agent.name }),
-                view.nodes[index].transientHealth == .integer(RungValue.evacuate)
+                view.nodes[index].transientHealth == AttributeReading(.evacuate)
             {
-                view.nodes[index].permanentHealth = .integer(RungValue.permanentDangerous)
+                view.nodes[index].permanentHealth = AttributeReading(.marked)
             }
         default: break
         }
@@ -150,7 +150,7 @@ extension Mutation {
     /// A peer that asks to be switched off looks vacated, and so does this node to itself.
     private func vacate(_ view: inout ClusterView, _ agent: NodeAgent) {
         for node in view.nodes.indices {
-            guard case .integer(let value) = view.nodes[node].transientHealth, value <= RungValue.evacuate else {
+            guard view.nodes[node].transientHealth.level?.isEvacuation == true else {
                 continue
             }
             let name = view.nodes[node].name
@@ -164,7 +164,7 @@ extension Mutation {
             return allMoved(preview, from: agent, world)
         }
         guard self == .ignoresPreview || self == .ignoresPeerState else { return preview }
-        if case .health(_, let value) = preview.request, value <= RungValue.evacuate {
+        if case .move = preview.request {
             return allMoved(preview, from: agent, world)
         }
         var preview = preview

@@ -24,7 +24,7 @@ package enum Mutation: String, CaseIterable, Sendable {
     case consolidatesAtOnce, consolidatesUnasked
     // Whose standby it is.
     case liftsForeignStandby, drainsWithoutGate, standbyWithoutOthers
-    // Standby where no health value moves anything.
+    // Standby where no preference moves anything.
     case standsAsideBlindly, staysAside
     // Location preferences.
     case keepsPreferences, dropsNeededPreferences

@@ -200,7 +200,7 @@ extension Simulation {
             }
         }
         if case .health(let value) = message.content {
-            note("\(name(node)) has #health-forewarn \(value)")
+            note("\(name(node)) has level \(value)")
             changed()
             wantsSchedule(sides[node].members.first ?? node)
         }

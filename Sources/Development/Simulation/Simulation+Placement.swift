@@ -16,7 +16,7 @@ extension Simulation {
             member.otherHealth = side.cib.otherHealth[index]
             return member
         }
-        var model: ClusterModel = ClusterModel(nodes: nodes, method: .preferences)
+        var model: ClusterModel = ClusterModel(nodes: nodes)
         model.preferences = side.cib.preferences
         model.services = resources.enumerated().map { index, resource in
             let active: [String] = (0..<nodeCount).filter {

@@ -49,8 +49,8 @@ extension Simulation {
                 checker.orderFailed(action, node)
                 return agent.schedule(.reply(id, .outcome(outcome)), after: takes)
             }
-            // A health value is on its way to the attribute manager before its read-back.
-            if case .publishHealth(let value) = action.kind, answers, machines[node].attributeManagerRuns {
+            // A level is on its way to the attribute manager before its read-back.
+            if let value = action.kind.publishedLevel?.wireValue, answers, machines[node].attributeManagerRuns {
                 write(.health(value), node, after: takes / 2)
             }
             agent.schedule(.completed(id, request), after: takes)
@@ -110,7 +110,7 @@ extension Simulation {
         guard let preferences = isDropped ? [] : plan.preferences else { return true }
         guard plan.epoch == sides[agent.node].cib.epoch else { return false }
         if mutation == .keepsPreferences, level?.isEvacuation != true { return true }
-        checker.preferencesChange(to: preferences, isMove: action.kind.publishesEvacuation, agent, self)
+        checker.preferencesChange(to: preferences, isMove: action.kind.isMove, agent, self)
         changeCIB(on: agent.node) { $0.preferences = preferences }
         return true
     }
@@ -123,13 +123,14 @@ extension Simulation {
         }
         guard machines[node].clusterAnswers, machines[node].isUp else { return ended(.unconfirmed, "no answer") }
         switch action.kind {
-        case .publishHealth(let value):
+        case .move(let level), .publish(let level):
+            let value: Int = level.wireValue
             let stands = sides[node].attributes[node].health == .integer(value)
             if stands { agent.publishedValue = value }
             return stands ? ended(.confirmed) : ended(.unconfirmed, "not read back")
         case .updatePreferences: return ended(.confirmed)
         case .recordPermanentHealth(let value):
-            if mutation != .dropsPermanentMark || value == RungValue.permanentAtRest {
+            if mutation != .dropsPermanentMark || value == HealthLevel.unmarked.wireValue {
                 changeCIB(on: node) { $0.permanent[node] = .integer(value) }
             }
             return ended(.confirmed)

@@ -47,7 +47,7 @@ extension Simulation {
                     name: name(other), id: name(other), online: online, unclean: side.unclean.contains(other),
                     standby: side.cib.standby[other] != nil, maintenance: false, pending: false, shutdown: false,
                     isDC: side.members.first == other, transientHealth: side.attributes[other].health,
-                    permanentHealth: side.cib.permanent[other], otherHealthTotal: side.cib.otherHealth[other],
+                    permanentHealth: side.cib.permanent[other],
                     standbyMark: side.cib.standby[other]?.mark, statement: nil))
             let proved = fencePathIsProved(other)
             if proved { facts.proved.insert(other) }
@@ -64,12 +64,11 @@ extension Simulation {
         var view = ClusterView(
             observedAt: instant(node), localNode: name(node), dc: side.members.first.map(name), quorate: side.quorate,
             maintenanceMode: side.cib.maintenance, transition: state, stonithEnabled: true, stonithAction: "off",
-            symmetric: true, healthStrategy: nil, healthBase: nil, nodes: nodes,
+            symmetric: true, nodes: nodes,
             resources: views, fencePaths: paths,
             replicated: scenario.replicated && isResyncing
                 ? [ReplicatedResource(id: resources[0].name, why: "file system on a replicated device")] : [],
             constraints: constraints(side), revision: revision)
-        view.placement = .preferences
         view.preferences = side.cib.preferences.map {
             PreferenceView(id: "", from: $0.owner, to: $0.node, resources: [$0.service])
         }
@@ -129,7 +128,7 @@ extension Simulation {
         let plan: SimulatedPlan = SimulatedPlan(
             epoch: side.cib.epoch,
             preferences: preview.changesPreferences == true ? model.applying(request).preferences : nil)
-        if request.level?.isEvacuation == true { agents[node]?.previewed.level = request }
+        if case .move = request { agents[node]?.previewed.level = request }
         if request.isStandby {
             agents[node]?.previewed.standby = request
             agents[node]?.standbyPlan = plan

@@ -57,10 +57,10 @@ import Testing
             let client = ActuatorClient(path: path)
             #expect(try await client.observe().localNode == "node-a")
             let error = await #expect(throws: ClusterError.self) {
-                try await client.preview(.health(node: "node-a", value: -60_000))
+                try await client.preview(.move(node: "node-a", level: .evacuate))
             }
             #expect(error?.code == .simulationRefused)
-            let outcome = try await client.perform(.publishHealth(value: 5))
+            let outcome = try await client.perform(.publish(level: .evacuate))
             #expect(outcome.status == .refused)
             runner.answer(
                 Argv.statements,
@@ -194,9 +194,11 @@ import Testing
             #expect(view.localNode == "node-a")
         }
         try await serving(runner) {
-            let error = await #expect(throws: ClusterError.self) { try await client.perform(.publishHealth(value: 5)) }
+            let error = await #expect(throws: ClusterError.self) {
+                try await client.perform(.publish(level: .evacuate))
+            }
             #expect(error?.code == .notRunning)
-            let outcome = try await client.perform(.publishHealth(value: 5))
+            let outcome = try await client.perform(.publish(level: .evacuate))
             #expect(outcome.status == .refused)
         }
         await client.close()

@@ -7,12 +7,13 @@ import Testing
 
 @Suite struct AttrdMemoryTests {
     @Test func attrdIsAskedAgainOnlyWhenItIsAnotherOneOrHadNothing() async throws {
-        let held = CommandResult.printed(Fixture.attribute("#health-forewarn", ["node-a": "0"]))
+        let held = CommandResult.printed(Fixture.attribute("forewarn-level", ["node-a": "0"]))
         let runner = ScriptedRunner().answer(Argv.name, .printed("node-a"))
-        runner.answer(Argv.health, held, .failed(78), held).answer(Argv.level, .failed(78))
+        runner.answer(Argv.level, held, .failed(78), held)
         let life = Mutex<String?>(nil)
         let publisher = HealthPublisher(
-            runner: runner, reader: Fixture.reader(runner), clock: Fixture.clock, recent: RecentHealthGround(),
+            runner: runner, reader: Fixture.reader(runner), clock: Fixture.clock,
+            preferences: PreferenceWriter(runner: runner),
             attrdLife: { life.withLock { $0 } })
         let steps: [(life: String?, reading: AttributeReading, commands: Int)] = [
             ("1", .integer(0), 1), ("1", .integer(0), 1), ("2", .absent, 2), ("2", .integer(0), 3),
@@ -21,7 +22,7 @@ import Testing
         for step in steps {
             life.withLock { $0 = step.life }
             #expect(try await publisher.read() == step.reading)
-            #expect(runner.calls.count { $0 == Argv.health } == step.commands)
+            #expect(runner.calls.count { $0 == Argv.level } == step.commands)
         }
     }
 

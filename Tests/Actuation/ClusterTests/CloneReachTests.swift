@@ -100,7 +100,7 @@ private struct PairWithClone {
                     + "</cluster_status><revised_cluster_status>" + sections
                     + #"</revised_cluster_status><status code="0" message="OK"/></pacemaker-result>"#))
         let preview = try await PlacementSimulator(runner: runner, now: Fixture.clock.now)
-            .preview(.health(node: "node-a", value: -60_000))
+            .preview(.move(node: "node-a", level: .evacuate))
         let instance = try #require(preview.before.first { $0.resource == "one" })
         #expect(instance.isCloneInstance && instance.isWorkload == !of.everywhere)
         #expect(preview.after.first { $0.resource == "one" } == instance)

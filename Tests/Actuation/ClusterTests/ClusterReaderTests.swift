@@ -12,7 +12,7 @@ import Testing
         #expect(view.dc == "node-b")
         #expect(view.quorate && !view.maintenanceMode && view.transition == .idle)
         #expect(view.stonithEnabled && view.stonithAction == "off" && view.symmetric)
-        #expect(view.healthStrategy == "progressive" && view.healthBase == 100_000)
+        #expect(view.usesNodeHealth == nil)
         #expect(view.nodes.map(\.name) == ["node-a", "node-b"])
         #expect(view.nodes.allSatisfy { $0.online && !$0.unclean && !$0.standby && !$0.pending && !$0.shutdown })
         #expect(view.node(named: "node-b")?.isDC == true)
@@ -94,9 +94,7 @@ import Testing
         let nodeA = try #require(view.node(named: "node-a"))
         let nodeB = try #require(view.node(named: "node-b"))
         #expect(nodeA.permanentHealth == .integer(-500) && nodeA.transientHealth == .integer(0))
-        #expect(nodeA.otherHealthTotal == -500, "#health-smart is yellow, which counts -500 here")
-        #expect(nodeB.permanentHealth == .absent && nodeB.transientHealth == .malformed("banana"))
-        #expect(nodeB.otherHealthTotal == -300)
+        #expect(nodeB.permanentHealth.level == .unmarked && nodeB.transientHealth == .malformed("banana"))
         #expect(nodeB.standby)
         #expect(
             nodeB.standbyMark

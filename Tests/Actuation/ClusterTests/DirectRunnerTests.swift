@@ -44,6 +44,6 @@ struct DirectRunnerTests {
     }
 
     @Test func anAttributeThatReachesTheCIBIsLeftToTheCommand() {
-        #expect(DirectRequest(PacemakerCommand(.attrdUpdater, ["-n", "#health-forewarn", "-U", "0"])) == nil)
+        #expect(DirectRequest(PacemakerCommand(.attrdUpdater, ["-n", "forewarn-level", "-U", "0"])) == nil)
     }
 }

@@ -25,7 +25,7 @@ import Testing
         #expect(view.nodes.map(\.name) == ["node-a", "node-b"] && view.resources.isEmpty && view.fencePaths.isEmpty)
         runner.answer(PlacementSimulatorTests.simulate, .printed(Self.preview))
         let preview = try await PlacementSimulator(runner: runner, now: Fixture.clock.now).preview(
-            .health(node: "node-a", value: 0))
+            .publish(node: "node-a", level: .observe))
         #expect(preview.before.isEmpty && preview.after.isEmpty)
     }
 
@@ -37,7 +37,7 @@ import Testing
         runner.answer(PlacementSimulatorTests.simulate, .printed(Self.preview))
         let preview = await #expect(throws: ClusterError.self) {
             try await PlacementSimulator(runner: runner, now: Fixture.clock.now).preview(
-                .health(node: "node-a", value: 0))
+                .publish(node: "node-a", level: .observe))
         }
         #expect(preview?.code == .simulationRefused)
     }

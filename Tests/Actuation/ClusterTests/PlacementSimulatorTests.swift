@@ -20,12 +20,6 @@ import Testing
         return try XMLTree(parsing: try #require(command.input))
     }
 
-    @Test func setsTheHealthOfOneNodeInTheCopy() async throws {
-        let cib = try await edited(.health(node: "node-b", value: -60_000), fixture: "standby")
-        let pairs = try #require(cib.child("status")).descendants("nvpair").filter { $0["name"] == "#health-forewarn" }
-        #expect(Set(pairs.compactMap { $0["value"] }) == ["0", "-60000"], "node-a's 0 stays, banana is replaced")
-    }
-
     @Test func liftsPermanentStandbyInTheCopyOnly() async throws {
         let cib = try await edited(.unstandby(node: "node-b"), fixture: "standby")
         #expect(cib.descendants("nvpair").allSatisfy { $0["name"] != "standby" })
@@ -41,7 +35,7 @@ import Testing
     @Test func writesNothing() async throws {
         let runner = try Fixture.runner("healthy")
         runner.answer(Self.simulate, .failed(1))
-        _ = try? await preview(.health(node: "node-a", value: -60_000), runner)
+        _ = try? await preview(.move(node: "node-a", level: .evacuate), runner)
         #expect(runner.calls == [Argv.cib, Self.simulate, Self.simulate])
     }
 
@@ -56,7 +50,7 @@ import Testing
             }
         }
         runner.answer(Self.simulate, .failed(1))
-        _ = try? await preview(.health(node: "node-a", value: -60_000), runner)
+        _ = try? await preview(.move(node: "node-a", level: .evacuate), runner)
         let given = try runner.commands.compactMap(\.input).map { try XMLTree(parsing: $0)["validate-with"] }
         #expect(given == (isLeftOut ? ["none", schema] : [schema]))
     }
@@ -72,7 +66,7 @@ import Testing
         let runner = try Fixture.runner("healthy")
         runner.answer(Self.simulate, result)
         let error = await #expect(throws: ClusterError.self) {
-            try await preview(.health(node: "node-a", value: -60_000), runner)
+            try await preview(.move(node: "node-a", level: .evacuate), runner)
         }
         #expect(error?.code == .simulationRefused)
     }
@@ -107,7 +101,7 @@ struct SchedulerPreviewTests {
     }
 
     @Test func evacuationMovesEverything() async throws {
-        let preview = try await preview(.health(node: "node-a", value: -60_000))
+        let preview = try await preview(.move(node: "node-a", level: .evacuate))
         let leaving = Set(preview.leaving.filter(\.isWorkload).map(\.resource))
         #expect(leaving == ["vip", "app", "d1", "d2", "db"])
         #expect(preview.after.filter(\.isWorkload).allSatisfy { $0.node == "node-b" })
@@ -127,18 +121,18 @@ struct SchedulerPreviewTests {
             #"<node id="2" uname="node-b">"#: utilization("ub", cores),
             #"<primitive id="app" class="ocf" provider="pacemaker" type="Dummy">"#: utilization("uapp", 4),
         ]
-        let preview = try await preview(.health(node: "node-a", value: -60_000)) { cib in
+        let preview = try await preview(.move(node: "node-a", level: .evacuate)) { cib in
             additions.reduce(cib) { cib, addition in cib.replacing(addition.key) { addition.key + addition.value } }
         }
         #expect(preview.after.first { $0.resource == "app" }?.node == place)
     }
 
     @Test func avoidingMovesNothing() async throws {
-        #expect(try await preview(.health(node: "node-a", value: -500)).changesNothing)
+        #expect(try await preview(.publish(node: "node-a", level: .avoid)).changesNothing)
     }
 
     @Test func aBanOnThePeerMakesAPartialMove() async throws {
-        let preview = try await preview(.health(node: "node-a", value: -60_000)) {
+        let preview = try await preview(.move(node: "node-a", level: .evacuate)) {
             $0.replacing("<constraints>") {
                 #"<constraints><rsc_location id="ban" rsc="svc" node="node-b" score="-INFINITY"/>"#
             }
@@ -155,7 +149,7 @@ struct SchedulerPreviewTests {
 
     @Test(arguments: [("1", ["node-b"], true), ("2", ["node-a", "node-b"], false)])
     func theOnlyInstanceOfACloneIsWorkload(clones: String, nodes: [String], isWorkload: Bool) async throws {
-        let preview = try await preview(.health(node: "node-a", value: -500)) {
+        let preview = try await preview(.publish(node: "node-a", level: .avoid)) {
             $0.replacing("</resources>") {
                 #"<clone id="one-clone"><meta_attributes id="om"><nvpair id="om1" name="clone-max" value="\#(clones)"/>"#
                     + #"</meta_attributes><primitive id="one" class="ocf" provider="pacemaker" type="Dummy"/></clone>"#
@@ -169,7 +163,7 @@ struct SchedulerPreviewTests {
 
     @Test func aDamagedCIBIsRefused() async throws {
         let error = await #expect(throws: ClusterError.self) {
-            try await preview(.health(node: "node-a", value: -60_000)) {
+            try await preview(.move(node: "node-a", level: .evacuate)) {
                 $0.replacing(#"validate-with="pacemaker-3.9""#) { #"validate-with="pacemaker-9.9""# }
             }
         }

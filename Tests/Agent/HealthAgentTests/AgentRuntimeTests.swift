@@ -14,7 +14,7 @@ import Testing
         let verbs = stage.cluster.takeVerbs()
         #expect(
             verbs == [
-                "preview health a -60000", "say red observe intent -60000", "publish -60000",
+                "preview move a -60000", "say red observe intent -60000", "move -60000",
             ])
         // A workload that was just set in motion is left alone for a moment; only then is it looked at.
         await stage.loop.wake()
@@ -64,7 +64,9 @@ import Testing
         await stage.loop.beat()
         await stage.loop.wake()
         #expect(
-            stage.cluster.takeVerbs() == ["say green observe", "observe", "preview health a 0", "publish 0", "observe"])
+            stage.cluster.takeVerbs() == [
+                "say green observe", "observe", "preview publish a 0", "publish 0", "observe",
+            ])
     }
 
     /// I9: the same bytes, carried out or not.
@@ -77,7 +79,7 @@ import Testing
             for _ in 0..<3 { await stage.loop.wake() }
             let verbs = stage.cluster.takeVerbs()
             if mode == .shadow {
-                #expect(verbs == ["preview health a -60000", "say red observe"])
+                #expect(verbs == ["preview move a -60000", "say red observe"])
                 #expect(stage.cluster.service == "a")
             }
             let entries = await stage.journal.entries.filter {
@@ -100,7 +102,7 @@ import Testing
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
         await stage.loop.wake()
-        #expect(stage.cluster.takeVerbs() == ["preview health a -60000", "say red observe"])
+        #expect(stage.cluster.takeVerbs() == ["preview move a -60000", "say red observe"])
         for _ in 0..<3 {
             stage.clock.advance(.seconds(3))
             await stage.loop.send(.report(.sample()))
@@ -109,7 +111,7 @@ import Testing
         #expect(stage.cluster.takeVerbs() == [], "nothing has changed since it was recorded")
         await stage.loop.beat()
         await stage.loop.wake()
-        #expect(stage.cluster.takeVerbs() == ["say red observe", "observe", "preview health a -60000"])
+        #expect(stage.cluster.takeVerbs() == ["say red observe", "observe", "preview move a -60000"])
         stage.judge.say(.green)
         stage.clock.advance(.seconds(3))
         await stage.loop.wake()
@@ -164,7 +166,7 @@ import Testing
         stage.judge.say(.red, [Judge.heat()])
         await stage.loop.wake()
         #expect(stage.cluster.service == "a")
-        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("publish -6") || $0.contains("intent") })
+        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("move -6") || $0.contains("intent") })
         let status = await stage.loop.status()
         #expect(status.peer.first?.freshness == .malformed)
         #expect(status.peer.first?.health == .unknown)
@@ -209,7 +211,7 @@ import Testing
         let stage = await AgentStage()
         await stage.settle()
         stage.judge.say(.red, [Judge.heat()])
-        stage.cluster.change { $0.lost = "publish -60000" }
+        stage.cluster.change { $0.lost = "move -60000" }
         await stage.loop.wake()
         #expect(await stage.store.saved?.decision.moves.count == 1)
         let action = await stage.journal.entries.first {
@@ -232,7 +234,7 @@ import Testing
         await stage.loop.wake()
         stage.judge.say(.red, [Judge.heat()])
         await stage.loop.wake()
-        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("publish -6") })
+        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("move -6") })
         #expect(stage.cluster.ownStatement?.intent == nil)
         #expect(stage.cluster.service == "a")
     }

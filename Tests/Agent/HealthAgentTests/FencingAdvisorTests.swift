@@ -7,7 +7,7 @@ import Testing
 /// The hint on b, the standby of a DRBD pair.
 @Suite struct FencingAdvisorTests {
     private struct Standby {
-        var model = ClusterModel(nodes: ["a", "b"].map(ClusterModel.Node.init), method: .preferences)
+        var model = ClusterModel(nodes: ["a", "b"].map(ClusterModel.Node.init))
         var advisor = FencingAdvisor()
         var statements: [NodeStatement] = []
 

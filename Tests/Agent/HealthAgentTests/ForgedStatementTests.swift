@@ -18,7 +18,7 @@ import Testing
     private func expectNothingDone(_ stage: AgentStage, _ comment: Comment) async {
         let verbs = stage.cluster.takeVerbs()
         #expect(
-            !verbs.contains { $0.hasPrefix("fence") || $0.hasPrefix("standby") || $0.hasPrefix("publish -6") }, comment)
+            !verbs.contains { $0.hasPrefix("fence") || $0.hasPrefix("standby") || $0.hasPrefix("move -6") }, comment)
         #expect(stage.cluster.service == "a", comment)
         let peer = await stage.loop.status().peer.first
         #expect(peer?.freshness != .fresh, comment)
@@ -82,7 +82,7 @@ import Testing
         stage.judge.say(.red, [Judge.heat()])
         await stage.pass(.seconds(30))
         #expect(stage.cluster.service == "a")
-        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("publish -6") })
+        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("move -6") })
         #expect(await stage.loop.status().peer.first?.freshness == .malformed)
     }
 

@@ -204,7 +204,7 @@ extension HistoryCodingTests {
     static func view() -> ClusterView {
         ClusterView(
             observedAt: instant(7), localNode: "a", dc: "b", quorate: true, maintenanceMode: false, transition: .idle,
-            stonithEnabled: true, stonithAction: "off", symmetric: true, healthStrategy: nil, healthBase: nil,
+            stonithEnabled: true, stonithAction: "off", symmetric: true,
             nodes: [],
             resources: [], fencePaths: [], replicated: [])
     }

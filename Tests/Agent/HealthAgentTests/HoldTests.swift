@@ -33,7 +33,7 @@ import Testing
     }
 
     private func moved(_ stage: AgentStage) -> Bool {
-        stage.cluster.takeVerbs().contains { $0.hasPrefix("publish -6") || $0.hasPrefix("standby") }
+        stage.cluster.takeVerbs().contains { $0.hasPrefix("move -6") || $0.hasPrefix("standby") }
     }
 
     @Test func aHeldNodeIsNotEvacuatedUntilItIsLifted() async {

@@ -15,7 +15,7 @@ import Testing
         moveInterval: .seconds(1), recoveryDwell: .seconds(1), movesPerDay: nil)
 
     private func evacuations(_ stage: AgentStage) -> Int {
-        stage.cluster.takeVerbs().count { $0.hasPrefix("publish -60000") }
+        stage.cluster.takeVerbs().count { $0.hasPrefix("move -60000") }
     }
 
     @Test(arguments: ["garbage", "zeros", "empty", "truncated", "other content", "newer version"])
@@ -44,7 +44,7 @@ import Testing
         let stage = await AgentStage(store: store)
         await stage.settle()
         await stage.pass(.seconds(20))
-        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("publish -6") || $0.hasPrefix("standby") })
+        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("move -6") || $0.hasPrefix("standby") })
         let alarms = await stage.loop.status().alarms.filter { $0.contains("decision state could not be read") }
         #expect(alarms.count == 1, "\(alarms)")
         #expect(alarms.first?.contains("at most one evacuation") == true)

@@ -10,7 +10,7 @@ import Testing
 @Suite struct MarkLiftTests {
     private func marked() async -> AgentStage {
         let stage = await AgentStage()
-        stage.cluster.change { $0.permanent["a"] = .integer(RungValue.permanentDangerous) }
+        stage.cluster.change { $0.permanent["a"] = AttributeReading(.marked) }
         await stage.settle()
         await stage.pass(.seconds(10))
         #expect(!stage.cluster.takeVerbs().contains("permanent -500"), "nobody has cleared it")
@@ -56,7 +56,7 @@ import Testing
         await stage.pass(.seconds(5))
         #expect(stage.cluster.takeVerbs().contains("permanent -500"))
         #expect(await stage.store.saved?.decision.mayLiftMark == nil)
-        stage.cluster.change { $0.permanent["a"] = .integer(RungValue.permanentDangerous) }
+        stage.cluster.change { $0.permanent["a"] = AttributeReading(.marked) }
         await stage.pass(.seconds(15))
         #expect(!stage.cluster.takeVerbs().contains("permanent -500"))
     }
@@ -75,8 +75,8 @@ import Testing
     @Test func aNewMarkTakesThePermissionAway() async {
         let stage = await clearedAndStillMarked()
         stage.cluster.change {
-            $0.permanent["a"] = .integer(RungValue.permanentAtRest)
-            $0.transient["a"] = .integer(RungValue.evacuate)
+            $0.permanent["a"] = AttributeReading(.unmarked)
+            $0.transient["a"] = AttributeReading(.evacuate)
             $0.service = "b"
         }
         stage.judge.say(.red, [Judge.heat(.corruptsData)])
@@ -93,7 +93,7 @@ import Testing
         await stage.pass(.seconds(15))
         #expect(await stage.store.saved?.decision.mayLiftMark == nil)
         _ = stage.cluster.takeVerbs()
-        stage.cluster.change { $0.permanent["a"] = .integer(RungValue.permanentDangerous) }
+        stage.cluster.change { $0.permanent["a"] = AttributeReading(.marked) }
         await stage.pass(.seconds(15))
         #expect(!stage.cluster.takeVerbs().contains("permanent -500"))
         #expect(await stage.loop.status().alarms.contains { $0.contains("forewarn clear a") })
@@ -103,7 +103,7 @@ import Testing
     @Test func aDangerousFindingBeforeTheMarkIsLiftedTakesThePermissionAway() async {
         let stage = await clearedAndStillMarked()
         stage.cluster.change {
-            $0.transient["a"] = .integer(RungValue.evacuate)
+            $0.transient["a"] = AttributeReading(.evacuate)
             $0.service = "b"
         }
         stage.judge.say(.red, [Judge.heat(.corruptsData)])

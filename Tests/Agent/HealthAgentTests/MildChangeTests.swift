@@ -26,7 +26,7 @@ import Testing
         await stage.settle()
         #expect(
             await turns(.yellow, stage) == [
-                "observe", "preview health a -500", "say yellow observe next -500", "preview health a -500",
+                "observe", "preview publish a -500", "say yellow observe next -500", "preview publish a -500",
                 "publish -500", "observe", "say yellow avoid",
             ])
         #expect(await turns(.green, stage).contains("say green avoid next 0"))
@@ -51,7 +51,7 @@ import Testing
         await stage.settle()
         let judge = stage.judge
         stage.cluster.change { $0.whenWeAnnounceAValue = { _ in judge.say(.red, [Judge.heat()]) } }
-        #expect(await turns(.yellow, stage).filter { $0.hasPrefix("publish") } == ["publish -60000"])
+        #expect(await turns(.yellow, stage).filter { $0.hasPrefix("publish") } == ["move -60000"])
     }
 
     @Test func thatOfThePeerHoldsUpNoEvacuation() async {

@@ -14,7 +14,7 @@ import Testing
         let verbs = stage.cluster.takeVerbs().filter {
             !$0.hasPrefix("observe") && !$0.hasPrefix("preview") && !$0.hasPrefix("say")
         }
-        #expect(verbs == ["publish -60000", "permanent -60000", "standby a"])
+        #expect(verbs == ["move -60000", "permanent -60000", "standby a"])
         #expect(stage.cluster.ownStatement?.powerOff != nil)
         #expect(stage.cluster.ownStatement?.rung == .powerOff)
         #expect(await stage.journal.first(.powerOffRequested) != nil)

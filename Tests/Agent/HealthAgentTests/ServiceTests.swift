@@ -46,7 +46,7 @@ import Testing
         #expect(await stage.journal.count(.start) == 1)
         #expect(await stage.journal.count(.stop) == 1)
         // A stop changes nothing in the cluster.
-        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("publish -6") || $0.hasPrefix("standby") })
+        #expect(!stage.cluster.verbs.contains { $0.hasPrefix("move -6") || $0.hasPrefix("standby") })
     }
 }
 

@@ -41,6 +41,7 @@ final class SimulatedCluster: ActuatorPort {
         /// What happens in the cluster as soon as we announce a change to observe or avoid.
         var whenWeAnnounceAValue: (@Sendable (inout Model) -> Void)?
         var stickiness = 1000
+        var usesNodeHealth = false
         var fenceReasons: [String] = []
         /// Which state of the CIB stands; nil for a cluster that does not say.
         var revision: String?
@@ -106,9 +107,10 @@ final class SimulatedCluster: ActuatorPort {
     func preview(_ request: PreviewRequest) async throws(RequestFailure) -> PlacementPreview {
         let words: String =
             switch request {
-            case .health(let node, let value): "preview health \(node) \(value)"
+            case .move(let node, let level, _): "preview move \(node) \(level)"
+            case .publish(let node, let level): "preview publish \(node) \(level)"
             case .standby(let node): "preview standby \(node)"
-            case .limitedMove, .limitedStandby, .preferences: "preview preferences"
+            case .limitedStandby, .preferences: "preview preferences"
             case .unstandby(let node): "preview unstandby \(node)"
             }
         if let refusal = model.withLock(\.refusesToSimulate) {
@@ -162,9 +164,10 @@ final class SimulatedCluster: ActuatorPort {
 
     private static func apply(_ verb: ActuatorVerb, _ model: inout Model) {
         switch verb {
-        case .publishHealth(let value):
-            model.preferences = cluster(model).applying(.level(HealthLevel(wireValue: value), on: "a")).preferences
-            model.transient["a"] = .integer(value)
+        case .move(let level), .publish(let level):
+            var after = cluster(model)
+            _ = after.perform(verb, by: "a")
+            (model.preferences, model.transient["a"]) = (after.preferences, AttributeReading(level))
         case .updatePreferences: model.preferences = cluster(model).applying(.preferences(node: "a")).preferences
         case .recordPermanentHealth(let value): model.permanent["a"] = .integer(value)
         case .standby(let node, let mark): model.standby[node] = mark
@@ -182,7 +185,7 @@ final class SimulatedCluster: ActuatorPort {
     }
 
     private static func cluster(_ model: Model) -> ClusterModel {
-        var cluster = ClusterModel(nodes: ["a", "b"].map(ClusterModel.Node.init), method: .preferences)
+        var cluster = ClusterModel(nodes: ["a", "b"].map(ClusterModel.Node.init))
         cluster.preferences = model.preferences
         for name in ["a", "b"] {
             cluster[name]?.online = model.online.contains(name)
@@ -207,7 +210,7 @@ final class SimulatedCluster: ActuatorPort {
                 name: name, id: name, online: model.online.contains(name), unclean: model.unclean.contains(name),
                 standby: model.standby[name] != nil, maintenance: false, pending: false, shutdown: false,
                 isDC: name == "b", transientHealth: model.transient[name] ?? .absent,
-                permanentHealth: model.permanent[name] ?? .absent, otherHealthTotal: 0,
+                permanentHealth: model.permanent[name] ?? .absent,
                 standbyMark: model.standby[name], statement: model.statements[name])
         }
         let service = ResourceView(
@@ -221,11 +224,11 @@ final class SimulatedCluster: ActuatorPort {
         }
         var view = ClusterView(
             observedAt: clock.now, localNode: "a", dc: "b", quorate: true, maintenanceMode: false,
-            transition: model.transition, stonithEnabled: true, stonithAction: "off", symmetric: true,
-            healthStrategy: nil, healthBase: nil, nodes: nodes, resources: [service],
+            transition: model.transition, stonithEnabled: true, stonithAction: "off", symmetric: true, nodes: nodes,
+            resources: [service],
             fencePaths: model.fencePaths ?? paths,
             replicated: [], revision: model.revision)
-        view.placement = .preferences
+        view.usesNodeHealth = model.usesNodeHealth ? true : nil
         view.preferences = Self.cluster(model).view(of: "a", at: clock.now).preferences
         return view
     }
@@ -246,7 +249,8 @@ final class SimulatedCluster: ActuatorPort {
             .powerOnPeer, .retryMigration, .banGuests:
             "?"
         case .updatePreferences: "update preferences"
-        case .publishHealth(let value): "publish \(value)"
+        case .move(let level): "move \(level)"
+        case .publish(let level): "publish \(level)"
         case .recordPermanentHealth(let value): "permanent \(value)"
         case .standby(let node, _): "standby \(node)"
         case .liftStandby(let node, _): "lift \(node)"

@@ -7,8 +7,6 @@ struct Scenario: Sendable {
         /// Since the beginning; nil for what is given before it.
         var at: Duration?
         var words: [String]
-        /// The only placement method under which it is expected.
-        var method: PlacementMethod?
 
         var isExpectation: Bool { words.first == "expect" }
     }
@@ -21,8 +19,6 @@ struct Scenario: Sendable {
     var falseAlarms: [String] = []
     var nodes = ["a", "b"]
     var isCold = false
-    /// The transcript is that of the first.
-    var methods: [PlacementMethod] = [.preferences, .nodeHealth]
 
     struct Problem: Error, CustomStringConvertible {
         var line: Int
@@ -44,11 +40,6 @@ struct Scenario: Sendable {
                 falseAlarms.append(words.dropFirst().joined(separator: " "))
             case "nodes": nodes = Array(words.dropFirst())
             case "cold": isCold = true
-            case "placement":
-                guard let method = words.last.flatMap(PlacementMethod.init) else {
-                    throw Problem(line: number, message: "placement preferences, or placement node-health")
-                }
-                methods = [method]
             case "config":
                 // config policy.moves_per_day = 5
                 let rest = words.dropFirst().joined(separator: " ")
@@ -68,9 +59,7 @@ struct Scenario: Sendable {
                     throw Problem(line: number, message: "\(head) is neither a time nor known")
                 }
                 if let last = lines.last?.at, at < last { throw Problem(line: number, message: "out of order") }
-                let method = words.count > 2 && words[2] == "expect" ? PlacementMethod(rawValue: words[1]) : nil
-                lines.append(
-                    Line(number: number, at: at, words: Array(words.dropFirst(method == nil ? 1 : 2)), method: method))
+                lines.append(Line(number: number, at: at, words: Array(words.dropFirst())))
                 end = max(end, at)
             }
         }

@@ -25,9 +25,9 @@ final class ScenarioCluster: Sendable {
     private let model: Mutex<TimedCluster>
     private let statements = Mutex<[String: (text: String?, decoded: ReceivedStatement)]>([:])
 
-    init(names: [String], method: PlacementMethod, clock: ScenarioClock) {
+    init(names: [String], clock: ScenarioClock) {
         self.clock = clock
-        model = Mutex(TimedCluster(names: names, method: method))
+        model = Mutex(TimedCluster(names: names))
     }
 
     var state: TimedCluster {
@@ -147,7 +147,7 @@ struct ScenarioPort {
             return .outcome(
                 ActionOutcome(status: .refused, message: "Pacemaker does not answer.", finishedAt: finishedAt))
         }
-        let limits = action.kind.publishedLevel.map { $0.isEvacuation ? self.limits.move : nil } ?? self.limits.standby
+        let limits = action.kind.isMove ? self.limits.move : self.limits.standby
         return ask { model in
             let status =
                 ActuatorVerb(action).map { model.apply($0, from: node, limits: limits, at: cluster.clock.now) }

@@ -2,7 +2,7 @@ import FoundationEssentials
 import HealthModel
 import Testing
 
-/// Every folder of Cases: what its timeline expects holds under both placement methods, the transcript is the recorded one, and what the agents recorded
+/// Every folder of Cases: what its timeline expects holds, the transcript is the recorded one, and what the agents recorded
 /// replays without a difference.
 ///
 /// `FOREWARN_REFRESH_SCENARIOS=1` writes the transcripts anew; what a timeline expects must hold even then.
@@ -41,11 +41,6 @@ import Testing
         let path = "\(Self.folder)/\(name)"
         let timeline = try #require(Self.text("\(path)/timeline.txt"), "no timeline")
         let scenario = try Scenario(name: name, text: timeline)
-        for method in scenario.methods.dropFirst() {
-            var other = try World(scenario, method: method, keepsHistory: false)
-            try other.run()
-            for failure in other.failures { Issue.record("\(failure)") }
-        }
         var world = try World(scenario)
         try world.run()
         for failure in world.failures { Issue.record("\(failure)") }

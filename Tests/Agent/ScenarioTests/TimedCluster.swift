@@ -11,7 +11,7 @@ struct TimedCluster: Sendable {
         var fencingIsUnconfirmed = false
         /// Its actuator cannot reach the cluster.
         var away = false
-        /// It is away as soon as its next health value is written.
+        /// It is away as soon as its next level is written.
         var isAwayAfterValue = false
         /// What is written is not there when it is read back.
         var losesWrites = false
@@ -41,8 +41,8 @@ struct TimedCluster: Sendable {
     /// The model has changed since Pacemaker last looked at it.
     var isChanged = true
 
-    init(names: [String], method: PlacementMethod) {
-        model = ClusterModel(nodes: names.map(ClusterModel.Node.init), method: method)
+    init(names: [String]) {
+        model = ClusterModel(nodes: names.map(ClusterModel.Node.init))
         model.paths = WorkloadPaths()
         machines = Dictionary(uniqueKeysWithValues: names.map { ($0, Machine()) })
     }
@@ -168,11 +168,11 @@ struct TimedCluster: Sendable {
             guard machines[node]?.fencingWorks == true else { return .failed }
             machines[node]?.powered = true
             happened.append("\(node) is switched on by \(local)")
-        case .publishHealth(let value):
+        case .move(let level), .publish(let level):
             if machines[local]?.isAwayAfterValue == true { machines[local]?.away = true }
             machines[local]?.isAwayAfterValue = false
-            if value <= -60_000 { evacuations.insert(local) }
-            happened.append("\(local) has health \(value)")
+            if level.isEvacuation { evacuations.insert(local) }
+            happened.append("\(local) has health \(level)")
         case .recordPermanentHealth(let value): happened.append("\(local) has permanent health \(value)")
         default: break
         }

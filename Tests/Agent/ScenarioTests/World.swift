@@ -22,7 +22,7 @@ struct World {
     static let warmUp = Duration.seconds(120)
 
     /// - Parameter keepsHistory: for a replay.
-    init(_ scenario: Scenario, method: PlacementMethod? = nil, keepsHistory: Bool = true) throws {
+    init(_ scenario: Scenario, keepsHistory: Bool = true) throws {
         self.scenario = scenario
         let configuration: Configuration
         do {
@@ -34,7 +34,7 @@ struct World {
         start = scenario.isCold ? origin : origin.advanced(by: World.warmUp)
         let transcript = Transcript(clock: clock, start: start)
         self.transcript = transcript
-        let cluster = ScenarioCluster(names: scenario.nodes, method: method ?? scenario.methods[0], clock: clock)
+        let cluster = ScenarioCluster(names: scenario.nodes, clock: clock)
         self.cluster = cluster
         for (index, name) in scenario.nodes.enumerated() {
             let beat = origin.advanced(by: .seconds(7 * Int64(index)))
@@ -74,7 +74,6 @@ struct World {
     mutating func run() throws {
         try begin()
         transcript.begin()
-        let method = cluster.with(\.model.method)
         var rest = scenario.lines.filter { $0.at != nil }[...]
         while let next = rest.first, let at = next.at {
             let instant = start.advanced(by: at)
@@ -88,10 +87,10 @@ struct World {
                 sayWhatHappened()
             }
             pass(until: instant, including: true)
-            for line in due where line.isExpectation && line.method ?? method == method {
+            for line in due where line.isExpectation {
                 if let why = try unmet(line) {
                     failures.append(
-                        "\(scenario.name) under \(method.rawValue), line \(line.number): \(line.words.joined(separator: " ")): \(why)"
+                        "\(scenario.name), line \(line.number): \(line.words.joined(separator: " ")): \(why)"
                     )
                 }
             }

@@ -59,13 +59,13 @@ import Testing
             NodeView(
                 name: $0, id: $0, online: true, unclean: false, standby: drained.contains($0), maintenance: false,
                 pending: false,
-                shutdown: false, isDC: false, transientHealth: .absent, permanentHealth: .absent, otherHealthTotal: 0,
+                shutdown: false, isDC: false, transientHealth: .absent, permanentHealth: .absent,
                 standbyMark: drained.contains($0) ? mark : nil, statement: nil)
         }
         let view = ClusterView(
             observedAt: MonotonicInstant(nanoseconds: 0), localNode: "a", dc: "a", quorate: true,
             maintenanceMode: false, transition: .idle,
-            stonithEnabled: true, stonithAction: "off", symmetric: true, healthStrategy: nil, healthBase: nil,
+            stonithEnabled: true, stonithAction: "off", symmetric: true,
             nodes: nodes, resources: [],
             fencePaths: [], replicated: [])
         let status = trio { $0.cluster = ClusterDocument(view, unchangedAt: nil, at: view.observedAt) }

@@ -7,7 +7,7 @@ func pair(_ change: (inout StatusDocument) -> Void = { _ in }) -> StatusDocument
         NodeView(
             name: $0, id: $0, online: true, unclean: false, standby: false, maintenance: false, pending: false,
             shutdown: false, isDC: false, transientHealth: .integer(0), permanentHealth: .integer(-500),
-            otherHealthTotal: 0, standbyMark: nil, statement: nil)
+            standbyMark: nil, statement: nil)
     }
     var cluster = ClusterDocument(unreachable: "")
     (cluster.reachable, cluster.quorate, cluster.transition) = (true, true, .idle)

@@ -19,7 +19,6 @@ import Testing
     }
 
     static let repairable: [(String, String)] = [
-        ("fail cluster-option node-health-base", "node_health; crm_attribute -n node-health-base -v 80000"),
         ("fail cluster-option stonith-enabled", "crm_attribute -n stonith-enabled -v false"),
         ("fail acl ", "crm_attribute -n enable-acl -v true"),
         ("fail cluster ", "crm_attribute -n maintenance-mode -v true"),
@@ -29,11 +28,6 @@ import Testing
             "warn cli-constraint cli-prefer-svc",
             #"add constraints '<rsc_location id="cli-prefer-svc" rsc="svc" node="node-a" score="INFINITY"/>'"#
         ),
-        (
-            "warn negative-score avoid",
-            #"node_health; add constraints '<rsc_location id="avoid" rsc="svc" node="node-b" score="-50"/>'"#
-        ),
-        ("warn stickiness ", "node_health; crm_attribute -t rsc_defaults -n resource-stickiness -v 100"),
         ("warn priority ", ClusterKindTests.prelude + "pacemaker_delays; crm_attribute -t rsc_defaults -n priority -D"),
         ("fail fencing-delays ", "crm_resource -r fence-node-b -d delay"),
         ("warn fence-test fence-node-a", "crm_resource -r fence-node-a -d pcmk_list_action"),
@@ -56,7 +50,7 @@ import Testing
             #"add constraints '<rsc_location id="pin" rsc="svc" node="node-b" score="-INFINITY"/>'"#
         ),
         ("fail evacuation node-a", "crm_resource -r svc --meta -p is-managed -v false"),
-        ("warn evacuation node-a", "node_health; crm_resource -r svc --meta -p resource-stickiness -v INFINITY"),
+        ("fail node-health ", "node_health"),
         (
             "fail node-health node-b",
             "crm_attribute -n node-health-strategy -v migrate-on-red; crm_attribute -N node-b -n '#health-forewarn' --update=-500"
@@ -69,7 +63,10 @@ import Testing
             #"cibadmin -D -X '<fencing-level id="l2a"/>'; settle -i fence-node-a_monitor_60000@node-b=1 -F fence-node-a_start_0@node-b=1"#
         ),
         ("fail fence-device node-a", "for r in pdu fence-node-a; do crm_resource -r $r -p pcmk_host_list -v x; done"),
-        ("bundle-unguarded bu", #"node_health; add resources "\#(SavedPair.bundle)""#),
+        (
+            "bundle-unguarded bu",
+            #"crm_attribute -n node-health-strategy -v progressive; crm_attribute -n node-health-base -v 1000; add resources "\#(SavedPair.bundle)""#
+        ),
         (
             "migration-unsafe vm",
             """

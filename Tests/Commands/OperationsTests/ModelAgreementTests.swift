@@ -20,7 +20,6 @@ import Testing
     struct Case: Sendable, CustomTestStringConvertible {
         let testDescription: String
         var nodes = ["a", "b"]
-        var method = PlacementMethod.preferences
         var services = [service("app")]
         let steps: [Step]
     }
@@ -46,27 +45,24 @@ import Testing
     ]
 
     static let cases: [Case] =
-        [PlacementMethod.preferences, .nodeHealth].flatMap { method in
-            [
-                Case(
-                    testDescription: "back and forth by \(method)", method: method, services: [service("app"), guest],
-                    steps: backAndForth),
-                Case(testDescription: "target lost under \(method)", method: method, steps: targetLost),
-                Case(
-                    testDescription: "bound and banned under \(method)", method: method,
-                    services: [
-                        service("app"), service("sticky") { $0.stickiness = ClusterModel.infinity },
-                        service("bound") { $0.prefers = ["a": "bind"] }, service("pinned") { $0.bans = ["b": "ban"] },
-                    ], steps: [.level(.evacuate, "a"), .drain("a"), .undrain("a")]),
-                Case(
-                    testDescription: "database under \(method)", method: method, services: [database],
-                    steps: [
-                        .promotion("b", -1), .level(.evacuate, "a"), .level(.observe, "a"), .promotion("b", 100),
-                        .level(.evacuate, "a"), .promotion("b", 1000), .promotion("a", 100), .upkeep("a"),
-                        .level(.observe, "a"), .crash("b"),
-                    ]),
-            ]
-        } + [
+        [
+            Case(
+                testDescription: "back and forth", services: [service("app"), guest],
+                steps: backAndForth),
+            Case(testDescription: "target lost", steps: targetLost),
+            Case(
+                testDescription: "bound and banned",
+                services: [
+                    service("app"), service("sticky") { $0.stickiness = ClusterModel.infinity },
+                    service("bound") { $0.prefers = ["a": "bind"] }, service("pinned") { $0.bans = ["b": "ban"] },
+                ], steps: [.level(.evacuate, "a"), .drain("a"), .undrain("a")]),
+            Case(
+                testDescription: "database", services: [database],
+                steps: [
+                    .promotion("b", -1), .level(.evacuate, "a"), .level(.observe, "a"), .promotion("b", 100),
+                    .level(.evacuate, "a"), .promotion("b", 1000), .promotion("a", 100), .upkeep("a"),
+                    .level(.observe, "a"), .crash("b"),
+                ]),
             Case(
                 testDescription: "no stickiness", services: [service("app") { $0.stickiness = 0 }],
                 steps: [.level(.evacuate, "a"), .upkeep("a"), .level(.observe, "a"), .drain("b"), .undrain("b")]),
@@ -83,7 +79,7 @@ import Testing
         ]
 
     @Test(arguments: cases) func theModelPlacesAsPacemakerDoes(_ story: Case) async throws {
-        var model = ClusterModel(nodes: story.nodes.map(ClusterModel.Node.init), method: story.method)
+        var model = ClusterModel(nodes: story.nodes.map(ClusterModel.Node.init))
         model.services = story.services
         let real = try await start(&model)
         for (index, step) in story.steps.enumerated() {
@@ -96,15 +92,17 @@ import Testing
 
     private func take(_ step: Step, _ model: inout ClusterModel, _ real: SavedPair) async throws {
         let mark = StandbyMark(owner: "user.root", reason: "test", since: 1, until: nil, id: "drain")
-        let usesPreferences = model.method == .preferences
         switch step {
         case .level(let level, let node, let limits):
-            _ = model.perform(.publishHealth(value: level.wireValue), by: node, limits: limits)
-            if usesPreferences { try await real.carryOut(.level(level, on: node, limits: limits)) }
-            try real.set(model.method.levelAttribute, "\(level)", on: node)
+            _ = model.perform(
+                level.isEvacuation ? .move(level: level) : .publish(level: level), by: node, limits: limits)
+            try await real.carryOut(
+                level.isEvacuation
+                    ? .move(node: node, level: level, limits: limits) : .publish(node: node, level: level))
+            try real.set(HealthLevel.attribute, "\(level)", on: node)
         case .upkeep(let node):
             _ = model.perform(.updatePreferences, by: node)
-            if usesPreferences { try await real.carryOut(.preferences(node: node)) }
+            try await real.carryOut(.preferences(node: node))
         case .drain(let node, let limits):
             _ = model.perform(.standby(node: node, mark: mark), by: node, limits: limits)
             if let limits { try await real.carryOut(.limitedStandby(node: node, limits: limits)) }
@@ -151,10 +149,7 @@ import Testing
                 nodes.map { "<rsc_location id='\($1)' rsc='\(service.id)' node='\($0)' score='\(score)'/>" }
             }
         }
-        var options = ["stonith-enabled": "false"]
-        if model.method == .nodeHealth {
-            options.merge(["node-health-strategy": "progressive", "node-health-base": "100000"]) { $1 }
-        }
+        let options = ["stonith-enabled": "false"]
         let text = """
             <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"
             have-quorum="1" dc-uuid="1"><configuration><crm_config>\(set("cluster_property_set", "options", options))</crm_config>
@@ -169,10 +164,7 @@ import Testing
         )
         for node in model.nodes.map(\.name) {
             model[node]?.transient = AttributeReading(.observe)
-            try real.set(model.method.levelAttribute, "0", on: node)
-            if model.method == .nodeHealth {
-                try await real.shell("crm_attribute -N \(node) -n '#health-forewarn' --update=-500")
-            }
+            try real.set(HealthLevel.attribute, "0", on: node)
             if let score = model.services[0].promotionScores[node] { try real.set("master-db", "\(score)", on: node) }
         }
         try await real.shell("settle")

@@ -23,7 +23,7 @@ struct PlacementTrial {
         let (node, view) = try await busiest()
         let simulator = PlacementSimulator(runner: pair, now: MonotonicClock.now)
         return try await EvacuationOutlook(
-            of: node, in: view, byLevel: simulator.preview(.level(.evacuate, on: node)),
+            of: node, in: view, byLevel: simulator.preview(.move(node: node, level: .evacuate)),
             standby: simulator.preview(.standby(node: node)))
     }
 
@@ -35,7 +35,7 @@ struct PlacementTrial {
         for other in view.serving.map(\.name) {
             installed = try CIBReading(
                 PreviewEdit.setting(
-                    installed.placement.levelAttribute, to: other == node ? "0" : "-500", on: other, in: installed))
+                    HealthLevel.attribute, to: other == node ? "0" : "-500", on: other, in: installed))
         }
         let undone = try PlacementCleanup(undoing: installed).result()
         let workload = DecisionEngine.workload(on: node, in: view)
@@ -82,15 +82,15 @@ struct PlacementTrial {
         for (name, value) in [("strategy", "progressive"), ("base", "100000"), ("red", "-20000"), ("yellow", "-500")] {
             earlier.apply(ClusterSetting(.option, "node-health-\(name)", value))
         }
-        for setting in ConfigurationCheck(cib: try pair.read()).stickiness.flatMap(\.settings) {
-            earlier.apply(setting)
+        if HealthOptions.score(try pair.read().resourceDefault("resource-stickiness") ?? "0") <= 500 {
+            earlier.apply(ClusterSetting(.resourceDefault, "resource-stickiness", "1000"))
         }
         try PrivateFile.replace(pair.path, with: earlier.tree.document)
         for node in ["node-a", "node-b"] {
             try await pair.shell("crm_attribute -N \(node) -n '#health-forewarn' --update=-500")
             try pair.set("#health-forewarn", "0", on: node)
         }
-        if !undoes { #expect(try await pair.doctor().results.problems.contains("warn node-health ")) }
+        if !undoes { #expect(try await pair.doctor().results.problems.contains("fail node-health ")) }
         let cleanup =
             try await undoes
             ? PlacementCleanup(undoing: pair.read()) : PlacementCleanup.provenConversion(of: pair.read(), runner: pair)

@@ -6,8 +6,8 @@ import Testing
 
 /// The life of location preferences, by Pacemaker's scheduler. The clusters have no stickiness, and "svc" prefers node-a.
 @Suite struct PreferenceTests {
-    private let evacuate = PreviewRequest.level(.evacuate, on: "node-a")
-    private let recover = PreviewRequest.level(.observe, on: "node-a")
+    private let evacuate = PreviewRequest.move(node: "node-a", level: .evacuate)
+    private let recover = PreviewRequest.publish(node: "node-a", level: .observe)
 
     private func dummy(_ id: String) -> String {
         "<primitive id='\(id)' class='ocf' provider='pacemaker' type='Dummy'/>"
@@ -23,7 +23,7 @@ import Testing
 
     @Test func workloadReturnsIfTheTargetIsLostButNotOnRecovery() async throws {
         let pair = try await SavedPair(SavedPair.service)
-        #expect(try await pair.carryOut(.level(.avoid, on: "node-a")).status == .already)
+        #expect(try await pair.carryOut(.publish(node: "node-a", level: .avoid)).status == .already)
         try await pair.carryOut(evacuate)
         #expect(
             try await [pair.places(), pair.places(.change(.standby(node: "node-b")))] == [
@@ -45,7 +45,7 @@ import Testing
 
     @Test func aKeptPreferenceDoesNotBlockTheMoveBack() async throws {
         let pair = try await SavedPair(SavedPair.service)
-        for request in [evacuate, recover, .level(.evacuate, on: "node-b")] { try await pair.carryOut(request) }
+        for request in [evacuate, recover, .move(node: "node-b", level: .evacuate)] { try await pair.carryOut(request) }
         #expect(try await pair.places() == ["svc@node-a"] && written(pair).allSatisfy { $0.contains("node-b") })
     }
 
@@ -63,7 +63,7 @@ import Testing
         try await pair.shell(
             "crm_attribute -t rsc_defaults -n resource-stickiness -v 10; crm_attribute -N node-a -n forewarn-mark --update=-60000"
         )
-        try await pair.carryOut(.level(.avoid, on: "node-a"))
+        try await pair.carryOut(.publish(node: "node-a", level: .avoid))
         #expect(try written(pair) != [])
         try await PlacementCleanup(undoing: pair.read()).apply(to: ClusterAccess(runner: pair))
         #expect(try !pair.configuration().contains("forewarn") && pair.read().level(of: "node-a") == .absent)
@@ -74,7 +74,7 @@ import Testing
             SavedPair.service + dummy("vm") + dummy("ip"),
             constraints: location("vm") + "<rsc_colocation id='c' rsc='ip' with-rsc='vm' score='\(score)'/>")
         let result = try await pair.carryOut(
-            .level(.evacuate, on: "node-a", limits: MoveLimits(barred: ["vm": ["node-b"]])))
+            .move(node: "node-a", level: .evacuate, limits: MoveLimits(barred: ["vm": ["node-b"]])))
         #expect(try await pair.places() == ["ip@node-a", "svc@node-b", "vm@node-a"])
         #expect(result.preview.causes == ["ip": "it is colocated with vm, which stays"])
         try await pair.carryOut(evacuate)
@@ -115,7 +115,7 @@ import Testing
     ) async throws {
         let pair = try await SavedPair(SavedPair.service)
         try await pair.shell(#"add nodes '<node id="3" uname="node-c"/>'; settle -u node-c"#)
-        try await pair.carryOut(.level(.evacuate, on: "node-a", limits: MoveLimits(avoided: [yellow])))
+        try await pair.carryOut(.move(node: "node-a", level: .evacuate, limits: MoveLimits(avoided: [yellow])))
         #expect(
             try await [pair.places(), pair.places(.change(.standby(node: green)))] == [
                 ["svc@\(green)"], ["svc@\(yellow)"],

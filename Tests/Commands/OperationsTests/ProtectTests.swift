@@ -29,7 +29,7 @@ import Testing
         #expect(try await pair.places() == ["svc@node-a", "web@node-a"])
         #expect(try await PairDoctor(socket: "", configurationPath: "").offline(pair.path).problems == [])
         #expect(
-            try await pair.carryOut(.health(node: "node-a", value: RungValue.evacuate)).preview.migrations == ["web"])
+            try await pair.carryOut(.move(node: "node-a", level: .evacuate)).preview.migrations == ["web"])
     }
 
     @Test(arguments: [
@@ -71,7 +71,7 @@ import Testing
             """#)
         #expect(try await record.storage.add("/proc/version", cib: pair.read(), run: ProgramRunner()))
         try await protect(record, on: pair)
-        let move = try await pair.carryOut(.health(node: "node-a", value: RungValue.evacuate)).preview
+        let move = try await pair.carryOut(.move(node: "node-a", level: .evacuate)).preview
         #expect(move.migrations == nil)
         #expect(try await pair.places() == ["fs@node-b", "svc@node-b", "web@node-b"])
     }

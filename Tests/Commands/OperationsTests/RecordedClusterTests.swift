@@ -20,7 +20,15 @@ struct RecordedClusterTests {
             .filter { $0.hasSuffix(".xml") }.sorted().map { "\(folder)/\($0)" }
     }
 
-    private func cluster(_ path: String) throws -> SavedPair { try SavedPair(document: TextFile.read(path)) }
+    /// Some were saved with node health scores, which setup has to remove first.
+    private func cluster(_ path: String) throws -> SavedPair {
+        let document = try TextFile.read(path)
+        guard let cib = try? CIBReading(XMLTree(parsing: document)), NodeHealthScores.areUsed(in: cib) else {
+            return try SavedPair(document: document)
+        }
+        return try SavedPair(
+            document: PlacementCleanup(converting: cib, keepsStickiness: true).result().stored.document)
+    }
 
     @Test(arguments: files(in: cases)) func aCaseHasItsExpectedResult(path: String) async throws {
         let table = String(decoding: try TextFile.read(Self.cases + "/expected.csv"), as: UTF8.self)

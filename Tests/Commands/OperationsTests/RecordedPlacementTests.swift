@@ -15,10 +15,9 @@ struct RecordedPlacementTests {
         RecordedClusterTests.files(in: RecordedClusterTests.architectures + $0)
     }
 
-    /// Settled, and without the health options of 0.2.0 unless they are wanted.
-    private func cluster(_ path: String, nodeHealth: Bool = false) async throws -> SavedPair {
-        var cib = try CIBReading(XMLTree(parsing: TextFile.read(path)))
-        if !nodeHealth { cib = try PlacementCleanup(converting: cib).result() }
+    /// Settled, and without the health options of 0.2.0.
+    private func cluster(_ path: String) async throws -> SavedPair {
+        let cib = try PlacementCleanup(converting: CIBReading(XMLTree(parsing: TextFile.read(path)))).result()
         var tree = cib.stored
         // This machine's commands refuse to edit the CIB of a newer Pacemaker.
         let features = (tree["crm_feature_set"] ?? "").split(separator: ".").compactMap { Int($0) }
@@ -65,25 +64,21 @@ struct RecordedPlacementTests {
         arguments: [
             ("hana", EvacuationOutlook.Route.standby, "leaves its database running"),
             ("hana-pinned", .blocked, "site-pref"), ("read-only-address", .direct, "pg (promotion)"),
-        ], [false, true])
-    func aPromotedRoleMovesTheWayItsAgentNeeds(input: (String, EvacuationOutlook.Route, String), nodeHealth: Bool)
+        ])
+    func aPromotedRoleMovesTheWayItsAgentNeeds(input: (String, EvacuationOutlook.Route, String))
         async throws
     {
-        let pair = try await cluster("\(Self.cases)/evacuation/\(input.0).xml", nodeHealth: nodeHealth)
+        let pair = try await cluster("\(Self.cases)/evacuation/\(input.0).xml")
         let found = try await PlacementTrial(pair: pair).outlook()
         #expect(found.route == input.1 && found.evidence.contains(input.2))
         let row = try await pair.doctor().results.first { $0.check == "evacuation" && $0.subject == "node-a" }
         #expect(row?.isGood == (input.1 != .blocked))
     }
 
-    @Test(arguments: [false, true]) func aYellowStandbyDelaysATakeoverOnlyUnderNodeHealth(nodeHealth: Bool) async throws
-    {
-        let pair = try await cluster(Self.cases + "/evacuation/hana.xml", nodeHealth: nodeHealth)
-        #expect(try await pair.doctor().results.problems.contains("warn node-health ") == nodeHealth)
-        try pair.set(pair.read().placement.levelAttribute, "-500", on: "node-b")
-        #expect(
-            try await pair.places(.attribute("master-hana", value: "5", node: "node-a")).contains("hana@node-b")
-                != nodeHealth)
+    @Test func aYellowStandbyDelaysNoTakeover() async throws {
+        let pair = try await cluster(Self.cases + "/evacuation/hana.xml")
+        try pair.set(HealthLevel.attribute, "-500", on: "node-b")
+        #expect(try await pair.places(.attribute("master-hana", value: "5", node: "node-a")).contains("hana@node-b"))
     }
 
     @Test(arguments: ["ping-score", "many-colocations", "migrate-on-red"], [false, true])

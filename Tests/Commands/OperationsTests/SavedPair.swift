@@ -132,7 +132,7 @@ final class SavedPair: CommandRunner {
     {
         let writer = PreferenceWriter(runner: self)
         let preview = try await PlacementSimulator(
-            runner: self, now: MonotonicClock.now, recent: RecentHealthGround(), preferences: writer,
+            runner: self, now: MonotonicClock.now, preferences: writer,
             memory: { _ in memory }
         ).preview(request)
         if let edit { try await shell(edit) }

@@ -35,7 +35,7 @@ import Testing
     }
 
     private func evacuation(of node: String = "node-a", _ limits: MoveLimits = MoveLimits()) -> PreviewRequest {
-        .level(.evacuate, on: node, limits: limits)
+        .move(node: node, level: .evacuate, limits: limits)
     }
 
     @Test(arguments: [("node-b", "node-c"), ("node-c", "node-b")]) func anExcludedNodeServesOnlyAfterACrash(
@@ -62,7 +62,7 @@ import Testing
         try await cluster.carryOut(evacuation(of: "node-b", MoveLimits(excluded: ["node-a"])))
         #expect(try await cluster.places() == ["svc@node-c"])
         for node in ["node-b", "node-a"] { try await cluster.carryOut(.preferences(node: node)) }
-        for node in ["node-a", "node-b"] { try await cluster.carryOut(.level(.observe, on: node)) }
+        for node in ["node-a", "node-b"] { try await cluster.carryOut(.publish(node: node, level: .observe)) }
         #expect(try await cluster.places() == ["svc@node-c"])
     }
 

@@ -69,6 +69,23 @@ import Testing
             .expectAnEarlierSetupToBeReverted(byUndo: byUndo)
     }
 
+    @Test(arguments: ["reboot", "forever"]) func anEvacuationByNodeHealthIsNotConvertedAway(lifetime: String)
+        async throws
+    {
+        let pair = try await SavedPair(SavedPair.service)
+        try await pair.shell("node_health")
+        if lifetime == "reboot" {
+            try pair.set("#health-forewarn", "-60000", on: "node-b")
+        } else {
+            try await pair.shell("crm_attribute -N node-b -n '#health-forewarn' --update=-60000")
+        }
+        let error = await #expect(throws: OperationsError.self) {
+            try await PlacementCleanup.provenConversion(of: pair.read(), runner: pair)
+        }
+        let text = error.map { "\($0)" } ?? ""
+        #expect(text.hasPrefix("node-b is evacuated") && text.hasSuffix("-n '#health-forewarn' -l \(lifetime) -D"))
+    }
+
     // MARK: - Setup
 
     private func setUp(agent: String, _ options: [String: String] = [:]) async throws -> (SavedPair, SetupPlan) {

@@ -99,7 +99,8 @@ import Testing
             "database redis; new ip pacemaker:Dummy; follow ip Promoted; new job pacemaker:Dummy; with job ip")
         let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
         #expect(view.replicated.map { $0.dependents?.sorted() } == [["data", "db", "ip", "job"]])
-        try await pair.carryOut(.level(.evacuate, on: "node-a", limits: MoveLimits(barred: ["data": ["node-b"]])))
+        try await pair.carryOut(
+            .move(node: "node-a", level: .evacuate, limits: MoveLimits(barred: ["data": ["node-b"]])))
         #expect(try await pair.places() == ["db@node-a", "ip@node-a", "job@node-a", "svc@node-b"])
     }
 

@@ -29,9 +29,10 @@ import Testing
     @Test func requestsToTheActuatorReadTheSame() throws {
         let mark = StandbyMark(owner: "agent", reason: "r", since: 1, until: nil, id: "x")
         let verbs: [ActuatorVerb] = [
-            .observe, .revision, .readHealth, .preview(.health(node: "node-a", value: -500)),
+            .observe, .revision, .readHealth, .preview(.publish(node: "node-a", level: .avoid)),
             .preview(.standby(node: "node-a")),
-            .preview(.unstandby(node: "node-a")), .publishHealth(value: -60000), .recordPermanentHealth(value: -500),
+            .preview(.unstandby(node: "node-a")), .move(level: .evacuate), .publish(level: .avoid),
+            .preview(.move(node: "node-a", level: .urgent)), .recordPermanentHealth(value: -500),
             .standby(node: "node-a", mark: mark), .liftStandby(node: "node-a", markID: "x"),
             .fencePeer(node: "node-b", nonce: "n", reason: "r"), .testFencing(node: "node-b"),
         ]
@@ -40,8 +41,8 @@ import Testing
             #expect(try Self.back(request) == request)
         }
         #expect(
-            try Self.text(ActuatorRequest(id: 7, verb: .publishHealth(value: -500)))
-                == #"{"id":7,"verb":{"publishHealth":{"value":-500}}}"#)
+            try Self.text(ActuatorRequest(id: 7, verb: .publish(level: .avoid)))
+                == #"{"id":7,"verb":{"publish":{"level":-500}}}"#)
     }
 
     /// A newer probe's kinds survive, and never look like something that was read.
@@ -77,7 +78,8 @@ import Testing
             Self.placement("db", "Unpromoted", "node-a", clone: true),
         ]
         let preview = PlacementPreview(
-            request: .health(node: "node-a", value: -1), observedAt: MonotonicInstant(nanoseconds: 0), before: before,
+            request: .publish(node: "node-a", level: .avoid), observedAt: MonotonicInstant(nanoseconds: 0),
+            before: before,
             after: after)
         #expect(preview.leaving.count == 2 && preview.arriving.count == 2)
         #expect(!preview.changesNothing)

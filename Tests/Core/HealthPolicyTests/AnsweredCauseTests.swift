@@ -37,7 +37,7 @@ import Testing
     private func expectLeftOn(_ world: World) {
         #expect(world.pair.online["node-a"] == true && world.pair.standby["node-a"] == nil)
         #expect(world.pair.statements["node-a"]?.powerOff == nil)
-        #expect(world.pair.transient["node-a"] == RungValue.evacuate)
+        #expect(world.pair.transient["node-a"] == HealthLevel.evacuate.wireValue)
     }
 
     @Test func onePowerOffAnswersAllFindingsThatCalledForIt() {
@@ -68,10 +68,10 @@ import Testing
         world.a.assessment = Assessments.of(.green)
         world.later(.seconds(1000))
         world.rounds(4)
-        #expect(world.pair.permanent["node-a"] == RungValue.permanentDangerous, "only a clear that lifts it all")
+        #expect(world.pair.permanent["node-a"] == HealthLevel.marked.wireValue, "only a clear that lifts it all")
         world.a.engine.cleared(keeping: Assessments.of(.yellow).findings)
         world.rounds(4)
-        #expect(world.pair.permanent["node-a"] == RungValue.permanentAtRest)
+        #expect(world.pair.permanent["node-a"] == HealthLevel.unmarked.wireValue)
     }
 
     /// The peer may have acted on it already, and knows it by its nonce.

@@ -54,7 +54,7 @@ import Testing
             let before = agents[index].performed.count
             let decision = agents[index].turn(&pair, at: now)
             if agents[index].performed.count > before,
-                case .publishHealth(let value) = agents[index].performed[before].kind, value <= RungValue.evacuate
+                agents[index].performed[before].kind.isMove
             {
                 published.append((index, now))
                 settleAt = now.advanced(by: .milliseconds(Int64.random(in: 50...400, using: &random)))

@@ -52,14 +52,14 @@ import Testing
         #expect(decision.step == .refresh)
         let steps = (0..<8).map { _ in world.a.turn(&world.pair, at: world.now).step }
         #expect(steps.first == .refresh && !steps.dropFirst().contains(.refresh))
-        #expect(world.pair.transient["node-a"] == RungValue.evacuate)
+        #expect(world.pair.transient["node-a"] == HealthLevel.evacuate.wireValue)
     }
 
     @Test func yellowIsPublishedAndMovesNothing() {
         var world = World()
         world.a.assessment = Assessments.of(.yellow)
         world.rounds(2)
-        #expect(world.pair.transient["node-a"] == RungValue.avoid)
+        #expect(world.pair.transient["node-a"] == HealthLevel.avoid.wireValue)
         #expect(world.pair.moves.isEmpty)
         world.a.assessment = Assessments.of(.green)
         world.rounds(2)
@@ -71,10 +71,10 @@ import Testing
         world.a.assessment = Assessments.of(.red)
         world.rounds(3)
         #expect(world.pair.service == "node-b")
-        #expect(world.pair.transient["node-a"] == RungValue.evacuate)
+        #expect(world.pair.transient["node-a"] == HealthLevel.evacuate.wireValue)
         world.a.assessment = Assessments.of(.green)
         world.rounds(3)
-        #expect(world.pair.transient["node-a"] == RungValue.evacuate, "latched for the recovery dwell")
+        #expect(world.pair.transient["node-a"] == HealthLevel.evacuate.wireValue, "latched for the recovery dwell")
         world.later(.seconds(101))
         world.rounds(3)
         #expect(world.pair.transient["node-a"] == 0)
@@ -95,7 +95,7 @@ import Testing
         world.rounds(1)
         world.later(.seconds(90))
         world.rounds(2)
-        #expect(world.pair.transient["node-a"] == RungValue.evacuate)
+        #expect(world.pair.transient["node-a"] == HealthLevel.evacuate.wireValue)
     }
 
     @Test func unknownHealthChangesNothing() {
@@ -110,7 +110,7 @@ import Testing
         world.a.assessment = Assessments.of(.unknown)
         world.later(.seconds(500))
         world.rounds(3)
-        #expect(world.pair.transient["node-a"] == RungValue.evacuate)
+        #expect(world.pair.transient["node-a"] == HealthLevel.evacuate.wireValue)
     }
 
     /// Every answer of the gate that is not yes keeps the workload where it is.
@@ -169,7 +169,7 @@ import Testing
         world.a.assessment = Assessments.of(.red, score: obstacle == "peer-not-better" ? 55 : 50)
         let decision = world.a.run(&world.pair, at: world.now)
         #expect(world.pair.service == "node-a" && world.pair.moves.isEmpty)
-        #expect(world.pair.transient["node-a"].map { $0 > RungValue.evacuate } ?? true)
+        #expect(world.pair.transient["node-a"].map { $0 > HealthLevel.evacuate.wireValue } ?? true)
         #expect(decision.gate.closed.contains { $0.question == expected }, "\(decision.reason)")
         #expect(!decision.alarms.isEmpty, "a sick node that cannot be helped is an alarm")
     }
@@ -216,7 +216,7 @@ import Testing
         for _ in 0..<8 where world.pair.online["node-a"] == true { world.rounds(1) }
         #expect(world.pair.online["node-a"] == false)
         #expect(world.pair.service == "node-b")
-        #expect(world.pair.permanent["node-a"] == RungValue.permanentDangerous)
+        #expect(world.pair.permanent["node-a"] == HealthLevel.marked.wireValue)
         world.b.run(&world.pair, at: world.now)
         #expect(world.pair.standby["node-a"] == nil, "lifted while the node is off")
 
@@ -231,7 +231,7 @@ import Testing
         world.rounds(6)
         #expect(world.pair.service == "node-b")
         #expect(world.pair.online["node-a"] == true, "one power-off for a cause")
-        #expect(world.pair.transient["node-a"] == RungValue.evacuate)
+        #expect(world.pair.transient["node-a"] == HealthLevel.evacuate.wireValue)
 
         // The peer dies: the returned node serves.
         var alone = world
@@ -246,7 +246,7 @@ import Testing
         world.rounds(2)
         world.later(.seconds(101))
         world.rounds(3)
-        #expect(world.pair.transient["node-a"] == 0 && world.pair.permanent["node-a"] == RungValue.permanentAtRest)
+        #expect(world.pair.transient["node-a"] == 0 && world.pair.permanent["node-a"] == HealthLevel.unmarked.wireValue)
         #expect(world.pair.service == "node-b")
     }
 
@@ -265,7 +265,7 @@ import Testing
         world.a.assessment = Assessments.of(.yellow)
         world.pair.settle()
         world.rounds(6)
-        #expect(world.pair.permanent["node-a"] == RungValue.permanentDangerous)
+        #expect(world.pair.permanent["node-a"] == HealthLevel.marked.wireValue)
         #expect(world.pair.transient["node-a"] == nil, "the permanent value counts")
         // The peer gets hot: it stays where it is rather than move to bad memory.
         world.b.assessment = Assessments.of(.red)
@@ -277,7 +277,7 @@ import Testing
         world.a.assessment = Assessments.of(.green)
         world.later(.seconds(101))
         world.rounds(4)
-        #expect(world.pair.permanent["node-a"] == RungValue.permanentAtRest)
+        #expect(world.pair.permanent["node-a"] == HealthLevel.unmarked.wireValue)
     }
 
     /// Switched on again before the peer lifted the standby, and then the peer dies: the node serves all the same.
@@ -383,7 +383,7 @@ import Testing
         world.later(.seconds(61))
         world.b.assessment = Assessments.of(.red, score: 20, consequence: .imminentStop)
         world.rounds(4)
-        #expect(world.pair.transient["node-b"] == RungValue.evacuateAhead)
+        #expect(world.pair.transient["node-b"] == HealthLevel.urgent.wireValue)
         #expect(world.pair.service == "node-a")
         // And no further: node-a becoming as bad finds node-b there already.
         world.later(.seconds(61))

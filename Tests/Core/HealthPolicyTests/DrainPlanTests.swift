@@ -44,9 +44,9 @@ import Testing
 
     /// A node in its recovery dwell is green and a target for a person, unless it is flagged as dangerous.
     @Test func allowedWhileThePeerIsInItsDwell() {
-        let marked = Self.plan("node-a") { pair, _, _ in pair.permanent["node-b"] = RungValue.permanentDangerous }
+        let marked = Self.plan("node-a") { pair, _, _ in pair.permanent["node-b"] = HealthLevel.marked.wireValue }
         #expect(!marked.allowed && marked.verdict.contains("can corrupt data"))
-        let plan = Self.plan("node-a") { pair, _, _ in pair.transient["node-b"] = RungValue.evacuate }
+        let plan = Self.plan("node-a") { pair, _, _ in pair.transient["node-b"] = HealthLevel.evacuate.wireValue }
         #expect(plan.allowed)
     }
 

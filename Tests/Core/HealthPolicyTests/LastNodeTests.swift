@@ -36,7 +36,7 @@ import Testing
         #expect(pair.standby["node-a"] == nil)
         #expect(pair.service == "node-a")
         #expect(pair.statements["node-a"]?.powerOff == nil, "nobody is asked any more")
-        #expect(pair.permanent["node-a"] == RungValue.permanentDangerous, "the mark stays")
+        #expect(pair.permanent["node-a"] == HealthLevel.marked.wireValue, "the mark stays")
         #expect(sick.decisions.contains { $0.alarms.contains { $0.contains("no other node would serve") } })
     }
 
@@ -111,7 +111,7 @@ import Testing
         world.a.assessment = Assessments.of(.yellow)
         world.b.assessment = Assessments.of(.red, score: 30, consequence: .corruptsData)
         world.rounds(5)
-        #expect(world.pair.permanent["node-b"] == RungValue.permanentDangerous && world.pair.online["node-b"] == true)
+        #expect(world.pair.permanent["node-b"] == HealthLevel.marked.wireValue && world.pair.online["node-b"] == true)
         world.a.assessment = Assessments.of(.red, score: 20, consequence: .imminentStop)
         world.rounds(5)
         #expect(world.pair.service == "node-a")
@@ -129,7 +129,7 @@ import Testing
             world.a.run(&world.pair, at: world.now)
             world.later(.seconds(1))
         }
-        #expect(world.pair.permanent["node-b"] == RungValue.permanentAtRest)
+        #expect(world.pair.permanent["node-b"] == HealthLevel.unmarked.wireValue)
         #expect(world.pair.service == (isBadMemory ? "node-a" : "node-b"), "\(world.a.decisions.last?.reason ?? "")")
     }
 
@@ -148,7 +148,7 @@ import Testing
             [Placement(resource: "service", role: "Started", node: node, isFenceDevice: false, isCloneInstance: false)]
         }
         let preview = PlacementPreview(
-            request: .health(node: "node-a", value: RungValue.evacuateAhead), observedAt: world.now,
+            request: .move(node: "node-a", level: .urgent), observedAt: world.now,
             before: on("node-a"), after: on(chosen))
         #expect((PlacementCheck(preview, keeper).answers()[0].verdict == .yes) == (chosen == "node-c"))
     }

@@ -84,7 +84,7 @@ import Testing
             let words: Comment = "lost after step \(step): \(run.world.b.decisions.last?.reason ?? "")"
             #expect(run.poweredOff == ["node-a"], words)
             #expect(pair.service == "node-b" && pair.moves.count == 1, words)
-            #expect(pair.permanent["node-a"] == RungValue.permanentDangerous, words)
+            #expect(pair.permanent["node-a"] == HealthLevel.marked.wireValue, words)
             #expect(pair.standby["node-a"] == nil, words)
         }
     }

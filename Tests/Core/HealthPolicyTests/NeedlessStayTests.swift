@@ -20,7 +20,7 @@ import Testing
         world.later(.seconds(60))
         world.a.assessment = hotWithBadMemory
         world.a.run(&world.pair, at: world.now)
-        #expect(world.pair.permanent["node-a"] == RungValue.evacuate)
+        #expect(world.pair.permanent["node-a"] == HealthLevel.evacuate.wireValue)
     }
 
     @Test func badMemoryDoesNotHoldANodeThatIsAboutToStop() {
@@ -53,10 +53,10 @@ import Testing
         world.b.assessment = Assessments.of(.red)
         world.rounds(3)
         var state = world.a.engine.state
-        (state.held, state.evacuateValue) = (.evacuate, RungValue.evacuate)
+        (state.held, state.evacuateValue) = (.evacuate, HealthLevel.evacuate.wireValue)
         world.a = SimulatedAgent(node: "node-a", configuration: DecisionScenarioTests.configuration, state: state)
-        world.pair.permanent["node-a"] = RungValue.permanentDangerous
-        world.pair.transient["node-a"] = RungValue.avoid
+        world.pair.permanent["node-a"] = HealthLevel.marked.wireValue
+        world.pair.transient["node-a"] = HealthLevel.avoid.wireValue
         world.a.assessment = hotWithBadMemory
         world.rounds(10)
         #expect(world.pair.service == "node-b", "\(world.a.decisions.last?.reason ?? "")")

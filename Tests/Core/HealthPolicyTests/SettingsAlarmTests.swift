@@ -17,14 +17,6 @@ import Testing
         #expect(SettingsCheck.alarms(view).map(\.code) == (votes == false ? [.quorumDeviceDown] : []))
     }
 
-    /// The actuator refuses -70000 below 90000, and all values without a base.
-    @Test(arguments: [(nil, true), (0, true), (89_999, true), (90_000, false), (100_000, false), (1_000_000, true)])
-    func aHealthBaseThatLetsNoEvacuationThroughIsAnAlarm(base: Int?, isAlarm: Bool) {
-        var view = SimulatedPair().view(of: "node-a", at: MonotonicInstant(nanoseconds: 0))
-        (view.placement, view.healthStrategy, view.healthBase) = (.nodeHealth, "progressive", base)
-        #expect(SettingsCheck.alarms(view).map(\.message).contains { $0.contains("node-health-base") } == isAlarm)
-    }
-
     /// A node was emptied, and then the one that served was lost.
     @Test(arguments: [
         ("kim", "forewarn undrain node-a"), ("agent", "forewarn clear node-a"), (nil, "crm_standby -N node-a -D"),

@@ -11,7 +11,7 @@ struct SimulatedAgent: Sendable {
     var boot = "boot-1"
     /// What its statement says of it: it acts all the same.
     var mode = "act"
-    /// Its actuator refuses every health value.
+    /// Its actuator refuses every level.
     var isRefused = false
     private(set) var performed: [Action] = []
     private(set) var decisions: [Decision] = []
@@ -73,10 +73,10 @@ struct SimulatedAgent: Sendable {
         var outcome = ActionOutcome(status: .confirmed, message: "", finishedAt: now)
         switch action.kind {
         case .announce(let intent): speak(&pair, at: now, announcing: intent)
-        case .publishHealth where isRefused: outcome.status = .refused
-        case .publishHealth(let value):
-            let level = HealthLevel(wireValue: value)
-            pair.write(previews.map(\.request).last { $0.level == level } ?? .level(level, on: node))
+        case .move where isRefused, .publish where isRefused: outcome.status = .refused
+        case .move(let level):
+            pair.write(previews.map(\.request).last { $0.level == level } ?? .move(node: node, level: level))
+        case .publish(let level): pair.write(.publish(node: node, level: level))
         case .updatePreferences: pair.write(.preferences(node: node))
         case .recordPermanentHealth(let value): pair.permanent[node] = value
         case .standby(let name, let mark): pair.standby[name] = mark

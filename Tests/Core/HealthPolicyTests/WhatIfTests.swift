@@ -86,7 +86,7 @@ import Testing
         let whatIf = stage.whatIf
         #expect(whatIf.present.gate.closed.map(\.question) == [.budget])
         let time = whatIf.answers.first { $0.alternatives.first?.allSatisfy(\.isLater) == true }
-        #expect(time?.prospect.does == .publishes(.evacuate))
+        #expect(time?.prospect.does == .moves(.evacuate))
         guard case .later(let duration)? = time?.alternatives.first?.first else {
             Issue.record("no time: \(words(whatIf))")
             return
@@ -111,7 +111,7 @@ import Testing
         let whatIf = stage.whatIf
         #expect(whatIf.present.gate.closed.map(\.question) == [.peerAgentFresh, .peerBetter])
         #expect(whatIf.answers.first?.alternatives == [[.peerSpeaks(node: "node-b")]], "\(words(whatIf))")
-        #expect(whatIf.answers.first?.prospect.does == .publishes(.evacuate))
+        #expect(whatIf.answers.first?.prospect.does == .moves(.evacuate))
         prove(stage)
     }
 
@@ -125,7 +125,7 @@ import Testing
         stage.read(.temperature("CPU Temp", 95))
         stage.turn()
         let whatIf = stage.whatIf
-        let together = whatIf.answers.first { $0.prospect.does == .publishes(.evacuate) }
+        let together = whatIf.answers.first { $0.prospect.does == .moves(.evacuate) }
         #expect(
             Set(together?.alternatives.first ?? []) == [.fencePathProved(node: "node-a"), .holdLifted(owner: "eve")],
             "\(words(whatIf))")
@@ -180,9 +180,9 @@ import Testing
         let whatIf = stage.whatIf
         #expect(whatIf.present.gate.closed.map(\.question) == [.replicaInSync, .replicationLinkHealthy])
         let answer = whatIf.answers.first { $0.alternatives.contains([.replicaInSync]) }
-        #expect(answer?.prospect.does == .publishes(.evacuate), "\(words(whatIf))")
+        #expect(answer?.prospect.does == .moves(.evacuate), "\(words(whatIf))")
         let done = stage.carryOut([.replicaInSync])
-        #expect(done == .publishes(.evacuate))
+        #expect(done == .moves(.evacuate))
     }
 
     @Test func aReplicaInSyncMendsNoLink() {
@@ -201,6 +201,6 @@ import Testing
             situation.supposing([.replicaInSync]).prospect().gate.closed.map(\.question) == [.replicationLinkHealthy])
         #expect(
             situation.supposing([.replicaInSync, .replicationLinkWorks]).prospect().does
-                == .publishes(.evacuate))
+                == .moves(.evacuate))
     }
 }

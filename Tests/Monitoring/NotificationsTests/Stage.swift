@@ -42,7 +42,6 @@ struct Stage {
                 NodeView(
                     name: $0, id: $0, online: true, unclean: false, standby: false, maintenance: false, pending: false,
                     shutdown: false, isDC: false, transientHealth: .absent, permanentHealth: .absent,
-                    otherHealthTotal: 0,
                     standbyMark: nil, statement: nil))
         }
     }

@@ -79,7 +79,7 @@ struct CrashCheck: Sendable {
         else { return nil }
         let simulator: PlacementSimulator = PlacementSimulator(runner: runner) { view.observedAt }
         let preview: PlacementPreview = try await simulator.preview(
-            .level(.evacuate, on: node, limits: MoveLimits()), on: cib, at: view.observedAt)
+            .move(node: node, level: .evacuate), on: cib, at: view.observedAt)
         let stopped: [String] = loss.lost(after: preview.after).filter(loss.isExpendable)
         let held: [String] = loss.staying(on: node, in: preview).filter { !loss.isExpendable($0) }
         guard !stopped.isEmpty || !held.isEmpty else { return nil }

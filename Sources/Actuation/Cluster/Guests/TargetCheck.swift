@@ -23,9 +23,7 @@ struct TargetCheck {
                     return layout.mayMove(guest, to: target, isImmobile: isImmobile) ? name : nil
                 }
             })
-        if layout.view.usesPreferences {
-            arriving = fitting(guests.filter { arriving.contains(names[$0.id] ?? "") }, names)
-        }
+        arriving = fitting(guests.filter { arriving.contains(names[$0.id] ?? "") }, names)
         return guests.reduce(into: [:]) { verdicts, guest in
             if let name = names[guest.id] {
                 verdicts[guest.id] = verdict(for: guest, as: name, among: arriving)

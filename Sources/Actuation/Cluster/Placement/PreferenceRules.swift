@@ -157,7 +157,7 @@ struct PreferenceRules {
             cib.level(of: node) != .absent
         {
             found.append(
-                Preference.Condition(attribute: PlacementMethod.preferences.levelAttribute, operation: "defined"))
+                Preference.Condition(attribute: HealthLevel.attribute, operation: "defined"))
         }
         return found
     }

@@ -51,7 +51,7 @@ final class PreferenceWriter: Sendable {
     /// - Parameter level: nil for upkeep.
     func write(for level: HealthLevel?, of node: String, clock: ActuatorClock) async -> ActionOutcome {
         let entry: Entry? = entries.withLock { $0.removeValue(forKey: Subject(node: node, level: level)) }
-        // The last serving node relaxes its level even while crm_simulate fails.
+        // Observe and avoid need no plan on a node without preferences, nor on the last one while crm_simulate fails.
         guard entry != nil || level?.isEvacuation == false else {
             return clock.outcome(
                 .failed, "The change has not been simulated, so nothing was written; it is planned again.")

@@ -70,7 +70,6 @@ struct ClusterExamination {
                 cib: cib, view: view, loss: loss, runner: runner, onError: schedulerFailure, agentless: agentless,
                 excluded: excluded
             ).diagnoses()
-            + NodeHealthCheck(cib: cib, view: view, runner: runner).diagnoses()
             + ConnectivityCheck(cib: cib, view: view, runner: runner).diagnoses()
     }
 

@@ -1,12 +1,12 @@
 internal import Cluster
 internal import HealthModel
 
-/// Constraints and defaults that interfere with moves by health.
+/// Constraints and defaults that interfere with moves.
 struct ConfigurationCheck {
     let cib: CIBReading
 
     func diagnoses() -> [Diagnosis] {
-        leftovers + (cib.placement == .nodeHealth ? negativeScores + stickiness : []) + startupFencing
+        leftovers + startupFencing
             + AccessCheck(cib: cib).diagnoses()
     }
 
@@ -35,29 +35,5 @@ struct ConfigurationCheck {
                 "\(id) is left from a manual move or ban, and overrides an evacuation for \(resource) while it applies.",
                 run: ["crm_resource --clear --resource \(resource.shellWord)\(only)"])
         }
-    }
-
-    var negativeScores: [Diagnosis] {
-        locations.flatMap { [$0] + $0.children("rule") }.compactMap { element in
-            let score = HealthOptions.score(element["score"] ?? "0")
-            guard score < 0, score > -HealthOptions.infinity, let id = element["id"] else { return nil }
-            let change = XMLTree(element.name, ["id": id, "score": "-INFINITY"]).serialised
-            return Diagnosis(
-                .warn, "negative-score", id,
-                "\(id) has the score \(score). With node-health-base added, that is a preference and no longer a ban. "
-                    + "If it is meant as a ban, make it -INFINITY.",
-                run: ["cibadmin --modify --scope constraints --xml-text \(change.shellWord)"])
-        }
-    }
-
-    var stickiness: [Diagnosis] {
-        let value = HealthOptions.score(cib.resourceDefault("resource-stickiness") ?? "0")
-        guard value <= -RungValue.avoid else { return [] }
-        return [
-            Diagnosis(
-                .warn, "stickiness", "",
-                "resource-stickiness is \(value), so a minor fault or a node that rejoins can move services.",
-                set: [ClusterSetting(.resourceDefault, "resource-stickiness", "1000")])
-        ]
     }
 }

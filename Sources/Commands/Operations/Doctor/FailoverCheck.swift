@@ -89,11 +89,11 @@ struct FailoverCheck: Sendable {
                 view.workloadNames(on: node).isEmpty ? .skip : .fail, "evacuation", node,
                 "Forewarn does not run on \(node), so nothing is evacuated from it or to it.", affects: .evacuation)
         }
-        if view.usesPreferences, view.workloadNames(on: node).isEmpty { return ok(outcome("move", node)) }
+        if view.workloadNames(on: node).isEmpty { return ok(outcome("move", node)) }
         let simulator: PlacementSimulator = PlacementSimulator(runner: runner) { view.observedAt }
         let limits: MoveLimits = MoveLimits(excluded: excluded.union(agentless).subtracting([node]).sorted())
         let direct: PlacementPreview = try await simulator.preview(
-            .level(.evacuate, on: node, limits: limits), on: cib, at: view.observedAt)
+            .move(node: node, level: .evacuate, limits: limits), on: cib, at: view.observedAt)
         func refusal(_ preview: PlacementPreview) -> Diagnosis? {
             let strays: [Placement] = preview.arriving.filter {
                 $0.isWorkload && limits.excluded?.contains($0.node ?? "") == true
@@ -113,17 +113,10 @@ struct FailoverCheck: Sendable {
             at: view.observedAt)
         if let refused = refusal(standby) { return refused }
         let outlook: EvacuationOutlook = EvacuationOutlook(of: node, in: view, byLevel: direct, standby: standby)
+        if outlook.route == .standby { return ok(outcome("move", node) + " by a standby") }
         let (staying, stranded): ([String], [String]) = (
             loss.staying(on: node, in: direct), loss.staying(on: node, in: standby)
         )
-        if outlook.route == .standby {
-            guard !view.usesPreferences, !staying.isEmpty else { return ok(outcome("move", node) + " by a standby") }
-            return Diagnosis(
-                .warn, "evacuation", node,
-                "\(event), its health score would not move \(staying.listed); only a standby would. Check the health "
-                    + "options, and lower any stickiness or preference that outweighs the score.", affects: .evacuation,
-                run: ["crm_simulate --live-check --show-scores"])
-        }
         if outlook.route == .partial || direct.changesNothing, !staying.isEmpty, staying.allSatisfy(loss.isExpendable) {
             return ok(outcome("move", node, except: staying))
         }

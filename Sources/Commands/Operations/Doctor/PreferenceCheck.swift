@@ -44,8 +44,10 @@ struct PreferenceCheck {
 
     /// Under the operator's own strategy, a negative value bans the node.
     private var leftoverHealth: [Diagnosis] {
-        guard cib.placement == .preferences, cib.options["node-health-strategy"] ?? "none" != "none" else { return [] }
-        let name: String = PlacementMethod.nodeHealth.levelAttribute
+        guard !NodeHealthScores.areUsed(in: cib), cib.options["node-health-strategy"] ?? "none" != "none" else {
+            return []
+        }
+        let name: String = NodeHealthScores.attribute
         return cib.nodeNames.filter { node in
             [cib.permanentAttributes(of: node)[name], cib.transientAttributes(of: node)[name]].contains {
                 $0?.hasPrefix("-") == true

@@ -16,7 +16,7 @@ struct ReplicationCheck {
             return sources(of: resource).contains(node) && !verdicts.isEmpty && !verdicts.contains(.yes)
         }
         return DecisionEngine.workload(on: node, in: view).filter { workload in
-            held.contains { !view.usesPreferences || $0.dependents == nil || $0.isNeeded(by: workload) }
+            held.contains { $0.dependents == nil || $0.isNeeded(by: workload) }
         }.map(\.id).sorted()
     }
 

@@ -136,7 +136,7 @@ package struct PairSetup {
         console.list("Later, when setup runs on \(plan.awaited.listed):", plan.deferred)
         for note in plan.notes + fallbacks.notes { console.say(note, label: "Note: ") }
         if steps.isEmpty {
-            console.say("Nothing to change.")
+            if !NodeHealthScores.areUsed(in: cib) { console.say("Nothing to change.") }
         } else {
             console.say("Simulated: no workload moves, stops or restarts, and failover still schedules.")
             guard isConfirmed() else { return }
@@ -152,7 +152,11 @@ package struct PairSetup {
                     node.cluster.read(), checked: PeerChecks(request, console: console), joining: joining)
             }
         }
-        try await offerPlacement()
+        if NodeHealthScores.areUsed(in: cib) {
+            console.say(
+                "This cluster still has Forewarn's node health scores. Its agents only observe until they are removed.")
+            try await convertPlacement(node.cluster.read())
+        }
         try await StorageProbeOffer(path: Configuration.defaultPath)?.make(
             on: console, node: node, mayAsk: !request.applies)
         try await MeasurementOffer(node.cluster.read(), local: facts.local)?.make(
@@ -254,37 +258,7 @@ package struct PairSetup {
         try await commit { try await cleanup.apply(to: node.cluster) }
     }
 
-    /// The members whose agent has not reported that it can use preferences.
-    private func outdatedNodes(_ cib: CIBReading) async throws -> [String] {
-        guard cib.placement == .nodeHealth else { return [] }
-        let statements: [String: PeerStatement] = try await node.cluster.statements()
-        // A member that never published a level, such as a quorum-only node, has no agent to upgrade.
-        return cib.memberNames.filter { name in
-            statements[name].map { $0.prefers != true }
-                ?? (cib.memberNames.count == 2 || cib.permanentAttributes(of: name)[cib.placement.markAttribute] != nil)
-        }
-    }
-
-    private func offerPlacement() async throws {
-        let cib: CIBReading = try await node.cluster.read()
-        guard cib.placement == .nodeHealth else { return }
-        let outdated: [String] = try await outdatedNodes(cib)
-        console.say(
-            "This cluster uses node health scores, which affect every placement. "
-                + (outdated.isEmpty ? "To convert it" : "Once \(outdated.listed) runs this version")
-                + ", run forewarn setup --convert-placement; that moves nothing.", label: "Note: ")
-        if outdated.isEmpty, !request.applies, console.confirms("Show that plan now?") {
-            try await convertPlacement(node.cluster.read())
-        }
-    }
-
     private func convertPlacement(_ cib: CIBReading) async throws {
-        let outdated: [String] = try await outdatedNodes(cib)
-        guard outdated.isEmpty else {
-            throw OperationsError(
-                "The agent on \(outdated.listed) is not running, or is a version that needs node health. Upgrade and start it first."
-            )
-        }
         let cleanup: PlacementCleanup = try await PlacementCleanup.provenConversion(of: cib, runner: node.runner)
         guard !cleanup.steps.isEmpty else {
             return console.say("Nothing to change: this cluster uses location preferences.")

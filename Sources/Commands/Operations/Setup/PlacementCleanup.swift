@@ -7,7 +7,7 @@ struct PlacementCleanup {
         "node-health-strategy": "progressive", "node-health-base": "100000", "node-health-red": "-20000",
         "node-health-yellow": "-500",
     ]
-    private static let healthAttribute: String = PlacementMethod.nodeHealth.levelAttribute
+    private static let healthAttribute: String = NodeHealthScores.attribute
 
     private(set) var draft: CIBDraft
     /// For a conversion, what the operator should know. For an undo, the elements that stay because they were edited.
@@ -19,7 +19,7 @@ struct PlacementCleanup {
     /// From node health to preferences. On a converted cluster it finds only leftover attributes.
     init(converting cib: CIBReading, keepsStickiness: Bool = false) throws {
         (self.cib, draft) = (cib, CIBDraft(cib))
-        if cib.placement == .nodeHealth { try removeOptions(keepsStickiness: keepsStickiness) }
+        if NodeHealthScores.areUsed(in: cib) { try removeOptions(keepsStickiness: keepsStickiness) }
         for node in cib.nodeNames where !cib.isMarked(node) { removeAttributes([Self.healthAttribute], of: node) }
     }
 
@@ -28,10 +28,9 @@ struct PlacementCleanup {
         (self.cib, draft) = (cib, CIBDraft(cib))
         notes = try draft.undo()
         for preference in PreferenceConstraints(cib).views { draft.withdraw(preference.id, label: preference.id) }
-        let method: PlacementMethod = .preferences
         for node in cib.nodeNames {
             var names: [String] = [
-                Self.healthAttribute, method.levelAttribute, method.markAttribute, SBDRollout.attribute,
+                Self.healthAttribute, HealthLevel.attribute, HealthLevel.markAttribute, SBDRollout.attribute,
             ]
             if cib.hasAgentStandby(node) { names += ["standby", StandbyMark.attributeName] }
             removeAttributes(names, of: node)
@@ -40,21 +39,29 @@ struct PlacementCleanup {
 
     /// A conversion that moves nothing. Setup's stickiness stays if that needs it.
     static func provenConversion(of cib: CIBReading, runner: any CommandRunner) async throws -> PlacementCleanup {
-        if cib.placement == .nodeHealth,
-            let node = cib.memberNames.first(where: {
-                cib.isMarked($0) || cib.level(of: $0).level?.isEvacuation == true
-            })
-        {
-            throw OperationsError(
-                "\(node) is evacuated, and converting would end that. Repair it, wait until forewarn status shows it in service, and try again."
-            )
-        }
+        if NodeHealthScores.areUsed(in: cib) { try requireNoEvacuation(in: cib) }
         let complete: PlacementCleanup = try PlacementCleanup(converting: cib)
         if complete.steps.isEmpty { return complete }
         if (try? await complete.prove(runner: runner, withFailover: true)) != nil { return complete }
         let cautious: PlacementCleanup = try PlacementCleanup(converting: cib, keepsStickiness: true)
         try await cautious.prove(runner: runner, withFailover: true)
         return cautious
+    }
+
+    /// Nothing would keep workload off the node afterwards. An agent that only observes cannot end the evacuation either.
+    private static func requireNoEvacuation(in cib: CIBReading) throws(OperationsError) {
+        for node in cib.memberNames {
+            let lifetimes: [String] = [
+                ("reboot", cib.transientAttributes(of: node)), ("forever", cib.permanentAttributes(of: node)),
+            ].filter { AttributeReading(value: $0.1[healthAttribute]).isMark }.map(\.0)
+            guard !lifetimes.isEmpty else { continue }
+            let removals: [String] = lifetimes.map {
+                "crm_attribute -N \(node.shellWord) -n '\(healthAttribute)' -l \($0) -D"
+            }
+            throw OperationsError(
+                "\(node) is evacuated, and converting would end that. Repair it, run forewarn clear there, and try again "
+                    + "after this command, which may move services back: \(removals.joined(separator: "; "))")
+        }
     }
 
     var steps: [String] { draft.steps + transient.map { "\($0.node): transient \($0.name): remove" } }

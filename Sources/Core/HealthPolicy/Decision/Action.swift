@@ -7,8 +7,10 @@ package struct Action: Codable, Equatable, Sendable {
         case announce(PeerStatement.Intent)
         /// Take the intent out of our statement.
         case withdraw
-        /// This node's level until it reboots, with whatever puts that level into effect.
-        case publishHealth(value: Int)
+        /// Writes the previewed preferences that keep workload off this node, and then its level.
+        case move(HealthLevel)
+        /// Sets this node's level to observe or avoid, which moves nothing.
+        case publish(HealthLevel)
         /// This node's level across reboots.
         case recordPermanentHealth(value: Int)
         /// Changes this node's location preferences as last previewed, which moves nothing.
@@ -31,14 +33,16 @@ package struct Action: Codable, Equatable, Sendable {
         /// Powers on the peer that was powered off for the request `nonce`.
         case powerOnPeer(node: String, nonce: String)
 
-        package static func publish(_ level: HealthLevel) -> Kind { .publishHealth(value: level.wireValue) }
         package static func record(_ level: HealthLevel) -> Kind { .recordPermanentHealth(value: level.wireValue) }
 
         package var publishedLevel: HealthLevel? {
-            if case .publishHealth(let value) = self { HealthLevel(wireValue: value) } else { nil }
+            switch self {
+            case .move(let level), .publish(let level): level
+            default: nil
+            }
         }
 
-        package var publishesEvacuation: Bool { publishedLevel?.isEvacuation == true }
+        package var isMove: Bool { if case .move = self { true } else { false } }
     }
 
     package let kind: Kind

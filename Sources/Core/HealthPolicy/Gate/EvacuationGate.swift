@@ -1,6 +1,6 @@
 import HealthModel
 
-/// Whether this node may be evacuated now, and how. Publishing its level is preferred. Where that leaves workload behind, a
+/// Whether this node may be evacuated now, and how. Preferences come first. Where they leave workload behind, a
 /// standby is tried next, and last a partial evacuation.
 struct EvacuationGate {
     struct Route {
@@ -39,7 +39,7 @@ struct EvacuationGate {
         selection = TargetSelection(choice, level: level, available, own: context.assessment)
         let replicas: ReplicaTargets = ReplicaTargets(selection.keeper)
         heldBack = choice.consolidatesOn == nil && replicas.allowsPartialMove ? replicas : nil
-        preview = context.preview(.level(level, on: context.node, limits: selection.limits))
+        preview = context.preview(.move(node: context.node, level: level, limits: selection.limits))
     }
 
     func route() -> Route {

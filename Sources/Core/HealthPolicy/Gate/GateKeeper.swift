@@ -290,7 +290,7 @@ package struct GateKeeper: Sendable {
         case .recovering:
             ("\(node) is in its recovery dwell, which forewarn clear \(node) ends there", heard)
         case .malformedLevel(let text):
-            ("\(view.levelAttribute) of \(node) is \(text.debugDescription), which Forewarn never writes", viewAge)
+            ("\(HealthLevel.attribute) of \(node) is \(text.debugDescription), which Forewarn never writes", viewAge)
         case .withinMargin(let counted):
             (
                 health + (counted == target.score ? "" : " (\(node) counts as \(counted))")

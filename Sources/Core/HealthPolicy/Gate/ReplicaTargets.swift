@@ -42,9 +42,9 @@ package struct ReplicaTargets: Sendable {
         return isAccepted ? nil : "\(resource.id): \(verdict.evidence)"
     }
 
-    /// Whether the replicas hold back only a part of the workload. Node health cannot move a part.
+    /// Whether the replicas hold back only a part of the workload.
     var allowsPartialMove: Bool {
-        guard keeper.view.usesPreferences, !staying.isEmpty, keeper.replicaInSync(without: staying).verdict == .yes
+        guard !staying.isEmpty, keeper.replicaInSync(without: staying).verdict == .yes
         else { return false }
         let held: [ReplicatedResource] = keeper.view.replicated.filter { staying.contains($0.id) }
         let isLinkNeeded: Bool =

@@ -39,12 +39,11 @@ struct StandbyRoute {
     private static func binding(
         of resources: [String], _ plan: WorkloadPlan, _ preview: PlacementPreview, _ keeper: GateKeeper
     ) -> String? {
-        let means: String = keeper.view.usesPreferences ? "preference" : "health value"
         for resource in resources {
             guard let constraint = keeper.binding(of: resource) else { continue }
             let effect: String =
                 constraint.kind == .stickiness ? "has stickiness INFINITY" : "binds \(resource) to \(keeper.source)"
-            return "\(constraint.id) \(effect), so no \(means) moves it"
+            return "\(constraint.id) \(effect), so no preference moves it"
         }
         // Colocation scores add up to INFINITY, and a host's score does not reach a role inside a bundle.
         let pins: PinnedWorkload = PinnedWorkload(on: keeper.source, in: keeper.view)
@@ -52,6 +51,6 @@ struct StandbyRoute {
             plan.staying.allSatisfy({ pins.reason(for: $0.resource) == nil })
         else { return nil }
         return preview.causes?[first].map { "\(first) would otherwise stay, because \($0)" }
-            ?? "no \(means) outweighs the scores of \(first)"
+            ?? "no preference outweighs the scores of \(first)"
     }
 }

@@ -46,9 +46,7 @@ package struct TargetSelection {
                     than: own.score?.points ?? 0, margin: margin, acceptsRed: choice.level <= .urgent, level: level))
     }
 
-    /// Node health cannot express any.
     var limits: MoveLimits {
-        guard keeper.view.usesPreferences else { return MoveLimits() }
         let barred: [String: [String]] = GuestCheck.refusals(keeper).mapValues { $0.keys.sorted() }
         return MoveLimits(
             avoided: avoided,
@@ -57,7 +55,7 @@ package struct TargetSelection {
     }
 
     var standbyRequest: PreviewRequest {
-        keeper.view.hasSeveralPeers && keeper.view.usesPreferences
+        keeper.view.hasSeveralPeers
             ? .limitedStandby(node: keeper.source, limits: limits) : .standby(node: keeper.source)
     }
 

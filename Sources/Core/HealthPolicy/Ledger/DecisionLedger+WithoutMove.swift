@@ -24,7 +24,7 @@ extension DecisionLedger {
     ) {
         guard standing.count < Self.standingAvoidLimit else { return }
         let entry = next(
-            causes: causes, rules: rules, value: RungValue.avoid, wall: wall, grounds: grounds)
+            causes: causes, rules: rules, value: HealthLevel.avoid.wireValue, wall: wall, grounds: grounds)
         standingAvoids = (standingAvoids ?? []) + [entry.number]
         keep(entry)
     }
@@ -70,7 +70,7 @@ extension DecisionLedger {
             passes(withoutMoveAt: index, grounds)
             return
         }
-        keep(next(causes: causes, rules: [], value: RungValue.evacuate, wall: wall, grounds: grounds))
+        keep(next(causes: causes, rules: [], value: HealthLevel.evacuate.wireValue, wall: wall, grounds: grounds))
     }
 
     package mutating func fenced(_ node: String, nonce: String, _ status: ActionOutcome.Status) {

@@ -26,7 +26,8 @@ package struct Prospect: Equatable, Sendable {
     var does: Doing? { action.map { Doing($0.kind) } }
 
     enum Doing: Hashable, Sendable {
-        case announces, withdraws, publishes(HealthLevel), records(HealthLevel), standby(String), lifts(String),
+        case announces, withdraws, moves(HealthLevel), publishes(HealthLevel), records(HealthLevel), standby(String),
+            lifts(String),
             requests, takesBack
         case fences(String), retries(String), updatesPreferences, stopsWorkload, resumesWorkload, powersOn(String)
 
@@ -36,7 +37,8 @@ package struct Prospect: Equatable, Sendable {
                 case .announce: .announces
                 case .withdraw: .withdraws
                 case .updatePreferences: .updatesPreferences
-                case .publishHealth(let value): .publishes(HealthLevel(wireValue: value))
+                case .move(let level): .moves(level)
+                case .publish(let level): .publishes(level)
                 case .recordPermanentHealth(let value): .records(HealthLevel(wireValue: value))
                 case .standby(let node, _), .banGuests(let node, _): .standby(node)
                 case .liftStandby(let node, _): .lifts(node)
@@ -69,7 +71,7 @@ extension Prospect {
         case .updatesPreferences: return "would update its location preferences"
         case .announces: return "would announce a move"
         case .withdraws: return "would withdraw the announced move"
-        case .publishes(let level) where level.isEvacuation:
+        case .moves:
             return moves.isEmpty
                 ? "would mark itself as evacuated (\(colour))\(end)"
                 : "would evacuate \(moves.joined(separator: ", ")) (\(colour))\(end)"

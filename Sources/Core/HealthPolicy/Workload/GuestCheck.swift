@@ -110,7 +110,7 @@ struct GuestCheck: Sendable {
                 alarms.append(
                     Alarm(
                         .targetNotReady, subject: target.name, .critical,
-                        "A VM would \(view.usesPreferences ? "stay behind in" : "block") an evacuation of \(node): \(answer.evidence)"
+                        "A VM would stay behind in an evacuation of \(node): \(answer.evidence)"
                     ))
             }
         }

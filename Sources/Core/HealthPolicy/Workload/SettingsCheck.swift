@@ -3,9 +3,18 @@ package import HealthModel
 /// Cluster settings that would defeat an evacuation or a power-off, reported before either is needed.
 package enum SettingsCheck {
     package static func alarms(_ view: ClusterView) -> [Alarm] {
-        options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view)
+        nodeHealth(view) + options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view)
             + GuestCheck.outsideAlarms(view) + stoppedWorkload(view)
             + leftoverConstraints(view) + quorumDevice(view)
+    }
+
+    private static func nodeHealth(_ view: ClusterView) -> [Alarm] {
+        guard view.usesNodeHealth == true else { return [] }
+        let message: String =
+            "This cluster still has Forewarn's node health scores, so the agent only observes (mode shadow) and evacuates nothing"
+        return [
+            Alarm(.nodeHealth, .critical, message, remedy: "forewarn setup --convert-placement", affects: .evacuation)
+        ]
     }
 
     /// A joining node has yet to connect to the device.
@@ -44,23 +53,6 @@ package enum SettingsCheck {
                 FencingOption.action.name(renamed: view.renamedFencingOptions),
                 is: view.stonithAction ?? "not set (reboot)",
                 "a node that can corrupt data is evacuated but not powered off", .warning, remedy: "forewarn doctor")
-        }
-        guard !view.usesPreferences else { return alarms }
-        // The health options, like symmetric-cluster=true, would let every resource of an opt-in cluster run everywhere.
-        guard view.symmetric else {
-            wrong("symmetric-cluster", is: "false", "Forewarn cannot evacuate this cluster", remedy: nil)
-            return alarms
-        }
-        if view.healthStrategy != "progressive" {
-            wrong(
-                "node-health-strategy", is: view.healthStrategy, "Pacemaker does not act on Forewarn's health values",
-                remedy: "crm_attribute -n node-health-strategy -v progressive")
-        }
-        if !(90_000..<1_000_000).contains(view.healthBase ?? 0) {
-            wrong(
-                "node-health-base", is: view.healthBase.map(String.init),
-                "health values that would move something are refused",
-                remedy: "crm_attribute -n node-health-base -v 100000")
         }
         return alarms
     }

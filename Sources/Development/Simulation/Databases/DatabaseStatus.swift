@@ -22,7 +22,7 @@ struct DatabaseStatus: Equatable {
         var view: ClusterView = ClusterView(
             observedAt: MonotonicInstant(nanoseconds: 0), localNode: Scenario.name(health.keys.min() ?? 0), dc: nil,
             quorate: cib.isQuorate, maintenanceMode: false, transition: cluster.nextActions.isEmpty ? .idle : .active,
-            stonithEnabled: true, stonithAction: "off", symmetric: true, healthStrategy: nil, healthBase: nil,
+            stonithEnabled: true, stonithAction: "off", symmetric: true,
             nodes: nodes, resources: copies,
             fencePaths: nodes.map {
                 FencePath(target: $0.name, device: "fence", node: nil, proved: true, since: nil, evidence: "")
@@ -95,7 +95,7 @@ struct DatabaseStatus: Equatable {
         return NodeView(
             name: name, id: name, online: cib.presence[node] == .member, unclean: cib.presence[node] == .lost,
             standby: isDrained, maintenance: false, pending: false, shutdown: false, isDC: false,
-            transientHealth: .absent, permanentHealth: .absent, otherHealthTotal: 0,
+            transientHealth: .absent, permanentHealth: .absent,
             standbyMark: isDrained ? StandbyMark(owner: "user.root", reason: "", since: 0, until: nil, id: name) : nil,
             statement: nil, attributes: attributes)
     }

@@ -4,10 +4,6 @@
       <cluster_property_set id="cib-bootstrap-options">
         <nvpair id="o1" name="stonith-enabled" value="true"/>
         <nvpair id="o3" name="dc-deadtime" value="2s"/>
-        <nvpair id="o4" name="node-health-strategy" value="progressive"/>
-        <nvpair id="o4b" name="node-health-base" value="100000"/>
-        <nvpair id="o4c" name="node-health-red" value="-20000"/>
-        <nvpair id="o4d" name="node-health-yellow" value="-500"/>
         <nvpair id="o5" name="stonith-timeout" value="30s"/>
         <nvpair id="o9" name="stonith-action" value="off"/>
         <nvpair id="cib-bootstrap-options-have-watchdog" name="have-watchdog" value="false"/>
@@ -19,7 +15,6 @@
     <nodes>
       <node id="1" uname="node-a">
         <instance_attributes id="nodes-1">
-          <nvpair id="nodes-1-.health-forewarn" name="#health-forewarn" value="-500"/>
         </instance_attributes>
       </node>
       <node id="2" uname="node-b">
@@ -177,7 +172,7 @@
         <instance_attributes id="status-1">
           <nvpair id="status-1-.feature-set" name="#feature-set" value="3.16.1"/>
           <nvpair id="status-1-master-db" name="master-db" value="10"/>
-          <nvpair id="status-1-.health-forewarn" name="#health-forewarn" value="0"/>
+          <nvpair id="status-1-forewarn-level" name="forewarn-level" value="0"/>
         </instance_attributes>
       </transient_attributes>
     </node_state>

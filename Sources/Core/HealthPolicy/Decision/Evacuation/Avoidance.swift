@@ -43,7 +43,7 @@ struct Avoidance: Equatable, Sendable {
         let blocking = base.gate.closed.filter { [.quorate, .notInMaintenance, .noTransition].contains($0.question) }
         guard blocking.isEmpty else { return .pending(base.then(.wait("\(refusal): \(blocking.closedInWords)"))) }
         let next: Proposal
-        switch context.preview(.level(level, on: node)) {
+        switch context.preview(.publish(node: node, level: level)) {
         case .needed(let request): next = .preview(request, "Simulating health value \(level)")
         case .failed(let message):
             next = .wait("\(refusal): \(message)").raisingSimulationFailure(
@@ -84,7 +84,7 @@ struct Avoidance: Equatable, Sendable {
     }
 
     static func objection(toPublishing level: HealthLevel, _ context: DecisionContext) -> String? {
-        switch context.preview(.level(level, on: context.node)) {
+        switch context.preview(.publish(node: context.node, level: level)) {
         case .ready(let preview):
             preview.changesNothing ? nil : "it would now move \(preview.leaving.map(\.resource).commaList)"
         case .failed(let message): context.view.isAlone ? nil : message

@@ -1,6 +1,6 @@
 import HealthModel
 
-/// Moves the workload off this node: gate, announcement, health value or standby, and watching the result.
+/// Moves the workload off this node: gate, announcement, preferences or standby, and watching the result.
 struct Evacuation: Equatable, Sendable {
     enum Stage {
         /// The gate is closed.
@@ -81,7 +81,7 @@ struct Evacuation: Equatable, Sendable {
 
     var hasStamps: Bool { !budget.moves.isEmpty || recovery.hasStamps }
 
-    /// The standby that keeps the node empty until the health value follows.
+    /// The standby that keeps the node empty until the preferences follow.
     var activeStandbyID: String? { if case .inStandby(let order) = phase { order.standbyID } else { nil } }
 
     /// The standby that emptied the node can serve a power-off too. One from an earlier boot may have done so already.
@@ -208,7 +208,7 @@ struct Evacuation: Equatable, Sendable {
 
         // Workload that came back while no peer served may be bound here. Moving it by standby is a new move.
         let gate = EvacuationGate(choice, level: order.level, isEvacuated: true, context)
-        if context.view.usesPreferences, context.view.transition == .idle, !context.local.standby {
+        if context.view.transition == .idle, !context.local.standby {
             if let stage = moveRemainder(gate, choice, context) { return stage }
         } else if gate.hasBoundWorkload {
             handshake.endIfPublished()
@@ -344,24 +344,19 @@ struct Evacuation: Equatable, Sendable {
             let start: Stamp? = begin(result, isConsolidating: isConsolidating)
             phase = .inStandby(Order(level: handshake.intent?.level ?? .evacuate, startedAt: start, standbyID: mark.id))
             handshake.published(valueAt: nil)
-        case .publishHealth(let value) where result.mayHaveTakenEffect:
-            published(HealthLevel(wireValue: value), result, isConsolidating: isConsolidating)
-        // Nothing was written, so the intent would hold up the peer for nothing.
-        case .standby, .publishHealth: handshake.end()
-        default: break
-        }
-    }
-
-    private mutating func published(_ level: HealthLevel, _ result: ActionResult, isConsolidating: Bool) {
-        guard level.isEvacuation else {
+        case .move(let level) where result.mayHaveTakenEffect:
+            let start: Stamp? = begin(result, isConsolidating: isConsolidating)
+            phase = .evacuated(Order(level: level, startedAt: start, standbyID: order.standbyID))
+            handshake.published(valueAt: result.outcome.finishedAt)
+        case .publish(let level) where result.mayHaveTakenEffect:
             // `LastServingNode` relaxes the level without ending the evacuation.
             let isRelaxed = level == .avoid && rung.isEvacuation && !recovery.isOver(result.input)
             if !isRelaxed { end(at: level == .observe ? .observe : .avoid) }
-            return handshake.end()
+            handshake.end()
+        // Nothing was written, so the intent would hold up the peer for nothing.
+        case .standby, .move, .publish: handshake.end()
+        default: break
         }
-        let start: Stamp? = begin(result, isConsolidating: isConsolidating)
-        phase = .evacuated(Order(level: level, startedAt: start, standbyID: order.standbyID))
-        handshake.published(valueAt: result.outcome.finishedAt)
     }
 
     /// - Returns: the time from which the evacuation's deadlines count.

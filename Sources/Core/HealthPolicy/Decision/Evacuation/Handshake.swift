@@ -44,7 +44,7 @@ struct Handshake: Equatable, Sendable {
         func order(_ nonce: String) -> Action.Kind {
             route.usesStandby
                 ? context.standby(reason: choice.causes.first?.rule ?? "evacuation", id: nonce)
-                : .publish(route.level)
+                : .move(route.level)
         }
         let rivals: [Rival] = context.view.peers.compactMap { peer in
             context.status(of: peer.name).flatMap { $0.intent == nil ? nil : (peer.name, $0) }

@@ -55,7 +55,7 @@ struct LastServingNode {
     /// nil unless the cluster is idle and nothing would move.
     private func avoid(_ reason: String) -> Proposal? {
         guard context.keeper.answers(to: LadderStep.of(.avoid).gate).isOpen else { return nil }
-        return switch context.preview(.level(.avoid, on: context.node)) {
+        return switch context.preview(.publish(node: context.node, level: .avoid)) {
         case .needed(let request): Proposal(step: .preview(request))
         case .failed(let message) where !context.view.isAlone:
             Proposal().raisingSimulationFailure(

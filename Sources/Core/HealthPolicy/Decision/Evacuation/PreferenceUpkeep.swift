@@ -7,7 +7,7 @@ struct PreferenceUpkeep: Equatable, Sendable {
 
     mutating func evaluate(_ context: DecisionContext) -> Proposal? {
         let view: ClusterView = context.view
-        guard view.usesPreferences, let level = context.local.transientHealth.level,
+        guard let level = context.local.transientHealth.level,
             level.isEvacuation || view.preferences?.contains(where: { $0.from == context.node }) == true,
             view.revision != checkedRevision,
             context.keeper.answers(to: [.quorate, .notInMaintenance, .noTransition]).isOpen

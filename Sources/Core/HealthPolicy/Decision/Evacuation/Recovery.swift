@@ -35,10 +35,10 @@ struct Recovery: Equatable, Sendable {
         guard context.held == .evacuate, context.local.transientHealth.level == .urgent, context.workload.isEmpty,
             dwell.healthySince != nil, context.keeper.answers(to: LadderStep.of(.avoid).gate).isOpen
         else { return nil }
-        return switch context.preview(.level(.evacuate, on: context.node)) {
+        return switch context.preview(.move(node: context.node, level: .evacuate)) {
         case .needed(let request): Proposal(step: .preview(request))
         case .ready(let preview) where preview.changesNothing:
-            context.attempt(.publish(.evacuate), because: "\(context.node) is healthy again, and accepts urgent moves")
+            context.attempt(.move(.evacuate), because: "\(context.node) is healthy again, and accepts urgent moves")
         case .ready, .failed: nil
         }
     }

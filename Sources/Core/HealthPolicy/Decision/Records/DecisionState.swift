@@ -37,7 +37,7 @@ package struct DecisionState: Codable, Equatable, Sendable {
     package var mildChanges: [Stamp]?
     /// A person cleared this node since it was evacuated; nil is no.
     package var mayRecover: Bool?
-    /// The mark of the standby that moved what no health value moves; nil if there was none.
+    /// The mark of the standby that moved what no preference moves; nil if there was none.
     package var aside: String?
     /// How far the clock of which boot had come when that was last written down; nil while there is nothing to date.
     var seen: Uptime?
@@ -164,7 +164,7 @@ package struct DecisionState: Codable, Equatable, Sendable {
 
     package init() {
         held = .observe
-        evacuateValue = RungValue.evacuate
+        evacuateValue = HealthLevel.evacuate.wireValue
         evacuatedAt = nil
         moves = []
         powerOff = nil

@@ -24,7 +24,7 @@ struct RetrySchedule: Equatable, Sendable {
         let proposal = Proposal(step: due == nil ? .act(action) : .wait, recheckAt: due, awaitsRetry: due != nil)
         let key = Self.key(action.kind)
         switch action.kind {
-        case .publishHealth, .recordPermanentHealth, .standby, .liftStandby, .updatePreferences, .stopWorkload,
+        case .move, .publish, .recordPermanentHealth, .standby, .liftStandby, .updatePreferences, .stopWorkload,
             .resumeWorkload, .powerOnPeer:
             guard let streak = streak(key, at: context.now) else { return proposal }
             let age = streak.since.age(at: context.now)
@@ -66,8 +66,8 @@ struct RetrySchedule: Equatable, Sendable {
         switch kind {
         case .announce: "announce"
         case .withdraw: "withdraw"
-        // A refused observe or avoid value must not delay an evacuation.
-        case .publishHealth: kind.publishesEvacuation ? "publish-evacuation" : "publish"
+        case .move: "publish-evacuation"
+        case .publish: "publish"
         case .updatePreferences: "preferences"
         case .recordPermanentHealth: "permanent"
         case .standby(let node, _): "standby \(node)"

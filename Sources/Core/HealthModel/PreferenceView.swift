@@ -1,16 +1,3 @@
-/// How a node's health level is put into effect.
-package enum PlacementMethod: String, Codable, Sendable {
-    /// Location constraints that exist only from a move until the node has recovered.
-    case preferences
-    /// The level is a node health score, as releases 0.1.0 and 0.2.0 configured it.
-    case nodeHealth = "node-health"
-
-    /// The transient node attribute. Pacemaker scores only names that begin with `#health`.
-    package var levelAttribute: String { self == .nodeHealth ? "#health-forewarn" : "forewarn-level" }
-    /// The permanent one.
-    package var markAttribute: String { self == .nodeHealth ? levelAttribute : "forewarn-mark" }
-}
-
 /// One location constraint that Forewarn wrote.
 package struct PreferenceView: Codable, Hashable, Sendable {
     package static let idPrefix: String = "forewarn-move-"
