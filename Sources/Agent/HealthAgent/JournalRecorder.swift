@@ -126,13 +126,7 @@ struct JournalRecorder {
     }
 
     private static func note(_ mode: AgentMode, previous: String?, _ underWay: Action?) -> Note {
-        let meaning: String =
-            switch mode {
-            case .act: "decisions are carried out"
-            case .advise:
-                "decisions are recorded, and an unhealthy node is marked as one to avoid"
-            default: "decisions are recorded but not carried out"
-            }
+        let meaning: String = mode == .act ? "decisions are carried out" : "decisions are recorded but not carried out"
         let change: String = previous.map { ", it was \($0)" } ?? ""
         let begun: String = underWay.map { "; an action that had already started continues: \($0.reason)" } ?? ""
         return Note(

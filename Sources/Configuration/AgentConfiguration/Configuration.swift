@@ -71,8 +71,6 @@ package struct Configuration: Equatable, Sendable {
     package enum Mode: String, Sendable, CaseIterable {
         /// Decide and record, do nothing.
         case shadow
-        /// Also publish the value that keeps new resources away, where nothing moves because of it.
-        case advise
         case act
     }
 

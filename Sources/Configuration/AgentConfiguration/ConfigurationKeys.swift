@@ -106,7 +106,7 @@ enum BMCKeys {
 enum PolicyKeys {
     static let mode = Key<Configuration.Mode>.choice(
         "policy", "mode", .shadow,
-        "\"shadow\" only records decisions, \"advise\" also marks an unhealthy node as one to avoid, \"act\" also moves resources."
+        "\"shadow\" only records decisions, \"act\" also moves resources."
     )
     static let confirmReadings = Key<Int>.integer(
         "policy", "confirm_readings", 2, 1...10, "Readings that must agree.")

@@ -228,7 +228,7 @@ package struct AgentStateMachine {
         case .commandTimedOut(let id): timeOut(id)
         case .reloaded(let next): reload(next)
         case .modeLowered(let lower):
-            guard lower == .shadow || settings.mode == .act else { return }
+            guard lower == .shadow else { return }
             settings.mode = lower
             changeMode { $0.lower(to: lower) }
         case .observeOnly(let reason, let lacksConfiguration):
@@ -265,7 +265,7 @@ package struct AgentStateMachine {
             persistence.received(reply, &out)
         } else if let awaited = activity.command?.pendingID, awaited == id {
             activity.command?.received(reply, &cluster, at: moment.instant, &out)
-        } else if pending?.phase == .sent(id) {
+        } else if let awaited = pending?.requestID, awaited == id {
             finishAction(reply.outcome(at: now))
         } else if let since = channel.revisionRequested(as: id) {
             cluster.revisionChecked(reply, askedAt: since)
@@ -317,10 +317,6 @@ package struct AgentStateMachine {
         case .acting:
             let isUnderWay: Bool = isQuiet || pending != nil
             activity.evaluation?.phase = isUnderWay ? .stating : .deciding
-        case .advising(let steps, let hasPreviewed):
-            let next: Evaluation.Phase = advise(steps, hasPreviewed: hasPreviewed, isLate: current.isLate(at: now))
-            activity.evaluation?.phase = next
-            save()
         case .recording:
             memo = mode == .act ? nil : ShadowMemo(assessment, engine, cluster, at: now)
             activity.evaluation?.phase = .stating
@@ -380,7 +376,7 @@ package struct AgentStateMachine {
             return .acting
         case .act:
             settle(on: next, input, carriedOut: false)
-            return mode == .advise ? .advising(steps: 0, hasPreviewed: false) : .recording
+            return .recording
         case .wait, .refresh, .preview:
             settle(on: next, input, carriedOut: false)
             return .stating
@@ -405,58 +401,14 @@ package struct AgentStateMachine {
         out.record(.decided(next, carriedOut: carriedOut))
     }
 
-    private mutating func advise(_ steps: Int, hasPreviewed: Bool, isLate: Bool) -> Evaluation.Phase {
-        let input: DecisionInput = nextInput()
-        let advice: Decision = engine.advice(input)
-        switch steps < Evaluation.adviceLimit ? advice.step : nil {
-        case .refresh:
-            cluster.read(at: now, &out)
-            return .advising(steps: steps + 1, hasPreviewed: hasPreviewed)
-        // The first preview is always made: that of the evacuation may have used up the time.
-        case .preview(let request) where !hasPreviewed || !isLate:
-            cluster.preview(request, at: now, &out)
-            return .advising(steps: steps + 1, hasPreviewed: true)
-        case .preview, nil:
-            isPreviewTooSlow = hasPreviewed
-            return hasPreviewed ? .stating : .recording
-        case .act(let action) where mode.allows(action) && pending == nil:
-            updateLedger(input) { $0.enterIfAvoided(advice) }
-            pending = PendingAction(action, input)
-            return .recording
-        case .act, .wait: return .recording
-        }
-    }
-
     // MARK: - Actions
 
     private mutating func advance(_ current: PendingAction) -> Bool {
-        switch current.phase {
-        case .unannounced:
-            guard channel.isFree else { return false }
-            let id: RequestID = send(statement(of: engine, current.input))
-            pending?.announcementSent(id)
-        case .rechecking: recheck(current)
-        case .saving:
-            guard persistence.isSettled || !current.needsSavedIntent, channel.isFree || !current.action.kind.isStatement
-            else { return false }
-            request(current)
-        case .announcing, .sent: return false
-        }
+        guard !current.isSent, persistence.isSettled || !current.needsSavedIntent,
+            channel.isFree || !current.action.kind.isStatement
+        else { return false }
+        request(current)
         return true
-    }
-
-    /// Checks a change between observe and avoid after its announcement, and again after its second preview.
-    private mutating func recheck(_ current: PendingAction, failure: String? = nil) {
-        guard let level = current.nextLevel else { return }
-        assess()
-        let input: DecisionInput = input(at: moment)
-        let isPreviewed: Bool = current.phase == .rechecking
-        let objection: String? =
-            failure ?? engine.objection(toAnnouncement: input, decided: current.input)
-            ?? (isPreviewed ? engine.objection(toPublishing: level, input) : nil)
-        if let objection { return refuseAction("\(level) is not published now: \(objection)") }
-        pending?.checkPassed()
-        if isPreviewed { save() } else { cluster.preview(.publish(node: node, level: level), at: now, &out) }
     }
 
     private mutating func request(_ current: PendingAction) {
@@ -473,7 +425,7 @@ package struct AgentStateMachine {
             if action.countsAsMove { quiet.moveRequested(at: now) }
             id = out.request(.perform(action, byOperator: false))
         }
-        pending?.requested(id)
+        pending?.requestID = id
     }
 
     private mutating func refuseAction(_ reason: String) {
@@ -510,10 +462,7 @@ package struct AgentStateMachine {
             pending = nil
             out.record(.abandoned(unsent.action))
         }
-        switch activity.evaluation?.phase {
-        case .advising, .recording: activity.evaluation?.phase = .deciding
-        default: break
-        }
+        if case .recording = activity.evaluation?.phase { activity.evaluation?.phase = .deciding }
         save()
         out.add(.wakeSoon)
     }
@@ -544,9 +493,7 @@ package struct AgentStateMachine {
         if case .statements(let all) = reply { cluster.heard(all, at: now, &out) }
         commands.statementEnded()
         if channel.carriedHeartbeat { checkClusterAfterHeartbeat() }
-        if let pending, pending.phase == .announcing(id) {
-            recheck(pending, failure: outcome.succeeded ? nil : "it could not be announced: \(outcome.message)")
-        } else if let pending, pending.phase == .sent(id) {
+        if let pending, let awaited = pending.requestID, awaited == id {
             if case .announce = pending.action.kind, !mode.allows(pending.action) {
                 return refuseAction("the mode changed to \(mode) meanwhile")
             }
@@ -573,7 +520,6 @@ package struct AgentStateMachine {
         if let notifiesUntil, input.now < notifiesUntil, cluster.lastView?.hasSeveralPeers == true {
             statement.notifies = true
         }
-        statement.nextValue = pending?.nextLevel?.wireValue
         if modes.isClusterOnNodeHealth { statement.prefers = true }
         statement.release = AgentRun.compatibilityLevel
         statement.version = run.release == statement.release ? nil : run.release

@@ -7,8 +7,6 @@ struct Evaluation: Sendable {
         case deciding
         /// An action was started.
         case acting
-        /// Advise mode: an evacuation was only recorded, and new resources may be kept away instead.
-        case advising(steps: Int, hasPreviewed: Bool)
         /// The mode did not allow the action.
         case recording
         /// Our statement is written if it has changed.
@@ -18,7 +16,6 @@ struct Evaluation: Sendable {
         case closing
     }
 
-    static let adviceLimit: Int = 3
     private static let stepLimit: Int = 12
     private static let readLimit: Int = 3
     private static let previewWindow: Duration = .seconds(30)
@@ -43,7 +40,7 @@ struct Evaluation: Sendable {
         reads(cluster) <= Self.readLimit && !isLate(at: now)
     }
 
-    func isLate(at now: MonotonicInstant) -> Bool { (start?.at ?? now).age(at: now) > Self.previewWindow }
+    private func isLate(at now: MonotonicInstant) -> Bool { (start?.at ?? now).age(at: now) > Self.previewWindow }
 
     private func reads(_ cluster: ClusterTracker) -> Int { cluster.readCount - (start?.reads ?? 0) }
 }

@@ -119,7 +119,7 @@ struct LedgerUpdate {
     }
 
     /// Likewise keeping new resources away from this node: done, only recorded, or stopped.
-    mutating func enterIfAvoided(_ decision: Decision) {
+    private mutating func enterIfAvoided(_ decision: Decision) {
         // What leaves a node green calls for nothing; what is suspected may, as after a restart.
         let left = assessment.findings.filter { assessment.health != .green || $0.confidence != .confirmed }
         if assessment.health != .unknown { ledger.endAvoiding(unlessAmong: left) }

@@ -84,7 +84,6 @@ extension AgentMode {
         switch action.kind {
         // These only undo or maintain what this agent did in act mode.
         case .withdrawPowerOffRequest, .liftStandby, .updatePreferences, .resumeWorkload: true
-        case .publish: self != .shadow
         default: self == .act
         }
     }

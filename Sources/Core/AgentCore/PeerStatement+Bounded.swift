@@ -23,9 +23,9 @@ extension PeerStatement {
             // A node that asks for its power-off is no target anyway.
             (word.critical, word.unaffected, word.version, word.prefers) = (nil, nil, nil, nil)
             (word.relayed, word.notifies, word.link, word.scoreWithoutBMC, word.hostsUPS) = (nil, nil, nil, nil, nil)
-            // There is room for two of the three.
+            // There is room for only one of the two.
             word.why =
-                nextValue == nil && stopsGuests == nil
+                stopsGuests == nil
                 ? why.map { StatementReason.plain($0, limit: PeerStatement.longestWhyBesideReason) } : nil
         }
         if word.scoreWithoutBMC != nil {

@@ -3,38 +3,14 @@ internal import HealthPolicy
 
 /// The one action between its decision and its outcome.
 struct PendingAction: Sendable {
-    enum Phase: Equatable {
-        /// A change between observe and avoid is announced first, because two at once can move a service.
-        case unannounced
-        case announcing(RequestID)
-        /// It is then previewed again.
-        case rechecking
-        /// The state file is told of the action before the cluster is.
-        case saving
-        case sent(RequestID)
-    }
-
     let action: Action
     let input: DecisionInput
-    /// The level of observe or avoid that our statement announces meanwhile.
-    let nextLevel: HealthLevel?
-    private(set) var phase: Phase
+    /// nil while the state file is told of the action, which happens before the cluster is.
+    var requestID: RequestID?
 
-    init(_ action: Action, _ input: DecisionInput) {
-        self.action = action
-        self.input = input
-        nextLevel = DecisionEngine.nextLevel(before: action, input)
-        phase = nextLevel == nil ? .saving : .unannounced
-    }
+    init(_ action: Action, _ input: DecisionInput) { (self.action, self.input) = (action, input) }
 
-    mutating func announcementSent(_ id: RequestID) { phase = .announcing(id) }
-
-    /// No objection was found after the announcement, or after the preview that follows it.
-    mutating func checkPassed() { phase = phase == .rechecking ? .saving : .rechecking }
-
-    mutating func requested(_ id: RequestID) { phase = .sent(id) }
-
-    var isSent: Bool { if case .sent = phase { true } else { false } }
+    var isSent: Bool { requestID != nil }
 
     /// Fencing takes seconds. Evaluations continue meanwhile, but start no other action.
     var runsInBackground: Bool { isSent && action.kind.takesLong }
@@ -50,9 +26,7 @@ struct PendingAction: Sendable {
     }
 
     /// What a restart must assume: the action was requested and its result is unknown.
-    func stateToSave(_ engine: DecisionEngine) -> DecisionState {
-        phase == .saving || isSent ? applied(to: engine, as: .unconfirmed).state : engine.state
-    }
+    func stateToSave(_ engine: DecisionEngine) -> DecisionState { applied(to: engine, as: .unconfirmed).state }
 }
 
 extension Action {

@@ -19,9 +19,6 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     /// The move that this node is about to make or has made; stands from before the health attribute is written until
     /// the node is at rest again.
     package var intent: Intent?
-    /// The value of observe or avoid that this node is about to publish in place of another; nil for none. It is no `intent`,
-    /// because it must never hold up an evacuation.
-    package var nextValue: Int?
     /// Set by a vacated node that must be switched off: the peer decides.
     package var powerOff: PowerOffRequest?
     /// Its power-off waits for guests outside the cluster, which its own actuator is to have shut down. nil is no.

@@ -6,9 +6,8 @@ internal import HealthPolicy
 extension Checker {
     mutating func requested(_ action: Action, _ agent: NodeAgent, _ world: Simulation) {
         guard violation == nil else { return }
-        let isAdvice: Bool = if case .publish = action.kind { true } else { false }
         require(
-            agent.mode == .act || agent.mode == .advise && isAdvice, "I9",
+            agent.mode == .act, "I9",
             "\(agent.name) acts in mode \(agent.mode): \(Simulation.words(action))", world)
         switch action.kind {
         case .updatePreferences: _ = facts(agent, world)

@@ -66,7 +66,7 @@ struct Scenario: Sendable {
         }
         resources = nodes == 2 ? random.int(1...2) : nodes > 3 ? 4 : 2
         replicated = random.chance(focus.contains(.resync) ? 60 : 30)
-        mode = focus.isEmpty && random.chance(8) ? (seed % 2 == 0 ? .shadow : .advise) : .act
+        mode = focus.isEmpty && random.chance(8) ? .shadow : .act
         faults = []
         // A run of this many steps takes about this long.
         let share = max(1, 2 * steps / 2000 / nodes)

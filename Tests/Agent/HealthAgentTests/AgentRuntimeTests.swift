@@ -65,7 +65,7 @@ import Testing
         await stage.loop.wake()
         #expect(
             stage.cluster.takeVerbs() == [
-                "say green observe", "observe", "preview publish a 0", "publish 0", "observe",
+                "say green observe", "observe", "publish 0", "observe",
             ])
     }
 

@@ -79,6 +79,8 @@ import Testing
         let written = try JSONDecoder().decode(JSONValue.self, from: JSONEncoder().encode(state))
         // Only rule demotion read these two.
         let kept = Self.full.replacing(#""testMarks":{"sda":3},"#, with: "").replacing(#","isDemoted":true"#, with: "")
+            // Changes to observe and avoid no longer have a budget.
+            .replacing(#""mildChanges":[\#(Self.stamp)],"#, with: "")
         #expect(written == (try JSONDecoder().decode(JSONValue.self, from: Data(kept.utf8))))
     }
 }

@@ -176,7 +176,7 @@ import Testing
     }
 
     /// What mode act did is taken back in every mode: nobody else would.
-    @Test(arguments: [AgentMode.shadow, .advise])
+    @Test(arguments: [AgentMode.shadow])
     func anotherModeTakesBackItsRequestAndItsStandby(mode: AgentMode) async {
         let stage = await AgentStage()
         await stage.settle()

@@ -32,7 +32,7 @@ import Testing
     }
 
     @Test func theNewestStateIsReadAndReachesTheDiskWhenItIsWritable() async throws {
-        let (stored, newer): (AgentState, AgentState) = (AgentState(mode: "act"), AgentState(mode: "advise"))
+        let (stored, newer): (AgentState, AgentState) = (AgentState(mode: "act"), AgentState(mode: "shadow"))
         let disk: TinyDisk = try await readOnlyDisk(with: stored)
         let first: StateFileStore = try store(in: disk.path)
         #expect(try await first.load() == stored)

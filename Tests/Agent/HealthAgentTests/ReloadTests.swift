@@ -95,7 +95,7 @@ import Testing
 
     @Test(
         arguments: [
-            (.act, .advise, .advise), (.advise, .shadow, .shadow), (.shadow, .act, .shadow), (.advise, .act, .advise),
+            (.act, .shadow, .shadow), (.shadow, .act, .shadow),
         ] as [(AgentMode, AgentMode, AgentMode)])
     func ofAFileThatTakesARestartOnlyAModeThatDoesLessIsSwitched(
         from: AgentMode, to: AgentMode, then: AgentMode
@@ -252,7 +252,7 @@ import Testing
     @Test func aStateThatCouldNotBeOpenedIsNotWrittenOver() async throws {
         let (file, away) = ("\(directory.path)/later/state", "\(directory.path)/away")
         var held = AgentState()
-        held.mode = "advise"
+        held.mode = "shadow"
         try PrivateFile.makeDirectory(away)
         try await StateFileStore(path: "\(away)/state").save(held)
         let store = try StateFileStore(path: file)

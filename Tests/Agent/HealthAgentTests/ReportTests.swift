@@ -64,7 +64,10 @@ import Testing
     @Test func anAvoidThatIsStoppedSaysWhyAndIsTheSameEntryWhenItPasses() async {
         let stage = await AgentStage()
         await stage.settle()
-        stage.cluster.change { $0.refusesToSimulate = "no scheduler" }
+        stage.cluster.change {
+            $0.refusesToSimulate = "no scheduler"
+            $0.keepPreference()
+        }
         stage.judge.say(.yellow, [warm])
         await stage.pass(.seconds(30))
         let stopped = await stage.loop.ledgerDocument().withoutMove
@@ -86,16 +89,6 @@ import Testing
             await stage.pass(.seconds(30))
         }
         #expect(await stage.loop.ledgerDocument().withoutMove?.map(\.causes) == [[warm.id], [warm.id]])
-    }
-
-    @Test func avoidInPlaceOfAnEvacuationIsEnteredAndCountsNoRuleTwice() async {
-        let stage = await AgentStage(mode: .advise)
-        await stage.settle()
-        stage.judge.say(.red, [Judge.heat()])
-        await stage.pass(.seconds(30))
-        let report = await stage.loop.ledgerDocument()
-        #expect(report.entries.map(\.carriedOut) == [false])
-        #expect(report.withoutMove?.map(\.outcome) == ["confirmed"] && report.withoutMove?.first?.rules == [])
     }
 
     @Test func aPowerOffThatIsRefusedSaysWhy() async {

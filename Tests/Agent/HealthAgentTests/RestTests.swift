@@ -135,6 +135,7 @@ import Testing
         stage.cluster.change {
             $0.revision = "0.7.2"
             $0.transient["a"] = .absent
+            $0.keepPreference()
         }
         for _ in 0..<3 { _ = await beat(stage) }
         func simulations(_ beats: Int) async -> Int {

@@ -38,14 +38,18 @@ final class SimulatedCluster: ActuatorPort {
         var intentWhenWeAnnounce: PeerStatement.Intent?
         var scoreWhenWeAnnounce: Int?
         var healthWhenWeAnnounce = NodeHealth.red
-        /// What happens in the cluster as soon as we announce a change to observe or avoid.
-        var whenWeAnnounceAValue: (@Sendable (inout Model) -> Void)?
         var stickiness = 1000
         var usesNodeHealth = false
         var fenceReasons: [String] = []
         /// Which state of the CIB stands; nil for a cluster that does not say.
         var revision: String?
         var fencePaths: [FencePath]?
+
+        /// The service runs on b, where a's preference from an earlier evacuation holds it.
+        mutating func keepPreference() {
+            preferences = SimulatedCluster.cluster(self).applying(.move(node: "a", level: .evacuate)).preferences
+            service = "b"
+        }
 
         /// The vacated peer, in standby by its own agent, asks to be switched off for the cause of this nonce.
         mutating func peerAsks(_ nonce: String, reason: String = "memory") {
@@ -124,7 +128,7 @@ final class SimulatedCluster: ActuatorPort {
     }
 
     func state(_ statement: PeerStatement) async throws(RequestFailure) -> [String: String] {
-        let intent = statement.intent.map { " intent \($0.value)" } ?? statement.nextValue.map { " next \($0)" } ?? ""
+        let intent = statement.intent.map { " intent \($0.value)" } ?? ""
         let request = statement.powerOff.map { " request \($0.nonce)" } ?? ""
         return try ask("say \(statement.health.rawValue) \(statement.rung.rawValue)\(intent)\(request)") { model in
             model.statements["a"] = Self.text(statement)
@@ -133,7 +137,6 @@ final class SimulatedCluster: ActuatorPort {
                 model.peer?.score = model.scoreWhenWeAnnounce
                 model.peer?.health = model.healthWhenWeAnnounce
             }
-            if statement.nextValue != nil { model.whenWeAnnounceAValue?(&model) }
             self.peerSpeaks(&model)
             return model.statements
         }

@@ -12,8 +12,8 @@ import Testing
         case hasNoRevision
     }
 
-    private func stage(_ cib: CIB, seconds: Int = 5, mode: AgentMode = .act) async -> AgentStage {
-        let stage = await AgentStage(mode: mode)
+    private func stage(_ cib: CIB, seconds: Int = 5) async -> AgentStage {
+        let stage = await AgentStage()
         stage.cluster.change { $0.revision = cib == .hasNoRevision ? nil : "1" }
         await stage.settle()
         stage.cluster.change { model in
@@ -41,30 +41,6 @@ import Testing
         #expect(stage.cluster.verbs.count { $0.hasPrefix("preview") } == simulations)
     }
 
-    @Test func adviceIsGivenWhenTheEvacuationHasUsedUpTheWake() async {
-        let stage = await stage(.stands, seconds: 31, mode: .advise)
-        stage.judge.say(.red, [Judge.heat()])
-        await stage.loop.wake()
-        #expect(stage.cluster.verbs.contains("publish -500"), "\(stage.cluster.verbs)")
-    }
-
-    @Test(arguments: [5, 31]) func adviceThatWaitsIsToldAndTriedAgain(seconds: Int) async {
-        let stage = await stage(.changes, seconds: seconds, mode: .advise)
-        stage.cluster.change { model in
-            // The first simulation, that of the evacuation, is quick.
-            let slow = model.duringASimulation
-            model.duringASimulation = { $0.duringASimulation = slow }
-        }
-        stage.judge.say(.red, [Judge.heat()])
-        await stage.loop.wake()
-        #expect(!stage.cluster.verbs.contains("publish -500"))
-        #expect(await stage.loop.status().alarms.contains { $0.contains("too slow") })
-        stage.cluster.change { $0.duringASimulation = { _ in } }
-        await stage.pass(.seconds(15))
-        #expect(stage.cluster.verbs.contains("publish -500"), "\(stage.cluster.verbs)")
-        #expect(await !stage.loop.status().alarms.contains { $0.contains("too slow") })
-    }
-
     @Test func aFailureThatCameLateIsNamed() async {
         let stage = await stage(.stands)
         stage.cluster.change { $0.refusesToSimulate = "crm_simulate did not end." }
@@ -73,31 +49,19 @@ import Testing
         #expect(await stage.loop.status().alarms.contains { $0.contains("crm_simulate did not end") })
     }
 
-    @Test func aNodeThatTurnedRedMeanwhileIsNotCalledWell() async {
-        let stage = await stage(.stands)
-        stage.cluster.change { [judge = stage.judge] model in
-            model.transient["a"] = .integer(-500)
-            model.whenWeAnnounceAValue = { $0.duringASimulation = { _ in judge.say(.red, [Judge.heat()]) } }
-            model.revision = "2"
-        }
-        await stage.pass(.seconds(5))
-        #expect(stage.cluster.verbs.contains { $0.hasSuffix("next 0") }, "\(stage.cluster.verbs)")
-        #expect(!stage.cluster.verbs.contains("publish 0"))
-    }
-
     @Test func aDrainThatStandsIsWatchedWithoutASimulation() async {
         let stage = await stage(.stands)
         for _ in 0..<2 { await stage.loop.command(.drain, OperatorRequest(node: "a"), owner: "root") { _ in } }
         #expect(stage.cluster.verbs.count { $0 == "preview standby a" } == 1)
     }
 
-    @Test(arguments: CIB.allCases) func aMildChangeLikewise(cib: CIB) async {
+    @Test(arguments: CIB.allCases) func aWarningIsPublishedWithoutOne(cib: CIB) async {
         let stage = await stage(cib)
         var warm = Judge.heat()
         (warm.severity, warm.penalty) = (.degraded, 15)
         stage.judge.say(.yellow, [warm])
         await stage.loop.wake()
-        #expect(stage.cluster.verbs.contains("publish -500") == (cib == .stands), "\(stage.cluster.verbs)")
+        #expect(stage.cluster.verbs.contains("publish -500"), "\(stage.cluster.verbs)")
     }
 
     @Test(arguments: CIB.allCases, ["standby a", "lift a"]) func anOrderLikewise(cib: CIB, verb: String) async {

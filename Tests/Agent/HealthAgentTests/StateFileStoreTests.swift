@@ -14,7 +14,7 @@ import Testing
 
     init() throws {
         directory = try TemporaryDirectory()
-        kept.mode = "advise"
+        kept.mode = "shadow"
     }
 
     @Test func oneThatIsPutBackInThePlaceOfALinkIsNotWrittenOver() async throws {

@@ -9,7 +9,7 @@ import Testing
     @Test func theLongestStatementFits() throws {
         let nonce = String(repeating: "f", count: 36)
         var statement = PeerStatement(
-            boot: nonce, seq: .max, health: .unknown, score: 100, mode: "advise", rung: .powerOff,
+            boot: nonce, seq: .max, health: .unknown, score: 100, mode: "shadow", rung: .powerOff,
             intent: PeerStatement.Intent(nonce: nonce, value: -1_000_000, moves: false, urgent: true),
             powerOff: PeerStatement.PowerOffRequest(nonce: nonce, reason: String(repeating: "\"\\é", count: 200)),
             hold: true, moved: PeerStatement.Move(nonce: nonce, at: .max, urgent: true),
@@ -34,7 +34,7 @@ import Testing
         statement.cannotFence = [String(repeating: "a", count: 255)]
         #expect(statement.bounded.cannotFence == statement.cannotFence)
         #expect(try encoder.encode(statement.bounded).count <= 1_024)
-        statement.nextValue = -500
+        statement.stopsGuests = true
         #expect(try encoder.encode(statement.bounded).count <= 1_024)
         statement.powerOff?.peer = String(repeating: "b", count: 255)
         (statement.relayed, statement.notifies) = (statement.moved, true)

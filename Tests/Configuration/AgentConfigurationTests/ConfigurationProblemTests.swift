@@ -35,7 +35,7 @@ import Testing
         ("version = \"0.1.0\"", "1:1: `version` is the number of this file's format"),
         ("[policy]\nversion = 1", "2:1: `version` belongs above the first section"),
         // Types.
-        ("[policy]\nmode = 1", "2:1: `mode` must be one of \"shadow\", \"advise\", \"act\", not an integer."),
+        ("[policy]\nmode = 1", "2:1: `mode` must be one of \"shadow\", \"act\", not an integer."),
         ("[policy]\nconfirm_readings = \"2\"", "2:1: `confirm_readings` must be an integer, not a string."),
         (
             "[policy]\nconfirm_readings = 2.0",
@@ -56,7 +56,7 @@ import Testing
         // Ranges.
         (
             "[policy]\nmode = \"akt\"",
-            "2:1: `mode` must be one of \"shadow\", \"advise\", \"act\": did you mean \"act\"?"
+            "2:1: `mode` must be one of \"shadow\", \"act\": did you mean \"act\"?"
         ),
         ("[policy]\ngroups = [\"fans\"]", "2:1: `groups` must be \"power-supplies=2\", \"fans=4\", "),
         ("[policy]\ngroups = [\"data=3:sda,sdb\"]", "2:1: `groups` must be \"power-supplies=2\""),

@@ -4,6 +4,12 @@ import Testing
 @testable import AgentConfiguration
 
 @Suite struct RetiredSettingTests {
+    @Test func modeAdviseLoadsAsShadow() throws {
+        let configuration = try Configuration.parse("version = 1\n[policy]\nmode = \"advise\"\n", file: "old")
+        #expect(configuration.policy.mode == .shadow)
+        #expect(configuration.retirements.map { $0.hasPrefix("`mode = \"advise\"` in [policy] is retired") } == [true])
+    }
+
     @Test func onlyTheRetiredKeyOrValueChanges() {
         var document: [String: ConfigurationValue] = [
             "a": .table(["gone": .integer(1), "kept": .text("old")]),

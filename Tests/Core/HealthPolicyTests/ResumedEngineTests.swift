@@ -11,7 +11,7 @@ import Testing
         func stamp(_ nanoseconds: Int64) -> Stamp { Stamp(boot: "boot", at: at(nanoseconds), node: "a") }
         var state = DecisionState()
         (state.held, state.evacuateValue, state.evacuatedAt, state.aside) = (.standby, -70000, stamp(1), "n0")
-        (state.moves, state.evacuations, state.mildChanges) = ([stamp(2)], [stamp(3)], [stamp(4)])
+        (state.moves, state.evacuations) = ([stamp(2)], [stamp(3)])
         state.powerOff = .init(nonce: "n1", cause: "c1", also: ["c4"], reason: "r", since: stamp(5), requested: true)
         state.putOff = .init(nonce: "n2", cause: "c2", reason: "r", since: stamp(6), requested: false)
         state.withdrawn = .init(nonce: "n3", cause: "c3", reason: "r", since: stamp(7), requested: true)

@@ -43,6 +43,7 @@ final class DecisionContext {
     var configuration: DecisionConfiguration { facts.configuration }
     /// The rung at the start of this step.
     var held: Rung { facts.held }
+    var ownsPreferences: Bool { view.preferences?.contains { $0.from == node } == true }
     var mayStartAvoiding: Bool { !held.isEvacuation && local.transientHealth.level != .avoid }
 
     /// nil unless the peer's statement is fresh.

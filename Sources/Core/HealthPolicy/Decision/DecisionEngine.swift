@@ -10,7 +10,6 @@ package struct DecisionEngine: Equatable, Sendable {
     package private(set) var configuration: DecisionConfiguration
 
     private var evacuation: Evacuation
-    private var avoidance: Avoidance
     private var mark: DangerMark = DangerMark()
     private var selfPowerOff: SelfPowerOff
     private var peerPowerOff: PeerPowerOff
@@ -132,7 +131,7 @@ package struct DecisionEngine: Equatable, Sendable {
         if let stop = evacuation.moveNoLongerNeeded() ?? mark.block(context) {
             return blocked.then(stop)
         }
-        switch avoidance.evaluate(rung, causes: choice.causes, after: blocked, context) {
+        switch Avoidance.evaluate(rung, causes: choice.causes, after: blocked, context) {
         case .pending(let proposal): return proposal
         case .published(let rung, let proposal):
             evacuation.end(at: rung)
@@ -169,11 +168,9 @@ package struct DecisionEngine: Equatable, Sendable {
     // MARK: - Events
 
     private mutating func observe(_ input: DecisionInput) {
-        avoidance.observe(input)
-        let hasStamps = evacuation.hasStamps || avoidance.hasStamps || peerPowerOff.hasStamps
+        let hasStamps = evacuation.hasStamps || peerPowerOff.hasStamps
         if let reboot = uptime.advance(input, hasStamps: hasStamps) {
             evacuation.carry(across: reboot)
-            avoidance.carry(across: reboot)
             peerPowerOff.carry(across: reboot)
         }
         if hold?.isOver(at: input.now, boot: input.boot) == true { hold = nil }
@@ -200,7 +197,6 @@ package struct DecisionEngine: Equatable, Sendable {
         let result = ActionResult(action: action, outcome: outcome, input: input)
         let planned = context(input).flatMap { consolidation($0).choice(replacing: .wanted(by: input.assessment)) }
         evacuation.finished(result, isConsolidating: planned != nil)
-        avoidance.finished(result)
         mark.finished(result)
         selfPowerOff.finished(result)
         peerPowerOff.finished(result)
@@ -214,7 +210,6 @@ package struct DecisionEngine: Equatable, Sendable {
     package mutating func cleared(keeping kept: [Finding] = []) {
         let active = kept.filter { $0.confidence == .confirmed }
         selfPowerOff.cleared(keeping: active)
-        avoidance.cleared()
         guard !active.contains(where: { $0.consequence == .corruptsData }) else { return }
         evacuation.cleared()
         mark.cleared()
@@ -264,44 +259,6 @@ package struct DecisionEngine: Equatable, Sendable {
         _ input: DecisionInput, mode: String, sequence: UInt64, announcing: PeerStatement.Intent? = nil
     ) -> PeerStatement {
         statement(input, mode: AgentMode(rawValue: mode), sequence: sequence, announcing: announcing)
-    }
-
-    /// What mode advise may do in place of an evacuation: keep new resources away, provided that nothing moves.
-    package func advice(_ input: DecisionInput) -> Decision {
-        var proposal = Proposal(wanted: .avoid)
-        var cause: LadderChoice?
-        if let context = context(input), context.mayStartAvoiding,
-            let choice = LadderChoice.wanted(by: input.assessment),
-            choice.rung.isEvacuation
-        {
-            if context.isFresh(context.view.observedAt) {
-                var copy = self
-                copy.forgetAnnouncement()
-                (proposal, cause) = (copy.stayInService(.avoid, choice, after: proposal, context), choice)
-            } else {
-                proposal.step = .refresh
-            }
-        }
-        return Decision(proposal, for: cause, held: evacuation.rung, at: input.now)
-    }
-
-    /// The value to announce before `action`; nil unless it is a change to observe or avoid.
-    package static func nextLevel(before action: Action, _ input: DecisionInput) -> HealthLevel? {
-        Avoidance.change(by: action, input)
-    }
-
-    /// Why the announced value must not be published, given the statements that were read back; nil if it may be.
-    package func objection(toAnnouncement input: DecisionInput, decided: DecisionInput) -> String? {
-        var informed = self
-        informed.hear(input)
-        guard let context = informed.context(input) else { return input.cluster.whyUnusable }
-        return Avoidance.objection(decidedAt: decided.assessment.health, context)
-    }
-
-    /// The same, given a preview that was made after that.
-    package func objection(toPublishing level: HealthLevel, _ input: DecisionInput) -> String? {
-        guard let context = context(input) else { return input.cluster.whyUnusable }
-        return Avoidance.objection(toPublishing: level, context)
     }
 
     /// The plan is to consolidate, and both nodes have shared a cause for long enough.
@@ -378,7 +335,6 @@ package struct DecisionEngine: Equatable, Sendable {
     package static func workload(on node: String, in view: ClusterView) -> [ResourceView] { view.workload(on: node) }
 
     package static let markOwner: String = StandbyMark.agentOwner
-    package static let mildChangesPerDay: Int = Avoidance.changesPerDay
 
     // MARK: - What components see of each other
 
@@ -409,7 +365,6 @@ package struct DecisionEngine: Equatable, Sendable {
     package init(configuration: DecisionConfiguration, state: DecisionState) {
         self.configuration = configuration
         evacuation = Evacuation(state, configuration)
-        avoidance = Avoidance(state)
         selfPowerOff = SelfPowerOff(state)
         peerPowerOff = PeerPowerOff(state)
         peers = PeerTracker(timeToLive: configuration.peerTimeToLive)
@@ -423,7 +378,6 @@ package struct DecisionEngine: Equatable, Sendable {
     package var state: DecisionState {
         var state: DecisionState = DecisionState()
         evacuation.save(to: &state)
-        avoidance.save(to: &state)
         mark.save(to: &state)
         selfPowerOff.save(to: &state)
         peerPowerOff.save(to: &state)

@@ -17,7 +17,7 @@ const TONES = {
   note: "info", failed: "bad", warning: "warn", critical: "bad",
   yes: "good", no: "bad", fresh: "good", stale: "warn",
 };
-const MODES = { shadow: "Shadow: only warns", advise: "Advise: only marks unhealthy nodes", act: "Act: moves workloads" };
+const MODES = { shadow: "Shadow: only warns", act: "Act: moves workloads" };
 const LEVELS = { avoid: "avoided", evacuate: "evacuated", standby: "evacuated", "power-off": "power-off requested" };
 const PASSIVE_STEPS = ["wait", "refresh", "preview"];
 const EVENTS = ["decision", "fence", "power-off.requested", "refused", "drain", "hold", "clear", "ack", "mute"];

@@ -55,11 +55,12 @@ struct LastServingNode {
     /// nil unless the cluster is idle and nothing would move.
     private func avoid(_ reason: String) -> Proposal? {
         guard context.keeper.answers(to: LadderStep.of(.avoid).gate).isOpen else { return nil }
+        guard context.ownsPreferences else { return context.attempt(.publish(.avoid), because: reason) }
         return switch context.preview(.publish(node: context.node, level: .avoid)) {
         case .needed(let request): Proposal(step: .preview(request))
         case .failed(let message) where !context.view.isAlone:
             Proposal().raisingSimulationFailure(
-                "The health value of \(context.node) is not set to \(HealthLevel.avoid)", message)
+                "The level of \(context.node) is not set to \(HealthLevel.avoid)", message)
         case .ready(let preview) where !preview.changesNothing: nil
         case .ready, .failed: context.attempt(.publish(.avoid), because: reason)
         }

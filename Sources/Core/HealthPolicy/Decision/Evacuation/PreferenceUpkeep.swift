@@ -8,7 +8,7 @@ struct PreferenceUpkeep: Equatable, Sendable {
     mutating func evaluate(_ context: DecisionContext) -> Proposal? {
         let view: ClusterView = context.view
         guard let level = context.local.transientHealth.level,
-            level.isEvacuation || view.preferences?.contains(where: { $0.from == context.node }) == true,
+            level.isEvacuation || context.ownsPreferences,
             view.revision != checkedRevision,
             context.keeper.answers(to: [.quorate, .notInMaintenance, .noTransition]).isOpen
         else { return nil }

@@ -33,8 +33,6 @@ package struct DecisionState: Codable, Equatable, Sendable {
     package var mayLiftMark: Bool?
     /// Evacuations of this node, oldest first, whether or not anything moved; nil in what the first version wrote.
     package var evacuations: [Stamp]?
-    /// Changes of this node to observe or avoid, oldest first; nil for none.
-    package var mildChanges: [Stamp]?
     /// A person cleared this node since it was evacuated; nil is no.
     package var mayRecover: Bool?
     /// The mark of the standby that moved what no preference moves; nil if there was none.

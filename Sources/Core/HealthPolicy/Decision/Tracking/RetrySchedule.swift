@@ -53,13 +53,8 @@ struct RetrySchedule: Equatable, Sendable {
 
     private static func pause(after result: ActionResult) -> Duration {
         if case .powerOnPeer = result.action.kind { return .seconds(30) }
-        guard let level = result.action.kind.publishedLevel, result.outcome.status == .refused else {
-            return .seconds(2)
-        }
         // A refused evacuation would be refused again, and each attempt is announced to the peer.
-        if level.isEvacuation { return .seconds(30) }
-        // Nodes that were refused together retry in the order of their names.
-        return .seconds(2 + (result.input.view.map { view in view.peers.count { $0.name < view.localNode } } ?? 0))
+        return result.action.kind.isMove && result.outcome.status == .refused ? .seconds(30) : .seconds(2)
     }
 
     private static func key(_ kind: Action.Kind) -> String {
