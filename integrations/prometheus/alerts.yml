@@ -10,7 +10,7 @@ groups:
           summary: "Forewarn on {{ $labels.instance }} does not answer"
           description: "Check the node, then systemctl status forewarnd forewarn-monitor."
       - alert: ForewarnNodeUnhealthy
-        # One page for each failing part. It keeps firing while the part cannot be read. Agents of 0.2.0 name no part.
+        # One page for each failing part. It keeps firing while the part cannot be read.
         expr: >-
           label_replace(max without (severity) (forewarn_problem{severity=~"failing|failed"}), "state", "red", "", "")
           or on (node) forewarn_health{state="red"} == 1

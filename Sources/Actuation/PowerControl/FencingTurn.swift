@@ -40,10 +40,9 @@ package struct FencingTurn: Sendable {
         _ headStart: HeadStart, delay: Duration, patience: Duration, hint: FencingHint?,
         isPeerSilent: ([String]) -> Bool, now: () -> MonotonicInstant
     ) {
-        let isPeerOlder: Bool = hint != nil && hint?.peerAddresses == nil
-        let mayLead: Bool = headStart == .auto && !isPeerOlder
+        let mayLead: Bool = headStart == .auto
         waitAfterSilence =
-            isPeerOlder ? Self.longestWait(headStart, delay) : mayLead && hint?.standing == .active ? .zero : delay
+            mayLead && hint?.standing == .active ? .zero : delay
         let skips: Bool =
             hint?.isPlanned == true || mayLead && hint?.standing == .standby && isPeerSilent(hint?.peerAddresses ?? [])
         wait = skips ? .zero : waitAfterSilence
@@ -52,7 +51,7 @@ package struct FencingTurn: Sendable {
         limit = now().advanced(by: patience + Self.longestWait(headStart, delay) * 2)
     }
 
-    /// An older peer can fire at any time up to its own delay after the network returns, so this node goes after that.
+    /// Twice this bounds a count that stalls. The timeouts that setup has given Pacemaker are derived from it.
     static func longestWait(_ headStart: HeadStart, _ delay: Duration) -> Duration {
         headStart == .never ? delay * 3 : delay
     }

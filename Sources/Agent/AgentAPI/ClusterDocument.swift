@@ -100,7 +100,7 @@ package struct NodeDocument: Codable, Equatable, Sendable {
     /// The level in the status section and in the nodes section: a number, "absent" or "malformed".
     package var transientHealth: String
     package var permanentHealth: String
-    /// nil if Pacemaker remembers none, and from an older agent.
+    /// nil if Pacemaker remembers none.
     package var lastFencing: FencingRecord?
     /// The libvirt guests that run there outside the cluster, by the node's own report; nil without one.
     package var outsideGuests: [String]?

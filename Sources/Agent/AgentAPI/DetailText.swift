@@ -5,7 +5,7 @@ internal import TerminalText
 enum DetailText {
     static func lines(_ status: StatusDocument) -> [String] {
         var lines: [String] = ["local     \(summary(status))"] + status.peer.map { "peer      \(peer($0))" }
-        lines += status.typedAlarms.map { "alarm     \($0.code.rawValue) \($0.subject)" }
+        lines += status.alarmDetails.map { "alarm     \($0.code.rawValue) \($0.subject)" }
         lines += status.assessment.findings.flatMap(finding)
         lines += (status.overrides ?? []).flatMap(\.lines)
         lines += status.assessment.senses.map { "probe     \(probe($0))" }

@@ -68,7 +68,6 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
     package var monitorRunning: Bool?
     package var channels: [Channel]
     package var mute: Mute?
-    /// nil from an older agent.
     package var partMutes: [Mute]?
 
     package init(monitorRunning: Bool?, channels: [Channel], mute: Mute?) {

@@ -32,13 +32,7 @@ package final class OperatorSession {
 
     /// For the commands that take effect at once.
     package func run(_ path: String) async throws(APIError) -> CommandOutcome {
-        // A daemon of 0.3.0 would apply the command to the whole node.
-        if request.component != nil, path != "/v1/ack",
-            try await command.client.status().notifications?.partMutes == nil
-        {
-            throw APIError(.refused, "The running daemon cannot address one part. Run systemctl restart forewarnd.")
-        }
-        return finish(try await send(path))
+        finish(try await send(path))
     }
 
     /// - Parameter confirms: asks a question on a terminal; nil without one.

@@ -1,11 +1,6 @@
-package import HealthModel
+internal import HealthModel
 
 extension StatusDocument {
-    /// The alarms with their severity. An older agent reports none, so its alarms count as critical.
-    package var typedAlarms: [Alarm] {
-        alarmDetails ?? alarms.map { Alarm(Alarm.Code(rawValue: "unclassified"), .critical, $0, affects: .both) }
-    }
-
     /// The IDs of the workload that is active on `node`.
     package func workload(on node: String) -> [String] {
         cluster.resources.filter { $0.workload && $0.nodes.contains(node) }.map(\.id)

@@ -24,18 +24,18 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var alarms: [String]
     /// A person's hold on this node; nil if there is none.
     package var hold: HoldDocument?
-    /// Whether this node could switch each of its peers off now, as it last tried. nil from an older agent.
+    /// Whether this node could switch each of its peers off now, as it last tried.
     package var fencingTests: [FencingTestDocument]?
-    /// What is good to know before something else is done, one sentence each. nil from an older agent.
+    /// What is good to know before something else is done, one sentence each.
     package var notices: [String]?
     /// In the order of the configuration. nil without any.
     package var overrides: [OverrideDocument]?
-    /// `alarms` with code, subject and severity, in the same order. nil from an older agent.
-    package var alarmDetails: [Alarm]?
-    /// The server is configured to run without a cluster. nil from an older agent.
+    /// `alarms` with code, subject and severity, in the same order.
+    package var alarmDetails: [Alarm] = []
+    /// The server is configured to run without a cluster.
     package var standalone: Bool?
-    /// By node: the checks that its evacuation would have to pass now, as far as they need no simulation. nil from an
-    /// older agent, and while the cluster is unreachable.
+    /// By node: the checks that its evacuation would have to pass now, as far as they need no simulation. nil
+    /// while the cluster is unreachable.
     package var readiness: [String: [GateDocument]]?
     /// One for each other node; nil in a pair.
     package var targets: [TargetDocument]?
@@ -43,17 +43,16 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var recovering: [String]?
     /// By node: why a replica there is not current; nil in a pair.
     package var pendingReplicas: [String: String]?
-    /// The replicated devices of this node. nil from an older agent.
+    /// The replicated devices of this node.
     package var replicas: [ReplicaState]?
-    /// The conclusion from all of the above, for scripts. nil from an older agent.
+    /// The conclusion from all of the above, for scripts.
     package var protection: Protection?
-    /// Open hardware problems, worst first. Unlike findings, they outlast a silent probe. nil from an older agent.
+    /// Open hardware problems, worst first. Unlike findings, they outlast a silent probe.
     package var problems: [ProblemDocument]?
     /// Model and service tag; nil if unknown.
     package var server: Part?
-    /// nil from an older agent.
     package var notifications: NotificationsDocument?
-    /// Since the daemon started. nil from an older agent.
+    /// Since the daemon started.
     package var uptimeMilliseconds: Int64?
     /// nil for none.
     package var acknowledgements: [AcknowledgementDocument]?
@@ -62,7 +61,6 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     /// When this node's recovery dwell and the move interval will both have ended, in seconds since 1970; nil if neither
     /// runs, or if something else is waited for.
     package var pacingEndsAt: Int64?
-    /// nil from an older agent.
     package var verdict: NodeVerdict?
 
     package init(

@@ -53,12 +53,12 @@ package struct StatusMessage: Encodable {
             !($0.code == AgentReadiness.code && $0.affects == .evacuation && !$0.isPlanned
                 && explained.contains($0.subject))
         }.map { StatusMessage($0.isPending == true ? .note : $0.isPlanned ? .warning : .critical, $0.message) }
-        let silent: [String] = status.typedAlarms.filter { $0.code == .peerSilent }.map(\.subject)
+        let silent: [String] = status.alarmDetails.filter { $0.code == .peerSilent }.map(\.subject)
         messages += AgentReadiness(status).lostSpares.filter {
             $0.isPlanned || !(explained + silent).contains($0.subject)
         }
         .map { StatusMessage(.warning, $0.message) }
-        messages += status.typedAlarms.map {
+        messages += status.alarmDetails.map {
             StatusMessage($0.severity == .critical ? .critical : .warning, $0.message)
         }
         messages += (status.notifications?.faults ?? []).map { StatusMessage(.warning, $0) }

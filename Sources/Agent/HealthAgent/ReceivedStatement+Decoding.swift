@@ -17,8 +17,10 @@ extension Reply {
 extension ReceivedStatement {
     /// - Parameter text: the node's attribute; nil if it has none.
     package init(node: String, text: String?) {
-        self.init(node: node, reading: Self.reading(text))
-        if case .malformed = reading { release = text.flatMap(Self.release(ofAnotherFormat:)) }
+        let reading: StatementReading = Self.reading(text)
+        let release: String? =
+            if case .malformed = reading { text.flatMap(Self.release(ofAnotherFormat:)) } else { nil }
+        self.init(node: node, reading: reading, release: release)
     }
 
     /// `v` and `release` mean the same in every format.

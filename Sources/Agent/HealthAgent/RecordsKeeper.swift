@@ -50,7 +50,7 @@ package struct RecordsKeeper: Sendable {
         status.acknowledgements = acknowledgements(machine, at: now.instant)
         if status.standalone != true, departureRecord.map(FileName.exists) == true { status.hasLeft = true }
         if status.hasLeft == true, !status.cluster.reachable {
-            let alarms: [Alarm] = status.typedAlarms.filter { !$0.facts.has(.outsideCluster) }
+            let alarms: [Alarm] = status.alarmDetails.filter { !$0.facts.has(.outsideCluster) }
             (status.alarmDetails, status.alarms) = (alarms, alarms.map(\.message))
             status.protection = Protection(status)
         }

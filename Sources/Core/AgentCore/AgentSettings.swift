@@ -31,9 +31,6 @@ package struct AgentSettings: Equatable, Sendable {
 
 /// Identifies one run of the daemon.
 package struct AgentRun: Sendable {
-    /// `PeerStatement.release`. Raised only by a version that cannot act together with earlier ones.
-    package static let compatibilityLevel: String = "0.1.0"
-
     /// The kernel's boot id.
     package let boot: String
     /// The program's version.

@@ -387,8 +387,8 @@ package struct AgentStateMachine {
     private mutating func review() {
         assess()
         startup.observe(assessment)
-        let (release, local, releases) = (run.release, node, cluster.statements.releases)
-        changeMode { $0.compare(version: release, of: local, with: releases) }
+        let (release, local, others) = (run.release, node, cluster.statements.incompatibleVersions)
+        changeMode { $0.compare(version: release, of: local, with: others) }
         expireHold()
         out.record(.reviewed(assessment, cluster.statements.all))
     }
@@ -521,7 +521,7 @@ package struct AgentStateMachine {
             statement.notifies = true
         }
         if modes.isClusterOnNodeHealth { statement.prefers = true }
-        statement.release = AgentRun.compatibilityLevel
+        statement.release = PeerStatement.compatibilityLevel
         statement.version = run.release == statement.release ? nil : run.release
         return statement
     }

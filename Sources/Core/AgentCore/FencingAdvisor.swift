@@ -38,9 +38,9 @@ package struct FencingAdvisor: Sendable {
         let places: [String] = view.resources.filter(\.isWorkload).flatMap(\.nodes)
         let isActive: Bool = places.count { $0 == view.localNode } > places.count { $0 == peer.name }
         // attrd drops a lost peer's statement before the view shows the loss.
-        var addresses: [String]? = hint.map(\.peerAddresses) ?? []
+        var addresses: [String] = hint?.peerAddresses ?? []
         if case .statement(let statement)? = statements.first(where: { $0.node == peer.name })?.reading {
-            addresses = statement.addresses
+            addresses = statement.addresses ?? addresses
         }
         hint = FencingHint(
             isActive ? .active : wasCurrent && Self.couldServe(view) ? .standby : .behind, peerAddresses: addresses)

@@ -62,9 +62,9 @@ struct ModeControl: Sendable {
     mutating func installationChecked(_ flaw: InstallationFlaw?) { localFlaw = flaw }
 
     /// Incompatible versions may score the same readings differently.
-    mutating func compare(version: String, of local: String, with releases: [String: String]) {
+    mutating func compare(version: String, of local: String, with incompatible: [String: String]) {
         // Our own attribute may still hold the previous version's statement.
-        versionMismatch = releases.lazy.filter { $0.value != AgentRun.compatibilityLevel && $0.key != local }.min(by: <)
+        versionMismatch = incompatible.lazy.filter { $0.key != local }.min(by: <)
             .map {
                 InstallationFlaw(
                     "\($0.key) runs Forewarn \($0.value) and \(local) runs \(version)",

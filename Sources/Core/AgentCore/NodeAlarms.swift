@@ -71,7 +71,7 @@ struct NodeAlarms {
     func otherVersions(than own: String) -> [Alarm] {
         cluster.statements.all.compactMap { entry in
             guard entry.node != node, case .statement(let statement) = entry.reading, statement.powerOff == nil,
-                statement.release == AgentRun.compatibilityLevel, let version = statement.version ?? statement.release,
+                statement.incompatibleVersion == nil, let version = statement.version ?? statement.release,
                 version != own
             else { return nil }
             return Alarm(

@@ -5,13 +5,17 @@ package import HealthPolicy
 package struct ReceivedStatement: Sendable {
     package var node: String
     package var reading: StatementReading
-    /// The sender's version, which is also known of a statement in a newer format.
-    package var release: String?
+    /// The sender's version, if the agents cannot act together.
+    let incompatibleVersion: String?
 
+    /// - Parameter release: that of a statement in a newer format.
     package init(node: String, reading: StatementReading, release: String? = nil) {
         self.node = node
         self.reading = reading
-        self.release = if case .statement(let statement) = reading { statement.release } else { release }
+        incompatibleVersion =
+            if case .statement(let statement) = reading { statement.incompatibleVersion } else {
+                release == PeerStatement.compatibilityLevel ? nil : release
+            }
     }
 }
 
@@ -20,7 +24,7 @@ package struct ReceivedStatement: Sendable {
 package struct StatementBook: Sendable {
     /// Sorted by node, so that the same knowledge is the same input (I9).
     package private(set) var all: [NodeStatement] = []
-    private(set) var releases: [String: String] = [:]
+    private(set) var incompatibleVersions: [String: String] = [:]
 
     package init() {}
 
@@ -55,6 +59,6 @@ package struct StatementBook: Sendable {
         } else {
             all.insert(entry, at: index)
         }
-        releases[entry.node] = received.release
+        incompatibleVersions[entry.node] = received.incompatibleVersion
     }
 }

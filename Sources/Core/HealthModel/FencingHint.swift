@@ -12,18 +12,18 @@ package struct FencingHint: Equatable, Sendable {
     package static let fileName: String = "fencing-hint"
 
     package var standing: Standing
-    /// nil if the peer's version counts its delay from its own start, as 0.3.0 does. Empty if nothing is known.
-    package var peerAddresses: [String]?
+    /// Empty if nothing is known.
+    package var peerAddresses: [String]
     /// The daemon is powering off a peer that asked for it.
     package var isPlanned: Bool = false
 
-    package init(_ standing: Standing, peerAddresses: [String]?) {
+    package init(_ standing: Standing, peerAddresses: [String]) {
         (self.standing, self.peerAddresses) = (standing, peerAddresses)
     }
 
-    /// One line: the expiry, the standing, "planned" or "-", and then the addresses or "older".
+    /// One line: the expiry, the standing, "planned" or "-", and then the addresses.
     package func line(until expiry: MonotonicInstant) -> String {
-        ([String(expiry.nanoseconds), standing.rawValue, isPlanned ? "planned" : "-"] + (peerAddresses ?? ["older"]))
+        ([String(expiry.nanoseconds), standing.rawValue, isPlanned ? "planned" : "-"] + peerAddresses)
             .joined(separator: " ") + "\n"
     }
 
@@ -33,8 +33,7 @@ package struct FencingHint: Equatable, Sendable {
         guard words.count >= 3, let expiry = Int64(words[0]), now.nanoseconds < expiry,
             let standing = Standing(rawValue: words[1])
         else { return nil }
-        let addresses: [String] = Array(words.dropFirst(3))
-        self.init(standing, peerAddresses: addresses == ["older"] ? nil : addresses)
+        self.init(standing, peerAddresses: Array(words.dropFirst(3)))
         isPlanned = words[2] == "planned"
     }
 }

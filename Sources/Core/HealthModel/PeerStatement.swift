@@ -5,6 +5,10 @@
 package struct PeerStatement: Codable, Hashable, Sendable {
     package static let attributeName = "forewarn-agent"
     package static let currentVersion = 1
+    /// This version's `release`. Raised only by a version that cannot act together with the one before it.
+    package static let compatibilityLevel: String = "0.1.0"
+    /// Earlier ones state the same `release`, but are not supported as peers.
+    private static let oldestPeer: [Int] = [0, 4]
 
     /// Version of this format; a statement of another version counts as unknown.
     package var v: Int
@@ -64,10 +68,19 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var scoreWithoutBMC: Int?
     /// Whether it runs the NUT server that it reads. Only with `consolidates` and a UPS.
     package var hostsUPS: Bool?
-    /// The node's own IP addresses, as many as fit, which the actuator adds. nil means that its fence agent may lack `head_start`.
+    /// The node's own IP addresses, as many as fit, which the actuator adds.
     package var addresses: [String]?
 
     package static let longestWhy = 120
+
+    /// The sender's version, if this one cannot act together with it.
+    package var incompatibleVersion: String? {
+        guard release == Self.compatibilityLevel else { return release }
+        // A request for a power-off leaves no room for the version.
+        guard let stated = version ?? (powerOff == nil ? release : nil) else { return nil }
+        return stated.split(separator: ".").map { Int($0) ?? .max }.lexicographicallyPrecedes(Self.oldestPeer)
+            ? stated : nil
+    }
 
     package struct Intent: Codable, Hashable, Sendable {
         package var nonce: String

@@ -47,7 +47,6 @@ extension Forewarn {
         func run() async throws {
             var request: OperatorRequest = OperatorRequest(
                 node: node ?? OperatorRequest.thisNode, reason: reason, duration: duration, dryRun: dryRun)
-            // Left out unless used: an older daemon refuses members that it does not know.
             request.allowStop = allowStop ? true : nil
             request.skipChecks = skipCheck.isEmpty ? nil : skipCheck
             request.timeout = timeout

@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test(arguments: HeadStart.allCases) func aPlannedPowerOffDoesNotWait(mode: HeadStart) {
-        var hint = FencingHint(.behind, peerAddresses: nil)
+        var hint = FencingHint(.behind, peerAddresses: [])
         hint.isPlanned = true
         let line = hint.line(until: MonotonicInstant(nanoseconds: 2))
         #expect(FencingHint(line: line, at: MonotonicInstant(nanoseconds: 2)) == nil)

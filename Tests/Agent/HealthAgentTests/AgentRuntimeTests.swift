@@ -131,7 +131,7 @@ import Testing
         await stage.pass(.seconds(10))
         let cleared = await stage.journal.entries.filter { $0.kind == .alarmCleared }
         #expect(cleared.map(\.detail) == [["code": "probe-keeps-exiting", "subject": "db2", "severity": "warning"]])
-        #expect(await stage.loop.status().alarmDetails?.map(\.subject) == ["db3"])
+        #expect(await stage.loop.status().alarmDetails.map(\.subject) == ["db3"])
     }
 
     @Test func anActuatorThatIsAwayIsSaidOnceAndTriedAgain() async {

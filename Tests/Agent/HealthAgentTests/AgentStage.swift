@@ -79,7 +79,7 @@ struct AgentStage {
     }
 
     var alarmCodes: [String] {
-        get async { await loop.status().alarmDetails?.map(\.code.rawValue) ?? [] }
+        get async { await loop.status().alarmDetails.map(\.code.rawValue) }
     }
 
     func run(_ verb: OperatorVerb, _ request: OperatorRequest, _ seen: @escaping ProgressSink = { _ in }) async

@@ -48,16 +48,10 @@ import Testing
         #expect(b.hint(at: 14)?.standing == .behind)
     }
 
-    @Test func theActiveNodeKeepsItBesideAStaleOrOlderPeer() {
+    @Test func theActiveNodeKeepsItBesideAStalePeer() {
         var b = Standby()
         b.model.services[0].at = "b"
         #expect(b.hint(at: 0, .outOfSync) == FencingHint(.active, peerAddresses: []))
-        let older = PeerStatement(
-            boot: "1", seq: 1, health: .green, score: 100, mode: "act", rung: .observe, intent: nil, powerOff: nil)
-        b.statements = [NodeStatement(node: "a", reading: .statement(older), readAt: MonotonicInstant(nanoseconds: 0))]
-        #expect(b.hint(at: 1) == FencingHint(.active, peerAddresses: nil))
-        b.statements = []
-        #expect(b.hint(at: 2)?.peerAddresses == nil)
     }
 
     @Test func theAddressesOutlastThePeersStatement() {

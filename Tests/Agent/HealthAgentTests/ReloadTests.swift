@@ -169,10 +169,27 @@ import Testing
         try write("mode = \"\(mode.rawValue)\"")
         await keeper.reload()
         #expect(await serviceInTheHeat(stage) == "a")
-        stage.cluster.change { $0.peer?.release = AgentRun.compatibilityLevel }
+        stage.cluster.change {
+            $0.peer?.release = PeerStatement.compatibilityLevel
+            $0.peer?.version = AgentVersion.text
+        }
         await stage.pass(.seconds(30))
         #expect(await serviceInTheHeat(stage) == service)
         #expect(await stage.loop.status().mode == mode.rawValue)
+    }
+
+    @Test(
+        arguments: [(nil, false), ("0.2.0", false), ("0.3.0", false), ("0.4.0", true), ("0.10.0", true)]
+            as [(String?, Bool)])
+    func aPeerThatIsTooOldIsAMismatch(version: String?, acts: Bool) async {
+        let stage = await AgentStage()
+        stage.cluster.change {
+            $0.peer?.release = "0.1.0"
+            $0.peer?.version = version
+        }
+        await stage.settle()
+        #expect(await stage.alarmCodes.contains("version-mismatch") != acts)
+        #expect(await serviceInTheHeat(stage) == (acts ? "b" : "a"))
     }
 
     @Test func aDamagedStateIsOneSentence() async throws {
@@ -197,13 +214,13 @@ import Testing
     @Test func aCompatibleVersionIsAWarningAndStillATarget() async {
         let stage = await AgentStage()
         stage.cluster.change {
-            $0.peer?.release = AgentRun.compatibilityLevel
+            $0.peer?.release = PeerStatement.compatibilityLevel
             $0.peer?.version = "9.0.0"
         }
         await stage.settle()
         let status = await stage.loop.status()
         #expect(
-            status.alarmDetails?.map { "\($0.code.rawValue) \($0.subject) \($0.severity)" } == [
+            status.alarmDetails.map { "\($0.code.rawValue) \($0.subject) \($0.severity)" } == [
                 "version-differs b warning"
             ])
         #expect(status.peer.first?.release == "9.0.0")

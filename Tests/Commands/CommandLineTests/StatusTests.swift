@@ -60,7 +60,6 @@ import Testing
         expect("vip is unmanaged", .warning) { $0.cluster.resources[0].managed = false }
         expect("vip is not running", .critical) { $0.cluster.resources[0].nodes = [] }
         expect("a critical alarm is active", .critical) { $0.alarmDetails = [alarm(.critical)] }
-        expect("the daemon is too old to report readiness", .critical) { $0.readiness = nil }
     }
 
     @Test func crashRecoveryAndEvacuationAreJudgedSeparately() {

@@ -3,7 +3,7 @@ import HealthModel
 import PowerControl
 
 /// A seeded timing model of a pair whose nodes fence each other. `FencingTurn` is the product's. Pacemaker, the network and
-/// the agent of 0.3.0 are modelled. All times are seconds since Corosync's links were cut.
+/// an agent without `head_start` are modelled. All times are seconds since Corosync's links were cut.
 struct FencingRaceModel {
     enum Node: CaseIterable {
         case chooser, other
@@ -19,10 +19,8 @@ struct FencingRaceModel {
     /// The margins are derived from `powerOffTime` instead of the assumed time.
     var isMeasured = false
     var active = Node.other
-    /// Configured with `head_start`; otherwise with Pacemaker's delays, as 0.3.0 does.
+    /// Configured with `head_start`; otherwise with Pacemaker's delays.
     var isConverted = true
-    /// Runs the agent and daemon of 0.3.0.
-    var older: Node?
     var withoutDaemon: Set<Node> = []
     var isReplicaBehind = false
     /// The nodes cannot see each other on any network, whatever the outage.
@@ -107,7 +105,7 @@ struct FencingRaceModel {
         let margin = HeadStartRace.margin(powerOffTime: .seconds(slowestPowerOff))
         let delay = !isConverted ? .zero : node == .chooser ? margin * 2 : margin
         let patience = outlets == nil ? 20.0 : 3
-        guard isConverted, older != node else {
+        guard isConverted else {
             let begin = start + delay / .seconds(1)
             return reachableAt > begin + patience
                 ? .fails(begin + patience) : .cuts(max(begin, reachableAt) + Self.login + powerOffTime)
@@ -122,7 +120,7 @@ struct FencingRaceModel {
         }
         let hint = FencingHint(
             node == active ? .active : isReplicaBehind ? .behind : .standby,
-            peerAddresses: older == nil ? ["192.0.2.1"] : nil)
+            peerAddresses: ["192.0.2.1"])
         var turn = FencingTurn(
             node == .chooser ? .auto : .never, delay: delay, patience: .seconds(patience),
             hint: withoutDaemon.contains(node) ? nil : hint,

@@ -44,24 +44,19 @@ import Testing
         #expect(bothDie(usual) { $0.bounce = (up, down) } == 0)
     }
 
-    @Test(arguments: Model.Node.allCases) func soItDoesWithAnOlderAgentOrWithoutADaemon(on node: Model.Node) {
-        #expect(bothDie(seeds: 2) { $0.older = node } == 0)
+    @Test(arguments: Model.Node.allCases) func soItDoesWithoutADaemon(on node: Model.Node) {
         #expect(bothDie(seeds: 1) { $0.withoutDaemon = [node] } == 0)
     }
 
     @Test func aSplitKeepsTheActiveNodeAndAFirewallExactlyOne() {
         for var model in Self.pairs {
             for seed in UInt64(1)...20 {
-                (model.isHidden, model.isReplicaBehind, model.older) = (false, false, nil)
+                (model.isHidden, model.isReplicaBehind) = (false, false)
                 #expect(model.survivors(seed: seed) == [model.active])
                 model.isHidden = true
                 #expect(model.survivors(seed: seed) == [.chooser])
                 model.isReplicaBehind = true
                 #expect(model.survivors(seed: seed) == [model.active])
-                for older in Model.Node.allCases {
-                    model.older = older
-                    #expect(model.survivors(seed: seed).count == 1)
-                }
             }
         }
     }

@@ -12,21 +12,30 @@ import Testing
         } + ["priority \(fencing.priorityDelay.components.seconds)"]
     }
 
-    @Test func aPairIsConvertedOnceBothNodesAreUpgraded() async throws {
+    @Test func aPairWithPacemakersDelaysIsConverted() async throws {
         let pair = try await SavedPair(SavedPair.service)
         let original = try pair.configuration()
-        try await pair.setUp(on: "a", isPeerUpgraded: false)
-        #expect(try await pair.setUp(on: "b", isPeerUpgraded: false).notes.contains { $0.contains("switch restart") })
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        // As an earlier setup left it, with its records.
+        var earlier = CIBDraft(try pair.read())
+        for device in ["fence-node-a", "fence-node-b"] {
+            earlier.apply(ClusterSetting(.parameter(of: device), "head_start", "off"))
+            earlier.apply(ClusterSetting(.parameter(of: device), "delay", "0"))
+        }
+        earlier.apply(ClusterSetting(.parameter(of: "fence-node-b"), "pcmk_delay_base", "9s"))
+        earlier.apply(ClusterSetting(.option, "priority-fencing-delay", "18s"))
+        try await ClusterAccess(runner: pair).change(from: pair.read(), to: earlier.tree)
+        try await pair.shell("settle")
         #expect(try waits(pair) == ["off 0", "off 9", "priority 18"])
         #expect(try await pair.doctor().results.problems.contains("warn switch-restart "))
 
         try await pair.setUp(on: "a")
         #expect(try waits(pair) == ["auto 20", "never 10", "priority 0"])
         #expect(try await pair.doctor().results.problems == ["warn second-level node-a", "warn second-level node-b"])
-        // Neither a move nor a peer whose version is unknown changes it again.
+        // A move does not change it again.
         try await pair.shell(
             "crm_attribute -N node-a -n standby -v on; settle; crm_attribute -N node-a -n standby -D; settle; settle")
-        #expect(try await pair.setUp(on: "b", isPeerUpgraded: false).draft.steps == [])
+        #expect(try await pair.setUp(on: "b").draft.steps == [])
 
         try await pair.shell(
             "for n in a b; do crm_resource -r fence-node-$n --meta -p forewarn-power-off-ms -v 130; done")

@@ -40,7 +40,7 @@ struct SavedCluster {
             var facts = SetupPlan.Facts(
                 local: "node-\(letter)", peers: cib.memberNames.filter { $0.last != letter },
                 report: NodeReport(uuid: "a1234567-89ab-cdef-a123-45677f00000\(letter)", devices: [:]), converts: true,
-                isUnproven: unproven, isPeerUpgraded: true, agentless: Set(agentless.map { "node-\($0)" }))
+                isUnproven: unproven, agentless: Set(agentless.map { "node-\($0)" }))
             for peer in facts.peers {
                 guard let task = FenceTask(for: peer, in: cib), let digit = peer.last else {
                     facts.verified.insert(peer)

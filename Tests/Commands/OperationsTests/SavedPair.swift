@@ -100,7 +100,7 @@ final class SavedPair: CommandRunner {
     @discardableResult
     func setUp(
         on letter: String, converts: Bool = true, bmcOf: String? = nil, unproven: Bool = false,
-        isPeerUpgraded: Bool = true, usesQuorumDevice: Bool = false
+        usesQuorumDevice: Bool = false
     ) async throws -> SetupPlan {
         let (cib, other) = (try read(), letter == "a" ? "b" : "a")
         var device: NodeReport.Device?
@@ -113,7 +113,7 @@ final class SavedPair: CommandRunner {
         let facts = SetupPlan.Facts(
             local: "node-\(letter)", peers: ["node-\(other)"],
             report: NodeReport(uuid: "a1234567-89ab-cdef-a123-45677f00000\(letter)", peerDevice: device),
-            converts: converts, isUnproven: unproven, usesQuorumDevice: usesQuorumDevice, isPeerUpgraded: isPeerUpgraded
+            converts: converts, isUnproven: unproven, usesQuorumDevice: usesQuorumDevice
         )
         let plan = try await PairSetup.provenPlan(for: cib, facts: facts, runner: self)
         if !plan.draft.steps.isEmpty {

@@ -33,7 +33,10 @@ import Testing
             try stage.restart()
             #expect(stage.headlines() == [])
         }
+        var ended = try #require(stage.answer.problems?.first)
+        ended.outcome = .resolved
         stage.find(.advisory)
+        stage.status.problems = [ended]
         #expect(stage.headlines() == ["RESOLVED a: CPU is failing (rule.failing)"])
     }
 
@@ -60,7 +63,7 @@ import Testing
         #expect(stage.headlines() == [])
         stage.status.alarmDetails = [alarm]
         #expect(stage.headlines() == ["WARNING a: alarm code (vm)"])
-        stage.status.alarmDetails?[0].message = "newer text"
+        stage.status.alarmDetails[0].message = "newer text"
         let reminders = stage.run(25 * 3600, step: 600).flatMap(\.notifications)
         #expect(reminders.map(\.state) == [.reminder, .reminder] && reminders.last?.evidence == ["newer text"])
     }
@@ -226,7 +229,7 @@ import Testing
                 Alarm.Code(rawValue: "node-unhealthy"), .critical,
                 "a is unhealthy (CPU: rule.failing) and runs no services")
         ]
-        stage.status.alarmDetails?[0].brief = "a is unhealthy and runs no services"
+        stage.status.alarmDetails[0].brief = "a is unhealthy and runs no services"
         let notices = stage.run().flatMap(\.notifications)
         #expect(
             notices.map(\.headline) == [

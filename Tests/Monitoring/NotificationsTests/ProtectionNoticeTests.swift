@@ -79,7 +79,7 @@ import Testing
         stage.find(.failing)
         stage.status.alarmDetails = [Alarm(.evacuationBlocked, .critical, "blocked")]
         stage.status.peer[0].health = peer
-        #expect(FaultResponse(stage.status).operatorMoves == isTold)
+        #expect(FaultResponse(stage.answer).operatorMoves == isTold)
     }
 
     @Test func aHoldIsAWarningAndTheDwellIsNothing() throws {

@@ -52,11 +52,20 @@ struct Stage {
             wall: Self.epoch + seconds + clockError, boot: "\(bootedAt)")
     }
 
+    /// Its confirmed findings stand in for the daemon's records, unless the test supplies some.
+    var answer: StatusDocument {
+        var answer = status
+        answer.problems =
+            status.problems
+            ?? status.assessment.findings.filter { $0.confidence == .confirmed }.map { ProblemDocument($0, others: []) }
+        return answer
+    }
+
     var poll: NotifierState.Poll {
         let ledger = LedgerDocument(
             node: "a", mode: status.mode, wall: now.wall, entries: entries, withoutMove: withoutMove, rules: [],
             waiting: nil, forgotten: nil, forgottenUntil: nil)
-        return isDaemonUp ? .success((status, ledger)) : .failure(APIError(.unreachable, "nobody listens"))
+        return isDaemonUp ? .success((answer, ledger)) : .failure(APIError(.unreachable, "nobody listens"))
     }
 
     /// What is delivered within so many seconds.

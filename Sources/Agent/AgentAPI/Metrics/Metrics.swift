@@ -64,13 +64,13 @@ package struct Metrics {
                 "problem", "A faulty part, until it is known to be good.", labels + Self.labels(problem.part ?? Part()),
                 1)
         }
-        for alarm in status.typedAlarms {
+        for alarm in status.alarmDetails {
             out.add(
                 "alarm", "An active alarm.",
                 ["code": alarm.code.rawValue, "subject": alarm.subject, "severity": alarm.severity.rawValue], 1)
         }
         out.add("findings", "Number of active findings.", [:], Double(status.assessment.findings.count))
-        out.add("alarms", "Number of active alarms.", [:], Double(status.typedAlarms.count))
+        out.add("alarms", "Number of active alarms.", [:], Double(status.alarmDetails.count))
     }
 
     private static func labels(_ part: Part) -> Exposition.Labels {

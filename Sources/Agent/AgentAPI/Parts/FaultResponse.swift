@@ -9,7 +9,7 @@ package struct FaultResponse {
     package init(_ status: StatusDocument) {
         self.status = status
         let isCritical: Bool = status.openProblems.contains { $0.severity >= .failing }
-        alarms = status.typedAlarms.filter { isCritical && $0.facts.has(.consequence) }
+        alarms = status.alarmDetails.filter { isCritical && $0.facts.has(.consequence) }
     }
 
     /// Those that say why the evacuation or the power-off does not happen.

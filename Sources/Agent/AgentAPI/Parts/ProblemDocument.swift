@@ -37,7 +37,7 @@ package struct ProblemDocument: Codable, Equatable, Sendable {
     package var advice: String
     /// How bad it is in each respect. A higher or a new level is a worsening.
     package var levels: [String: Int]
-    /// Seconds since 1970; nil from an older agent.
+    /// Seconds since 1970.
     package var startedAt: Int64?
     package var ageMilliseconds: Int64
     /// False while nothing reads the part, so that this is only its last known state.
@@ -95,12 +95,6 @@ extension StatusDocument {
     /// The open faults, each once.
     package var faults: [ProblemDocument] { openProblems.filter { $0.severity > .advisory && $0.repeats == nil } }
 
-    /// Worst first. An older agent keeps no records, so its confirmed findings stand in.
-    package var openProblems: [ProblemDocument] {
-        if let problems { return problems.filter { $0.outcome == nil } }
-        let confirmed: [FindingDocument] = assessment.findings.filter { $0.confidence == .confirmed }
-        return Dictionary(grouping: confirmed) { ProblemDocument.id(ofFinding: $0.id, $0.severity) }.values
-            .map { ProblemDocument($0[0], others: Array($0.dropFirst())) }
-            .sorted { ($1.severity, $0.id) < ($0.severity, $1.id) }
-    }
+    /// Worst first.
+    package var openProblems: [ProblemDocument] { (problems ?? []).filter { $0.outcome == nil } }
 }

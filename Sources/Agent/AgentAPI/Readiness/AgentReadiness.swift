@@ -18,7 +18,7 @@ package struct AgentReadiness {
     package var checks: [ReadinessCheck] {
         // An unhealthy node that is empty reaches the same verdict as its peers.
         let isSpare: Bool = lostSpares.contains { $0.subject == status.node }
-        let alarms: [ReadinessCheck] = status.typedAlarms.filter {
+        let alarms: [ReadinessCheck] = status.alarmDetails.filter {
             $0.severity == .critical && !(isSpare && $0.facts.has(.ownHealth))
         }.map(ReadinessCheck.init)
         if status.hasLeft == true, !status.cluster.reachable {
@@ -51,13 +51,7 @@ package struct AgentReadiness {
             found += cluster.takeover
             found += cluster.nodes.compactMap { gate(of: $0.name) }.filter { areNodesReady || $0.affects == .both }
         }
-        found += alarms
-        guard status.readiness == nil, !found.contains(where: \.isObstacle) else { return found }
-        return [
-            ReadinessCheck(
-                Self.code, .unknown, affects: .both, "the daemon is too old to report readiness",
-                remedy: "Run systemctl restart forewarnd.")
-        ]
+        return found + alarms
     }
 
     /// The obstacles that neither the recovery dwell nor a rate limit explains. Those two end by themselves, and delay
@@ -77,7 +71,7 @@ package struct AgentReadiness {
 
     /// Whether the check only repeats an alarm, or the health or absence of a node.
     package func isReportedElsewhere(_ check: ReadinessCheck) -> Bool {
-        status.typedAlarms.contains { $0.code.rawValue == check.code } || check == health(of: check.subject)
+        status.alarmDetails.contains { $0.code.rawValue == check.code } || check == health(of: check.subject)
             || check.code == "node" && !check.isPlanned
     }
 
@@ -98,7 +92,7 @@ package struct AgentReadiness {
 
     private func nodeChecks(_ cluster: ClusterReadiness) -> [ReadinessCheck] {
         cluster.nodes.compactMap {
-            cluster.membership(of: $0, alarms: status.alarmDetails ?? []) ?? health(of: $0.name).map(excusingSpare)
+            cluster.membership(of: $0, alarms: status.alarmDetails) ?? health(of: $0.name).map(excusingSpare)
         }
     }
 

@@ -52,7 +52,7 @@ enum HostCheck {
         let rejoin: [Diagnosis] =
             status.unfinishedRejoin.map { [Diagnosis(.warn, "cluster", status.node, $0, run: ["forewarn rejoin"])] }
             ?? []
-        return status.typedAlarms.map(Diagnosis.init) + unmonitored(status) + delivery(status, broken: .warn)
+        return status.alarmDetails.map(Diagnosis.init) + unmonitored(status) + delivery(status, broken: .warn)
             + readiness.map(Diagnosis.init) + rejoin
     }
 

@@ -35,7 +35,7 @@ enum StandaloneCheck {
         }
         let hardware: [Alarm] = FaultResponse(status).alarms
         found +=
-            status.typedAlarms.filter { !hardware.contains($0) }.map(Diagnosis.init) + HostCheck.unmonitored(status)
+            status.alarmDetails.filter { !hardware.contains($0) }.map(Diagnosis.init) + HostCheck.unmonitored(status)
         found += status.openProblems.filter { $0.severity > .advisory }.map {
             Diagnosis(.warn, "hardware", $0.title, "\($0.summary). \($0.advice)")
         }

@@ -29,6 +29,7 @@ package struct PairSetup {
             {
                 throw obstacle
             }
+            if cib != nil, !request.undoes { try await requireCompatibleAgents() }
             switch (cib, request.undoes) {
             case (let cib?, true): try await undo(cib)
             case (let cib?, false) where request.convertsPlacement: try await convertPlacement(cib)
@@ -43,6 +44,15 @@ package struct PairSetup {
             StandardStream.error.line("forewarn: \(error)".withoutControls)
             return 1
         }
+    }
+
+    /// Another version's agents may not understand what setup configures.
+    private func requireCompatibleAgents() async throws(OperationsError) {
+        let statements: [String: PeerStatement] = (try? await node.cluster.statements()) ?? [:]
+        guard let (name, version) = statements.compactMapValues(\.incompatibleVersion).min(by: <) else { return }
+        throw OperationsError(
+            "\(name) runs Forewarn \(version), which cannot work with \(AgentVersion.text). Install the same version on every node first."
+                .withoutControls)
     }
 
     private func create() async throws {
@@ -90,10 +100,6 @@ package struct PairSetup {
         if peers.count > 1 {
             facts.agentless = try await FenceAccess.agentless(in: cib, statements: node.cluster.statements())
                 .subtracting(joining + [local])
-        } else {
-            let statement: PeerStatement? = try? await node.cluster.statements()[peers[0]]
-            facts.isPeerUpgraded =
-                statement.map { $0.addresses != nil } ?? (NodeReport.read(of: peers[0], in: cib)?.hasHeadStart == true)
         }
         return facts
     }

@@ -14,8 +14,6 @@ struct SetupPlan {
         var usesQuorumDevice: Bool = false
         /// Corosync is configured with `two_node`.
         var hasTwoNodeQuorum: Bool = false
-        /// The peer's fence agent is known to have `head_start`.
-        var isPeerUpgraded: Bool = false
         /// The peers on which no run of setup is expected, because they are offline or run no agent.
         var agentless: Set<String> = []
         /// The peers whose enrolled device this node has just logged in with.
@@ -189,7 +187,7 @@ struct SetupPlan {
         check.totem.hasQuorumDevice = facts.usesQuorumDevice
         check.usesQuorumDevice = facts.usesQuorumDevice
         check.busiest = view.busiestNode
-        check.convertsToHeadStart = facts.isPeerUpgraded
+        check.convertsToHeadStart = true
         return check
     }
 
@@ -207,11 +205,6 @@ struct SetupPlan {
             rows.removeAll { $0 == disabled }
             notes.append(
                 "Fencing stays disabled until \(facts.peers.count == 1 ? "both" : "all") BMCs are enrolled: an unchecked device could fence the wrong node."
-            )
-        }
-        if let peer = facts.peers.first, deferred.isEmpty, rows.contains(HeadStartCheck.switchRestart) {
-            notes.append(
-                "A switch restart can still power off both nodes. Once forewarnd of this version runs on \(peer), run setup again."
             )
         }
         apply(rows.flatMap(\.settings), check.fencing)

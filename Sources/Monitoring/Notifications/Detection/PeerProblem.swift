@@ -46,7 +46,7 @@ struct PeerProblem {
         of node: NodeDocument, _ peer: PeerDocument, isFenced: Bool, _ status: StatusDocument, _ peers: PeerMemory,
         at time: Int64
     ) -> Notice {
-        let shed: Alarm? = status.alarmDetails?.first {
+        let shed: Alarm? = status.alarmDetails.first {
             $0.code == .peerShed && $0.subject == node.name && !node.unclean
         }
         var evidence: [String] = [peers.lastKnown(of: node.name, in: status)]

@@ -56,14 +56,14 @@ struct Problems: Sendable {
         )
         afterRepair = status.protectionReturns.map { "\(status.placement) \($0)" }
         // A silent peer is reported above, with its last known state.
-        present += (status.alarmDetails ?? []).filter { $0.code != .peerSilent && !folded.contains($0) }
+        present += status.alarmDetails.filter { $0.code != .peerSilent && !folded.contains($0) }
             .map { Self.notice($0, status, at: time) }
         let duty: ReportingDuty = ReportingDuty(status)
         for peer in status.peer where !duty.reports(node: peer.node) {
             withheld.insert(Notice.id(.peer, key: peer.node))
         }
         withheld.formUnion(
-            (status.alarmDetails ?? []).filter { !duty.reports($0) }.map { Self.notice($0, status, at: time).id })
+            status.alarmDetails.filter { !duty.reports($0) }.map { Self.notice($0, status, at: time).id })
         for record in status.problems ?? [] where [.cleared, .replaced, .acknowledged].contains(record.outcome) {
             dismissed[Notice.id(.finding, key: record.id), default: []].append(record.startedAt)
         }
