@@ -5,7 +5,7 @@ SHELL := lab/tools/make-shell
 ifndef SIDE_BY_SIDE
 .NOTPARALLEL:
 endif
-.PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-numbers drill-long soak endurance chaos judge bench throughput simulate sweep latency footprint fuzz model oracle \
+.PHONY: help packages build programs deb check test test-full test-deb test-metal metal drill drill-numbers drill-long soak endurance chaos judge bench throughput simulate sweep latency footprint fuzz model \
 	lint format clean release recovery demo demo-programs test-packages core-test-packages test-debian13 test-upgrade installed rpm test-rpm test-el9 release-check \
 	history image test-kubernetes test-kubelet test-slurm
 
@@ -228,7 +228,7 @@ repetitions:
 recovery: test-packages build ## the outage after a crash, a power loss and a dead link, and with slow Redfish BMCs
 	lab/bench/recovery.py .build/release
 	lab/checks/redfish_fencing.py .build/release
-	lab/bench/bench_disasters.py .build/release $(if $(OLDER),--older $(OLDER))
+	lab/bench/bench_disasters.py .build/release
 
 soak: build ## 10,000 polls of a BMC with random errors, and 1,000,000 readings for the daemon: all stays flat
 	lab/checks/soak-bmc.sh
@@ -272,10 +272,10 @@ test-slurm: ## the health check under real slurmctld, slurmd and munged
 	FOREWARN_TARGETS=$(PRODUCTS) $(SWIFT_BUILD) $(CONFIG_FLAGS)
 	lab/platform $(BUILT) python3 -m pytest --noconftest -v lab/tests/platforms/test_slurm.py
 
-test-upgrade: deb ## against each earlier release: a mixed pair in the lab, and the upgrade of the packages on an emulated server
+test-upgrade: deb ## a mixed pair with the previous release, and the upgrade from each release on an emulated server
 	@lab/tools/install-packages
 	lab/tools/released-packages deb/released
-	for old in deb/released/*/bin; do lab/checks/mixed_pair.py $$old $(BUILD)/installed; done
+	lab/checks/mixed_pair.py deb/released/0.4.0/bin $(BUILD)/installed
 	lab/metal deb release
 
 metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults|power|storage on them (all by default)
@@ -328,9 +328,6 @@ fuzz: packages ## fuzz every decoder, each for SECONDS=60 (the findings: .build-
 
 model: ## the pair's protocol checked exhaustively with SPIN, and each protection taken away once (docs/model)
 	docs/model/check
-
-oracle: packages ## the placement matrix asked of crm_simulate anew, written to Fixtures/placement-matrix.md
-	FOREWARN_WRITE_PLACEMENT=1 swift test $(BUILD_FLAGS) --filter OracleTests
 
 lint: core-test-packages ## formatting and style, without changing anything
 	@echo "== lint"

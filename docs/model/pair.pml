@@ -94,7 +94,7 @@ typedef Node {
     /* The value is the urgent one, below that of a peer in its dwell. */
     bit below;
     bit marked;
-    /* Also in the CIB: location preferences that keep the service off this node. Never set with NODE_HEALTH. */
+    /* Also in the CIB: location preferences that keep the service off this node. */
     bit shunned;
     unsigned standby : 2;
     /* The agent's own health, and its statement in a private attribute. */
@@ -145,11 +145,7 @@ unsigned wishes : 3;
 
 #define EFFECTIVE(m) ((node[m].value == EVACUATE) || (node[m].value == NOTHING && node[m].marked))
 /* EFFECTIVE is what the agents read. AVOIDED is what Pacemaker goes by. */
-#ifdef NODE_HEALTH
-#define AVOIDED(m) (EFFECTIVE(m) && (node[m].below || !node[1 - (m)].below))
-#else
 #define AVOIDED(m) node[m].shunned
-#endif
 #ifdef INFINITE_VALUE
 #define MAY_RUN(m) (node[m].up == UP && node[m].standby == NOBODY && !AVOIDED(m))
 #define STOPPED_BY_VALUE AVOIDED(n)
@@ -334,23 +330,17 @@ proctype Agent(byte n) {
 #ifdef NEVER_INTO_A_DWELL
         assert(!my.below); /* REACHED */
 #endif
-#ifdef NODE_HEALTH
-        my.value = EVACUATE; my.doing = IDLE;
-#else
         /* One patch adds this node's preferences and drops an unmarked peer's for this node. The level is a second write. */
         my.shunned = true; peer.shunned = peer.shunned && (peer.marked || !my.svc); my.doing = LEVEL;
-#endif
         my.held = true; my.settling = DUE(n);
         assert(!(peer.up == UP && peer.standby == NOBODY) || SOMEBODY_MAY_RUN) /* I1 */
     }
-#ifndef NODE_HEALTH
     :: d_step { my.doing == LEVEL && WRITABLE -> my.value = EVACUATE; my.doing = IDLE }
     /* PreferenceUpkeep, by a conditional patch that moves nothing. */
     :: d_step { my.alive && my.doing == IDLE && WRITABLE && !busy && !my.announced && my.value == MILD && my.shunned && !my.marked &&
         !DUE(n) && !(peer.svc && AVOIDED(o)) -> my.shunned = false }
     :: d_step { my.alive && my.doing == IDLE && WRITABLE && !busy && my.value == EVACUATE && !my.shunned && !my.svc && !DUE(o) ->
         my.shunned = true }
-#endif
     /* Recovery.endUrgency, if nothing moves by it. */
     :: d_step { my.alive && my.doing == IDLE && WRITABLE && !busy && my.below && my.health == GREEN && !my.svc &&
         !(peer.svc && peer.below) -> my.below = false }

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Seconds from a fault until the peer serves, with Corosync's default timeouts.
 
-link    a dead service link, against ocf:heartbeat:ethmonitor without Forewarn, and against --older
+link    a dead service link, against ocf:heartbeat:ethmonitor without Forewarn
 
 Each measurement gets a new lab. A missed target is printed, and does not change the exit code.
 """
@@ -28,7 +28,7 @@ from fwlab.workloads import resources  # noqa: E402
 TIMEOUT: int = 180
 # For each part: the measurement, its baseline, and the target for their ratio.
 RATIOS: dict[str, list[tuple[str, str, float]]] = {
-    "link": [("dead link", "ethmonitor", 0.5), ("dead link", "older build", 0.25)],
+    "link": [("dead link", "ethmonitor", 0.5)],
 }
 # The agent's default parameters, and the operations that its metadata advises.
 ETHMONITOR: str = f"""<clone id="link-clone"><primitive id="link" class="ocf" provider="heartbeat" type="ethmonitor">
@@ -40,12 +40,10 @@ NEEDS_LINK: str = """<rsc_location id="needs-link" rsc="svc"><rule id="needs-lin
 
 
 @contextlib.contextmanager
-def pair(
-    build: Path, agents: bool = True, schedules: str = "shipped", placement: str = "preferences"
-) -> Iterator[Drill]:
+def pair(build: Path, agents: bool = True, schedules: str = "shipped") -> Iterator[Drill]:
     drill = Drill("disasters", agents)
     try:
-        lab.up(build, stock=not agents, quiet=True, schedules=schedules, shape=Topology(placement=placement))
+        lab.up(build, stock=not agents, quiet=True, schedules=schedules, shape=Topology())
         drill.client.start()
         yield drill
         drill.one_writer()
@@ -67,8 +65,8 @@ def cut_link(drill: Drill) -> float:
     return outage(drill, "loses its service link", lambda node: network.set_service_links((node,), "down"))
 
 
-def dead_link(build: Path, placement: str = "preferences") -> float:
-    with pair(build, placement=placement) as drill:
+def dead_link(build: Path) -> float:
+    with pair(build) as drill:
         health.bring_about(True, TIMEOUT)
         # Unlike a physical port, a veth is watched only if it is named.
         for node in profile.PAIR:
@@ -87,14 +85,12 @@ def ethmonitor(build: Path) -> float:
         return cut_link(drill)
 
 
-def compare(build: Path, older: Path | None, parts: list[str], runs: int) -> None:
+def compare(build: Path, parts: list[str], runs: int) -> None:
     measurements: dict[str, Callable[[], float]] = {
         "dead link": lambda: dead_link(build),
         "ethmonitor": lambda: ethmonitor(build),
     }
-    if older:
-        measurements["older build"] = lambda: dead_link(older.absolute(), "node-health")
-    ratios = [ratio for part in parts for ratio in RATIOS[part] if ratio[1] in measurements]
+    ratios = [ratio for part in parts for ratio in RATIOS[part]]
     seconds: dict[str, list[float]] = {name: [] for ratio in ratios for name in ratio[:2]}
     for _ in range(runs):
         for name, values in seconds.items():
@@ -110,7 +106,6 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("build", type=Path)
     parser.add_argument("--only", nargs="+", choices=list(RATIOS), default=list(RATIOS))
-    parser.add_argument("--older", type=Path, metavar="BUILD", help="the programs of release 0.2.0")
     parser.add_argument("--runs", type=int, default=1, help="compare the medians of this many runs")
     arguments = parser.parse_args()
     if arguments.runs < 1:
@@ -118,7 +113,7 @@ def main() -> None:
     if lab.STATE.exists():
         raise LabError("the lab is up already; run: lab/lab down")
     os.environ["FOREWARN_LAB_TIMEOUTS"] = "default"
-    compare(arguments.build.absolute(), arguments.older, arguments.only, arguments.runs)
+    compare(arguments.build.absolute(), arguments.only, arguments.runs)
 
 
 if __name__ == "__main__":

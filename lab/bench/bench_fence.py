@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Times fence_forewarn's Redfish status against fence_redfish, and its IPMI path against an older build.
+"""Times fence_forewarn's Redfish status against fence_redfish.
 
 The agents take turns against one simulated BMC, in the lab's switch namespace. Needs root and no lab that is up.
 """
@@ -17,7 +17,7 @@ from fwlab import bmc, fencing, lab, network, profile, redfish
 Lane = tuple[list[str], str]
 
 
-def lanes(agent: str, older: str | None) -> dict[str, Lane]:
+def lanes(agent: str) -> dict[str, Lane]:
     name = fencing.TARGET
     enrolment = redfish.enrolment(name)
     login = (
@@ -25,15 +25,10 @@ def lanes(agent: str, older: str | None) -> dict[str, Lane]:
         f"systems_uri={enrolment['systems_uri']}\n"
     )
     trust = ["/usr/bin/env", "no_proxy=*", f"REQUESTS_CA_BUNDLE={redfish.directory(name)}/cert.pem"]
-    found = {
+    return {
         "Redfish status": ([agent], login + "".join(f"{key}={value}\n" for key, value in enrolment.items())),
         "fence_redfish status": ([*trust, "/usr/sbin/fence_redfish"], login),
     }
-    if older:
-        for action in ("status", "off"):
-            found[f"IPMI {action}"] = ([agent], fencing.options("fence_forewarn", action))
-            found[f"older IPMI {action}"] = ([older], fencing.options("fence_forewarn", action))
-    return found
 
 
 def measure(lane: Lane) -> tuple[float, float]:
@@ -48,7 +43,6 @@ def measure(lane: Lane) -> tuple[float, float]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=pathlib.Path, help="directory of the binaries")
-    parser.add_argument("--older", type=pathlib.Path, help="directory of an older build")
     parser.add_argument("--rounds", type=int, default=20)
     arguments = parser.parse_args()
     if lab.STATE.exists() or network.exists(profile.SWITCH):
@@ -59,7 +53,7 @@ def main() -> None:
         bmc.start(fencing.TARGET)
         redfish.start(fencing.TARGET)
         lab.compile_tools()
-        table = lanes(f"{arguments.build}/fence_forewarn", arguments.older and f"{arguments.older}/fence_forewarn")
+        table = lanes(f"{arguments.build}/fence_forewarn")
         rounds = [{label: measure(lane) for label, lane in table.items()} for _ in range(arguments.rounds)]
     finally:
         lab.down()
@@ -68,9 +62,6 @@ def main() -> None:
         print(f"{label:22} median {median[label]:7.1f} ms, peak {max(turn[label][1] for turn in rounds):5.1f} MB")
     ratio = median["Redfish status"] / median["fence_redfish status"]
     print(f"Redfish status / fence_redfish: {ratio:.3f} (target: at most 0.2, under 25 MB)")
-    for label in table:
-        if f"older {label}" in median:
-            print(f"{label} / older: {median[label] / median[f'older {label}']:.3f} (target: no slower)")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
-"""bench_history.py BUILD OLDER: bytes that the monitor writes, against an older build; `history` at scale; memory.
+"""bench_history.py BUILD: bytes that the monitor writes; `history` at scale; memory.
 
-Both monitors record the same daemon for 15 minutes, which is one cycle of their writes. Needs root.
+Two monitors record daemons of different sizes for 15 minutes, which is one cycle of their writes. Needs root.
 """
 
 import contextlib
@@ -75,14 +75,13 @@ def figure(pid: int, file: str, name: str) -> int:
     return int(words[words.index(name) + 1])
 
 
-def main(build: Path, older: Path) -> None:
+def main(build: Path) -> None:
     with tempfile.TemporaryDirectory(dir="/var/tmp") as directory, contextlib.ExitStack() as cleanup:
         servers = {count: Path(directory, str(count)) for count in (108, 1080)}
         monitors: dict[str, int] = {}
         for count, server in servers.items():
             start(build / "forewarnd", server, server, cleanup)
             monitors[f"{count} components"] = start(build / "forewarn-monitor", server, server / "new", cleanup)
-        monitors["older, 108"] = start(older / "forewarn-monitor", servers[108], servers[108] / "old", cleanup)
         report(servers, WARM_UP)
         before = {name: figure(pid, "io", "write_bytes:") for name, pid in monitors.items()}
         report(servers, SECONDS)
@@ -93,7 +92,6 @@ def main(build: Path, older: Path) -> None:
         for name, pid in monitors.items():
             # The two monitors share their program's pages, so PSS would flatter them.
             print(f"{name}: {daily[name]:.0f} MB a day, {figure(pid, 'smaps_rollup', 'Rss:') / 1000:.1f} MB resident")
-        print(f"writes: ratio {daily['108 components'] / daily['older, 108']:.2f} (target: at most 0.2)")
         times: dict[int, list[float]] = {count: [] for count in servers}
         for count in list(servers) * 30:
             began = time.perf_counter()
@@ -108,6 +106,6 @@ def main(build: Path, older: Path) -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) != 2:
         sys.exit(__doc__)
-    main(Path(sys.argv[1]).absolute(), Path(sys.argv[2]).absolute())
+    main(Path(sys.argv[1]).absolute())

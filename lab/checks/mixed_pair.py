@@ -1,6 +1,6 @@
 #!/usr/bin/python3
-"""mixed_pair.py OLD NEW: a pair with the programs of NEW on node-a and of OLD on node-b evacuates in both directions,
-and each node powers off the other on request."""
+"""mixed_pair.py OLD NEW: a pair with the programs of OLD, of which node-a is upgraded to NEW, evacuates in both
+directions, and each node powers off the other on request."""
 
 import pathlib
 import shutil
@@ -10,7 +10,7 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from fwlab import agent, bmc, cluster, health, lab, profile  # noqa: E402
+from fwlab import bmc, cluster, health, lab, profile  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.shell import say, wait_for  # noqa: E402
 from fwlab.topology import Topology  # noqa: E402
@@ -26,25 +26,15 @@ def replace_programs(node: str, build: pathlib.Path) -> None:
     for library in build.glob("libforewarn-*.so"):
         shutil.copy(library, nodes.directory(node) / "layer/usr/lib/forewarn")
     health.revive(node)
-    # The saved state makes the daemon wait for probes that the older build lacks.
-    wait_for(f"clear to succeed on {node}", lambda: agent.command(node, "clear", node, check=True), 120, 1)
     health.bring_about(True, 120)
 
 
 def main(old: pathlib.Path, new: pathlib.Path) -> int:
-    version = subprocess.check_output([old / "forewarnd", "--version"], text=True, env={"LD_LIBRARY_PATH": str(old)})
-    # Releases before 0.3.0 know only node health.
-    knows_preferences = version >= "0.3"
-    lab.up(new, shape=Topology(placement="preferences" if knows_preferences else "node-health"))
+    lab.up(old, shape=Topology())
     try:
-        replace_programs("node-b", old)
+        replace_programs("node-a", new)
         for node in profile.PAIR:
             say(f"{node} runs {nodes.enter(node, ['forewarn', '--version']).stdout.strip()}")
-        if not knows_preferences:
-            refused = nodes.enter("node-a", ["forewarn", "setup", "--convert-placement", "--apply"], check=False)
-            if refused.returncode != 1 or "node-b" not in refused.stderr:
-                say(f"The conversion was not refused: {refused.stdout}{refused.stderr}")
-                return 1
         for name in ("heat", "poison"):
             sources: set[str] = set()
             for _ in profile.PAIR:

@@ -9,12 +9,6 @@ OPTIONS = {
     # In a split the node that runs the service survives: twice the fixed delay of fence_device (`forewarn bmc doctor`).
     "priority-fencing-delay": "6s",
 }
-HEALTH_OPTIONS: dict[str, str] = {
-    "node-health-strategy": "progressive",
-    "node-health-base": "100000",
-    "node-health-red": "-20000",
-    "node-health-yellow": "-500",
-}
 
 
 def pairs(prefix, values):
@@ -59,14 +53,7 @@ def fence_parameters(agent):
 
 def document(agent, fence_interval="10s"):
     """The whole CIB, epoch 1. `fence_interval`: between two monitors of a fence device."""
-    nodes = "".join(
-        f'<node id="{index}" uname="{node}"><instance_attributes id="nodes-{index}">'
-        f'<nvpair id="nodes-{index}-.health-forewarn" name="#health-forewarn" value="-500"/>'
-        f"</instance_attributes></node>"
-        if topology.node_health()
-        else f'<node id="{index}" uname="{node}"/>'
-        for node, index in topology.node_ids().items()
-    )
+    nodes = "".join(f'<node id="{index}" uname="{node}"/>' for node, index in topology.node_ids().items())
     parameters = fence_parameters(agent)
     devices = "".join(fence_device(node, agent, parameters, interval=fence_interval) for node in topology.nodes())
     bans = "".join(
@@ -74,8 +61,6 @@ def document(agent, fence_interval="10s"):
         for node in topology.nodes()
     )
     options = OPTIONS if topology.current().has_fence_race else OPTIONS | {"priority-fencing-delay": "0s"}
-    if topology.node_health():
-        options = options | HEALTH_OPTIONS
     vip = {"ip": profile.VIP, "cidr_netmask": "24", "nic": "eth0"}
     return f"""<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">
 <configuration>

@@ -156,7 +156,7 @@ class Drill(Record):
 
 def attribute_visible(node, since):
     """When the value of an evacuation, not that of a node to avoid, reached the CIB, by the log of pacemaker-based."""
-    name = topology.level().lstrip("#")
+    name = topology.level()
     pattern = rf"node_state\[@id='{profile.INDEX[node]}'\].*{name}.*(@value=-|value=\"-)[67]0000\b"
     # Preferences come first, and start the move.
     pattern += rf"|\+ .*forewarn-move-{node}-.*100001"

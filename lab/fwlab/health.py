@@ -154,8 +154,8 @@ def complaint():
             return f"{name} does not see every peer as green; its fresh peers are {said.peer_healths}"
         if (level := cluster.attribute(name, topology.level())) != "0":
             return f"{topology.level()} of {name} is {level} in the status section, not 0"
-        if (mark := cluster.permanent(name, topology.mark())) != topology.unmarked():
-            return f"{topology.mark()} of {name} is {mark} in the nodes section, not {topology.unmarked()}"
+        if (mark := cluster.permanent(name, topology.mark())) is not None:
+            return f"{topology.mark()} of {name} is {mark} in the nodes section"
     if left := cluster.preferences():
         return f"the constraints {left} are left"
     return None

@@ -10,10 +10,7 @@ from .shell import say
 class Report:
     def __init__(self, mode, settings=None):
         shape = topology.current()
-        self.settings = settings or profile.LAB_PROFILE | {
-            "placement": shape.placement,
-            "fence transport": shape.transport,
-        }
+        self.settings = settings or profile.LAB_PROFILE | {"fence transport": shape.transport}
         self.mode, self.drills, self.fencing, self.numbers, self.problems = mode, [], {}, {}, []
         self.workloads, self.missed_targets = {}, []
         # From the first namespace to the last one gone.

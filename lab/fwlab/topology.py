@@ -1,4 +1,4 @@
-"""The shape of the lab's cluster: its nodes, fence transport, quorum and placement method."""
+"""The shape of the lab's cluster: its nodes, fence transport and quorum."""
 
 import dataclasses
 import json
@@ -12,7 +12,6 @@ FILE: Path = profile.RUN / "topology.json"
 CHOICES: dict[str, tuple[str, ...]] = {
     "transport": ("ipmi", "redfish"),
     "quorum": ("nodes", "device"),
-    "placement": ("preferences", "node-health"),
     "settings": ("lab", "shipped"),
 }
 
@@ -24,8 +23,6 @@ class Topology:
     transport: str = "ipmi"
     # Who votes: the nodes alone, or also a quorum device.
     quorum: str = "nodes"
-    # How the agents move workload. Releases 0.1.0 and 0.2.0 configured node health.
-    placement: str = "preferences"
     # Shortened intervals, or the defaults of Forewarn and Corosync.
     settings: str = "lab"
 
@@ -92,20 +89,11 @@ def node_name(text: str) -> str:
     return name
 
 
-def node_health() -> bool:
-    return current().placement == "node-health"
-
-
 def level() -> str:
     """The transient attribute that holds a node's health level."""
-    return "#health-forewarn" if node_health() else "forewarn-level"
+    return "forewarn-level"
 
 
 def mark() -> str:
     """The permanent attribute that flags a dangerous fault."""
-    return "#health-forewarn" if node_health() else "forewarn-mark"
-
-
-def unmarked() -> str | None:
-    """The value of `mark` on a healthy node."""
-    return "-500" if node_health() else None
+    return "forewarn-mark"

@@ -110,7 +110,7 @@ class Drill(Record):
             raise Violation(f"the service left {active.name}, and nothing was to move")
         self.check(self.client.gap_ms() < LONGEST_STALL_MS, f"the client has waited {self.client.gap_ms()} ms")
         # Pacemaker may have refused what Forewarn should not have asked for.
-        names = "@name='forewarn-level' or @name='#health-forewarn' or @name='standby'"
+        names = "@name='forewarn-level' or @name='standby'"
         xpath = f"//*[@uname='{active.name}']//nvpair[{names}]"
         values = re.findall(r' value="([^"]*)"', active.run(f'cibadmin --query --xpath "{xpath}"'))
         self.check(all(v == "off" or v != "on" and int(v) >= AVOID for v in values), f"it is evacuated: {values}")

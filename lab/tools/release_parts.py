@@ -6,7 +6,7 @@ from pathlib import Path
 
 ROOT: Path = Path(__file__).resolve().parents[2]
 BUILD: str = ".build/release"
-RELEASES: tuple[str, ...] = ("0.1.0", "0.2.0", "0.3.0")
+PREVIOUS_RELEASE: str = "0.4.0"
 DRILL_SHARES: int = 4
 WORKLOADS: tuple[str, ...] = ("pgsql", "paf", "mariadb", "galera", "redis", "guest")
 
@@ -67,8 +67,8 @@ PARTS: list[Part] = [
     with_programs("pcs", f"lab/checks/pcs_cluster.py {BUILD}"),
     with_programs("redfish-fencing", f"lab/checks/redfish_fencing.py {BUILD}"),
     *(with_packages(name, f"make --old-file=deb test-{name}") for name in ("rpm", "el9", "debian13")),
-    # These and metal-release are `make test-upgrade`.
-    *(with_packages(f"mixed-{version}", mixed_pair(version)) for version in RELEASES),
+    # This and metal-release are `make test-upgrade`.
+    with_packages(f"mixed-{PREVIOUS_RELEASE}", mixed_pair(PREVIOUS_RELEASE)),
     *(with_packages(f"metal-{group}", metal(group)) for group in metal_groups()),
     # `make test-deb`. It comes last, because it replaces the packages with those of `make release`.
     Part("deb", "lab/tools/deb-check deb tests", "make release"),

@@ -16,7 +16,6 @@ from fwtest import options, results, retry, selection
 VARIANTS: dict[str, dict[str, str]] = {
     "redfish": {"transport": "redfish"},
     "quorum-device": {"quorum": "device"},
-    "node-health": {"placement": "node-health"},
 }
 CONTROLLER: pytest.StashKey[Controller] = pytest.StashKey()
 

@@ -76,15 +76,14 @@ def expect(drill: Drill, node: str, command: str, code: int, *phrases: str) -> s
     return text
 
 
-def evacuate_by_heat(drill, attribute=None):
+def evacuate_by_heat(drill):
     """Makes the active node hot and waits until the other one serves; (source, target)."""
-    attribute = attribute or topology.level()
     source = drill.active()
     target = profile.other(source)
     drill.inject(f"CPU Temp of {source}: {CRITICAL} celsius")
     bmc.set_sensor(source, "CPU Temp", CRITICAL)
     drill.served_by(target)
-    drill.until(f"the level of {source}", lambda: cluster.attribute(source, attribute) == "-60000", 20)
+    drill.until(f"the level of {source}", lambda: cluster.attribute(source, topology.level()) == "-60000", 20)
     drill.until("the cluster at rest", cluster.idle, 20)
     return source, target
 

@@ -9,7 +9,6 @@ from .steps import evacuate_by_heat
 
 
 @pytest.mark.seconds(35)
-@pytest.mark.variants(slow=("node-health",))
 @pytest.mark.core
 def test_heat(drill):
     """Non-critical: yellow, nothing moves. Critical: red, the service moves and new resources stay away."""
@@ -25,8 +24,7 @@ def test_heat(drill):
     drill.mark("non-critical: avoided")
     drill.holds_still(3)
     with placement.newcomer(prefers=source) as node:
-        # Only under node health does yellow influence Pacemaker.
-        drill.check(node == (target if topology.node_health() else source), f"a new resource was placed on {node}")
+        drill.check(node == source, f"a new resource was placed on {node}")
         drill.note(f"new resource on {node}")
     drill.no_move()
     yellow = dict(drill.times)

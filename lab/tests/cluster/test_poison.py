@@ -24,7 +24,7 @@ def strike(drill):
 
 
 @pytest.mark.seconds(30)
-@pytest.mark.variants("redfish", "node-health", slow=("quorum-device",))
+@pytest.mark.variants("redfish", slow=("quorum-device",))
 @pytest.mark.core
 def test_poison(drill):
     """Vacated, then powered off at the peer's request; the chassis reads off."""

@@ -3,7 +3,7 @@
 import signal
 
 import pytest
-from fwlab import agent, bmc, cib, cluster, health, profile, topology
+from fwlab import agent, bmc, cluster, health, profile, topology
 from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.workloads import resources
@@ -16,10 +16,7 @@ from .stock import configuration, forewarn, replace, succeed
 HOME: str = """<configuration>
  <constraints><rsc_location id="home" rsc="svc" node="{node}" score="5000"/></constraints>
 </configuration>"""
-
-
-def wait_level(drill: Drill, node: str, attribute: str) -> None:
-    drill.until(f"{attribute} of {node} to be 0", lambda: cluster.attribute(node, attribute) == "0", PATIENCE, 0.3)
+HEALTH_OPTIONS: dict[str, str] = {"base": "100000", "red": "-20000", "yellow": "-500", "strategy": "progressive"}
 
 
 @pytest.mark.seconds(40)
@@ -49,26 +46,36 @@ def test_fallback(drill: Drill) -> None:
 @pytest.mark.seconds(40)
 @pytest.mark.spoils_lab
 def test_conversion(drill: Drill) -> None:
-    """A pair with the options of 0.2.0 evacuates by node health, is converted, and then evacuates by preferences."""
+    """A pair with node health scores only observes. Once setup has converted it, it evacuates by preferences."""
     words = ("setup", "--convert-placement", "--apply")
     original = configuration()
-    for name, value in reversed(cib.HEALTH_OPTIONS.items()):
-        resources.command("crm_attribute", "--name", name, f"--update={value}")
+    source = drill.active()
+    target = profile.other(source)
+    for name, value in HEALTH_OPTIONS.items():
+        resources.command("crm_attribute", "--name", f"node-health-{name}", f"--update={value}")
     for node in profile.PAIR:
-        wait_level(drill, node, "#health-forewarn")
         nodes.enter(node, ["attrd_updater", "--name", topology.level(), "--delete"])
-    source, target = evacuate_by_heat(drill, "#health-forewarn")
+        nodes.enter(node, ["attrd_updater", "--name", "#health-forewarn", "--update", "0"])
+    for node in profile.PAIR:
+        drill.until("the alarm", lambda node=node: "--convert-placement" in agent.status_text(node), PATIENCE, 0.5)
+    drill.inject(f"CPU Temp of {source}: {profile.CRITICAL} celsius")
+    bmc.set_sensor(source, "CPU Temp", profile.CRITICAL)
+    drill.health(source, "red")
+    drill.holds_still(5)
     drill.check(not cluster.preferences(), "preferences were written under node health")
-    drill.refuses(forewarn(target, *words), f"{source} is evacuated")
     bmc.nominal(source)
-    wait_level(drill, source, "#health-forewarn")
+    drill.health(source, "green")
+
+    drill.inject(f"{target} was evacuated before the upgrade")
+    resources.command("crm_attribute", "-N", target, "-n", "#health-forewarn", "-l", "forever", "--update=-60000")
+    refusal = forewarn(source, *words)
+    drill.refuses(refusal, f"{target} is evacuated")
+    nodes.enter(source, ["sh", "-ec", refusal.stderr.rpartition("back: ")[2]])
+    cluster.wait_settled()
 
     try:
-        offer = " ".join(succeed(drill, target, "setup", "--apply").split())
-        drill.check("run forewarn setup --convert-placement" in offer, f"setup did not offer to convert: {offer}")
-        drill.check("node-health" in configuration()["crm_config"], "setup converted without being asked")
-        drill.inject("forewarn setup, accepting its offer")
-        drill.note(succeed(drill, target, "setup", typed="y\ny\n"))
+        drill.inject("forewarn setup")
+        drill.note(succeed(drill, target, "setup", "--apply"))
         health.wait_for_agents(PATIENCE)
         drill.no_move()
         left = cluster.query("//nvpair[starts-with(@name, 'node-health') or @name='#health-forewarn']")

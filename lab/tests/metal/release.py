@@ -26,7 +26,7 @@ def from_release(drill: Drill) -> None:
     install_release(drill, server, "0.1.0")
     with daemon_data_kept(drill, server):
         upgrade(drill, server)
-    for version in ("0.2.0", "0.3.0"):
+    for version in ("0.2.0", "0.3.0", "0.4.0"):
         install_release(drill, server, version)
         with monitor_data_kept(drill, server), daemon_data_kept(drill, server):
             upgrade(drill, server)
@@ -66,7 +66,8 @@ def daemon_data_kept(drill: Drill, server: Server) -> Iterator[None]:
     yield
     status = server.status()
     drill.check(server.run(f"cat {profile.FILE}") == configuration, "the configuration was not kept")
-    drill.check(status["mode"] == "advise", f"the mode is {status['mode']}: {status['alarms']}")
+    drill.check(status["mode"] == "shadow", f"the mode is {status['mode']}: {status['alarms']}")
+    drill.check("advise" in server.run("forewarnd check-config 2>&1"), "the retired mode gives no warning")
     drill.check(status.get("hold", {}).get("reason") == "DIMM on order", "the hold was not kept")
     drill.check(latched and latched <= server.latched(), f"one of {latched} was lost")
     drill.check(server.run("cat /var/lib/forewarn/journal").startswith(journal), "the journal was not kept")
