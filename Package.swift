@@ -58,7 +58,9 @@ let package = Package(
         .target(name: "AgentCore", dependencies: ["HealthModel", "HealthPolicy"], swiftSettings: strict),
 
         // Readings and decisions, kept for `forewarn replay`.
-        .target(name: "History", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess"], swiftSettings: strict),
+        .target(
+            name: "History", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess", "Migrations"],
+            swiftSettings: strict),
 
         .target(name: "ClusterModel", dependencies: ["HealthModel"], swiftSettings: strict),
         .target(
@@ -279,7 +281,7 @@ let package = Package(
             swiftSettings: strict),
         .testTarget(name: "HealthModelTests", dependencies: ["HealthModel"], swiftSettings: strict),
         .testTarget(
-            name: "HealthPolicyTests", dependencies: ["HealthModel", "HealthPolicy", "HealthTestKit"],
+            name: "HealthPolicyTests", dependencies: ["HealthModel", "HealthPolicy", "HealthTestKit", "Migrations"],
             swiftSettings: strict),
         .testTarget(name: "LinuxAccessTests", dependencies: ["HealthModel", "LinuxAccess"], swiftSettings: strict),
         .testTarget(

@@ -58,7 +58,7 @@ package struct FindingDocument: Codable, Equatable, Sendable {
         firstSeenMilliseconds = finding.firstSeen.age(at: now).wholeMilliseconds
         lastSeenMilliseconds = finding.lastSeen.age(at: now).wholeMilliseconds
         evidence = finding.evidence
-        advice = finding.advice
+        advice = finding.advice.text()
     }
 }
 

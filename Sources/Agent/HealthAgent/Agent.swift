@@ -7,6 +7,7 @@ internal import HealthStore
 internal import History
 internal import LinuxAccess
 package import Logging
+internal import Migrations
 internal import PartRecords
 internal import PolicyConfiguration
 package import ServiceLifecycle
@@ -119,6 +120,7 @@ package struct Agent: Sendable {
         _ found: AcceptedConfiguration, path: String, probes: ProbeSupervisor.World?, logger: Logger
     ) async throws -> Agent {
         let configuration = found.configuration
+        for warning in configuration.retirements { logger.warning("\(path): \(warning)") }
         var authorities = probeAuthorities(configuration, logger)
         // Its own children have its own user.
         if probes != nil { authorities = ProbeSupervisor.authorities(authorities, own: ForeignSocket.ownUser) }
@@ -149,8 +151,10 @@ package struct Agent: Sendable {
                 socket: socket, fenceTimeout: configuration.cluster.fenceTimeout,
                 callDeadline: configuration.cluster.callDeadline)
         }
-        let file: RecordsFile = RecordsFile(directory: directory)
-        var (records, damage): (NodeRecords, String?) = await file.load()
+        let file: StoredFile<NodeRecords> = StoredFile(
+            .problems, path: "\(directory)/problems.json", runtimeDirectory: Environment.value("RUNTIME_DIRECTORY"))
+        let (kept, unreadable): (NodeRecords?, StoredFileError?) = file.load()
+        var records: NodeRecords = kept ?? NodeRecords()
         let boot: String = try BootID.current()
         let carried: [CarriedFinding] = records.resume(
             at: MonotonicClock.now(), wall: Int64(WallClock.now()), boot: boot)
@@ -170,7 +174,7 @@ package struct Agent: Sendable {
             memory.carried = carried
             return Assessor(configuration: assessing, memory: memory)
         }
-        await loop.setAlarm(.problemsUnreadable, damage)
+        await loop.setAlarm(.problemsUnreadable, unreadable.map(RecordsKeeper.loss))
         // A standalone server loses nothing by shadow mode, so there the refusal stays a warning.
         let isStandalone: Bool = configuration.node.isStandalone
         if isStandalone {

@@ -3,6 +3,7 @@ internal import AgentCore
 internal import HealthModel
 internal import HealthPolicy
 internal import LinuxAccess
+internal import Migrations
 internal import PartRecords
 
 /// Keeps `NodeRecords` in step with the state machine, and knows when they have to be written.
@@ -15,7 +16,7 @@ package struct RecordsKeeper: Sendable {
     var channels: ChannelWatch?
     /// The file that exists from `forewarn leave` until `rejoin`.
     var departureRecord: String?
-    private var file: RecordsFile?
+    private var file: StoredFile<NodeRecords>?
     private var attempt: (revision: Int, at: MonotonicInstant) = (0, MonotonicInstant(nanoseconds: 0))
     private var startedAt: MonotonicInstant?
     private var reminded: Set<String> = []
@@ -24,11 +25,17 @@ package struct RecordsKeeper: Sendable {
     package init() {}
 
     init(
-        _ records: NodeRecords, file: RecordsFile, channels names: [String], departureRecord: String? = nil,
+        _ records: NodeRecords, file: StoredFile<NodeRecords>, channels names: [String], departureRecord: String? = nil,
         at now: MonotonicInstant
     ) {
         self.departureRecord = departureRecord
         (self.records, self.file, channels, startedAt) = (records, file, ChannelWatch(names: names, at: now), now)
+    }
+
+    /// The alarm's message for a file that could not be loaded.
+    static func loss(_ error: StoredFileError) -> String {
+        "\(error) Earlier faults and any mute are forgotten. \(error.isNewer ? "Then" : "Check the disk, then") "
+            + "run systemctl restart forewarnd"
     }
 
     mutating func received(_ report: ProbeReport, _ machine: AgentStateMachine, at now: Moment) {
@@ -121,7 +128,11 @@ package struct RecordsKeeper: Sendable {
         let isRetry: Bool = writeError != nil && attempt.at.age(at: now) >= Self.retryDelay
         guard let file, !isWriting, records.revision != attempt.revision || isRetry else { return nil }
         (isWriting, attempt) = (true, (records.revision, now))
-        return { [records] in await file.save(records) }
+        return { [records] in
+            await file.saveInBackground(records).map {
+                "Open problems and a mute cannot be stored, so a \($0.isKeptUntilReboot ? "reboot" : "restart") would lose them: \($0)"
+            }
+        }
     }
 
     mutating func written(error: String?) { (isWriting, writeError) = (false, error) }

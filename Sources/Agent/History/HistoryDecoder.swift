@@ -1,5 +1,6 @@
 internal import HealthModel
 internal import HealthPolicy
+internal import Migrations
 
 /// Reads what `HistoryEncoder` wrote. What means nothing is refused, whatever it is.
 struct HistoryDecoder {
@@ -18,7 +19,8 @@ struct HistoryDecoder {
         guard words.count >= 2, let letter = words.first, let number = HistoryText.number(words[1]) else { return nil }
         if letter == "C" {
             let now = MonotonicInstant(nanoseconds: number)
-            guard words.count == 3, now.isPlausible, let chapter = HistoryText.value(HistoryChapter.self, words[2]),
+            guard words.count == 3, now.isPlausible,
+                let chapter = try? StoredFormat.historyChapter.decode(HistoryChapter.self, from: Array(words[2].utf8)),
                 chapter.wall.isFinite
             else { return nil }
             (tables, firstFormat) = (HistoryTables(), FirstFormatEvents())

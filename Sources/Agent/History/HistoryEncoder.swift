@@ -13,7 +13,7 @@ struct HistoryEncoder {
         switch entry.event {
         case .chapter(let chapter):
             tables = HistoryTables()
-            return HistoryText.json(chapter).map { "C \(HistoryText.number(now.nanoseconds)) \($0)" }
+            return HistoryText.chapter(chapter).map { "C \(HistoryText.number(now.nanoseconds)) \($0)" }
         case .wall(let offset): return "W \(time) \(HistoryText.real(offset))"
         case .report(let report): return reportWords(report, time, at: now)
         case .assessed(let health): return "G \(time) \(health.rawValue)"

@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import HealthModel
+internal import Migrations
 
 /// The words of a history's lines: JSON without a blank, and numbers to the base of 36.
 enum HistoryText {
@@ -7,7 +8,14 @@ enum HistoryText {
     static func json(_ value: some Encodable) -> String? {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        guard let data = try? encoder.encode(value) else { return nil }
+        return (try? encoder.encode(value)).map(word)
+    }
+
+    static func chapter(_ chapter: HistoryChapter) -> String? {
+        (try? StoredFormat.historyChapter.encode(chapter)).map(word)
+    }
+
+    private static func word(_ data: some Collection<UInt8>) -> String {
         let blank = UInt8(ascii: " ")
         guard data.contains(blank) else { return String(decoding: data, as: UTF8.self) }
         var bytes: [UInt8] = []

@@ -201,8 +201,9 @@ struct OpenProblem: Codable, Sendable {
                 fault.finding.latched || (fault.isConfirmed && fault.finding.component.kind == .bmc)
                     || look.evidence.state(of: fault.finding, faulty) != .unobserved
             }
-        var advice: Advice = Advice(for: worst)
-        if !isConfirmed || isAbsent, next.severity > .advisory, advice.clear == nil { advice.clear = .afterRepair }
+        var advice: Advice = worst.advice
+        let needsClear: Bool = worst.latched || (!isConfirmed || isAbsent) && next.severity > .advisory
+        if needsClear, advice.clear == nil { advice.clear = .afterRepair }
         if RuleFacts.missing.contains(where: {
             look.findings["\($0)/\(next.id)"] != nil || faults["\($0)/\(next.id)"] != nil
         }) {

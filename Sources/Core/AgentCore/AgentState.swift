@@ -5,16 +5,15 @@ package import HealthPolicy
 package struct AgentState: Codable, Equatable, Sendable {
     package var decision: DecisionState
     package var assessor: AssessorMemory
-    /// The mode that was last run in; nil in what the first version wrote.
+    /// The mode that was last run in.
     package var mode: String?
-    /// nil in what the first version wrote.
     package var ledger: DecisionLedger?
-    /// The version that began this state, or the last that had a full pass on it; nil in what the first version wrote.
+    /// The version that began this state, or the last that had a full pass on it.
     package var release: String?
     /// Why the state before this one was written over, until a person has reloaded the daemon; nil if none was. It stands here
     /// because this file can be written on a full disk, and no other.
     package var loss: String?
-    /// nil without a recent incident, and before 0.4.0.
+    /// nil without a recent incident.
     package var verdict: VerdictTracker.Record?
 
     package init(

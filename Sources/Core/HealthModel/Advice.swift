@@ -1,5 +1,5 @@
 /// What to do about a fault, before it is known where the workload runs and what the part is called.
-package struct Advice: Codable, Equatable, Sendable, ExpressibleByStringInterpolation {
+package struct Advice: Codable, Hashable, Sendable, ExpressibleByStringInterpolation {
     /// When `forewarn clear` is needed.
     package enum Clear: String, Codable, Sendable {
         case afterRepair

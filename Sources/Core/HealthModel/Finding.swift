@@ -17,8 +17,7 @@ package struct Finding: Codable, Hashable, Sendable {
     package var latched: Bool
     /// What was measured, in sentences: "CPU Temp reads 93 celsius; its upper critical threshold is 90".
     package var evidence: [String]
-    /// What to do about it, one sentence.
-    package var advice: String
+    package var advice: Advice
     /// Its newest reading was a good one, and it takes more of them to end it. nil is no.
     package var isReceding: Bool?
     /// The state of the part itself, where `severity` is lower because the workload does not depend on it.
@@ -82,7 +81,7 @@ package struct Finding: Codable, Hashable, Sendable {
     package init(
         id: String, rule: String, component: Component, severity: Severity, confidence: Confidence, scope: Scope,
         consequence: Consequence, penalty: Int, firstSeen: MonotonicInstant, lastSeen: MonotonicInstant, latched: Bool,
-        evidence: [String], advice: String
+        evidence: [String], advice: Advice
     ) {
         self.id = id
         self.rule = rule

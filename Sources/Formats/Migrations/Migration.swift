@@ -25,6 +25,20 @@ struct Migration: Sendable {
         Migration(kind, at: path) { $0[name] = $0[name] ?? value }
     }
 
+    /// For the assessor's memory, wherever it is stored.
+    static func ofMemory(at path: String = "", _ rewrite: @escaping @Sendable (inout Members) -> Void) -> [Migration] {
+        [
+            Migration(.decisionState, at: "assessor.\(path)", rewrite),
+            Migration(.historyChapter, at: "memory.\(path)", rewrite),
+        ]
+    }
+
+    /// For every stored finding.
+    static func ofFindings(_ rewrite: @escaping @Sendable (inout Members) -> Void) -> [Migration] {
+        ofMemory(at: "latches.*.finding", rewrite) + ofMemory(at: "carried.*.finding", rewrite)
+            + [Migration(.problems, at: "book.open.*.faults.*.finding", rewrite)]
+    }
+
     func apply(to tree: inout JSONValue) { tree = rewritten(tree, at: path[...]) }
 
     private func rewritten(_ value: JSONValue, at path: ArraySlice<Substring>) -> JSONValue {

@@ -55,12 +55,7 @@ import Testing
         let events = try ReleasedFiles(release).data("node-a/history.00000001").split { $0 == 0x0A || $0 == 0x09 }
         let checkpoints = events.filter { $0.contains(#""engine":"#.utf8) }.map { $0.drop { $0 != UInt8(ascii: "{") } }
         #expect(checkpoints.count >= 2)
-        for checkpoint in checkpoints {
-            var members = try JSONDecoder().decode([String: JSONValue].self, from: checkpoint)
-            // A replay runs only the assessor.
-            for unread in ["engine", "previews", "boot", "day", "demoted"] { members[unread] = nil }
-            try ReleasedFiles.whole(HistoryChapter.self, JSONEncoder().encode(members))
-        }
+        for checkpoint in checkpoints { try ReleasedFiles.whole(HistoryChapter.self, checkpoint) }
     }
 
     @Test(arguments: ReleasedFiles.releases, ["node-a", "node-b"])

@@ -47,7 +47,7 @@ final class ReleasedFiles {
         return value
     }
 
-    private static func lost(of old: JSONValue, in new: JSONValue?, _ path: String) -> [String] {
+    static func lost(of old: JSONValue, in new: JSONValue?, _ path: String) -> [String] {
         switch (old, new) {
         case (.object(let members), .object): members.flatMap { lost(of: $1, in: new?[$0], "\(path).\($0)") }
         // Sets, whose order differs from run to run.

@@ -5,6 +5,7 @@ import HealthAgent
 import HealthModel
 import HealthPolicy
 import HealthStore
+import Migrations
 import Testing
 
 /// What an earlier version has written is read by this one. Nothing here is ever changed: a new shape is a new case.
@@ -76,11 +77,8 @@ import Testing
         let path = "\(directory.path)/decision.state"
         try await DecisionStateFile(path: path).save(bytes: Array(Self.full.utf8))
         let state = try #require(try await StateFileStore(path: path).load())
-        let written = try JSONDecoder().decode(JSONValue.self, from: JSONEncoder().encode(state))
-        // Only rule demotion read these two.
-        let kept = Self.full.replacing(#""testMarks":{"sda":3},"#, with: "").replacing(#","isDemoted":true"#, with: "")
-            // Changes to observe and avoid no longer have a budget.
-            .replacing(#""mildChanges":[\#(Self.stamp)],"#, with: "")
-        #expect(written == (try JSONDecoder().decode(JSONValue.self, from: Data(kept.utf8))))
+        let format: StoredFormat = .decisionState
+        let written = try JSONDecoder().decode(JSONValue.self, from: Data(format.encode(state)))
+        #expect(written == (try format.decode(JSONValue.self, from: Array(Self.full.utf8))))
     }
 }

@@ -34,7 +34,9 @@ import Testing
         #expect(finding.confidence == .confirmed)
         #expect(finding.consequence == .none)
         #expect(finding.latched)
-        #expect(finding.advice == "Replace the part, unless that was done since. After the repair, run forewarn clear.")
+        #expect(
+            finding.advice.text()
+                == "Replace the part, unless that was done since. After the repair, run forewarn clear.")
         #expect(
             finding.evidence == [
                 "SEL record 7 (2023-11-14 22:13:20 BMC time) of DIMM ECC: Uncorrectable memory error, "
@@ -76,7 +78,9 @@ import Testing
         #expect(assessment.health == .red)
         #expect(assessment.findings.first?.consequence == .corruptsData)
         #expect(assessment.findings.first?.evidence.count == 2, "the new entry, and the old one that it confirms")
-        #expect(assessment.findings.first?.advice == "Replace the memory module. After the repair, run forewarn clear.")
+        #expect(
+            assessment.findings.first?.advice.text()
+                == "Replace the memory module. After the repair, run forewarn clear.")
         var empty = try restarted(newcomer())
         #expect(empty.pass(entries: [old], status: .status(.first)).health == .red, "an empty log is a first look too")
     }
@@ -175,8 +179,7 @@ import Testing
 
     @Test func stateFromBeforeTheFirstLookWasKeptIsAMemory() throws {
         let text = #"{"disbelieved":[],"lastErase":1600000000,"recordID":0}"#
-        let acknowledged = try JSONDecoder().decode(SELAcknowledgement.self, from: Data(text.utf8))
-        #expect(acknowledged.firstLook == nil)
+        let acknowledged = try SELAcknowledgement(migrating: text)
         var bench = AssessorBench(acknowledged: acknowledged)
         #expect(bench.pass(entries: [.uncorrectableMemoryError(7)], status: .status(.first)).health == .red)
     }
@@ -227,7 +230,7 @@ import Testing
             "firstLook":{"lastErase":1600000000,"progress":"over","recordID":5,"timestamp":1700000100,"ruleSet":2}}
             """
         var bench = AssessorBench(
-            acknowledged: try JSONDecoder().decode(SELAcknowledgement.self, from: Data(text.utf8)))
+            acknowledged: try SELAcknowledgement(migrating: text))
         bench.pass(status: later(.status(.unchanged)))
         let entries: [SELEntry] = [.uncorrectableMemoryError(id, timestamp: Int64(timestamp))]
         #expect(bench.pass(entries: entries, status: later(.status(.first))).health == health)
@@ -265,7 +268,7 @@ import Testing
 
     /// The log counted two records then, and gave the first.
     private func oneShort(unreadable: [Int]?) -> AssessorBench {
-        var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
+        var bench = AssessorBench()
         var status = later(.status(.first, entries: 2, lastAddition: 1_700_000_500))
         status.unreadable = unreadable
         bench.pass(entries: [.uncorrectableMemoryError(1)], status: status)
@@ -307,7 +310,7 @@ import Testing
     }
 
     @Test func anErrorThatComesBetweenTwoPiecesOfTheFirstLookIsNews() {
-        var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
+        var bench = AssessorBench()
         bench.pass(
             entries: [.uncorrectableMemoryError(1)], status: .status(.first, entries: 2, lastAddition: 1_700_000_000),
             outcome: ProbeOutcome(status: .partial))

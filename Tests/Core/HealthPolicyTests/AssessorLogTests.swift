@@ -63,10 +63,10 @@ import Testing
 
     @Test func anOldUncorrectableErrorCountsUntilItIsAcknowledged() {
         let error = SELEntry.uncorrectableMemoryError(7)
-        var bench = AssessorBench(acknowledged: SELAcknowledgement(lastErase: 1_600_000_000))
+        var bench = AssessorBench(acknowledged: SELAcknowledgement(lastErase: 1_600_000_000).unmarked)
         #expect(bench.pass(entries: [error], status: .status(.first)).health == .red)
         var known = AssessorBench(
-            acknowledged: SELAcknowledgement(lastErase: 1_600_000_000, recordID: 7, timestamp: 1_700_000_000))
+            acknowledged: SELAcknowledgement(lastErase: 1_600_000_000, recordID: 7, timestamp: 1_700_000_000).unmarked)
         #expect(known.pass(entries: [error], status: .status(.first)).health == .green)
     }
 
@@ -152,7 +152,7 @@ import Testing
     }
 
     @Test func aLogThatWasClearedWhileNobodyLookedHidesNothing() {
-        let acknowledged = SELAcknowledgement(lastErase: 1_600_000_000, recordID: 50, timestamp: nil)
+        let acknowledged = SELAcknowledgement(lastErase: 1_600_000_000, recordID: 50, timestamp: nil).unmarked
         var bench = AssessorBench(acknowledged: acknowledged)
         let assessment = bench.pass(
             entries: [.uncorrectableMemoryError(3, timestamp: nil)], status: .status(.first, lastErase: 1_650_000_000))
@@ -160,7 +160,7 @@ import Testing
     }
 
     @Test func aReusedRecordIDWithANewerTimeIsNotCovered() {
-        let acknowledged = SELAcknowledgement(lastErase: 0, recordID: 50, timestamp: 1_700_000_000)
+        let acknowledged = SELAcknowledgement(lastErase: 0, recordID: 50, timestamp: 1_700_000_000).unmarked
         var bench = AssessorBench(acknowledged: acknowledged)
         let entry = SELEntry.uncorrectableMemoryError(3, timestamp: 1_700_000_001)
         #expect(bench.pass(entries: [entry], status: .status(.first, lastErase: 0)).health == .red)
@@ -266,7 +266,7 @@ import Testing
 
     /// After a first look at an empty log.
     private func installed() -> AssessorBench {
-        var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
+        var bench = AssessorBench()
         bench.pass(status: .status(.first))
         return bench
     }
@@ -345,7 +345,7 @@ import Testing
 
     /// The log was erased unseen, and the BMC's clock went back.
     @Test func whatALookFindsBelowTheAcknowledgedIsNotLost() {
-        var bench = AssessorBench(acknowledged: SELAcknowledgement(recordID: 7, timestamp: 1_700_000_500))
+        var bench = AssessorBench(acknowledged: SELAcknowledgement(recordID: 7, timestamp: 1_700_000_500).unmarked)
         bench.pass(status: .status(.first))
         bench.look(entries: [.uncorrectableMemoryError(3)], status: .status(.appended, entries: 1))
         #expect(bench.pass().health == .red)

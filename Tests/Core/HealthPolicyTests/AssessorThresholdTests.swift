@@ -36,7 +36,7 @@ import Testing
         #expect(finding.evidence == ["CPU Temp reads 93.5 celsius; its upper critical threshold is 90 celsius"])
         #expect(finding.id == "temperature.upper-critical/temperature/CPU Temp#1")
         #expect(finding.severity == .failing)
-        #expect(!finding.advice.isEmpty)
+        #expect(!finding.advice.repair.isEmpty)
     }
 
     @Test func oneBadReadingIsSuspectedAndCostsNothing() {

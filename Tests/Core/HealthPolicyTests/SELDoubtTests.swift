@@ -8,7 +8,7 @@ import Testing
 /// The doubt about what an ill BMC wrote leaves room for real errors.
 @Suite struct SELDoubtTests {
     private func ill() -> AssessorBench {
-        var bench = AssessorBench(acknowledged: SELAcknowledgement(firstLook: SELFirstLook()))
+        var bench = AssessorBench()
         bench.pass(status: .status(.first))
         for reading in AssessorPlausibilityTests.nonsense(255) { bench.sensors = bench.sensors.with(reading) }
         bench.pass()

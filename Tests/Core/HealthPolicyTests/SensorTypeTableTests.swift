@@ -54,7 +54,7 @@ import Testing
 
     @Test func anUpgradeEvacuatesNoNodeForAnOldEntry() throws {
         let stored = #"{"recordID":0,"disbelieved":[],"firstLook":{"progress":"over","recordID":0}}"#
-        var acknowledged = try JSONDecoder().decode(SELAcknowledgement.self, from: Data(stored.utf8))
+        var acknowledged = try SELAcknowledgement(migrating: stored)
         let checks = (1...2).map { SELEntry.event($0, of: Self.source, typeCode: 0x07, offset: 0x0B) }
         // The upgrade, a restart, and the boot after a new machine check.
         for (count, health) in [(1, NodeHealth.yellow), (1, .yellow), (2, .red)] {

@@ -74,6 +74,6 @@ package struct AssessFinding: Codable, Equatable, Sendable {
         scope = finding.scope
         consequence = finding.consequence
         evidence = finding.evidence
-        advice = finding.advice
+        advice = finding.advice.text()
     }
 }

@@ -29,7 +29,7 @@ enum AssessText {
         for finding in judgement.findings {
             let evidence = finding.evidence.isEmpty ? [finding.rule] : finding.evidence
             lines.append("    \(finding.severity.rawValue): \(evidence.joined(separator: "; ")) [\(finding.rule)]")
-            lines.append("      \(finding.advice)")
+            lines.append("      \(finding.advice.text())")
         }
         return lines
     }

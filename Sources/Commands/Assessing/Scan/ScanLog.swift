@@ -57,7 +57,7 @@ struct ScanLog {
     private func explained(_ finding: Finding) -> Finding {
         guard cleared == .noDaemon, finding.selRecords != nil else { return finding }
         var result: Finding = finding
-        result.advice = Advice(for: finding).text(clearCommand: "forewarn bmc clear-sel")
+        result.advice = Advice(finding.advice.text(clearCommand: "forewarn bmc clear-sel"))
         return result
     }
 

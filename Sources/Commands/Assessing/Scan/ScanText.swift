@@ -19,7 +19,7 @@ enum ScanText {
         let problems: [String] = parts.filter { $0.verdict != .unknown }.flatMap { part in
             part.findings.flatMap { finding in
                 terminal.paragraph(
-                    "\(named(finding.evidence.joined(separator: "; "), part.component)) [\(finding.rule)]. \(finding.advice)",
+                    "\(named(finding.evidence.joined(separator: "; "), part.component)) [\(finding.rule)]. \(finding.advice.text())",
                     label: (part.verdict == .healthy ? "NOTE" : part.verdict.rawValue.uppercased()).padded(to: 10),
                     style: style(part.verdict))
             }

@@ -7,7 +7,6 @@ package struct RuleFacts: Sendable {
     package let rank: Int
     /// How long a part must be watched after a restart before the rule's silence means anything.
     package let window: Duration
-    let advice: Advice?
 
     private static let all: [String: RuleFacts] = {
         let slow: [String] = TrendRules.derivedRows.map(\.id)
@@ -23,7 +22,6 @@ package struct RuleFacts: Sendable {
     package init(_ id: String) {
         let known: RuleFacts? = Self.all[id]
         (family, rank, window) = (known?.family ?? id, known?.rank ?? 0, known?.window ?? .zero)
-        advice = known?.advice
     }
 
     /// These say that a part is not there.
@@ -38,7 +36,7 @@ package struct RuleFacts: Sendable {
     package var isAboutAbsence: Bool { family == ReadRules.family || family == "drive.presence" }
 
     /// The rule and advice for a log entry that is worth knowing of, but no fault: a watchdog reset, an opened chassis.
-    package static func advisory(for entry: SELEntry) -> (rule: String, advice: String)? {
+    package static func advisory(for entry: SELEntry) -> (rule: String, advice: Advice)? {
         guard entry.direction != .deassertion, entry.eventTypeCode == EventType.sensorSpecific.rawValue else {
             return nil
         }
@@ -47,11 +45,10 @@ package struct RuleFacts: Sendable {
                 ($0.id, "Check the BMC's own log for details.")
             }
         }
-        return rule.severity == .advisory ? (rule.id, rule.advice.text()) : nil
+        return rule.severity == .advisory ? (rule.id, rule.advice) : nil
     }
 
     private init(_ rule: Rule, window: Duration) {
         (family, rank, self.window) = (rule.family.isEmpty ? rule.id : rule.family, rule.rank, window)
-        advice = rule.advice
     }
 }

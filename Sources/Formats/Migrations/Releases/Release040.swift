@@ -9,12 +9,19 @@ extension Release {
             .removing("otherHealthTotal", at: "cluster.view._0.nodes.*", in: .historyChapter),
             // Only the wall clock timed it, so the uptime must never end it.
             .adding("heldUntilUptime", .integer(.max), at: "book.open.*.faults.*", in: .problems),
-        ],
+            .removing("testMarks", at: "ledger.entries.*", in: .decisionState),
+            .removing("testMarks", at: "ledger.withoutMove.*", in: .decisionState),
+            // A replay runs only the assessor.
+            .removing("engine", "previews", "boot", "day", "demoted", at: "", in: .historyChapter),
+        ] + Migration.ofFindings { $0["isDemoted"] = nil } + Migration.ofFindings(AdviceText.structure)
+            + Migration.ofMemory(FirstLook.migrate),
         settings: [
             RetiredSetting(
-                "override", "rule", value: "drive.forecast", becomes: "drive.forecast",
-                "Forewarn no longer predicts drive failures; remove this override"),
+                "policy", "mode", value: "advise", becomes: "shadow",
+                "the mode is shadow; set \"shadow\" or \"act\""),
+            // Without its rule, the override would apply to all rules.
             RetiredSetting(
-                "policy", "mode", value: "advise", becomes: "shadow", "the mode is shadow; set \"shadow\" or \"act\""),
+                "override", "rule", value: "drive.forecast", becomes: "drive.forecast",
+                "the override has no effect; remove it"),
         ])
 }

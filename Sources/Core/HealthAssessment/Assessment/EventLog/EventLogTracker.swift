@@ -43,8 +43,6 @@ struct EventLogTracker: Sendable {
         acknowledged = memory.acknowledged
         chronology = SELChronology(acknowledged.mark)
         followsMalfunction = memory.malfunctions != nil
-        // On a first installation, or after the state was lost, the existing entries are history.
-        if acknowledged == .none, memory.latches.isEmpty { acknowledged.firstLook = SELFirstLook() }
     }
 
     // MARK: - Reports
@@ -145,10 +143,11 @@ struct EventLogTracker: Sendable {
         record(
             status, isNewLog: status.change == .cleared || wasErased || chronology.isOfAnotherBMC(status),
             at: pass.instant)
-        let ages: [LogEvent.Age] = chronology.ages(of: entries, status, wall: pass.wall, isUpgrade: before.isUpgrade)
+        let wasRead: Bool = before.unmarkedHistory != nil
+        let ages: [LogEvent.Age] = chronology.ages(of: entries, status, wall: pass.wall, wasRead: wasRead)
         return zip(entries, ages).map { entry, age in
-            guard before.isUpgrade, status.change == .first, let rule = LogEvent(entry, of: pass.probe, sensors).rule,
-                before.wasHistoryBeforeUpgrade(entry, rule, lastErase: status.lastErase)
+            guard wasRead, status.change == .first, let rule = LogEvent(entry, of: pass.probe, sensors).rule,
+                before.isUnmarkedHistory(entry, rule, lastErase: status.lastErase)
             else { return (entry, age) }
             return (entry, .history)
         }
@@ -249,11 +248,12 @@ struct EventLogTracker: Sendable {
         guard movesOn else { return }
         let newest =
             position.newest.recordID >= acknowledged.recordID ? position.newest.timestamp : acknowledged.timestamp
+        let unmarkedHistory: [SELSpan]? = acknowledged.unmarkedHistory
         acknowledged = SELAcknowledgement(
             lastErase: acknowledged.lastErase,
             recordID: max(acknowledged.recordID, position.newest.recordID, acknowledged.latched?.recordID ?? 0),
-            timestamp: [newest, position.latestFatal, acknowledged.latched?.timestamp].compactMap(\.self).max(),
-            firstLook: acknowledged.firstLook, upgradeLook: acknowledged.upgradeLook)
+            timestamp: [newest, position.latestFatal, acknowledged.latched?.timestamp].compactMap(\.self).max())
+        acknowledged.unmarkedHistory = unmarkedHistory
         acknowledged.mark = chronology.mark
     }
 

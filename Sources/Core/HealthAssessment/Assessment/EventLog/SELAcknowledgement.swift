@@ -14,11 +14,11 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
     /// Records that arrived while the BMC was talking nonsense: suspicions, and no more, also after a restart.
     package var disbelieved: [Int]
     /// nil until the log has been read to its end.
-    package internal(set) var mark: SELMark?
-    /// Without a mark, it tells a new node, where it is still awaited, from an upgraded one.
-    package var firstLook: SELFirstLook?
-    /// What was there at the upgrade from 0.1.0: history for the rules that did not latch then. nil without such an upgrade.
-    var upgradeLook: SELFirstLook?
+    package internal(set) var mark: SELMark? {
+        didSet { if mark != nil { unmarkedHistory = nil } }
+    }
+    /// What is known of a log that has been read without leaving a mark; nil for any other.
+    var unmarkedHistory: [SELSpan]?
     /// True once the log was seen to overwrite old entries when it is full.
     var wraps: Bool?
 
@@ -32,15 +32,12 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
     }
 
     package init(
-        lastErase: Int64? = nil, recordID: Int = 0, timestamp: Int64? = nil, disbelieved: [Int] = [],
-        firstLook: SELFirstLook? = nil, upgradeLook: SELFirstLook? = nil
+        lastErase: Int64? = nil, recordID: Int = 0, timestamp: Int64? = nil, disbelieved: [Int] = []
     ) {
         self.lastErase = lastErase
         self.recordID = recordID
         self.timestamp = timestamp
         self.disbelieved = disbelieved
-        self.upgradeLook = upgradeLook
-        self.firstLook = firstLook
     }
 
     package static let none = SELAcknowledgement()
@@ -54,22 +51,11 @@ package struct SELAcknowledgement: Codable, Equatable, Sendable {
         return timestamp <= own
     }
 
-    private static let latchedInFirstRelease: Set<String> = [
-        "memory.uncorrectable-error", "processor.internal-error", "processor.thermal-trip",
-        "critical-interrupt.fatal-nmi",
-        "critical-interrupt.bus-fatal-error",
-    ]
-
-    /// An earlier release has read the log, and this one has not.
-    var isUpgrade: Bool { mark == nil && firstLook?.progress ?? .over == .over }
-
-    /// Whether the earlier release took the entry for history, or had no rule for it: its fault may have been repaired.
-    func wasHistoryBeforeUpgrade(_ entry: SELEntry, _ rule: Rule, lastErase: Int64) -> Bool {
+    /// Whether the entry was taken for history, or answered for, when the log was read without leaving a mark.
+    func isUnmarkedHistory(_ entry: SELEntry, _ rule: Rule, lastErase: Int64) -> Bool {
+        guard let unmarkedHistory else { return false }
         let isSameLog: Bool = self.lastErase ?? lastErase == lastErase
-        let predatesRule: Bool =
-            upgradeLook?.covers(entry, lastErase: lastErase) ?? (firstLook != nil && firstLook?.ruleSet == nil)
-        return firstLook?.covers(entry, lastErase: lastErase) == true
-            || predatesRule && !Self.latchedInFirstRelease.contains(rule.id)
+        return unmarkedHistory.contains { $0.covers(entry, rule, lastErase: lastErase) }
             || isSameLog && disbelieved.contains(entry.recordID)
             || (isSameLog || entry.timestamp != nil && timestamp != nil)
                 && covers(recordID: entry.recordID, timestamp: entry.timestamp)

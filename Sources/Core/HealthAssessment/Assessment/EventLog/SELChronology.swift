@@ -11,8 +11,8 @@ struct SELChronology: Sendable {
     private static let renewal: Double = 3600
     /// A BMC that restarts may both lose its time and show an empty log, for up to this many seconds.
     private static let longestHiding: Double = 300
-    /// Releases up to 0.4.0 did not store when they last looked. It was at most this many seconds before the upgrade.
-    private static let longestUpgrade: Int64 = 86_400
+    /// A look that left no mark was at most this many seconds ago.
+    private static let longestUnmarked: Int64 = 86_400
 
     /// nil until the log has been read to its end once.
     private(set) var mark: SELMark?
@@ -46,14 +46,14 @@ struct SELChronology: Sendable {
 
     /// - Parameters:
     ///   - entries: in the log's order.
-    ///   - isUpgrade: an earlier release has read this log.
-    mutating func ages(of entries: [SELEntry], _ status: SELStatus, wall: Int64, isUpgrade: Bool) -> [LogEvent.Age] {
+    ///   - wasRead: the log has been read before, although there is no mark.
+    mutating func ages(of entries: [SELEntry], _ status: SELStatus, wall: Int64, wasRead: Bool) -> [LogEvent.Age] {
         let clocks: SELMark.Clocks = SELMark.Clocks(wall: wall, offset: status.clockOffset ?? next?.clocks.offset ?? 0)
         follow(status, from: entries.first, clocks)
         if mark == nil, status.change != .first { reachedEnd() }
         var since: SELMark? = mark
-        if since == nil, isUpgrade {
-            since = SELMark(clocks: SELMark.Clocks(wall: wall &- Self.longestUpgrade, offset: clocks.offset))
+        if since == nil, wasRead {
+            since = SELMark(clocks: SELMark.Clocks(wall: wall &- Self.longestUnmarked, offset: clocks.offset))
         } else if since == nil, status.change != .first {
             since = next
         }

@@ -19,7 +19,7 @@ package struct LatchedFinding: Codable, Equatable, Sendable {
         finding.severity = rule.severity > .degraded ? .degraded : .advisory
         finding.consequence = .none
         finding.penalty = ScoreTable.penalty(finding.severity, finding.scope)
-        finding.advice = Advice.forHistory.text()
+        finding.advice = .thenClear("Replace the part, unless that was done since.")
     }
 
     package var id: String { finding.id }

@@ -30,7 +30,7 @@ extension Finding {
             // A node that cannot fence its peer is no worse a host.
             penalty: confidence == .confirmed && component.kind != .fencing
                 ? ScoreTable.penalty(rule.severity, rule.scope, rule.consequence) : 0,
-            firstSeen: firstSeen, lastSeen: lastSeen, latched: latched, evidence: evidence, advice: rule.advice.text())
+            firstSeen: firstSeen, lastSeen: lastSeen, latched: latched, evidence: evidence, advice: rule.advice)
     }
 
     mutating func raise(to limit: Severity) {

@@ -79,7 +79,9 @@ struct ImpactAnalysis {
         var result: JudgedFinding = entry
         if isUnreadable { result.finding.raise(to: .failing) }
         result.finding.evidence.append("it holds the last copy of the data in \(array.name)")
-        result.finding.advice = Advice.forLastCopy.text()
+        result.finding.advice = .move(
+            "Back up the data now, and replace the array's failed drive. Do not pull this drive before the array is rebuilt."
+        )
         return result
     }
 

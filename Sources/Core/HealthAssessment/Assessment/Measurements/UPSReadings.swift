@@ -28,7 +28,7 @@ struct UPSReadings {
         }
     }
 
-    private static let advice: [String: String] = [
+    private static let advice: [String: Advice] = [
         "read.silent": "Check NUT's server, its driver and the cable; until then a mains failure goes unnoticed.",
         "battery.failed": "Replace the battery of this UPS.",
     ]
