@@ -141,7 +141,7 @@ extension ClusterView {
     /// Without guests, the transition and the quorum device's vote.
     init(
         cib: CIBReading, monitor: MonitorReading, statements: [String: String], local: String,
-        observedAt: MonotonicInstant, wallTime: Date, hasQuorumDevice: Bool
+        observedAt: MonotonicInstant, wallTime: Date, hasQuorumDevice: Bool, checksFencingTimes: Bool = true
     ) {
         let fencing: FencingConfiguration = FencingConfiguration(cib, hasQuorumDevice: hasQuorumDevice, at: wallTime)
         let graph: ResourceGraph = ResourceGraph(cib)
@@ -175,8 +175,10 @@ extension ClusterView {
         }
         TakeoverReading.complete(&self, from: cib, graph: graph)
         unguardedBundles = BundleReading.unguarded(in: cib)
+        let fencingFaults: FencingFaults = FencingFaults(cib: cib, fencing: fencing)
         let found: [ReadinessCheck] =
-            FencingFaults(cib: cib, fencing: fencing).all + OrderingFaults(cib: cib, graph: graph).all
+            (checksFencingTimes ? fencingFaults.times : []) + fencingFaults.devices
+            + OrderingFaults(cib: cib, graph: graph).all
             + LocalNeeds(cib: cib, graph: graph).faults + ServiceFaults(cib: cib, graph: graph, view: self).all
             + HostFault.published(in: cib, online: nodes.filter(\.online).map(\.name))
         faults = found.isEmpty ? nil : found

@@ -41,13 +41,21 @@ package struct GateDocument: Codable, Equatable, Sendable {
         case unknown
     }
 
-    package var question: String
+    private enum CodingKeys: String, CodingKey {
+        case name = "question"
+        case verdict, evidence, ageMilliseconds
+    }
+
+    /// As text, since a newer daemon or an old journal may name a question that this version lacks.
+    package var name: String
     package var verdict: Verdict
     package var evidence: String
     package var ageMilliseconds: Int64?
 
-    package init(question: String, verdict: Verdict, evidence: String, ageMilliseconds: Int64?) {
-        self.question = question
+    package var question: GateQuestion? { GateQuestion(rawValue: name) }
+
+    package init(name: String, verdict: Verdict, evidence: String, ageMilliseconds: Int64?) {
+        self.name = name
         self.verdict = verdict
         self.evidence = evidence
         self.ageMilliseconds = ageMilliseconds

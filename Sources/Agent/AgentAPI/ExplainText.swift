@@ -132,7 +132,7 @@ package enum ExplainText {
         TextTable(
             rows: answers.map {
                 [
-                    "", $0.verdict == .yes ? "yes" : $0.verdict.rawValue.uppercased(), $0.question,
+                    "", $0.verdict == .yes ? "yes" : $0.verdict.rawValue.uppercased(), $0.name,
                     $0.evidence + AgeText.ago($0.ageMilliseconds),
                 ]
             }

@@ -49,7 +49,7 @@ package enum MaintenanceCheck {
         }
         if let pending = status.pendingReplicas?[name] { return pending }
         for source in status.cluster.nodes where source.name != name {
-            guard let check = status.check("replica-in-sync", forLeaving: source.name) else {
+            guard let check = status.check(.replicaInSync, forLeaving: source.name) else {
                 return "the daemon does not report replication; run systemctl restart forewarnd"
             }
             if check.verdict != .yes { return check.evidence }

@@ -48,13 +48,13 @@ extension StatusDocument {
 
     /// The gate's "no" also stands for a failed test on the peer, which this document does not have.
     func fencingVerdict(of node: String) -> FencingVerdict {
-        let gate: GateDocument? = check("fence-path-proved", forLeaving: node)
+        let gate: GateDocument? = check(.fencePathProved, forLeaving: node)
         return FencingVerdict(
             of: node, paths: fencePaths, test: fencingTests?.first { $0.target == node }?.test,
             objection: gate?.verdict == .no ? gate?.evidence : nil)
     }
 
-    func check(_ question: String, forLeaving node: String) -> GateDocument? {
+    func check(_ question: GateQuestion, forLeaving node: String) -> GateDocument? {
         readiness?[node]?.first { $0.question == question }
     }
 }

@@ -50,7 +50,7 @@ package struct StatusMessage: Encodable {
             status.peer.filter { $0.health == .red }.map(\.node)
             + (status.health == .red && !faults.isEmpty ? [status.node] : [])
         messages += protection.reasons.filter {
-            !($0.code == AgentReadiness.code && $0.affects == .evacuation && !$0.isPlanned
+            !($0.code == .readiness && $0.affects == .evacuation && !$0.isPlanned
                 && explained.contains($0.subject))
         }.map { StatusMessage($0.isPending == true ? .note : $0.isPlanned ? .warning : .critical, $0.message) }
         let silent: [String] = status.alarmDetails.filter { $0.code == .peerSilent }.map(\.subject)

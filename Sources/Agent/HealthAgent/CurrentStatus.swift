@@ -10,7 +10,7 @@ struct CurrentStatus {
     /// short transition that follows most changes.
     private static let rounds: Int = 3
     private static let unconfirmed: ReadinessCheck = ReadinessCheck(
-        "cluster", .unknown, affects: .both, "the cluster did not answer in time",
+        .cluster, .unknown, affects: .both, "the cluster did not answer in time",
         remedy: "If that lasts, check systemctl status pacemaker forewarn-actuator.")
 
     let loop: AgentRuntime

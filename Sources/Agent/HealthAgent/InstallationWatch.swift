@@ -12,8 +12,7 @@ struct InstallationWatch {
         case reached
     }
 
-    /// The codes of docs/reference/probe-protocol.md.
-    private static let missingCodes: [String?] = ["no-device", "permission", "configuration"]
+    private static let missingCauses: [ProbeOutcome.Cause?] = [.noDevice, .permission, .configuration]
 
     /// nil: the files are taken to be complete.
     var files: Installation?
@@ -22,7 +21,7 @@ struct InstallationWatch {
 
     mutating func received(_ report: ProbeReport) {
         guard report.probe == "bmc", bmc != .reached else { return }
-        let isMissing: Bool = report.outcome.status == .failed && Self.missingCodes.contains(report.outcome.code)
+        let isMissing: Bool = report.outcome.status == .failed && Self.missingCauses.contains(report.outcome.cause)
         bmc =
             isMissing
             ? .missing(Printable.clean(report.outcome.message ?? "The BMC cannot be opened", limit: 400)) : .reached

@@ -182,7 +182,7 @@ extension JSONValue {
         return elements.compactMap { element in
             guard let question = element["question"]?.string else { return nil }
             return GateDocument(
-                question: question,
+                name: question,
                 verdict: GateDocument.Verdict(rawValue: element["verdict"]?.string ?? "") ?? .unknown,
                 evidence: element["evidence"]?.string ?? "",
                 ageMilliseconds: element["age_ms"]?.whole.map(Int64.init))

@@ -51,9 +51,9 @@ struct StatusBuilder {
     private func pacingEnd(_ status: StatusDocument) -> Int64? {
         let closed: [GateDocument] = (status.readiness?[localNode] ?? []).filter { $0.verdict != .yes }
         guard (status.recovering ?? []).allSatisfy({ $0 == localNode }),
-            !closed.contains(where: { $0.question == GateQuestion.budget.rawValue })
+            !closed.contains(where: { $0.question == .budget })
         else { return nil }
-        var waits: [Duration] = closed.filter { $0.question == GateQuestion.moveInterval.rawValue }.map {
+        var waits: [Duration] = closed.filter { $0.question == .moveInterval }.map {
             machine.settings.decision.moveInterval - .milliseconds($0.ageMilliseconds ?? 0)
         }
         if status.recovering != nil {
@@ -227,7 +227,7 @@ struct StatusBuilder {
 extension GateDocument {
     init(_ answer: GateAnswer) {
         self.init(
-            question: answer.question.rawValue, verdict: Verdict(answer.verdict), evidence: answer.evidence,
+            name: answer.question.rawValue, verdict: Verdict(answer.verdict), evidence: answer.evidence,
             ageMilliseconds: answer.ageMilliseconds)
     }
 }

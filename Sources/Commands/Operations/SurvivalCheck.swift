@@ -38,29 +38,40 @@ struct SurvivalCheck {
         watchdogs = SBDSettings.watchdogs()
     }
 
-    var allRows: [Diagnosis] { rows(for: fencing.nodes) }
+    var allRows: [Diagnosis] { disabledFencing + deviceRows }
 
-    func rows(for node: String) -> [Diagnosis] { rows(for: [node]) }
+    /// The devices, delays and timeouts.
+    var deviceRows: [Diagnosis] { rows(for: fencing.nodes, timeouts: timeouts) }
 
-    private func rows(for nodes: [String]) -> [Diagnosis] {
-        let (unfenceable, timeouts): ([String], [Diagnosis]) = (unfenceable, TimeoutCheck(fencing: fencing).diagnoses())
+    /// For setup, which works out the timeouts after all its other changes.
+    var deviceRowsWithoutTimeouts: [Diagnosis] { rows(for: fencing.nodes, timeouts: []) }
+
+    func rows(for node: String) -> [Diagnosis] { disabledFencing + rows(for: [node], timeouts: timeouts) }
+
+    /// Doctor shows the daemon's alarm instead.
+    var disabledFencing: [Diagnosis] {
+        guard !fencing.isEnabled else { return [] }
+        let enabled: String = FencingOption.enabled.name(in: cib.options)
+        return [
+            Diagnosis(
+                .fail, .fencingDisabled, "", "No node can be fenced: \(enabled) is false.",
+                set: [ClusterSetting(.option, enabled, "true")])
+        ]
+    }
+
+    private var timeouts: [Diagnosis] { TimeoutCheck(fencing: fencing).diagnoses() }
+
+    private func rows(for nodes: [String], timeouts: [Diagnosis]) -> [Diagnosis] {
         let missing: [Diagnosis] = unfenceable.map(missingDevice)
         return nodes.flatMap { rows(for: $0, missing: missing, timeouts: timeouts) }.removingDuplicates
     }
 
     private func rows(for node: String, missing: [Diagnosis], timeouts: [Diagnosis]) -> [Diagnosis] {
         var rows: [Diagnosis] = []
-        if !fencing.isEnabled {
-            let enabled: String = FencingOption.enabled.name(in: cib.options)
-            rows.append(
-                Diagnosis(
-                    .fail, "fencing-disabled", "", "No node can be fenced: \(enabled) is false.",
-                    set: [ClusterSetting(.option, enabled, "true")]))
-        }
         let own: [ConfiguredDevice] = fencing.usableLevels(for: node).joined().compactMap(\.device)
         rows += own.filter { !$0.testSettings.isEmpty }.map {
             Diagnosis(
-                .warn, "fence-test", $0.id,
+                .warn, .fenceTest, $0.id,
                 "The periodic test of \($0.id) can miss a failure: pcmk_list_action is not monitor.",
                 set: $0.testSettings)
         }
@@ -81,7 +92,7 @@ struct SurvivalCheck {
         }
         rows += own.filter { $0.type == "fence_forewarn" && $0.pin == nil }.map {
             Diagnosis(
-                .warn, "enrolment", $0.id,
+                .warn, .enrolment, $0.id,
                 "\($0.id) accepts any BMC at its address, so it could power off another server instead of \(node).",
                 run: ["forewarn setup   # on \(cib.everyNode)"])
         }
@@ -109,7 +120,7 @@ struct SurvivalCheck {
         guard alarm.subject == FencingOption.action.name(in: cib.options) else { return Diagnosis(alarm) }
         return withTimeouts(
             Diagnosis(
-                .warn, alarm.code.rawValue, alarm.subject, alarm.cause, affects: .evacuation, set: powerOffSettings))
+                .warn, CheckCode(alarm.code), alarm.subject, alarm.cause, affects: .evacuation, set: powerOffSettings))
     }
 
     /// Advice that lengthens fencing must not make it time out, so the timeouts that it needs come first.
@@ -135,7 +146,7 @@ struct SurvivalCheck {
         }
         let reasons: String = refused.map { " \($0.id) does not count: \($0.refusal ?? "")." }.joined()
         return Diagnosis(
-            .fail, "fence-device", node,
+            .fail, .fenceDevice, node,
             "\(node) has no enabled fence device that can isolate it. If it crashes, its services start nowhere."
                 + reasons
                 + (strangers.isEmpty
@@ -150,7 +161,7 @@ struct SurvivalCheck {
     private func pitfalls(for node: String, among own: [ConfiguredDevice]) -> [Diagnosis] {
         var rows: [Diagnosis] = own.filter { $0.kind == .storage && !$0.needsUnfencing }.map {
             Diagnosis(
-                .warn, "unfencing", $0.id,
+                .warn, .unfencing, $0.id,
                 "\($0.id) lacks provides=unfencing, so a node may start services before it has access to the disks again. "
                     + "Setting it can restart the services, so choose a quiet time.",
                 run: [ClusterSetting(.meta(of: $0.id), "provides", "unfencing").command])
@@ -159,7 +170,7 @@ struct SurvivalCheck {
         if strips.count > 1, fencing.attempts(on: node).first?.level == nil {
             rows.append(
                 Diagnosis(
-                    .warn, "fence-device", node,
+                    .warn, .fenceDevice, node,
                     "Pacemaker uses only one of \(strips.listed) to fence \(node). If they feed different power supplies, the node keeps "
                         + "running while it counts as fenced. Put them into one fencing level."))
         }
@@ -179,10 +190,10 @@ struct SurvivalCheck {
             Set(level.compactMap(\.device).filter { $0.kind == .bmc }.map { means(to: node, by: $0) })
         }
         if controllers.contains(where: { way in controllers.contains { $0.isDisjoint(with: way) } }) {
-            return Diagnosis(.ok, "second-level", node, "\(node) can be fenced without its BMC.")
+            return Diagnosis(.ok, .secondLevel, node, "\(node) can be fenced without its BMC.")
         }
         return Diagnosis(
-            .warn, "second-level", if: node,
+            .warn, .secondLevel, if: node,
             "loses its power, its BMC cannot confirm that it is off, and its services start nowhere. Add a "
                 + "switched PDU or sbd as a second fencing level.",
             run: ["forewarn setup --help   # see --outlet and --sbd"])

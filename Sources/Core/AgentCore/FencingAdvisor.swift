@@ -51,7 +51,7 @@ package struct FencingAdvisor: Sendable {
     private static func couldServe(_ view: ClusterView) -> Bool {
         guard let local = view.serving.first(where: { $0.name == view.localNode }) else { return false }
         let isRefused: Bool = (view.faults ?? []).contains {
-            $0.code == "crash" && $0.affects == .both && $0.subject != view.localNode
+            $0.code == .crash && $0.affects == .both && $0.subject != view.localNode
         }
         return !isRefused && !local.maintenance && local.transientHealth.level?.isEvacuation != true
             && !local.permanentHealth.isMark

@@ -73,6 +73,14 @@ package struct ProbeOutcome: Codable, Equatable, Sendable {
     }
 
     package static let complete = ProbeOutcome(status: .complete)
+
+    /// The codes of docs/reference/probe-protocol.md that the daemon acts on.
+    package enum Cause: String {
+        case noDevice = "no-device"
+        case permission, configuration
+    }
+
+    package var cause: Cause? { code.flatMap(Cause.init) }
 }
 
 /// One observation. Each sense adds its own case.

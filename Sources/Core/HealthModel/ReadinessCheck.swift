@@ -19,8 +19,7 @@ package struct ReadinessCheck: Codable, Equatable, Sendable {
         package func includes(_ other: Effect) -> Bool { self == .both || self == other }
     }
 
-    /// A doctor check ID from docs/reference/setup.md, or the code of an alarm.
-    package var code: String
+    package var code: CheckCode
     /// A node, resource or device; empty for the cluster.
     package var subject: String
     package var verdict: Verdict
@@ -38,7 +37,7 @@ package struct ReadinessCheck: Codable, Equatable, Sendable {
 
     /// - Parameter detail: follows the summary after a colon.
     package init(
-        _ code: String, subject: String = "", _ verdict: Verdict = .failed, affects: Effect, isPlanned: Bool = false,
+        _ code: CheckCode, subject: String = "", _ verdict: Verdict = .failed, affects: Effect, isPlanned: Bool = false,
         _ summary: String, detail: String? = nil, remedy: String = "", commands: [String] = []
     ) {
         self.code = code
@@ -56,7 +55,7 @@ package struct ReadinessCheck: Codable, Equatable, Sendable {
     /// A critical alarm.
     package init(_ alarm: Alarm) {
         self.init(
-            alarm.code.rawValue, subject: alarm.subject, affects: alarm.affects ?? .evacuation,
+            CheckCode(alarm.code), subject: alarm.subject, affects: alarm.affects ?? .evacuation,
             "a critical alarm is active")
         cause = alarm.message
     }

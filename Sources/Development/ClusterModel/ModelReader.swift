@@ -56,7 +56,7 @@ struct ModelReader {
             \.0.id)
         guard !lost.isEmpty else { return nil }
         return ReadinessCheck(
-            "crash", subject: node, affects: .both, "\(lost.listed) cannot fail over from \(node)",
+            .crash, subject: node, affects: .both, "\(lost.listed) cannot fail over from \(node)",
             remedy: ReadinessCheck.seeDoctor)
     }
 

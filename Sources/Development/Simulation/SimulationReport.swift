@@ -1,3 +1,4 @@
+internal import HealthModel
 internal import HealthPolicy
 
 /// What a run of many seeds exercised, and what it broke.

@@ -31,7 +31,7 @@ import Testing
             reader = ClusterReader(runner: runner, now: Fixture.clock.now, hasQuorumDevice: { false }, crashes: watch)
         }
 
-        func faults(_ code: String = "crash") async throws -> [String] {
+        func faults(_ code: CheckCode = .crash) async throws -> [String] {
             try await (reader.observe().faults ?? []).filter { $0.code == code }.map(\.cause)
         }
 
@@ -57,7 +57,7 @@ import Testing
         #expect(try await stage.checkedFaults().first?.contains("bans it from b. If that is intended") == true)
         try await stage.runner.cluster.settle("--node-fail a")
         #expect(
-            try await stage.faults("resource") == ["svc is not running: the constraint location-svc bans it from b."])
+            try await stage.faults(.resource) == ["svc is not running: the constraint location-svc bans it from b."])
     }
 
     @Test func whatOnlyASimulationShowsChangesTheRevision() async throws {

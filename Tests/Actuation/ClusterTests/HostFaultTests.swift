@@ -1,4 +1,5 @@
 import HealthModel
+import HealthTestKit
 import Testing
 
 @testable import Cluster

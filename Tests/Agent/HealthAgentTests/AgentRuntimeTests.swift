@@ -170,7 +170,7 @@ import Testing
         let status = await stage.loop.status()
         #expect(status.peer.first?.freshness == .malformed)
         #expect(status.peer.first?.health == .unknown)
-        #expect(status.decision.gate.contains { $0.question == "peer-agent-fresh" && $0.verdict == .unknown })
+        #expect(status.decision.gate.contains { $0.question == .peerAgentFresh && $0.verdict == .unknown })
         #expect(status.alarms.count == 1)
     }
 

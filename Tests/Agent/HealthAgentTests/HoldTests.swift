@@ -48,7 +48,7 @@ import Testing
         #expect(!moved(stage))
         let status = await stage.loop.status()
         #expect(status.hold?.owner == "eve")
-        #expect(status.decision.gate.first { $0.question == "no-hold" }?.verdict == .no)
+        #expect(status.decision.gate.first { $0.question == .noHold }?.verdict == .no)
         #expect(
             status.alarms.contains { $0.contains("eve holds this node") }, "a sick node that may not move is an alarm")
         let text = StatusText.lines(status).joined(separator: "\n")
@@ -85,7 +85,7 @@ import Testing
         #expect(!moved(stage))
         let status = await stage.loop.status()
         #expect(
-            status.decision.gate.first { $0.question == "no-hold" }?.evidence.contains("an operator holds b") == true)
+            status.decision.gate.first { $0.question == .noHold }?.evidence.contains("an operator holds b") == true)
         #expect(status.peer.first?.held == true)
         stage.cluster.change { $0.peer?.hold = nil }
         await stage.pass(.seconds(10))

@@ -166,7 +166,7 @@ import Testing
         await stage.pass(.seconds(20))
         #expect(await stage.alarms.isEmpty)
         let decision = await stage.loop.status().decision
-        #expect(decision.gate.contains { $0.question == "no-transition" && $0.verdict != .yes })
+        #expect(decision.gate.contains { $0.question == .noTransition && $0.verdict != .yes })
         #expect(decision.reason.contains("asks to be powered off"))
         await stage.pass(.seconds(20))
         #expect(await stage.alarms.contains { $0.contains("no-transition") })

@@ -160,9 +160,9 @@ import Testing
         let stage = await resting(mode: .shadow)
         stage.judge.say(.red, [Judge.heat()])
         for _ in 0..<3 { _ = await beat(stage) }
-        #expect(await stage.loop.status().decision.gate.first { $0.question == "no-hold" }?.verdict == .yes)
+        #expect(await stage.loop.status().decision.gate.first { $0.question == .noHold }?.verdict == .yes)
         await stage.loop.command(.hold, OperatorRequest(node: OperatorRequest.thisNode), owner: "eve") { _ in }
         _ = await beat(stage)
-        #expect(await stage.loop.status().decision.gate.first { $0.question == "no-hold" }?.verdict == .no)
+        #expect(await stage.loop.status().decision.gate.first { $0.question == .noHold }?.verdict == .no)
     }
 }

@@ -53,7 +53,7 @@ extension World {
         let emit: ProgressSink = { line in
             guard line.event != .progress else { return }
             let gate = (line.gate ?? []).filter { $0.verdict != .yes }
-                .map { "\n\($0.verdict.rawValue): \($0.question): \($0.evidence)" }.joined()
+                .map { "\n\($0.verdict.rawValue): \($0.name): \($0.evidence)" }.joined()
             transcript.say(node, "\(verb) \(line.event.rawValue): \(line.message)\(gate)")
         }
         if let verb = OperatorVerb(rawValue: verb) { change(node) { $0.command(verb, request, emit) } }

@@ -83,7 +83,7 @@ extension World {
         case "gate":
             // gate QUESTION VERDICT [words of the evidence]
             guard words.count >= 3 else { throw fail("gate QUESTION VERDICT") }
-            guard let answer = status.decision.gate.first(where: { $0.question == words[1] }) else {
+            guard let answer = status.decision.gate.first(where: { $0.name == words[1] }) else {
                 return "it was not asked; the decision is: \(status.decision.reason)"
             }
             let evidence = words.dropFirst(3).joined(separator: " ")

@@ -38,7 +38,7 @@ func resource(_ id: String) -> ResourceDocument {
 }
 
 func check(_ question: String, _ verdict: GateDocument.Verdict) -> GateDocument {
-    GateDocument(question: question, verdict: verdict, evidence: "evidence", ageMilliseconds: nil)
+    GateDocument(name: question, verdict: verdict, evidence: "evidence", ageMilliseconds: nil)
 }
 
 func alarm(_ severity: Alarm.Severity, _ message: String = "Something is wrong.") -> Alarm {

@@ -1,3 +1,5 @@
+import HealthModel
+import HealthTestKit
 import LinuxAccess
 import Testing
 

@@ -1,6 +1,7 @@
 import AgentAPI
 import Cluster
 import HealthModel
+import HealthTestKit
 import PowerControl
 import Testing
 

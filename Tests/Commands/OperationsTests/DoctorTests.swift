@@ -3,6 +3,7 @@ import AgentConfiguration
 import Cluster
 import FoundationEssentials
 import HealthModel
+import HealthTestKit
 import LinuxAccess
 import TerminalText
 import Testing

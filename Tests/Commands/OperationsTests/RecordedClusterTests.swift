@@ -1,6 +1,7 @@
 import AgentAPI
 import Cluster
 import FoundationEssentials
+import HealthModel
 import HealthTestKit
 import LinuxAccess
 import TerminalText

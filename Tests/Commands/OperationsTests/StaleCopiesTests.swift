@@ -1,3 +1,4 @@
+import HealthModel
 import LinuxAccess
 import Testing
 

@@ -1,4 +1,6 @@
 import Cluster
+import HealthModel
+import HealthTestKit
 import LinuxAccess
 import Testing
 

@@ -6,7 +6,7 @@ import Testing
 
 /// Outages and losses of protection, at the shipped timings.
 @Suite struct ProtectionNoticeTests {
-    private let ban = ReadinessCheck("crash", subject: "a", affects: .both, "app cannot fail over from a")
+    private let ban = ReadinessCheck(.crash, subject: "a", affects: .both, "app cannot fail over from a")
 
     private func protectedPair() throws -> Stage {
         var stage = try Stage()

@@ -10,7 +10,7 @@ import Testing
         cluster: ClusterDocument(unreachable: "down"), fencing: [],
         decision: DecisionDocument(
             step: "wait", reason: "", wanted: .observe, held: .observe, causes: [],
-            gate: [GateDocument(question: "quorate", verdict: .unknown, evidence: "", ageMilliseconds: nil)],
+            gate: [GateDocument(name: "quorate", verdict: .unknown, evidence: "", ageMilliseconds: nil)],
             ageMilliseconds: 0, recheckMilliseconds: nil, underWay: nil), alarms: ["one", "two"])
 
     func text(_ entries: SensorsDocument.Entry...) -> String {

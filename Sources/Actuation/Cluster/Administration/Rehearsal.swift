@@ -90,7 +90,9 @@ package struct Rehearsal: PlacementChange, Sendable {
     }
 
     /// The cluster before the event, as the daemon on `node` would see it, but without the agents' status messages.
-    package func view(from node: String, hasQuorumDevice: Bool = false) throws(ClusterError) -> ClusterView {
+    package func view(from node: String, hasQuorumDevice: Bool = false, checksFencingTimes: Bool = true)
+        throws(ClusterError) -> ClusterView
+    {
         func flag(_ value: String?, or standard: String) -> String { "\(PacemakerBoolean.holds(value ?? standard))" }
         // crm_simulate prints nodes and resources as crm_mon does, but no summary.
         let dc = XMLTree("current_dc", ["present": "true", "with_quorum": flag(cib.tree["have-quorum"], or: "false")])
@@ -105,7 +107,8 @@ package struct Rehearsal: PlacementChange, Sendable {
         let sections = status.children + [XMLTree("summary", [:], [dc, options]), XMLTree(name: "nodes")]
         var view = ClusterView(
             cib: cib, monitor: try MonitorReading(XMLTree(name: "", children: sections)), statements: [:], local: node,
-            observedAt: MonotonicClock.now(), wallTime: Date(), hasQuorumDevice: hasQuorumDevice)
+            observedAt: MonotonicClock.now(), wallTime: Date(), hasQuorumDevice: hasQuorumDevice,
+            checksFencingTimes: checksFencingTimes)
         view.guests = GuestLayout(cib: cib, view: view)?.guests.map(\.view)
         return view
     }

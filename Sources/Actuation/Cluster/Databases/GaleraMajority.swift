@@ -19,7 +19,7 @@ struct GaleraMajority {
             }
             let command: String? = (others.first { !$0.online || $0.standby } ?? others.first).map { start(id, on: $0) }
             return ReadinessCheck(
-                "replication", subject: id, affects: .crashRecovery, isPlanned: isDrained,
+                .replication, subject: id, affects: .crashRecovery, isPlanned: isDrained,
                 "a crash of \(members[0]) or \(members[1]) would stop \(id)",
                 detail: "Galera needs a majority of its members, and only those two are running",
                 remedy: command.map { "To start a third, run \($0)." }

@@ -28,7 +28,7 @@ struct SuccessionFaults {
             : ("forewarn rejoin on \(awaited)", "forewarn rejoin   # on \(awaited.shellWord)")
         let other: String? = (running + view.nodes.filter(\.online).map(\.name)).first { $0 != awaited }
         return ReadinessCheck(
-            "resource", subject: record.clone, affects: .both, "\(record.resource) has no primary",
+            .resource, subject: record.clone, affects: .both, "\(record.resource) has no primary",
             detail: other.map { "the copy on \($0) \(succession.loss(on: $0, comparedTo: awaited))" }
                 ?? "\(awaited) has the most complete copy",
             remedy: "Run \(step)."
@@ -49,7 +49,7 @@ struct SuccessionFaults {
             ? "has commits that the primary lacks"
             : isLasting ? "has failed to start" : "does not follow the primary, and would not be promoted"
         return ReadinessCheck(
-            "replication", subject: record.clone, affects: .both, "\(record.resource) cannot fail over from \(primary)",
+            .replication, subject: record.clone, affects: .both, "\(record.resource) cannot fail over from \(primary)",
             detail: "the copy on \(node) \(state)",
             remedy: "\(isLasting ? "Run" : "If that lasts, check replication, and run") forewarn rejoin on \(node).",
             commands: ["forewarn rejoin   # on \(node.shellWord)"])

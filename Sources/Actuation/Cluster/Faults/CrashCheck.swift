@@ -12,8 +12,6 @@ struct CrashCheck: Sendable {
         let constraints: [ConstraintView]
     }
 
-    static let code: String = "crash"
-
     let cib: CIBReading
     let view: ClusterView
 
@@ -61,7 +59,7 @@ struct CrashCheck: Sendable {
             let (cause, commands): (String, [String]) = loss.causes(of: lost, without: node, after: result.after)
             found.append(
                 ReadinessCheck(
-                    Self.code, subject: node, affects: .both,
+                    .crash, subject: node, affects: .both,
                     isElsewhere
                         ? "a crash of \(node) would stop \(lost.listed)"
                         : "\(lost.listed) cannot fail over from \(node)",
@@ -84,7 +82,7 @@ struct CrashCheck: Sendable {
         let held: [String] = loss.staying(on: node, in: preview).filter { !loss.isExpendable($0) }
         guard !stopped.isEmpty || !held.isEmpty else { return nil }
         return ReadinessCheck(
-            Self.code, subject: node, affects: .evacuation, "\(node) cannot be evacuated",
+            .crash, subject: node, affects: .evacuation, "\(node) cannot be evacuated",
             detail: "that would also stop a resource that need not fail over, and an evacuation stops nothing",
             remedy: ReadinessCheck.seeDoctor)
     }

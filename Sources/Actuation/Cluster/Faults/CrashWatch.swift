@@ -9,7 +9,7 @@ package actor CrashWatch {
     private static let longestPause: Duration = .seconds(30)
     private static let retryPause: Duration = .seconds(60)
     private static let unchecked: ReadinessCheck = ReadinessCheck(
-        CrashCheck.code, .unknown, affects: .crashRecovery, "crash recovery has not been checked yet",
+        .crash, .unknown, affects: .crashRecovery, "crash recovery has not been checked yet",
         remedy: "The actuator has just started, and checks it once Pacemaker is idle.")
 
     private let runner: any CommandRunner
@@ -52,7 +52,7 @@ package actor CrashWatch {
     /// not during a live migration, when Pacemaker counts the guest on two nodes.
     func observe(_ view: ClusterView, _ cib: CIBReading) -> [ReadinessCheck] {
         let all: [ReadinessCheck] = view.faults ?? []
-        evident = all.filter { $0.code == CrashCheck.code }
+        evident = all.filter { $0.code == .crash }
         due = nil
         busySince = view.transition == .active ? busySince ?? clock.now() : nil
         let isOverdue: Bool = busySince.map { $0.age(at: clock.now()) >= Self.longestPause } ?? false
@@ -66,7 +66,7 @@ package actor CrashWatch {
                 wakeUps.continuation.yield()
             }
         }
-        return all.filter { $0.code != CrashCheck.code } + faults
+        return all.filter { $0.code != .crash } + faults
     }
 
     /// Checks what is due without the pause, because somebody may be about to rely on the result. Checks that fail, or
@@ -116,7 +116,7 @@ package actor CrashWatch {
             hasFailed = true
         } catch {
             let failure: ReadinessCheck = ReadinessCheck(
-                CrashCheck.code, .unknown, affects: .crashRecovery, "a crash cannot be simulated",
+                .crash, .unknown, affects: .crashRecovery, "a crash cannot be simulated",
                 detail: error.message,
                 remedy: ReadinessCheck.seeDoctor)
             (result, pause) = ((nil, [failure]), Self.retryPause)

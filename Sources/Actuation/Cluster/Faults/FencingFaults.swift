@@ -5,12 +5,13 @@ struct FencingFaults {
     let cib: CIBReading
     let fencing: FencingConfiguration
 
-    var all: [ReadinessCheck] { fencing.isEnabled ? fencing.nodes.compactMap(timeout) + split + remoteNodes : [] }
+    var times: [ReadinessCheck] { fencing.isEnabled ? fencing.nodes.compactMap(timeout) + split : [] }
+    var devices: [ReadinessCheck] { fencing.isEnabled ? remoteNodes : [] }
 
     private func timeout(of node: String) -> ReadinessCheck? {
         guard let first = FencingTimeLimit.expired(for: node, in: fencing) else { return nil }
         return ReadinessCheck(
-            "fence-timeout", subject: node, affects: .crashRecovery, "fencing of \(node) would time out",
+            .fenceTimeout, subject: node, affects: .crashRecovery, "fencing of \(node) would time out",
             detail: "\(first.device.id) needs at least \(first.describe(first.shortestRun))",
             remedy: ReadinessCheck.seeDoctor)
     }
@@ -20,7 +21,7 @@ struct FencingFaults {
         else { return [] }
         return [
             ReadinessCheck(
-                "fencing-delays", affects: .crashRecovery, "a network split could power off both nodes",
+                .fencingDelays, affects: .crashRecovery, "a network split could power off both nodes",
                 detail: "their fencing delays are too close together", remedy: ReadinessCheck.seeDoctor)
         ]
     }
@@ -34,7 +35,7 @@ struct FencingFaults {
                 fencing.usableLevels(for: node).isEmpty
             else { return nil }
             return ReadinessCheck(
-                "fence-device", subject: node, affects: .crashRecovery, "the remote node \(node) has no fence device",
+                .fenceDevice, subject: node, affects: .crashRecovery, "the remote node \(node) has no fence device",
                 detail: "if it crashes, its services start nowhere",
                 remedy: "Create a device with pcmk_host_list=\(node).")
         }

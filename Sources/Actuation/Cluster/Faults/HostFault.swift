@@ -1,15 +1,20 @@
-internal import HealthModel
+package import HealthModel
 
 /// A fault that only root on one node can find. `forewarn check-host` publishes these as a transient node attribute.
 package struct HostFault: Equatable, Sendable {
     package static let attribute: String = "forewarn-host-faults"
 
-    /// The IDs of doctor's checks.
-    private enum Kind: String {
-        case login = "migration-login"
-        case asynchronous = "drbd-protocol"
-        case definition = "guest-definition"
-        case unfenced = "drbd-fencing"
+    private enum Kind: CaseIterable {
+        case login, asynchronous, definition, unfenced
+
+        var code: CheckCode {
+            switch self {
+            case .login: .migrationLogin
+            case .asynchronous: .drbdProtocol
+            case .definition: .guestDefinition
+            case .unfenced: .drbdFencing
+            }
+        }
     }
 
     private let kind: Kind
@@ -17,14 +22,15 @@ package struct HostFault: Equatable, Sendable {
     private let subject: String
 
     /// nil for a check that is not published.
-    package init?(check: String, subject: String) {
-        guard let kind: Kind = Kind(rawValue: check), PlainWord.holds(subject, limit: 255) else { return nil }
+    package init?(check: CheckCode, subject: String) {
+        guard let kind: Kind = Kind.allCases.first(where: { $0.code == check }), PlainWord.holds(subject, limit: 255)
+        else { return nil }
         (self.kind, self.subject) = (kind, subject)
     }
 
     /// The attribute's value.
     package static func text(of faults: [HostFault]) -> String {
-        Set(faults.map { "\($0.kind.rawValue):\($0.subject)" }).sorted().joined(separator: " ")
+        Set(faults.map { "\($0.kind.code):\($0.subject)" }).sorted().joined(separator: " ")
     }
 
     static func published(in cib: CIBReading, online nodes: [String]) -> [ReadinessCheck] {
@@ -33,7 +39,8 @@ package struct HostFault: Equatable, Sendable {
         let faults: [ReadinessCheck] = nodes.flatMap { node in
             (cib.transientAttributes(of: node)[attribute] ?? "").split(separator: " ").compactMap { word in
                 let parts: [String] = word.split(separator: ":", maxSplits: 1).map(String.init)
-                guard parts.count == 2, let fault: HostFault = HostFault(check: parts[0], subject: parts[1]),
+                guard parts.count == 2,
+                    let fault: HostFault = HostFault(check: CheckCode(rawValue: parts[0]), subject: parts[1]),
                     fault.kind != .login || nodes.contains(fault.subject),
                     fault.kind != .definition || guests.contains(fault.subject)
                 else { return nil }
@@ -52,7 +59,7 @@ package struct HostFault: Equatable, Sendable {
             case .unfenced: "DRBD resource \(subject) on \(node) has no working fencing"
             }
         return ReadinessCheck(
-            kind.rawValue, subject: "\(node)/\(subject)", affects: kind == .login ? .evacuation : .crashRecovery,
+            kind.code, subject: "\(node)/\(subject)", affects: kind == .login ? .evacuation : .crashRecovery,
             summary,
             remedy: "Run forewarn doctor on \(node), and forewarn check-host there after the repair.")
     }

@@ -42,7 +42,7 @@ struct LocalNeeds {
                     "rsc_colocation",
                     ["id": "\(unit)-on-\(other)", "score": "INFINITY", "rsc": unit, "with-rsc": other])
                 return ReadinessCheck(
-                    "ordering", subject: id, affects: .both, "\(id) may start on a node without its files",
+                    .ordering, subject: id, affects: .both, "\(id) may start on a node without its files",
                     detail: "it uses \(directory), and no colocation keeps it with \(provider)",
                     remedy: ReadinessCheck.seeDoctor, commands: [Self.creation(of: colocation)])
             }
@@ -78,7 +78,7 @@ struct LocalNeeds {
                 let order: XMLTree = XMLTree(
                     "rsc_order", ["id": "\(then)-after-\(first)", "first": first, "then": then])
                 return ReadinessCheck(
-                    "ordering", subject: id, affects: .both,
+                    .ordering, subject: id, affects: .both,
                     "\(id) may fail to start, or hang when its node is drained",
                     detail: "no order makes it start after \(provider) in \(first), and stop before it",
                     remedy: first == then ? "Put it after \(provider) in \(first)." : ReadinessCheck.seeDoctor,

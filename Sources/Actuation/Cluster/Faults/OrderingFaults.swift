@@ -49,7 +49,7 @@ struct OrderingFaults {
         }
         let event: String = isDRBD ? "the promotion of \(first)" : "the activation of \(provider)"
         return ReadinessCheck(
-            "ordering", subject: id, affects: .both, "\(id) may fail to start after a failover",
+            .ordering, subject: id, affects: .both, "\(id) may fail to start after a failover",
             detail: isOrdered
                 ? "no colocation keeps it with the promoted \(first)" : "no order makes it wait for \(event)",
             remedy: constraints.isEmpty ? "Put it after \(provider) in \(first)." : ReadinessCheck.seeDoctor,
@@ -80,7 +80,7 @@ struct OrderingFaults {
         let wanted: String =
             ConfiguredDevice.devices(in: cib.tree).contains(where: \.needsUnfencing) ? "unfencing" : "fencing"
         return ReadinessCheck(
-            "requires", subject: id, holdsData ? .failed : .degraded, affects: .crashRecovery,
+            .requires, subject: id, holdsData ? .failed : .degraded, affects: .crashRecovery,
             "\(id) could run on two nodes at once",
             detail: "with requires=\(requires) it starts before a lost node is fenced"
                 + (holdsData ? ", which can corrupt its data" : ""),

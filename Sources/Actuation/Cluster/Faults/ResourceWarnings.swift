@@ -22,7 +22,7 @@ package struct ResourceWarnings {
             + clones.compactMap { missingInterleave(of: $0, among: clones) } + pins
     }
 
-    private static func warning(_ code: String, _ subject: String, _ text: String, _ commands: [String])
+    private static func warning(_ code: CheckCode, _ subject: String, _ text: String, _ commands: [String])
         -> ReadinessCheck
     {
         ReadinessCheck(code, subject: subject, .degraded, affects: .both, text, commands: commands)
@@ -46,7 +46,7 @@ package struct ResourceWarnings {
             adding: [("interval", "\(interval)s"), ("timeout", "60s"), ("role", cib.promotedRole)], "promoted")
         return [
             Self.warning(
-                "monitor", id, "No monitor of \(id) has the promoted role, so a failed primary is not noticed",
+                .monitor, id, "No monitor of \(id) has the promoted role, so a failed primary is not noticed",
                 [command])
         ]
     }
@@ -63,7 +63,7 @@ package struct ResourceWarnings {
         if !PacemakerBoolean.holds(CIBReading.meta("notify", of: element) ?? cib.resourceDefault("notify")) {
             found.append(
                 Self.warning(
-                    "replication", id,
+                    .replication, id,
                     "\(clone) lacks notify=true, without which its agent can promote a replica that is behind",
                     [ClusterSetting(.meta(of: clone), "notify", "true").command]))
         }
@@ -73,7 +73,7 @@ package struct ResourceWarnings {
         if database["type"] == "mysql", isMeasured, !cib.primitives.contains(where: { $0["type"] == "relay-log" }) {
             found.append(
                 Self.warning(
-                    "replication", id,
+                    .replication, id,
                     "A replica of \(id) that stalls just before a move would be promoted without its last commits. Add ocf:forewarn:relay-log, "
                         + "as in /usr/share/forewarn/pacemaker/mariadb.xml", []))
         }
@@ -93,7 +93,7 @@ package struct ResourceWarnings {
         guard promoted == 1, instances > 1 else { return [] }
         return [
             Self.warning(
-                "replication", clone,
+                .replication, clone,
                 "Only one instance of \(id) may be promoted, so the database runs on one node and has no current copy",
                 [ClusterSetting(.meta(of: clone), "promoted-max", "\(instances)").command])
         ]
@@ -122,7 +122,7 @@ package struct ResourceWarnings {
             let isPlain: Bool = cib.section("constraints").contains { $0["id"] == tie.id && $0["with-rsc"] != nil }
             let change: XMLTree = XMLTree("rsc_colocation", ["id": tie.id, "with-rsc-role": cib.promotedRole])
             return Self.warning(
-                "ordering", tie.dependent,
+                .ordering, tie.dependent,
                 "\(tie.dependent) may run beside a replica of \(clone), because \(tie.id) does not name the promoted role",
                 isPlain ? ["cibadmin --modify --scope constraints --xml-text \(change.serialised.shellWord)"] : [])
         }
@@ -137,7 +137,7 @@ package struct ResourceWarnings {
             .filter { $0.isMandatory && !$0.isPromotion }.map { graph.outermost($0.id) }
         guard let first = earlier.first(where: { $0 != clone && clones.contains($0) }) else { return nil }
         return Self.warning(
-            "interleave", clone,
+            .interleave, clone,
             "\(clone) lacks interleave=true, so it restarts on every node, with all that depends on it, whenever \(first) starts on one",
             [ClusterSetting(.meta(of: clone), "interleave", "true").command])
     }
@@ -150,7 +150,7 @@ package struct ResourceWarnings {
                 seen.insert(pin.constraint).inserted
             else { return nil }
             return Self.warning(
-                "pinned", pin.constraint,
+                .pinned, pin.constraint,
                 "\(pin.constraint) pins \(graph.outermost(id)) to \(pin.node), so it does not fail over and is not evacuated",
                 [])
         }

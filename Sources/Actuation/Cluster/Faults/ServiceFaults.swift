@@ -38,7 +38,7 @@ struct ServiceFaults {
                 found.allSatisfy { $0.kind != .fault }
                 && drained.contains { causes.blockers(of: id, on: $0.name).isEmpty }
             return ReadinessCheck(
-                "resource", subject: id, affects: .both, isPlanned: isPlanned, "\(id) is not running",
+                .resource, subject: id, affects: .both, isPlanned: isPlanned, "\(id) is not running",
                 detail: found.prefix(5).map(\.text).joined(separator: "; "), remedy: ReadinessCheck.seeDoctor,
                 commands: found.flatMap(\.commands).removingDuplicates)
         }
@@ -53,14 +53,14 @@ struct ServiceFaults {
             let running: Set<String> = Set(instances.filter { !$0.nodes.isEmpty }.map(\.id))
             if let down = instances.first(where: { !$0.isWorkload && !running.contains($0.id) }) {
                 return ReadinessCheck(
-                    "resource", subject: down.id, affects: .both, "\(down.id) is not running",
+                    .resource, subject: down.id, affects: .both, "\(down.id) is not running",
                     remedy: "See crm_mon -1rf.")
             }
             guard !running.isEmpty, wantsPromotion(clone), graph.ticketed.isDisjoint(with: running),
                 !instances.contains(where: { ["Promoted", "Master", "Promoting"].contains($0.role) })
             else { return nil }
             return ReadinessCheck(
-                "resource", subject: id, affects: .both, "\(id) has no promoted instance", remedy: "See crm_mon -1rfA.")
+                .resource, subject: id, affects: .both, "\(id) has no promoted instance", remedy: "See crm_mon -1rfA.")
         }
     }
 
@@ -92,7 +92,7 @@ struct ServiceFaults {
                     let fault = found.joined().first(where: { $0.kind == .fault }) ?? found.joined().first
                 else { continue }
                 return ReadinessCheck(
-                    "crash", subject: node, affects: .both, "\(resource.id) cannot fail over from \(node)",
+                    .crash, subject: node, affects: .both, "\(resource.id) cannot fail over from \(node)",
                     detail: fault.text,
                     remedy: ReadinessCheck.seeDoctor, commands: fault.commands)
             }

@@ -35,7 +35,7 @@ package struct StopTimeouts: Sendable {
             else { return nil }
             let outcome: String = stop.value("on-fail") == "block" ? "blocks it" : "gets its node powered off"
             return ReadinessCheck(
-                "stop-timeout", subject: id, .degraded, affects: .evacuation,
+                .stopTimeout, subject: id, .degraded, affects: .evacuation,
                 "\(id) has \(ClusterTime.text(stop.timeout)) to stop, but its agent advises \(ClusterTime.text(advised)). "
                     + "A stop that takes longer \(outcome)",
                 commands: [stop.command(setting: [("timeout", ClusterTime.text(advised))], "timeout")])

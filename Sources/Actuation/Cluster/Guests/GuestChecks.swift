@@ -76,7 +76,7 @@ package struct GuestChecks: Equatable, Sendable {
         }
         .map(\.element.rawValue)
         return ReadinessCheck(
-            "guest-definition", subject: id, affects: .crashRecovery,
+            .guestDefinition, subject: id, affects: .crashRecovery,
             "the definitions of \(id) on \(first.key) and \(other.key) differ in \(sections.listed)",
             remedy:
                 "Run forewarn protect vm with the guest's name on its node. For a guest that you configured yourself, copy the right file, and run forewarn check-host on each node."

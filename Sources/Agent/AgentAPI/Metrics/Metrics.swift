@@ -41,7 +41,7 @@ package struct Metrics {
             [:],
             // The agent's own waits are short. The first crash check can be held up for as long as Pacemaker is busy.
             Double(
-                protection.reasons.count { !$0.isPlanned && ($0.isPending != true || $0.code != AgentReadiness.code) }))
+                protection.reasons.count { !$0.isPlanned && ($0.isPending != true || $0.code != .readiness) }))
         guard let outlook = protection.outlook else { return }
         out.add("crash_recovery_ready", "Services would fail over after a crash.", if: outlook.crashRecovery == .ready)
         out.add("evacuation_ready", "An unhealthy node would be evacuated.", if: outlook.evacuation == .ready)
@@ -119,7 +119,7 @@ package struct Metrics {
     private mutating func addGates(_ status: StatusDocument) {
         for answer in status.decision.gate + (status.readiness?[status.node] ?? []) {
             out.add(
-                "gate_answer", "Safety check before a move: 1 yes, 0 no, -1 unknown.", ["gate": answer.question],
+                "gate_answer", "Safety check before a move: 1 yes, 0 no, -1 unknown.", ["gate": answer.name],
                 answer.verdict == .yes ? 1 : answer.verdict == .no ? 0 : -1)
         }
     }

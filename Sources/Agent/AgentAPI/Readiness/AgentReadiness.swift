@@ -2,11 +2,9 @@ package import HealthModel
 
 /// Every readiness check of a running agent: those of the cluster, and those of health, holds, the gate and alarms.
 package struct AgentReadiness {
-    /// The code of the checks that only an agent can make.
-    package static let code: String = "readiness"
-
     private static let unread: ReadinessCheck = ReadinessCheck(
-        code, .unknown, affects: .both, "the cluster has not been read yet", remedy: "The daemon has just started.")
+        .readiness, .unknown, affects: .both, "the cluster has not been read yet",
+        remedy: "The daemon has just started.")
 
     private let status: StatusDocument
 
@@ -23,7 +21,7 @@ package struct AgentReadiness {
         }.map(ReadinessCheck.init)
         if status.hasLeft == true, !status.cluster.reachable {
             let left: ReadinessCheck = ReadinessCheck(
-                Self.code, subject: status.node, affects: .both, isPlanned: true,
+                .readiness, subject: status.node, affects: .both, isPlanned: true,
                 "\(status.node) has left the cluster for maintenance",
                 remedy: "Run forewarn rejoin when the work is done.")
             return [left] + alarms
@@ -31,7 +29,7 @@ package struct AgentReadiness {
         if status.cluster.isUnread == true { return [Self.unread] + alarms }
         guard status.cluster.reachable else {
             let unreachable: ReadinessCheck = ReadinessCheck(
-                Self.code, .unknown, affects: .both, "the cluster is unreachable",
+                .readiness, .unknown, affects: .both, "the cluster is unreachable",
                 remedy: "Check systemctl status pacemaker corosync forewarn-actuator.")
             return [unreachable] + alarms
         }
@@ -66,13 +64,13 @@ package struct AgentReadiness {
     /// Whether the answer is only outstanding, as after a restart. That is no protection, but no fault either.
     package func isPending(_ check: ReadinessCheck) -> Bool {
         check == Self.unread || check == awaited(check.subject)
-            || check.code == "crash" && check.verdict == .unknown && !check.refersToDoctor
+            || check.code == .crash && check.verdict == .unknown && !check.refersToDoctor
     }
 
     /// Whether the check only repeats an alarm, or the health or absence of a node.
     package func isReportedElsewhere(_ check: ReadinessCheck) -> Bool {
-        status.alarmDetails.contains { $0.code.rawValue == check.code } || check == health(of: check.subject)
-            || check.code == "node" && !check.isPlanned
+        status.alarmDetails.contains { CheckCode($0.code) == check.code } || check == health(of: check.subject)
+            || check.code == .node && !check.isPlanned
     }
 
     /// Nodes that can take no workload, while enough others can.
@@ -109,7 +107,7 @@ package struct AgentReadiness {
     private func awaited(_ name: String) -> ReadinessCheck? {
         guard status.peer.contains(where: { $0.node == name && $0.isAwaited == true }) else { return nil }
         return ReadinessCheck(
-            Self.code, subject: name, .unknown, affects: .evacuation, "waiting for a heartbeat of \(name)",
+            .readiness, subject: name, .unknown, affects: .evacuation, "waiting for a heartbeat of \(name)",
             remedy: "That is normal after a restart, and takes at most peer_time_to_live.")
     }
 
@@ -167,12 +165,12 @@ package struct AgentReadiness {
 
     private func gate(of name: String) -> ReadinessCheck? {
         let closed: [GateDocument] = (status.readiness?[name] ?? []).filter {
-            $0.verdict != .yes && $0.question != "fence-path-proved"
+            $0.verdict != .yes && $0.question != .fencePathProved
         }
         // After a crash, a replica that is behind is not promoted, or loses what it lacks.
-        let stale: GateDocument? = closed.first { $0.question == "replica-in-sync" && $0.verdict == .no }
+        let stale: GateDocument? = closed.first { $0.question == .replicaInSync && $0.verdict == .no }
         guard !status.workload(on: name).isEmpty, let answer = stale ?? closed.first else { return nil }
-        guard ["move-interval", "budget"].contains(answer.question) else {
+        guard [.moveInterval, .budget].contains(answer.question) else {
             var check: ReadinessCheck = obstacle(
                 name, "\(name) cannot be evacuated", detail: answer.evidence, ReadinessCheck.seeDoctor)
             if stale != nil { check.affects = .both }
@@ -188,7 +186,7 @@ package struct AgentReadiness {
         _ node: String, _ summary: String, detail: String? = nil, _ remedy: String, isPlanned: Bool = false
     ) -> ReadinessCheck {
         ReadinessCheck(
-            Self.code, subject: node, affects: .evacuation, isPlanned: isPlanned, summary, detail: detail,
+            .readiness, subject: node, affects: .evacuation, isPlanned: isPlanned, summary, detail: detail,
             remedy: remedy)
     }
 }

@@ -19,19 +19,19 @@ package struct ClusterReadiness {
         if !cluster.quorate {
             found.append(
                 ReadinessCheck(
-                    "cluster", affects: .both, "the cluster has no quorum", remedy: "Check corosync-quorumtool -s.",
+                    .cluster, affects: .both, "the cluster has no quorum", remedy: "Check corosync-quorumtool -s.",
                     commands: ["corosync-quorumtool -s"]))
         }
         if cluster.nodes.count < 2 {
             found.append(
                 ReadinessCheck(
-                    "cluster", affects: .both, "the cluster has no second node", remedy: "Add one.",
+                    .cluster, affects: .both, "the cluster has no second node", remedy: "Add one.",
                     commands: ["forewarn setup"]))
         }
         if cluster.maintenance {
             found.append(
                 ReadinessCheck(
-                    "cluster", affects: .both, isPlanned: true, "the cluster is in maintenance mode",
+                    .cluster, affects: .both, isPlanned: true, "the cluster is in maintenance mode",
                     remedy: "Pacemaker moves nothing.",
                     commands: ["maintenance-mode", "stop-all-resources"].map {
                         "crm_attribute --name \($0) --update false"
@@ -52,7 +52,7 @@ package struct ClusterReadiness {
             _ state: String, detail: String? = nil, _ remedy: String, _ command: String, isPlanned: Bool = false
         ) -> ReadinessCheck {
             ReadinessCheck(
-                "node", subject: name, isSpare && !endangersQuorum ? .degraded : .failed,
+                .node, subject: name, isSpare && !endangersQuorum ? .degraded : .failed,
                 affects: isSpare ? .crashRecovery : .both,
                 isPlanned: isPlanned, "\(name) is \(state)",
                 detail: isSpare && endangersQuorum ? "losing another node would cost the quorum" : detail,
@@ -121,15 +121,15 @@ package struct ClusterReadiness {
             let blocksRecovery: Bool = result.state != .unverified
             switch result.state {
             case .verified where unproved.isEmpty:
-                return ReadinessCheck("fencing", subject: name, .passed, affects: .both, "\(name) can be fenced")
+                return ReadinessCheck(.fencing, subject: name, .passed, affects: .both, "\(name) can be fenced")
             case .verified:
                 return ReadinessCheck(
-                    "fencing", subject: name, .degraded, affects: .both,
+                    .fencing, subject: name, .degraded, affects: .both,
                     "\(name) can be fenced, but not by every device",
                     detail: unproved.map(\.evidence).joined(separator: " "), commands: repairs)
             case .unverified, .failing, .impossible:
                 return ReadinessCheck(
-                    "fencing", subject: name, affects: blocksRecovery ? .both : .evacuation,
+                    .fencing, subject: name, affects: blocksRecovery ? .both : .evacuation,
                     blocksRecovery ? "\(name) cannot be fenced" : "fencing of \(name) is untested",
                     detail: result.evidence,
                     remedy: ReadinessCheck.seeDoctor, commands: repairs)
@@ -148,36 +148,40 @@ package struct ClusterReadiness {
         // The instances of a unique clone are numbered after a colon, and there may be more of them than nodes.
         func service(_ resource: ResourceDocument) -> Substring { resource.id.prefix { $0 != ":" } }
         let running: Set<Substring> = Set(cluster.resources.filter { !$0.nodes.isEmpty }.map(service))
-        let explained: [ReadinessCheck] = (cluster.faults ?? []).filter { $0.code == "resource" }
+        let explained: [ReadinessCheck] = (cluster.faults ?? []).filter { $0.code == .resource }
         var seen: Set<String> = Set(explained.map(\.subject))
         return explained
             + workload.filter { $0.managed && !running.contains(service($0)) && seen.insert($0.id).inserted }.map {
                 ReadinessCheck(
-                    "resource", subject: $0.id, affects: .both, "\($0.id) is not running", remedy: "See crm_mon -1rf.")
+                    .resource, subject: $0.id, affects: .both, "\($0.id) is not running", remedy: "See crm_mon -1rf.")
             }
+    }
+
+    /// The other services that have failed or are unmanaged.
+    package var impairedServices: [ReadinessCheck] {
+        var seen: Set<String> = Set(outages.map(\.subject))
+        return workload.filter { ($0.failed || !$0.managed) && seen.insert($0.id).inserted }.map {
+            ReadinessCheck(
+                .resource, subject: $0.id, affects: .both, isPlanned: !$0.failed,
+                "\($0.id) \($0.failed ? "has failed" : "is unmanaged")",
+                remedy: $0.failed ? "See crm_mon -1rf." : "Pacemaker does not move it.")
+        }
     }
 
     /// Why services would not fail over.
     package var takeover: [ReadinessCheck] {
-        var seen: Set<String> = Set(outages.map(\.subject))
-        let own: [ReadinessCheck] = workload.filter { ($0.failed || !$0.managed) && seen.insert($0.id).inserted }.map {
-            ReadinessCheck(
-                "resource", subject: $0.id, affects: .both, isPlanned: !$0.failed,
-                "\($0.id) \($0.failed ? "has failed" : "is unmanaged")",
-                remedy: $0.failed ? "See crm_mon -1rf." : "Pacemaker does not move it.")
-        }
         // A transition may be about to end an outage, but until then nothing could take over.
         let starting: [ReadinessCheck] = (cluster.faults ?? []).filter {
-            $0.code == "resource" && cluster.transition != .idle
+            $0.code == .resource && cluster.transition != .idle
         }.map {
             ReadinessCheck(
-                "crash", subject: $0.subject, .unknown, affects: .both, isPlanned: $0.isPlanned, $0.summary,
+                .crash, subject: $0.subject, .unknown, affects: .both, isPlanned: $0.isPlanned, $0.summary,
                 remedy: "Pacemaker is still at work; see crm_mon -1rf.")
         }
-        return own + starting + (cluster.faults ?? []).filter { $0.code == "crash" }
+        return impairedServices + starting + (cluster.faults ?? []).filter { $0.code == .crash }
     }
 
     private var workload: [ResourceDocument] { cluster.resources.filter { $0.workload && $0.disabled != true } }
 
-    private static func isAboutServices(_ fault: ReadinessCheck) -> Bool { ["resource", "crash"].contains(fault.code) }
+    private static func isAboutServices(_ fault: ReadinessCheck) -> Bool { [.resource, .crash].contains(fault.code) }
 }

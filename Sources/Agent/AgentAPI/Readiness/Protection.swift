@@ -19,7 +19,7 @@ package struct Protection: Codable, Equatable, Sendable {
         /// The answer is only outstanding, as after a restart. nil is no.
         package var isPending: Bool?
         /// The doctor check or alarm, and its node, resource or device.
-        package var code: String
+        package var code: CheckCode
         package var subject: String
         package var affects: ReadinessCheck.Effect
     }

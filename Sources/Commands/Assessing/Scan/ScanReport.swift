@@ -35,7 +35,7 @@ package struct ScanReport: Codable, Equatable, Sendable {
 
         /// Hardware is present and could not be read. Hardware that a machine lacks does not count.
         var isIncomplete: Bool {
-            outcome.status != .complete && outcome.code != "no-device"
+            outcome.status != .complete && outcome.cause != .noDevice
                 || measurements.contains { $0.condition == .refused || $0.condition == .silent }
         }
     }

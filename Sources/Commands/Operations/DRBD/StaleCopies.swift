@@ -59,7 +59,7 @@ struct StaleCopies {
         for record in banned(in: cib, isLocal: HostName().names) where await copy(of: record, run: run) == .stale {
             found.append(
                 Diagnosis(
-                    .fail, "drbd-fencing", record.name,
+                    .fail, .drbdFencing, record.name,
                     "The peer of DRBD resource \(record.name) continues alone, but this copy is not marked as outdated, "
                         + "so only Pacemaker's ban keeps it from being promoted.",
                     affects: .crashRecovery, run: ["drbdadm outdate \(record.name.shellWord)"]))

@@ -18,7 +18,7 @@ struct AccessCheck {
         let change: XMLTree = XMLTree("configuration", [:], [XMLTree("acls", [:], [role, target])])
         return [
             Diagnosis(
-                .fail, "acl", "",
+                .fail, .acl, "",
                 "enable-acl is true and the user \(Self.user) has no role, so Forewarn can neither read nor change the cluster.",
                 affects: .evacuation, run: ["cibadmin --modify --xml-text \(change.serialised.shellWord)"])
         ]

@@ -26,7 +26,7 @@ struct CapacityCheck: Sendable {
 
     func shortage(of misfits: [String], without node: String) -> Diagnosis {
         Diagnosis(
-            .fail, "capacity", node,
+            .fail, .capacity, node,
             "Without \(node), the other nodes have no room for \(misfits.listed). Add capacity or lower the utilization; "
                 + "resources with a higher priority get room first.",
             run: ["crm_simulate --live-check --simulate --show-utilization --node-fail \(node.shellWord)"])
@@ -34,15 +34,15 @@ struct CapacityCheck: Sendable {
 
     /// The result for the whole cluster, if every crash was simulated and none showed a shortage.
     func summary(after rows: [Diagnosis]) -> [Diagnosis] {
-        guard cib.isLarge, !rows.contains(where: { $0.check == "capacity" || $0.subject.isEmpty }) else { return [] }
+        guard cib.isLarge, !rows.contains(where: { $0.check == .capacity || $0.subject.isEmpty }) else { return [] }
         guard applies else {
             return [
                 Diagnosis(
-                    .skip, "capacity", "",
+                    .skip, .capacity, "",
                     "Pacemaker assumes that everything fits on any node. To have that checked, set utilization and a placement-strategy."
                 )
             ]
         }
-        return [Diagnosis(.ok, "capacity", "", "Whichever node fails, no service stays down for lack of room.")]
+        return [Diagnosis(.ok, .capacity, "", "Whichever node fails, no service stays down for lack of room.")]
     }
 }

@@ -26,7 +26,8 @@ struct ClusterExamination {
         var view: ClusterView
         do {
             rest = try await Rehearsal(.nothing, on: cib, runner: runner)
-            view = try rest.view(from: "", hasQuorumDevice: survival.fencing.hasQuorumDevice)
+            // `SurvivalCheck` checks the fencing's times, with their remedies.
+            view = try rest.view(from: "", hasQuorumDevice: survival.fencing.hasQuorumDevice, checksFencingTimes: false)
         } catch {
             guard [.commandFailed, .simulationRefused, .unreadableAnswer].contains(error.code) else { throw error }
             return [schedulerFailure(error)]
@@ -47,18 +48,11 @@ struct ClusterExamination {
         var survival: SurvivalCheck = survival
         survival.busiest = view.busiestNode
         found += SettingsCheck.alarms(view).map { survival.diagnosis(of: $0) }
-        // The daemon's alarm above covers disabled fencing.
-        let rows: [Diagnosis] = survival.allRows.filter { $0.check != "fencing-disabled" }
         let cluster: ClusterReadiness = ClusterReadiness(ClusterDocument(view, unchangedAt: nil, at: view.observedAt))
-        // The rows have these faults too, with their remedies.
-        found +=
-            rows
-            + cluster.configuration.filter { !["fence-timeout", "fencing-delays"].contains($0.code) }.map(
-                Diagnosis.init)
-            + survival.outage.diagnoses()
+        found += survival.deviceRows + cluster.configuration.map(Diagnosis.init) + survival.outage.diagnoses()
         guard cib.tree.child("status")?.children("node_state").isEmpty == false else {
             let text: String = "The CIB has no status, so it does not show what runs where."
-            return found + [Diagnosis(.skip, "crash", "", text, run: ["cibadmin --query >FILE"])]
+            return found + [Diagnosis(.skip, .crash, "", text, run: ["cibadmin --query >FILE"])]
         }
         let loss: ServiceLoss = ServiceLoss(cib: cib, view: view, rest: rest.after)
         found += (cluster.quorum + cluster.nodes.compactMap { cluster.membership(of: $0) }).map(Diagnosis.init)
@@ -94,7 +88,7 @@ struct ClusterExamination {
 
     /// The simulated crashes say more than the daemon's guess at them, and the simulation shows what is about to start.
     private func services(_ cluster: ClusterReadiness, _ loss: ServiceLoss, rest: [Placement]) -> [Diagnosis] {
-        (cluster.outages + cluster.takeover).filter { $0.code == "resource" }.compactMap { check in
+        (cluster.outages + cluster.impairedServices).compactMap { check in
             guard !check.isPlanned else { return Diagnosis(check) }
             let graph: ResourceGraph = ResourceGraph(cib)
             let isClone: Bool = !cib.primitives.contains { $0["id"] == check.subject }
@@ -122,13 +116,13 @@ struct ClusterExamination {
         }
         guard isLive || !guards.isEmpty else {
             return Diagnosis(
-                .skip, "crash", "",
+                .skip, .crash, "",
                 "This machine's crm_simulate cannot handle the CIB (feature set \(cib.tree["crm_feature_set"] ?? "unknown"), schema "
                     + "\(cib.tree["validate-with"] ?? "unknown")), so failover was not checked. Run doctor on a node of that cluster. \(error)"
             )
         }
         return Diagnosis(
-            .fail, "cluster", "", "Pacemaker's scheduler fails on this configuration: \(error)",
+            .fail, .cluster, "", "Pacemaker's scheduler fails on this configuration: \(error)",
             run: guards + ["crm_verify --live-check -V"])
     }
 }

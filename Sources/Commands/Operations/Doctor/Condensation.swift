@@ -22,14 +22,14 @@ enum Condensation {
     /// Drops what merely follows from a node that is offline or lost, which has a row of its own.
     static func withoutConsequences(_ rows: [Diagnosis], in view: ClusterView, needsQuorum: Bool) -> [Diagnosis] {
         let absent: [String] = view.nodes.filter { !$0.online || $0.unclean }.map(\.name)
-        guard rows.contains(where: { $0.check == "node" && absent.contains($0.subject) }) else { return rows }
+        guard rows.contains(where: { $0.check == .node && absent.contains($0.subject) }) else { return rows }
         return rows.filter { row in
             switch row.check {
-            case "crash" where row.isGood, "outage":
+            case .crash where row.isGood, .outage:
                 // crm_simulate assumes that quorum survives a crash.
                 !absent.contains(row.subject) && (!needsQuorum || view.quorumRisk(without: row.subject) == nil)
-            case "evacuation": !view.nodes.contains(where: \.unclean)
-            case "fencing" where row.affects == .evacuation:
+            case .evacuation: !view.nodes.contains(where: \.unclean)
+            case .fencing where row.affects == .evacuation:
                 !view.fencePaths.contains { $0.target == row.subject && absent.contains($0.node ?? "") }
             default: true
             }

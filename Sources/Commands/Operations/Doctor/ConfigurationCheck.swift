@@ -14,7 +14,7 @@ struct ConfigurationCheck {
         guard !PacemakerBoolean.holds(cib.options["startup-fencing"] ?? "true") else { return [] }
         return [
             Diagnosis(
-                .warn, "requires", "",
+                .warn, .requires, "",
                 "startup-fencing is false, so a node that starts alone may run the services while \(cib.isLarge ? "another" : "its peer") still does.",
                 affects: .crashRecovery, set: [ClusterSetting(.option, "startup-fencing", "true")])
         ]
@@ -31,7 +31,7 @@ struct ConfigurationCheck {
             // Without a node, the command would also remove the resource's other bans.
             let only: String = cib.isLarge ? node.map { " --node \($0.shellWord)" } ?? "" : ""
             return Diagnosis(
-                .warn, "cli-constraint", id,
+                .warn, .cliConstraint, id,
                 "\(id) is left from a manual move or ban, and overrides an evacuation for \(resource) while it applies.",
                 run: ["crm_resource --clear --resource \(resource.shellWord)\(only)"])
         }

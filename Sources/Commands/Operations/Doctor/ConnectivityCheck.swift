@@ -36,7 +36,7 @@ struct ConnectivityCheck {
                     guard !stuck.isEmpty, let id = rule["id"] else { continue }
                     found.append(
                         Diagnosis(
-                            .warn, "connectivity", id,
+                            .warn, .connectivity, id,
                             "If \(node) loses connectivity (\(attribute)=0), \(stuck.listed) would stay there: stickiness or other scores "
                                 + "outweigh the rule \(id). Raise its score or the ping multiplier above them, or ban unconnected nodes with "
                                 + "-INFINITY.", run: ["crm_simulate --live-check --show-scores"]))

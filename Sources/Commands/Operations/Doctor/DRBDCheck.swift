@@ -21,7 +21,7 @@ struct DRBDCheck {
             } catch {
                 found.append(
                     Diagnosis(
-                        .warn, "drbd-protocol", "", "DRBD's configuration cannot be checked: \(error)",
+                        .warn, .drbdProtocol, "", "DRBD's configuration cannot be checked: \(error)",
                         run: ["drbdadm dump"]))
             }
         }
@@ -42,17 +42,17 @@ struct DRBDCheck {
         if let weak: String = values("protocol", default: "C").first(where: { $0.uppercased() != "C" }) {
             found.append(
                 Diagnosis(
-                    .fail, "drbd-protocol", name,
+                    .fail, .drbdProtocol, name,
                     "DRBD resource \(name) uses protocol \(weak), so a failover can lose acknowledged writes. Set protocol C.",
                     affects: .crashRecovery, run: edit))
         } else {
-            found.append(Diagnosis(.ok, "drbd-protocol", name, "DRBD resource \(name) uses protocol C."))
+            found.append(Diagnosis(.ok, .drbdProtocol, name, "DRBD resource \(name) uses protocol C."))
         }
         let (status, text): (Diagnosis.Status, String) = fencing(
             of: name, policies: values("fencing", default: "dont-care"), in: configuration)
         found.append(
             Diagnosis(
-                status, "drbd-fencing", name, "DRBD resource \(name) \(text)", affects: .crashRecovery,
+                status, .drbdFencing, name, "DRBD resource \(name) \(text)", affects: .crashRecovery,
                 run: status == .ok ? [] : edit))
         return await found + splitBrain(of: name, minors: configuration.minors(of: name))
     }
@@ -69,7 +69,7 @@ struct DRBDCheck {
         else { return [] }
         return [
             Diagnosis(
-                .warn, "drbd-fencing", name,
+                .warn, .drbdFencing, name,
                 "DRBD resource \(name) waits 90 s whenever it loses its peer, because the fence-peer script of drbd-utils before 9.28 cannot read the node states of Pacemaker 2.1.7 and later. Set fence-peer \"\(DRBDLayout.fenceHandler)\", or upgrade drbd-utils.",
                 run: ["editor /etc/drbd.d/*.res   # on every node"])
         ]
@@ -125,7 +125,7 @@ struct DRBDCheck {
         ]
         return [
             Diagnosis(
-                .fail, "drbd-split-brain", name,
+                .fail, .drbdSplitBrain, name,
                 "DRBD resource \(name) "
                     + (isSplit
                         ? "has a split brain: both copies were changed, and nothing is replicated. Choose the copy to keep."

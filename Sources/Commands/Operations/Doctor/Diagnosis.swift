@@ -19,8 +19,7 @@ struct Diagnosis: Equatable, Encodable {
     }
 
     let status: Status
-    /// Listed in docs/reference/setup.md, or the code of an alarm.
-    let check: String
+    let check: CheckCode
     /// A node, resource or constraint; empty for the cluster.
     let subject: String
     let text: String
@@ -37,7 +36,7 @@ struct Diagnosis: Equatable, Encodable {
     private(set) var isConditional: Bool = false
 
     init(
-        _ status: Status, _ check: String, _ subject: String = "", _ text: String,
+        _ status: Status, _ check: CheckCode, _ subject: String = "", _ text: String,
         affects: ReadinessCheck.Effect = .both, set settings: [ClusterSetting] = [],
         run commands: [String] = []
     ) {
@@ -50,7 +49,7 @@ struct Diagnosis: Equatable, Encodable {
         self.commands = settings.map(\.command) + commands
     }
 
-    init(_ status: Status, _ check: String, if node: String, _ rest: String, run commands: [String] = []) {
+    init(_ status: Status, _ check: CheckCode, if node: String, _ rest: String, run commands: [String] = []) {
         self.init(status, check, node, "If \(node) \(rest)", run: commands)
         (groupKey, isConditional) = (rest, true)
     }
@@ -79,13 +78,13 @@ struct Diagnosis: Equatable, Encodable {
     /// The remedy gets its own line, where it is not wrapped.
     init(_ alarm: Alarm) {
         self.init(
-            alarm.severity == .critical ? .fail : .warn, alarm.code.rawValue, alarm.subject, alarm.cause,
+            alarm.severity == .critical ? .fail : .warn, CheckCode(alarm.code), alarm.subject, alarm.cause,
             affects: alarm.affects ?? .evacuation, run: alarm.remedy.map { [$0] } ?? [])
     }
 
     /// nil unless it stands in the way, or leaves failover unchecked.
     var obstacle: ReadinessCheck? {
-        guard status == .fail || isPlanned || status == .skip && check == "crash" else { return nil }
+        guard status == .fail || isPlanned || status == .skip && check == .crash else { return nil }
         return ReadinessCheck(
             check, subject: subject, status == .skip ? .unknown : .failed, affects: affects, isPlanned: isPlanned, text)
     }

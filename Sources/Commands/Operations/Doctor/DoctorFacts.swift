@@ -29,13 +29,13 @@ struct DoctorFacts {
             } catch {
                 let text: String = "forewarnd does not answer, so this node's hardware is not monitored. \(error)"
                 found.append(
-                    Diagnosis(.fail, "agent", "", text, affects: .evacuation, run: ["systemctl restart forewarnd"]))
+                    Diagnosis(.fail, .agent, "", text, affects: .evacuation, run: ["systemctl restart forewarnd"]))
             }
             do {
                 found += HostCheck.notification(try configuration.get(), path: path)
             } catch {
                 let text: String = "The configuration cannot be used: \(error)"
-                found.append(Diagnosis(.warn, "agent", path, text, run: ["forewarnd check-config"]))
+                found.append(Diagnosis(.warn, .agent, path, text, run: ["forewarnd check-config"]))
             }
             return found
         }
@@ -62,13 +62,13 @@ struct DoctorFacts {
         // The daemon raises the alarms about cluster options too, and misses the agent of an absent node.
         let reported: [Diagnosis] = node.agent.diagnoses.filter { row in
             !found.contains {
-                !$0.isGood && ($0.check == row.check || cib.isLarge && $0.check == "node") && $0.subject == row.subject
+                !$0.isGood && ($0.check == row.check || cib.isLarge && $0.check == .node) && $0.subject == row.subject
             }
         }
         // The simulation knows nothing of holds and rate limits.
         let paused: [String] = reported.filter { $0.isPlanned && $0.affects == .evacuation }.map(\.subject)
         if !paused.isEmpty {
-            found.removeAll { $0.check == "evacuation" && $0.isGood && (paused.contains($0.subject) || !cib.isLarge) }
+            found.removeAll { $0.check == .evacuation && $0.isGood && (paused.contains($0.subject) || !cib.isLarge) }
         }
         if let file: CorosyncSection = node.corosync {
             found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file)
@@ -80,13 +80,13 @@ struct DoctorFacts {
     private func diagnosesOfFile(scheduler: any CommandRunner) async throws -> [Diagnosis] {
         let skipped: String =
             "A CIB does not show Corosync, a quorum device, sbd or the agents. Run doctor on a node for those."
-        var found: [Diagnosis] = [Diagnosis(.skip, "agent", "", skipped)]
+        var found: [Diagnosis] = [Diagnosis(.skip, .agent, "", skipped)]
         var survival: SurvivalCheck = survival
         if survival.fencing.nodes.count == 2, survival.fencing.waitsForWatchdog, !survival.unfenceable.isEmpty {
             survival.totem.hasQuorumDevice = true
             let text: String =
                 "This pair relies on the watchdog, which works only with a quorum device. A CIB does not show whether there is one."
-            found.append(Diagnosis(.skip, "crash", "", text, run: ["forewarn doctor   # on a node"]))
+            found.append(Diagnosis(.skip, .crash, "", text, run: ["forewarn doctor   # on a node"]))
         }
         return try await ClusterExamination(
             survival: survival, runner: scheduler, isLive: false, stopTimeouts: stopTimeouts

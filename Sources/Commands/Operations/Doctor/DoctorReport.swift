@@ -18,11 +18,11 @@ struct DoctorReport: Encodable {
     init(_ diagnoses: [Diagnosis], isStandalone: Bool = false) {
         standalone = isStandalone
         var seen: Set<[String]> = []
-        let unique = diagnoses.filter { seen.insert([$0.check, $0.subject, $0.text]).inserted }
+        let unique = diagnoses.filter { seen.insert([$0.check.rawValue, $0.subject, $0.text]).inserted }
         results = Diagnosis.Status.allCases.flatMap { status in unique.filter { $0.status == status } }
-        ready = !results.contains { $0.status == .fail || ($0.status == .skip && $0.check == "crash") }
+        ready = !results.contains { $0.status == .fail || ($0.status == .skip && $0.check == .crash) }
         let outlook: FailoverOutlook = FailoverOutlook(
-            results.compactMap(\.obstacle), acts: !results.contains { $0.check == "mode" })
+            results.compactMap(\.obstacle), acts: !results.contains { $0.check == .mode })
         (crashRecovery, evacuation) = isStandalone ? (.off, .off) : (outlook.crashRecovery, outlook.evacuation)
     }
 

@@ -34,7 +34,7 @@ struct FailoverCheck: Sendable {
             async let evacuation = attempt(node) { name throws(ClusterError) in [try await self.evacuation(name)] }
             let rows: [Diagnosis] = await crash
             // A lack of room also stops the evacuation, and is reported once.
-            let isShort: Bool = rows.contains { $0.check == "capacity" }
+            let isShort: Bool = rows.contains { $0.check == .capacity }
             found += await rows + evacuation.filter { $0.isGood || !isShort }
         }
         return found
@@ -57,7 +57,7 @@ struct FailoverCheck: Sendable {
         let lost: [String] = stopping.filter { !loss.isExpendable($0) }
         guard !lost.isEmpty else {
             let text: String = "If \(node) crashes, \(outcome("fail over", node, except: stopping))."
-            return [Diagnosis(.ok, "crash", node, text, affects: .crashRecovery)]
+            return [Diagnosis(.ok, .crash, node, text, affects: .crashRecovery)]
         }
         let misfits: [String] = try await capacity.misfits(among: lost, without: node)
         let rows: [Diagnosis] = misfits.isEmpty ? [] : [capacity.shortage(of: misfits, without: node)]
@@ -65,7 +65,7 @@ struct FailoverCheck: Sendable {
         guard !blocked.isEmpty else { return rows }
         return rows + [
             failure(
-                "crash", node: node, lost: blocked, after: result.after,
+                .crash, node: node, lost: blocked, after: result.after,
                 text: "If \(node) crashes, \(blocked.listed) would run nowhere")
         ]
     }
@@ -76,17 +76,17 @@ struct FailoverCheck: Sendable {
         let held: [String] = ReplicationCheck(view: view).heldBack(on: node)
         func ok(_ text: String) -> Diagnosis {
             guard !held.isEmpty else {
-                return Diagnosis(.ok, "evacuation", node, "\(event), \(text).", affects: .evacuation)
+                return Diagnosis(.ok, .evacuation, node, "\(event), \(text).", affects: .evacuation)
             }
             let rest: [String] = view.workloadNames(on: node).filter { !held.contains($0) && !loss.isExpendable($0) }
             return Diagnosis(
-                .skip, "evacuation", node,
+                .skip, .evacuation, node,
                 "\(event), \(held.listed) would stay until a replica is in sync\(rest.isEmpty ? "" : "; \(rest.listed) would move").",
                 affects: .evacuation)
         }
         guard !agentless.contains(node) else {
             return Diagnosis(
-                view.workloadNames(on: node).isEmpty ? .skip : .fail, "evacuation", node,
+                view.workloadNames(on: node).isEmpty ? .skip : .fail, .evacuation, node,
                 "Forewarn does not run on \(node), so nothing is evacuated from it or to it.", affects: .evacuation)
         }
         if view.workloadNames(on: node).isEmpty { return ok(outcome("move", node)) }
@@ -100,7 +100,7 @@ struct FailoverCheck: Sendable {
             }
             guard !strays.isEmpty else { return nil }
             return Diagnosis(
-                .fail, "evacuation", node,
+                .fail, .evacuation, node,
                 "\(event), \(strays.map(\.resource).listed) would stay: Pacemaker would choose \(Set(strays.compactMap(\.node)).sorted().listed), "
                     + "where nothing is moved now.", affects: .evacuation,
                 run: ["forewarn explain   # on \(node.shellWord)"])
@@ -122,13 +122,13 @@ struct FailoverCheck: Sendable {
         }
         if !staying.isEmpty, !stranded.isEmpty {
             return failure(
-                "evacuation", node: node, lost: stranded, after: standby.after,
+                .evacuation, node: node, lost: stranded, after: standby.after,
                 text: "\(event), \(stranded.listed) could not leave it")
         }
         let lost: [String] = loss.lost(after: direct.after)
         guard lost.isEmpty else {
             return failure(
-                "evacuation", node: node, lost: lost, after: direct.after,
+                .evacuation, node: node, lost: lost, after: direct.after,
                 text: "\(event), it is not evacuated, because \(lost.listed) would stop")
         }
         // Only instances of clones that also run elsewhere would remain.
@@ -136,17 +136,19 @@ struct FailoverCheck: Sendable {
             return ok("no service depends on it alone")
         }
         return Diagnosis(
-            view.workloadNames(on: node).allSatisfy(loss.isExpendable) ? .warn : .fail, "evacuation", node,
+            view.workloadNames(on: node).allSatisfy(loss.isExpendable) ? .warn : .fail, .evacuation, node,
             "\(event), it is \(outlook.route == .partial ? "only partly" : "not") evacuated. \(outlook.evidence).",
             affects: .evacuation,
             run: ["crm_simulate --live-check --show-scores"])
     }
 
     /// - Parameter after: the placements once `node` is out.
-    private func failure(_ check: String, node: String, lost: [String], after: [Placement], text: String) -> Diagnosis {
+    private func failure(_ check: CheckCode, node: String, lost: [String], after: [Placement], text: String)
+        -> Diagnosis
+    {
         let (cause, commands): (String, [String]) = loss.causes(of: lost, without: node, after: after)
         return Diagnosis(
-            .fail, check, node, "\(text): \(cause)", affects: check == "crash" ? .crashRecovery : .evacuation,
+            .fail, check, node, "\(text): \(cause)", affects: check == .crash ? .crashRecovery : .evacuation,
             run: commands)
     }
 

@@ -30,7 +30,7 @@ struct GuestAudit {
         if !checks.entries.isEmpty, !diagnoses.contains(where: { $0.status == .fail }) {
             diagnoses.append(
                 Diagnosis(
-                    .ok, "guest-definition", "",
+                    .ok, .guestDefinition, "",
                     "\(local) has what it needs to start its \(checks.entries.count) guest(s)."))
         }
     }
@@ -43,14 +43,14 @@ struct GuestAudit {
 
     private mutating func fail(_ guest: GuestFacts.Guest, _ cause: String, run commands: String...) {
         diagnoses.append(
-            Diagnosis(.fail, "guest-definition", guest.id, cause + ".", affects: .crashRecovery, run: commands))
+            Diagnosis(.fail, .guestDefinition, guest.id, cause + ".", affects: .crashRecovery, run: commands))
         if checks.entries[guest.id]?.cause ?? "" == "" {
             checks.entries[guest.id, default: GuestChecks.Entry()].cause = cause
         }
     }
 
     private mutating func warn(_ guest: GuestFacts.Guest, _ text: String) {
-        diagnoses.append(Diagnosis(.warn, "guest-definition", guest.id, text, run: [update(of: guest)]))
+        diagnoses.append(Diagnosis(.warn, .guestDefinition, guest.id, text, run: [update(of: guest)]))
     }
 
     private mutating func checkAutostart(_ guest: GuestFacts.Guest) {
@@ -154,7 +154,7 @@ struct GuestAudit {
                 case nil:
                     diagnoses.append(
                         Diagnosis(
-                            host == local ? .fail : .warn, "guest-firmware", guest.id,
+                            host == local ? .fail : .warn, .guestFirmware, guest.id,
                             "\(text), which it needs after a crash of \(host).",
                             affects: .crashRecovery,
                             run: ["forewarn check-host   # on \(host)", byHand + ", if that does not copy it"]))

@@ -12,7 +12,7 @@ struct HeadStartCheck {
 
     /// For a pair that could use `head_start` and does not.
     static let switchRestart: Diagnosis = Diagnosis(
-        .warn, "switch-restart", "",
+        .warn, .switchRestart, "",
         "If a switch that carries both Corosync and the BMCs restarts, both nodes can be powered off. Once both nodes run "
             + "this version, setup prevents that, and shortens the recovery from a crash.",
         affects: .crashRecovery, run: ["forewarn setup"])
@@ -30,7 +30,7 @@ struct HeadStartCheck {
                 + "\(ClusterTime.text(FencingDelays.assumedPowerOffTime)) is assumed (see forewarn test-fence --help)."
         guard headStart.chooser != nil, race.closestWaits >= needed, !race.hasPacemakerDelays else {
             return Diagnosis(
-                race.isCertainlyUnsafe ? .fail : .warn, "fencing-delays", "",
+                race.isCertainlyUnsafe ? .fail : .warn, .fencingDelays, "",
                 "In a split both nodes could power each other off: "
                     + (race.hasPacemakerDelays
                         ? "Pacemaker's fencing delays put the fence agents' waits out of step."
@@ -41,7 +41,7 @@ struct HeadStartCheck {
             hasOutlets
             ? " So they could if the outlets are behind a restarting switch that carries all of Corosync's links." : ""
         return Diagnosis(
-            .ok, "fencing-delays", "",
+            .ok, .fencingDelays, "",
             "One node survives a split or a switch restart of an idle cluster. During a move both could be powered off; only a "
                 + "quorum device prevents that." + outlets
                 + (settings.isEmpty ? "" : " Shorter delays would be safe too.")

@@ -17,7 +17,7 @@ enum HostCheck {
         if nodes.contains(where: { $0.ringAddresses.count < 2 }) {
             found.append(
                 Diagnosis(
-                    .warn, "single-ring", "",
+                    .warn, .singleRing, "",
                     "Corosync has one ring, so one failed network gets a node fenced. Give each node a ring1_addr.",
                     run: [edit]))
         }
@@ -26,7 +26,7 @@ enum HostCheck {
         {
             found.append(
                 Diagnosis(
-                    .fail, "quorum", "",
+                    .fail, .quorum, "",
                     "The survivor of a crash would lose quorum. Set two_node: 1 in the quorum section.", run: [edit]))
         }
         return found + QuorumCheck.votes(in: file, edit: edit)
@@ -38,7 +38,7 @@ enum HostCheck {
         guard configuration.channels.allSatisfy({ $0.kind == .heartbeat }) else { return [] }
         return [
             Diagnosis(
-                missing, "notification", "",
+                missing, .notification, "",
                 "No notification channel is configured, so nobody is notified of a failing node.",
                 run: ["editor \(path.shellWord)", "forewarn notify test"])
         ]
@@ -47,21 +47,21 @@ enum HostCheck {
     static func agent(_ status: StatusDocument) -> [Diagnosis] {
         // Doctor has made the checks of the cluster itself, on a newer reading.
         let readiness: [ReadinessCheck] = AgentReadiness(status).checks.filter {
-            $0.code == AgentReadiness.code && $0.verdict != .passed
+            $0.code == .readiness && $0.verdict != .passed
         }
         let rejoin: [Diagnosis] =
-            status.unfinishedRejoin.map { [Diagnosis(.warn, "cluster", status.node, $0, run: ["forewarn rejoin"])] }
+            status.unfinishedRejoin.map { [Diagnosis(.warn, .cluster, status.node, $0, run: ["forewarn rejoin"])] }
             ?? []
         return status.alarmDetails.map(Diagnosis.init) + unmonitored(status) + delivery(status, broken: .warn)
             + readiness.map(Diagnosis.init) + rejoin
     }
 
     static func delivery(_ status: StatusDocument, broken: Diagnosis.Status) -> [Diagnosis] {
-        let faults: [Diagnosis] = (status.notifications?.faults ?? []).map { Diagnosis(broken, "notification", "", $0) }
+        let faults: [Diagnosis] = (status.notifications?.faults ?? []).map { Diagnosis(broken, .notification, "", $0) }
         guard let mute: NotificationsDocument.Mute = status.notifications?.mute else { return faults }
         return faults + [
             Diagnosis(
-                broken, "notification", "", "Notifications are muted until \(CivilDate.text(mute.until)) UTC.",
+                broken, .notification, "", "Notifications are muted until \(CivilDate.text(mute.until)) UTC.",
                 run: ["forewarn unmute"])
         ]
     }
@@ -70,13 +70,13 @@ enum HostCheck {
         var found: [Diagnosis] = status.assessment.senses.filter { ![.fresh, .nothingToSay].contains($0.freshness) }.map
         {
             Diagnosis(
-                .warn, "unmonitored", $0.probe,
+                .warn, .unmonitored, $0.probe,
                 "The \($0.probe) probe is not reporting, so its faults go unnoticed. \($0.message ?? "")",
                 run: ["forewarn scan"])
         }
         found += status.assessment.findings.filter { unmonitoredRules.contains($0.rule) }.map {
             Diagnosis(
-                .warn, "unmonitored", $0.component,
+                .warn, .unmonitored, $0.component,
                 "\($0.component) is not monitored, so its faults go unnoticed. \($0.advice)", run: ["forewarn scan"])
         }
         return found
@@ -90,14 +90,14 @@ enum HostCheck {
         if Set(versions.values).count > 1 {
             found.append(
                 Diagnosis(
-                    .warn, "version", "",
+                    .warn, .version, "",
                     "The versions differ (\(list(versions))), so the nodes may rate the same fault differently.",
                     run: ["\(PackageManager.host.installForewarn)   # on the older node"]))
         }
         if modes.values.contains(where: { $0 != "act" }) {
             found.append(
                 Diagnosis(
-                    .warn, "mode", "",
+                    .warn, .mode, "",
                     (Set(modes.values).count > 1 ? "The modes differ" : "Forewarn only monitors")
                         + " (\(list(modes))). An unhealthy node is evacuated only with mode = \"act\" under [policy].",
                     run: ["editor \(path.shellWord)", "systemctl reload forewarnd"]))

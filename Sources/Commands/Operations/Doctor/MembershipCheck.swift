@@ -12,13 +12,13 @@ struct MembershipCheck {
         guard HostRule.areUsed(in: cib) else { return [] }
         var found: [Diagnosis] = DepartedNodes(cib).devices.map { node, id, isRemovable in
             Diagnosis(
-                .warn, "removed-node", node, "\(id) is for \(node), which is not in the cluster.",
+                .warn, .removedNode, node, "\(id) is for \(node), which is not in the cluster.",
                 run: [isRemovable ? "forewarn setup   # on every node" : "pcs stonith delete \(id.shellWord)"])
         }
         do {
             try ClusterSize.requireSupported(cib.memberNames.count)
         } catch {
-            found.append(Diagnosis(.warn, "cluster", "", "\(error)"))
+            found.append(Diagnosis(.warn, .cluster, "", "\(error)"))
         }
         return found + hosts(try FenceAccess(cib))
     }
@@ -38,7 +38,7 @@ struct MembershipCheck {
         if !unchecked.isEmpty {
             found.append(
                 Diagnosis(
-                    .warn, "fence-hosts", "",
+                    .warn, .fenceHosts, "",
                     "\(unchecked.listed) cannot fence every other node, because setup has not checked all BMCs from there.",
                     affects: .crashRecovery, run: ["forewarn setup   # on \(unchecked.joined(separator: ", "))"]))
         }
@@ -51,7 +51,7 @@ struct MembershipCheck {
         guard !exposed.isEmpty else { return found }
         return found + [
             Diagnosis(
-                .warn, "fence-hosts", "",
+                .warn, .fenceHosts, "",
                 "Pacemaker may use fence_forewarn on \(exposed.listed), where Forewarn does not run. Install it there, or let setup keep the devices away.",
                 affects: .crashRecovery, run: ["forewarn setup"])
         ]

@@ -14,10 +14,10 @@ enum MigrationLoginCheck {
                     hypervisor.deadline = deadline
                     let result: CommandResult = await hypervisor.result(["list"])
                     guard !result.succeeded else {
-                        return Diagnosis(.ok, "migration-login", node, "\(local) can log in to libvirt on \(node).")
+                        return Diagnosis(.ok, .migrationLogin, node, "\(local) can log in to libvirt on \(node).")
                     }
                     return Diagnosis(
-                        .fail, "migration-login", node,
+                        .fail, .migrationLogin, node,
                         "No guest can migrate from \(local) to \(node) (\(result.complaint)). \(Hypervisor.loginAdvice(for: uri))",
                         affects: .evacuation, run: ["virsh --connect \(uri.shellWord) list"])
                 }

@@ -78,7 +78,7 @@ struct OutageEstimate {
         if quorum > noticed { advice.append("lower the quorum device's timeout") }
         if noticed > .seconds(3) { advice.append("lower Corosync's token, if the network never pauses that long") }
         return Diagnosis(
-            .ok, "outage", if: node,
+            .ok, .outage, if: node,
             "crashes while it runs \(fencing.cib.isLarge ? "" : "the ")services, they start elsewhere after \(total.time) ("
                 + phases.map { "\($0.name) \($0.time)" }.joined(separator: ", ") + ")."
                 + (skipped > .zero

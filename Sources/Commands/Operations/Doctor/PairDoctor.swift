@@ -62,7 +62,7 @@ package struct PairDoctor {
             let text = "Pacemaker is not running on this node, so nothing can fail over."
             return [
                 Diagnosis(
-                    .fail, "cluster", "", text,
+                    .fail, .cluster, "", text,
                     run: [remedy] + (node.hasPeers ? [] : ["forewarn setup --standalone   # for a single server"]))
             ]
         }
@@ -93,7 +93,7 @@ package struct PairDoctor {
             "sbd does not run with a watchdog on \(local), which could therefore count as fenced while it runs."
         return outlets + [
             Diagnosis(
-                .fail, "sbd", local, text, affects: .crashRecovery,
+                .fail, .sbd, local, text, affects: .crashRecovery,
                 run: ["systemctl enable sbd   # then drain this node and restart its cluster services"])
         ]
     }

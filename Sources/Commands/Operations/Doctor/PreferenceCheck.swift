@@ -23,19 +23,19 @@ struct PreferenceCheck {
                 "\(own.map(\.id).listed) keeps \(names.isEmpty ? "new resources" : names.listed) off \(node)"
             let removal: [String] = [Self.removal(of: own.map(\.id))]
             guard cib.memberNames.contains(node) else {
-                return Diagnosis(.warn, "preference", node, "\(fact), which has left the cluster.", run: removal)
+                return Diagnosis(.warn, .preference, node, "\(fact), which has left the cluster.", run: removal)
             }
             guard !cib.isMarked(node), cib.level(of: node).level?.isEvacuation != true else { return nil }
             // An undrain removes those of a drain.
             if cib.isLarge, PacemakerBoolean.holds(cib.permanentAttributes(of: node)["standby"]) { return nil }
             guard cib.level(of: node) != .absent else {
                 return Diagnosis(
-                    .warn, "preference", node,
+                    .warn, .preference, node,
                     "\(fact), which has published no level. Only its agent in mode act removes that. Otherwise delete it after the repair; services may move back.",
                     run: removal)
             }
             return Diagnosis(
-                .warn, "preference", node,
+                .warn, .preference, node,
                 "\(fact), although that is in service again: Pacemaker would move it back. Forewarn removes the constraint once "
                     + "resource-stickiness outweighs your location scores (\(ClusterSetting(.resourceDefault, "resource-stickiness", "VALUE").command); "
                     + "1 is enough without any). Or delete it when the move suits you.", run: removal)
@@ -54,7 +54,7 @@ struct PreferenceCheck {
             }
         }.map {
             Diagnosis(
-                .fail, "node-health", $0,
+                .fail, .nodeHealth, $0,
                 "\(name) is left on \($0), and can keep every resource off it, at the latest after a reboot.",
                 run: [
                     cib.isMarked($0)

@@ -1,4 +1,5 @@
 internal import Cluster
+internal import HealthModel
 internal import LinuxAccess
 
 /// Corosync returns to its preferred ring after every flap, so that ring should not be the clients' network.
@@ -15,7 +16,7 @@ struct PreferredRingCheck {
         else { return [] }
         return [
             Diagnosis(
-                .warn, "preferred-ring", "",
+                .warn, .preferredRing, "",
                 "Corosync prefers ring \(preferred.ring), the network of \(service), so a flapping service link can split the "
                     + "cluster. In totem, give the interface with linknumber \(other.ring) the highest knet_link_priority.",
                 run: ["editor \(CorosyncSection.standardPath)   # on every node, then: corosync-cfgtool -R"])

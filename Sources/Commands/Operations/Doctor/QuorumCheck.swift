@@ -20,14 +20,14 @@ enum QuorumCheck {
                     + "Add a quorum device, or set auto_tie_breaker: 1 in the quorum section while the cluster is stopped."
             )
         }
-        return texts.map { Diagnosis(.warn, "quorum", "", $0, affects: .crashRecovery, run: [edit]) }
+        return texts.map { Diagnosis(.warn, .quorum, "", $0, affects: .crashRecovery, run: [edit]) }
     }
 
     static func policy(in cib: CIBReading) -> [Diagnosis] {
         guard cib.isLarge, !cib.respectsQuorum else { return [] }
         return [
             Diagnosis(
-                .warn, "quorum", "", "no-quorum-policy is ignore, so one isolated node can fence all the others.",
+                .warn, .quorum, "", "no-quorum-policy is ignore, so one isolated node can fence all the others.",
                 affects: .crashRecovery, set: [ClusterSetting(.option, "no-quorum-policy", "stop")])
         ]
     }
@@ -38,7 +38,7 @@ enum QuorumCheck {
         guard cib.isLarge, !names.isEmpty, !names.contains(nil) else { return [] }
         return cib.memberNames.filter { !names.contains($0.lowercased()) }.map {
             Diagnosis(
-                .warn, "removed-node", $0,
+                .warn, .removedNode, $0,
                 "\($0) is not in this node's corosync.conf, but Pacemaker still lists it. If it was removed, Pacemaker must forget it too.",
                 run: ["crm_node --force --remove \($0.shellWord)"])
         }

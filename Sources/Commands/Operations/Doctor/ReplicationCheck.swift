@@ -44,11 +44,11 @@ struct ReplicationCheck {
         let hasReplica: Bool = targets.contains { verdict(of: resource, on: $0)?.0 == .yes }
         return targets.compactMap { target in
             guard let (verdict, evidence) = verdict(of: resource, on: target) else { return nil }
-            if verdict == .yes { return Diagnosis(.ok, "replication", resource.id, "\(resource.id): \(evidence).") }
+            if verdict == .yes { return Diagnosis(.ok, .replication, resource.id, "\(resource.id): \(evidence).") }
             // A node's own probe may know more about DRBD than its promotion score says.
             let isOpen: Bool = hasReplica || verdict == .unknown && resource.device != nil
             return Diagnosis(
-                isOpen ? .warn : .fail, "replication", resource.id,
+                isOpen ? .warn : .fail, .replication, resource.id,
                 "\(resource.id) will not be moved\(hasReplica ? " to \(target.name)" : "") until its replica is known to be in sync: \(evidence).",
                 affects: verdict == .no ? .both : .evacuation, run: [remedy(for: resource, on: target)])
         }
@@ -72,7 +72,7 @@ struct ReplicationCheck {
         else { return [] }
         return [
             Diagnosis(
-                .warn, "replication-link", resource.id,
+                .warn, .replicationLink, resource.id,
                 "If the primary's service link dies, \(resource.id) stays where it is and serves nobody: replication may use that "
                     + "link too, and a move could lose the last commits. Replicate over another link, and name it in nic.replication.",
                 affects: .evacuation)

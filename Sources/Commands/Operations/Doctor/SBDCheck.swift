@@ -17,7 +17,7 @@ struct SBDCheck {
     func diagnoses() -> [Diagnosis] {
         var rows: [Diagnosis] = []
         func bad(_ text: String, _ command: String? = nil) {
-            rows.append(Diagnosis(.fail, "sbd", "", text, run: command.map { [$0] } ?? []))
+            rows.append(Diagnosis(.fail, .sbd, "", text, run: command.map { [$0] } ?? []))
         }
         if watchdogs.isEmpty {
             bad("sbd cannot reset this node: the kernel has no watchdog. Load the driver of its watchdog.")
@@ -92,7 +92,7 @@ struct SBDCheck {
                     ClusterTime.text(wanted)
                 ).command)
         }
-        if rows.isEmpty { rows.append(Diagnosis(.ok, "sbd", "", "The timeouts of sbd, Corosync and Pacemaker agree.")) }
+        if rows.isEmpty { rows.append(Diagnosis(.ok, .sbd, "", "The timeouts of sbd, Corosync and Pacemaker agree.")) }
         return rows
     }
 }

@@ -16,7 +16,7 @@ struct SplitCheck {
         guard let hasQuorumDevice else {
             return [
                 Diagnosis(
-                    .skip, "fencing-delays", "", "The delays depend on the quorum device.", run: ["forewarn doctor"])
+                    .skip, .fencingDelays, "", "The delays depend on the quorum device.", run: ["forewarn doctor"])
             ]
         }
         guard hasQuorumDevice, race.respectsQuorum else {
@@ -41,7 +41,7 @@ struct SplitCheck {
         let needless = settings(.withQuorumDevice, favouring: fencing.nodes[0])
         let advice = needless.isEmpty ? "" : " The fencing delays only slow down recovery from a crash."
         let text = "The quorum device decides a split by its tie_breaker, wherever the services run."
-        return [Diagnosis(.ok, "fencing-delays", "", text + advice, set: needless)]
+        return [Diagnosis(.ok, .fencingDelays, "", text + advice, set: needless)]
     }
 
     private var priorityDelay: Duration { fencing.priorityDelay }
@@ -50,12 +50,12 @@ struct SplitCheck {
     private func storageRace() -> Diagnosis {
         guard priorityDelay == .zero else {
             return Diagnosis(
-                .ok, "fencing-delays", "",
+                .ok, .fencingDelays, "",
                 "In a split the node that runs the services cuts the other off from the disks first.")
         }
         let wanted: Duration = FencingDelays.smallest(favoured: nil, other: nil).base
         return Diagnosis(
-            .warn, "fencing-delays", "",
+            .warn, .fencingDelays, "",
             "In a split the node that runs the services may be cut off from the disks: priority-fencing-delay is not set.",
             set: [ClusterSetting(.option, "priority-fencing-delay", ClusterTime.text(wanted))])
     }
@@ -86,7 +86,7 @@ struct SplitCheck {
                     ? " The longer margin that is configured is kept for both directions, in case the device needs it."
                     : "")
             return Diagnosis(
-                status, "fencing-delays", "", text + (unmeasured.isEmpty ? "" : assumption), affects: .crashRecovery,
+                status, .fencingDelays, "", text + (unmeasured.isEmpty ? "" : assumption), affects: .crashRecovery,
                 set: changes ? settings(wanted, favouring: idle) : [])
         }
         let risk: String = "In a split both nodes could power each other off: "
@@ -128,7 +128,7 @@ struct SplitCheck {
         else { return [] }
         return [
             Diagnosis(
-                .warn, "priority", "",
+                .warn, .priority, "",
                 "No resource has a priority, so in a split the node that runs the services may be fenced.",
                 set: [ClusterSetting(.resourceDefault, "priority", "10")]
                     + fencing.devices.map { ClusterSetting(.meta(of: $0.id), "priority", "0") })

@@ -12,7 +12,7 @@ enum StandaloneCheck {
         if hasPeers {
             found.append(
                 Diagnosis(
-                    .fail, "cluster", "",
+                    .fail, .cluster, "",
                     "This server is in a cluster, but is configured as standalone, so it is never evacuated.",
                     run: ["forewarn setup --standalone --undo"]))
         }
@@ -21,29 +21,29 @@ enum StandaloneCheck {
             if !configuration.channels.contains(where: { $0.kind == .heartbeat }) {
                 let text: String =
                     "No heartbeat is configured, so nobody notices if the whole server stops. Add a [[channel]] of type heartbeat."
-                found.append(Diagnosis(.warn, "heartbeat", "", text, run: ["editor \(path.shellWord)"]))
+                found.append(Diagnosis(.warn, .heartbeat, "", text, run: ["editor \(path.shellWord)"]))
             }
         } else {
-            found.append(Diagnosis(.warn, "agent", path, "\(path) cannot be used.", run: ["forewarnd check-config"]))
+            found.append(Diagnosis(.warn, .agent, path, "\(path) cannot be used.", run: ["forewarnd check-config"]))
         }
         guard let status, status.standalone == true else {
             let text: String =
                 status == nil
                 ? "forewarnd does not answer, so the hardware is not monitored."
                 : "forewarnd has not loaded node.standalone."
-            return found + [Diagnosis(.fail, "agent", "", text, run: ["systemctl restart forewarnd"])]
+            return found + [Diagnosis(.fail, .agent, "", text, run: ["systemctl restart forewarnd"])]
         }
         let hardware: [Alarm] = FaultResponse(status).alarms
         found +=
             status.alarmDetails.filter { !hardware.contains($0) }.map(Diagnosis.init) + HostCheck.unmonitored(status)
         found += status.openProblems.filter { $0.severity > .advisory }.map {
-            Diagnosis(.warn, "hardware", $0.title, "\($0.summary). \($0.advice)")
+            Diagnosis(.warn, .hardware, $0.title, "\($0.summary). \($0.advice)")
         }
         let probes: [String] = status.assessment.senses.filter { $0.freshness == .fresh }.map(\.probe)
         found.append(
             status.health == .unknown
-                ? Diagnosis(.fail, "probes", "", "The health of this server is unknown.", run: ["forewarn status"])
-                : Diagnosis(.ok, "probes", "", "These probes report: \(probes.listed)."))
+                ? Diagnosis(.fail, .probes, "", "The health of this server is unknown.", run: ["forewarn status"])
+                : Diagnosis(.ok, .probes, "", "These probes report: \(probes.listed)."))
         return found + channels(status, configured: configuration?.channels.map(\.name))
     }
 
@@ -54,13 +54,13 @@ enum StandaloneCheck {
         guard status.notifications?.monitorRunning == true, running == configured ?? running else {
             return [
                 Diagnosis(
-                    .fail, "notification", "", "forewarn-monitor has not reported the configured channels.",
+                    .fail, .notification, "", "forewarn-monitor has not reported the configured channels.",
                     run: ["systemctl restart forewarn-monitor"])
             ]
         }
         return [
             Diagnosis(
-                .ok, "notification", "",
+                .ok, .notification, "",
                 "No delivery is failing on \(running.listed). To prove them, run forewarn notify test.")
         ]
     }

@@ -30,7 +30,7 @@ struct TimeoutCheck {
             let remedy: [ClusterSetting] = settings(for: limit, among: tooShort)
             let restarts: Bool = limit.device.needsUnfencing && remedy.contains { $0.place != .option }
             return Diagnosis(
-                isCertain && FencingTimeLimit.expired(for: node, in: fencing) != nil ? .fail : .warn, "fence-timeout",
+                isCertain && FencingTimeLimit.expired(for: node, in: fencing) != nil ? .fail : .warn, .fenceTimeout,
                 id,
                 text + (restarts ? " Changing this device restarts the services, so choose a quiet time." : ""),
                 affects: .crashRecovery, set: remedy)

@@ -96,6 +96,6 @@ struct OutletCheck {
     }
 
     private func row(_ status: Diagnosis.Status, _ node: String, _ text: String) -> Diagnosis {
-        Diagnosis(status, "outlets", node, text, affects: .crashRecovery)
+        Diagnosis(status, .outlets, node, text, affects: .crashRecovery)
     }
 }

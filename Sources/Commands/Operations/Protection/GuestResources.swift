@@ -86,7 +86,7 @@ struct GuestResources {
         (cib.stored.element(at: ["configuration", "constraints"])?.children ?? []).compactMap { constraint in
             guard let guest: String = constraint["rsc"], constraint["id"] == "\(guest)-first-start" else { return nil }
             return Diagnosis(
-                .warn, "guest-definition", guest,
+                .warn, .guestDefinition, guest,
                 "forewarn protect vm has not finished, so the constraint \(guest)-first-start still ties \(guest) to its first node.",
                 run: [
                     "forewarn protect vm \((GuestRecord.all(in: cib).first { $0.resource == guest }?.name ?? guest).shellWord)"

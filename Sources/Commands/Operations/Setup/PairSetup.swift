@@ -249,7 +249,7 @@ package struct PairSetup {
                 label: "Note: ")
         }
         let risks = check.allRows
-            .filter { $0.status == .fail || ($0.status == .warn && $0.check == "fencing-delays") }
+            .filter { $0.status == .fail || ($0.status == .warn && $0.check == .fencingDelays) }
         for text in Set(risks.map(\.text)).sorted() { console.say(text, label: "After the undo: ") }
         if check.fencing.isEnabled, check.fencing.devices.isEmpty, !check.fencing.waitsForWatchdog {
             console.say(

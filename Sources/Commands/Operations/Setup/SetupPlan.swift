@@ -200,9 +200,8 @@ struct SetupPlan {
         let isEnrolled = check.fencing.nodes.allSatisfy { node in
             check.fencing.devices.contains { $0.type == "fence_forewarn" && $0.pin != nil && $0.names(node) }
         }
-        var rows = check.allRows.filter { $0.check != "fence-timeout" }
-        if !isEnrolled, let disabled = rows.first(where: { $0.check == "fencing-disabled" }) {
-            rows.removeAll { $0 == disabled }
+        let rows: [Diagnosis] = (isEnrolled ? check.disabledFencing : []) + check.deviceRowsWithoutTimeouts
+        if !isEnrolled, !check.fencing.isEnabled {
             notes.append(
                 "Fencing stays disabled until \(facts.peers.count == 1 ? "both" : "all") BMCs are enrolled: an unchecked device could fence the wrong node."
             )

@@ -76,43 +76,6 @@ package struct GateAnswer: Codable, Equatable, Sendable {
     }
 }
 
-/// The questions that must all be answered yes before a workload is moved.
-package enum GateQuestion: String, Codable, Sendable, CaseIterable {
-    case clusterReachable = "cluster-reachable"
-    case quorate
-    case notInMaintenance = "not-in-maintenance"
-    case noTransition = "no-transition"
-    case peerOnline = "peer-online"
-    case peerAgentFresh = "peer-agent-fresh"
-    case peerBetter = "peer-better"
-    /// What calls for the move is this node's own, and not what the peer suffers from as well.
-    case notEnvironment = "not-environment"
-    case replicaInSync = "replica-in-sync"
-    /// The link that carries replication works, as far as this node sees.
-    case replicationLinkHealthy = "replication-link-healthy"
-    case fencePathProved = "fence-path-proved"
-    case moveInterval = "move-interval"
-    case budget
-    /// With more than two nodes: not too many of them are evacuated already.
-    case evacuatedShare = "evacuated-share"
-    case noHold = "no-hold"
-    /// What calls for the move was bad at its newest reading: nothing begins for what is getting better. Said only where it
-    /// is not so.
-    case causeStands = "cause-stands"
-    /// `crm_simulate` says that everything that can move runs on a peer afterwards, and that nothing stops.
-    case everythingMoves = "everything-moves"
-    /// The target's libvirt can take every guest that moves.
-    case targetReady = "target-ready"
-    /// A failed live migration would leave the guest running.
-    case migrationSafe = "migration-safe"
-    /// For a power-off: the peer carries no workload any more.
-    case targetVacated = "target-vacated"
-    /// For a power-off: this node is itself green.
-    case selfGreen = "self-green"
-    /// For a power-off: this cause has not been answered before.
-    case causeNotAnswered = "cause-not-answered"
-}
-
 extension [GateAnswer] {
     /// Unknown is no, and an empty gate is not open.
     package var isOpen: Bool { !isEmpty && allSatisfy { $0.verdict == .yes } }

@@ -1,4 +1,4 @@
-import HealthModel
+package import HealthModel
 
 /// What an operator accepts for one drain.
 package struct DrainOptions: Equatable, Sendable {

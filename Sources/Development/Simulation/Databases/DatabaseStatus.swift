@@ -32,7 +32,7 @@ struct DatabaseStatus: Equatable {
         view.quorumDeviceVotes = cluster.plan.hasQuorumDevice ? true : nil
         // In place of `ServiceFaults`, which reads the CIB's XML.
         if primary == nil, cluster.mutation != .hidesOutageInTransition || view.transition == .idle {
-            view.faults = [ReadinessCheck("resource", subject: "db-clone", affects: .both, "down")]
+            view.faults = [ReadinessCheck(.resource, subject: "db-clone", affects: .both, "down")]
         }
         (self.view, self.health) = (view, health)
     }
@@ -55,7 +55,7 @@ struct DatabaseStatus: Equatable {
         status.readiness = view.nodes.indices.reduce(into: [:]) { all, node in
             all[Scenario.name(node)] = [
                 GateDocument(
-                    question: GateQuestion.replicaInSync.rawValue, verdict: mayLeave(node) ? .yes : .no, evidence: "",
+                    name: GateQuestion.replicaInSync.rawValue, verdict: mayLeave(node) ? .yes : .no, evidence: "",
                     ageMilliseconds: 0)
             ]
         }

@@ -22,6 +22,6 @@ extension Release {
             // Without its rule, the override would apply to all rules.
             RetiredSetting(
                 "override", "rule", value: "drive.forecast", becomes: "drive.forecast",
-                "the override has no effect; remove it"),
+                "Forewarn no longer predicts drive failures; remove this override"),
         ])
 }

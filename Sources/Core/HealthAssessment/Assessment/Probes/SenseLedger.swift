@@ -58,7 +58,7 @@ struct SenseLedger: Sendable {
         }
         newestStatus = report.outcome.status
         newestMessage = report.outcome.message
-        lacksDevice = lastGood == nil && report.outcome.code == "no-device"
+        lacksDevice = lastGood == nil && report.outcome.cause == .noDevice
         if report.outcome.status != .failed { readingCount = report.readings.count }
         // A pass in which nothing at all answered is no full pass, however complete it is.
         newestTold = read.read > 0 || read.of == 0

@@ -151,7 +151,7 @@ struct Evacuation: Equatable, Sendable {
                     && TargetSelection(context.keeper).keeper.peerWell().verdict == .yes
         }
         // A drain is refused too if a service has nowhere to go.
-        let isPinned: Bool = context.view.faults?.contains { $0.code == "crash" && $0.subject == context.node } == true
+        let isPinned: Bool = context.view.faults?.contains { $0.code == .crash && $0.subject == context.node } == true
         let remedy = isPinned ? "" : "; forewarn drain \(context.node) does not wait"
         // An empty node matters too if its power-off is held up.
         let obstacle: String =
