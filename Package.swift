@@ -52,49 +52,39 @@ let package = Package(
         .target(name: "CTOML", cxxSettings: [.treatAllWarnings(as: .error)]),
 
         // Pure: no I/O and no clock.
-        .target(name: "HealthModel", swiftSettings: strict),
-        .target(name: "HealthAssessment", dependencies: ["HealthModel"], swiftSettings: strict),
-        .target(name: "HealthPolicy", dependencies: ["HealthAssessment", "HealthModel"], swiftSettings: strict),
-        .target(name: "AgentCore", dependencies: ["HealthModel", "HealthPolicy"], swiftSettings: strict),
+        .target(name: "HealthModel"),
+        .target(name: "HealthAssessment", dependencies: ["HealthModel"]),
+        .target(name: "HealthPolicy", dependencies: ["HealthAssessment", "HealthModel"]),
+        .target(name: "AgentCore", dependencies: ["HealthModel", "HealthPolicy"]),
 
         // Readings and decisions, kept for `forewarn replay`.
-        .target(
-            name: "History", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess", "Migrations"],
-            swiftSettings: strict),
+        .target(name: "History", dependencies: ["HealthModel", "HealthPolicy", "LinuxAccess", "Migrations"]),
 
-        .target(name: "ClusterModel", dependencies: ["HealthModel"], swiftSettings: strict),
+        .target(name: "ClusterModel", dependencies: ["HealthModel"]),
         .target(
-            name: "Simulation", dependencies: ["AgentAPI", "AgentCore", "ClusterModel", "HealthModel", "HealthPolicy"],
-            swiftSettings: strict),
+            name: "Simulation", dependencies: ["AgentAPI", "AgentCore", "ClusterModel", "HealthModel", "HealthPolicy"]),
 
         // Hands and eyes.
-        .target(name: "TerminalText", swiftSettings: strict),
-        .target(name: "LinuxAccess", dependencies: ["CLinuxHardware", "HealthModel"], swiftSettings: strict),
-        .target(name: "Curl", dependencies: ["CCurl", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(name: "TerminalText"),
+        .target(name: "LinuxAccess", dependencies: ["CLinuxHardware", "HealthModel"]),
+        .target(name: "Curl", dependencies: ["CCurl", "HealthModel", "LinuxAccess"]),
         .target(
             name: "WebServing",
             dependencies: [
                 "LinuxAccess", .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"), .product(name: "NIOPosix", package: "swift-nio"),
-            ],
-            swiftSettings: strict),
-        .target(name: "RedfishClient", dependencies: ["Curl", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+            ]),
+        .target(name: "RedfishClient", dependencies: ["Curl", "HealthModel", "LinuxAccess"]),
         .target(
             name: "RedfishProbe",
             dependencies: [
                 "Curl", "HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime", "RedfishClient", "ReportFormats",
-            ],
-            swiftSettings: strict),
-        .target(
-            name: "AgentConfiguration",
-            dependencies: ["CTOML", "HealthModel", "LinuxAccess", "Migrations"],
-            swiftSettings: strict),
-        .target(
-            name: "PolicyConfiguration", dependencies: ["AgentConfiguration", "HealthPolicy"], swiftSettings: strict),
+            ]),
+        .target(name: "AgentConfiguration", dependencies: ["CTOML", "HealthModel", "LinuxAccess", "Migrations"]),
+        .target(name: "PolicyConfiguration", dependencies: ["AgentConfiguration", "HealthPolicy"]),
         .target(
             name: "BMCProbe",
-            dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime", "CIPMIMonitoring", "CFreeIPMIRead"],
-            swiftSettings: strict),
+            dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime", "CIPMIMonitoring", "CFreeIPMIRead"]),
         .target(
             name: "Cluster",
             dependencies: [
@@ -102,11 +92,9 @@ let package = Package(
                 .product(name: "Subprocess", package: "swift-subprocess"),
                 .product(name: "SystemPackage", package: "swift-system"),
                 .product(name: "Logging", package: "swift-log"),
-            ],
-            swiftSettings: strict),
+            ]),
         .target(
-            name: "PowerControl", dependencies: ["CFreeIPMI", "Curl", "HealthModel", "LinuxAccess", "RedfishClient"],
-            swiftSettings: strict),
+            name: "PowerControl", dependencies: ["CFreeIPMI", "Curl", "HealthModel", "LinuxAccess", "RedfishClient"]),
         // What a person does with BMCs and fence devices.
         .target(
             name: "Operations",
@@ -114,57 +102,42 @@ let package = Package(
                 "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "HealthStore",
                 "LinuxAccess",
                 "PowerControl", "TerminalText",
-            ],
-            swiftSettings: strict),
-        .target(
-            name: "HealthStore", dependencies: ["HealthAssessment", "HealthModel", "LinuxAccess", "Migrations"],
-            swiftSettings: strict),
+            ]),
+        .target(name: "HealthStore", dependencies: ["HealthAssessment", "HealthModel", "LinuxAccess", "Migrations"]),
 
-        .target(name: "ActuatorClient", dependencies: ["HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(name: "ActuatorClient", dependencies: ["HealthModel", "LinuxAccess"]),
 
         // Parsers of other tools' output, shared by the probes and `assess`.
-        .target(
-            name: "ReportFormats", dependencies: ["DriveData", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(name: "ReportFormats", dependencies: ["DriveData", "HealthModel", "LinuxAccess"]),
 
         // Stored files, and all knowledge of what earlier releases wrote.
-        .target(name: "Migrations", dependencies: ["HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(name: "Migrations", dependencies: ["HealthModel", "LinuxAccess"]),
 
         // The senses: siblings that never import each other.
-        .target(name: "DriveData", dependencies: ["HealthModel"], swiftSettings: strict),
-        .target(
-            name: "DeviceEvents", dependencies: ["HealthModel", "LinuxAccess", "CUdev"], swiftSettings: strict),
-        .target(
-            name: "ProbeRuntime", dependencies: ["HealthModel", "LinuxAccess", "TerminalText"], swiftSettings: strict),
+        .target(name: "DriveData", dependencies: ["HealthModel"]),
+        .target(name: "DeviceEvents", dependencies: ["HealthModel", "LinuxAccess", "CUdev"]),
+        .target(name: "ProbeRuntime", dependencies: ["HealthModel", "LinuxAccess", "TerminalText"]),
         .target(
             name: "DiskProbe",
             dependencies: [
                 "DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime",
                 "ReportFormats",
-            ],
-            swiftSettings: strict),
+            ]),
         .target(
             name: "KernelProbe",
-            dependencies: ["HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime", "ReportFormats"],
-            swiftSettings: strict),
-        .target(name: "UPSProbe", dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime"], swiftSettings: strict),
-        .target(
-            name: "RAIDProbe", dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"],
-            swiftSettings: strict),
+            dependencies: ["HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime", "ReportFormats"]),
+        .target(name: "UPSProbe", dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime"]),
+        .target(name: "RAIDProbe", dependencies: ["HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"]),
         .target(
             name: "SensorProbe",
-            dependencies: ["CSensors", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
-            swiftSettings: strict),
+            dependencies: ["CSensors", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"]),
         .target(
             name: "NICProbe",
-            dependencies: ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"],
-            swiftSettings: strict),
+            dependencies: ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"]),
         .target(
             name: "MemoryProbe",
-            dependencies: ["CSQLite", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"],
-            swiftSettings: strict),
-        .target(
-            name: "SystemProbe", dependencies: ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"],
-            swiftSettings: strict),
+            dependencies: ["CSQLite", "DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime", "ReportFormats"]),
+        .target(name: "SystemProbe", dependencies: ["DeviceEvents", "HealthModel", "LinuxAccess", "ProbeRuntime"]),
 
         // What somebody sent: foreign formats, and the rules measured against labelled files.
         .target(
@@ -172,20 +145,17 @@ let package = Package(
             dependencies: [
                 "CArchive", "DriveData", "HealthAssessment", "HealthModel", "LinuxAccess", "ReportFormats",
                 "TerminalText",
-            ],
-            swiftSettings: strict),
+            ]),
         .target(
             name: "Replay",
             dependencies: [
                 "AgentConfiguration", "HealthModel", "HealthPolicy", "History", "LinuxAccess", "PolicyConfiguration",
-            ],
-            swiftSettings: strict),
+            ]),
         .target(
             name: "Measuring",
             dependencies: [
                 "Assessing", "HealthAssessment", "HealthModel", "HealthPolicy", "ReportFormats", "TerminalText",
-            ],
-            swiftSettings: strict),
+            ]),
 
         // Tell.
         .target(
@@ -193,10 +163,8 @@ let package = Package(
             dependencies: [
                 "HealthModel", "LinuxAccess", "TerminalText", .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"), .product(name: "NIOHTTP1", package: "swift-nio"),
-            ],
-            swiftSettings: strict),
-        .target(
-            name: "PartRecords", dependencies: ["AgentAPI", "HealthAssessment", "HealthModel"], swiftSettings: strict),
+            ]),
+        .target(name: "PartRecords", dependencies: ["AgentAPI", "HealthAssessment", "HealthModel"]),
         .target(
             name: "HealthAgent",
             dependencies: [
@@ -209,20 +177,15 @@ let package = Package(
                 .product(name: "UnixSignals", package: "swift-service-lifecycle"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
-            ],
-            swiftSettings: strict),
+            ]),
 
         .target(
             name: "Notifications",
-            dependencies: ["AgentAPI", "AgentConfiguration", "Curl", "HealthModel", "LinuxAccess"],
-            swiftSettings: strict),
+            dependencies: ["AgentAPI", "AgentConfiguration", "Curl", "HealthModel", "LinuxAccess"]),
         .target(
             name: "MonitorService",
-            dependencies: ["AgentAPI", "AgentConfiguration", "LinuxAccess", "Notifications", "StatusServer"],
-            swiftSettings: strict),
-        .target(
-            name: "SensorHistory", dependencies: ["AgentAPI", "CSQLite", "HealthModel", "LinuxAccess"],
-            swiftSettings: strict),
+            dependencies: ["AgentAPI", "AgentConfiguration", "LinuxAccess", "Notifications", "StatusServer"]),
+        .target(name: "SensorHistory", dependencies: ["AgentAPI", "CSQLite", "HealthModel", "LinuxAccess"]),
         .target(
             name: "StatusServer",
             dependencies: [
@@ -230,29 +193,23 @@ let package = Package(
                 .product(name: "NIOCore", package: "swift-nio"), .product(name: "NIOHTTP1", package: "swift-nio"),
             ],
             resources: ["index.html", "icon.svg", "page.css", "common.js", "page.js", "parts.js", "plots.js"]
-                .map { .embedInCode("Page/\($0)") },
-            swiftSettings: strict),
+                .map { .embedInCode("Page/\($0)") }),
 
         // Other cluster managers.
-        .target(
-            name: "KubernetesAdapter", dependencies: ["Curl", "HealthModel", "LinuxAccess"], swiftSettings: strict),
-        .target(name: "SlurmAdapter", dependencies: ["AgentAPI", "HealthModel", "LinuxAccess"], swiftSettings: strict),
+        .target(name: "KubernetesAdapter", dependencies: ["Curl", "HealthModel", "LinuxAccess"]),
+        .target(name: "SlurmAdapter", dependencies: ["AgentAPI", "HealthModel", "LinuxAccess"]),
 
         // Executables: no logic.
+        .executableTarget(name: "forewarn-kubernetes", dependencies: ["KubernetesAdapter", argumentParser]),
         .executableTarget(
-            name: "forewarn-kubernetes", dependencies: ["KubernetesAdapter", argumentParser], swiftSettings: strict),
-        .executableTarget(
-            name: "forewarn-monitor", dependencies: ["CServiceMemory", "MonitorService", argumentParser],
-            swiftSettings: strict),
-        .executableTarget(
-            name: "forewarnd", dependencies: ["CServiceMemory", "HealthAgent", argumentParser], swiftSettings: strict),
+            name: "forewarn-monitor", dependencies: ["CServiceMemory", "MonitorService", argumentParser]),
+        .executableTarget(name: "forewarnd", dependencies: ["CServiceMemory", "HealthAgent", argumentParser]),
         .executableTarget(
             name: "forewarn",
             dependencies: [
                 "AgentAPI", "Assessing", "Notifications", "Operations", "Replay", "SensorHistory", "SlurmAdapter",
                 argumentParser,
-            ],
-            swiftSettings: strict),
+            ]),
         .executableTarget(
             name: "forewarn-probe",
             dependencies: [
@@ -260,96 +217,73 @@ let package = Package(
                 "CServiceMemory", "MemoryProbe",
                 "NICProbe", "ProbeRuntime", "RAIDProbe", "RedfishProbe", "SensorProbe", "SystemProbe", "UPSProbe",
                 argumentParser,
-            ],
-            swiftSettings: strict),
-        .executableTarget(
-            name: "forewarn-measure", dependencies: ["Measuring", "Simulation", argumentParser], swiftSettings: strict),
+            ]),
+        .executableTarget(name: "forewarn-measure", dependencies: ["Measuring", "Simulation", argumentParser]),
         .executableTarget(
             name: "forewarn-actuator",
-            dependencies: ["CServiceMemory", "Cluster", "AgentConfiguration", argumentParser],
-            swiftSettings: strict),
-        .executableTarget(name: "fence_forewarn", dependencies: ["PowerControl"], swiftSettings: strict),
+            dependencies: ["CServiceMemory", "Cluster", "AgentConfiguration", argumentParser]),
+        .executableTarget(name: "fence_forewarn", dependencies: ["PowerControl"]),
 
         // Test doubles and tests.
-        .target(
-            name: "HealthTestKit", dependencies: ["ClusterModel", "HealthModel", "HealthPolicy", "LinuxAccess"],
-            swiftSettings: strict),
-        .testTarget(name: "AdapterTests", dependencies: ["KubernetesAdapter", "SlurmAdapter"], swiftSettings: strict),
-        .testTarget(name: "ArchitectureTests", swiftSettings: strict),
+        .target(name: "HealthTestKit", dependencies: ["ClusterModel", "HealthModel", "HealthPolicy", "LinuxAccess"]),
+        .testTarget(name: "AdapterTests", dependencies: ["KubernetesAdapter", "SlurmAdapter"]),
+        .testTarget(name: "ArchitectureTests"),
+        .testTarget(name: "CommandLineTests", dependencies: ["AgentAPI", "Assessing", "HealthModel", "TerminalText"]),
+        .testTarget(name: "HealthModelTests", dependencies: ["HealthModel"]),
         .testTarget(
-            name: "CommandLineTests", dependencies: ["AgentAPI", "Assessing", "HealthModel", "TerminalText"],
-            swiftSettings: strict),
-        .testTarget(name: "HealthModelTests", dependencies: ["HealthModel"], swiftSettings: strict),
+            name: "HealthPolicyTests", dependencies: ["HealthModel", "HealthPolicy", "HealthTestKit", "Migrations"]),
+        .testTarget(name: "LinuxAccessTests", dependencies: ["HealthModel", "LinuxAccess"]),
         .testTarget(
-            name: "HealthPolicyTests", dependencies: ["HealthModel", "HealthPolicy", "HealthTestKit", "Migrations"],
-            swiftSettings: strict),
-        .testTarget(name: "LinuxAccessTests", dependencies: ["HealthModel", "LinuxAccess"], swiftSettings: strict),
+            name: "AgentConfigurationTests", dependencies: ["AgentConfiguration", "HealthModel", "LinuxAccess"]),
         .testTarget(
-            name: "AgentConfigurationTests", dependencies: ["AgentConfiguration", "HealthModel", "LinuxAccess"],
-            swiftSettings: strict),
-        .testTarget(
-            name: "HealthStoreTests", dependencies: ["HealthModel", "HealthPolicy", "HealthStore", "LinuxAccess"],
-            swiftSettings: strict),
+            name: "HealthStoreTests", dependencies: ["HealthModel", "HealthPolicy", "HealthStore", "LinuxAccess"]),
         .testTarget(
             name: "BMCProbeTests",
-            dependencies: ["BMCProbe", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime"],
-            swiftSettings: strict),
+            dependencies: ["BMCProbe", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime"]),
         .testTarget(
             name: "NotificationsTests",
             dependencies: [
                 "AgentAPI", "AgentConfiguration", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess",
                 "Notifications", "PartRecords",
-            ],
-            swiftSettings: strict),
-        .testTarget(name: "DriveDataTests", dependencies: ["DriveData", "HealthModel"], swiftSettings: strict),
+            ]),
+        .testTarget(name: "DriveDataTests", dependencies: ["DriveData", "HealthModel"]),
         .testTarget(
-            name: "DeviceEventsTests", dependencies: ["DeviceEvents", "HealthModel", "HealthTestKit", "LinuxAccess"],
-            swiftSettings: strict),
+            name: "DeviceEventsTests", dependencies: ["DeviceEvents", "HealthModel", "HealthTestKit", "LinuxAccess"]),
         .testTarget(
-            name: "ProbeRuntimeTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime"],
-            swiftSettings: strict),
+            name: "ProbeRuntimeTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime"]),
         .testTarget(
             name: "DiskProbeTests",
             dependencies: [
                 "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess", "ProbeRuntime",
-            ],
-            swiftSettings: strict),
-        .testTarget(name: "KernelProbeTests", dependencies: ["HealthTestKit", "KernelProbe"], swiftSettings: strict),
-        .testTarget(name: "UPSProbeTests", dependencies: ["HealthModel", "UPSProbe"], swiftSettings: strict),
+            ]),
+        .testTarget(name: "KernelProbeTests", dependencies: ["HealthTestKit", "KernelProbe"]),
+        .testTarget(name: "UPSProbeTests", dependencies: ["HealthModel", "UPSProbe"]),
         .testTarget(
             name: "RAIDProbeTests",
-            dependencies: ["DriveData", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime", "RAIDProbe"],
-            swiftSettings: strict),
+            dependencies: ["DriveData", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime", "RAIDProbe"]),
         .testTarget(
             name: "SensorProbeTests",
             dependencies: [
                 "DeviceEvents", "HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime", "SensorProbe",
-            ],
-            swiftSettings: strict),
+            ]),
         .testTarget(
             name: "NICProbeTests",
-            dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "NICProbe", "ProbeRuntime"],
-            swiftSettings: strict),
+            dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "NICProbe", "ProbeRuntime"]),
         .testTarget(
             name: "MemoryProbeTests",
             dependencies: [
                 "CSQLite", "DeviceEvents", "HealthModel", "HealthTestKit", "LinuxAccess", "MemoryProbe", "ProbeRuntime",
-            ],
-            swiftSettings: strict),
+            ]),
         .testTarget(
             name: "SystemProbeTests",
-            dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime", "SystemProbe"],
-            swiftSettings: strict),
+            dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "ProbeRuntime", "SystemProbe"]),
         .testTarget(
             name: "AssessingTests",
-            dependencies: ["Assessing", "DriveData", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess"],
-            swiftSettings: strict),
-        .testTarget(
-            name: "MeasuringTests", dependencies: ["HealthModel", "HealthPolicy", "Measuring"], swiftSettings: strict),
+            dependencies: ["Assessing", "DriveData", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess"]),
+        .testTarget(name: "MeasuringTests", dependencies: ["HealthModel", "HealthPolicy", "Measuring"]),
         .testTarget(
             name: "ObservationTests",
-            dependencies: ["AgentAPI", "HealthModel", "HealthTestKit", "SensorHistory", "StatusServer", "WebServing"],
-            swiftSettings: strict),
+            dependencies: ["AgentAPI", "HealthModel", "HealthTestKit", "SensorHistory", "StatusServer", "WebServing"]),
         .testTarget(
             name: "CompatibilityTests",
             dependencies: [
@@ -357,35 +291,32 @@ let package = Package(
                 "KernelProbe", "KubernetesAdapter", "Notifications", "Operations", "PartRecords", "Replay",
                 "SensorHistory", "SlurmAdapter",
             ],
-            exclude: ["Fixtures"], swiftSettings: strict),
+            exclude: ["Fixtures"]),
         .testTarget(
             name: "RedfishServerTests",
             dependencies: [
                 "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess", "Operations", "PowerControl",
                 "ProbeRuntime", "RedfishProbe",
-            ], swiftSettings: strict),
+            ]),
         .testTarget(
             name: "FaultSequenceTests",
             dependencies: [
                 "AgentConfiguration", "BMCProbe", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess",
                 "PartRecords", "PolicyConfiguration",
-            ],
-            swiftSettings: strict),
-        .testTarget(name: "SimulationTests", dependencies: ["Simulation"], swiftSettings: strict),
+            ]),
+        .testTarget(name: "SimulationTests", dependencies: ["Simulation"]),
         .testTarget(
-            name: "PowerControlTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "PowerControl"],
-            swiftSettings: strict),
+            name: "PowerControlTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "PowerControl"]),
         .testTarget(
             name: "OperationsTests",
-            dependencies: ["ClusterModel", "HealthTestKit", "LinuxAccess", "Operations", "PowerControl"],
-            swiftSettings: strict),
+            dependencies: ["ClusterModel", "HealthTestKit", "LinuxAccess", "Operations", "PowerControl"]),
         .testTarget(
             name: "ClusterTests",
             dependencies: [
                 "ActuatorClient", "Cluster", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess",
                 .product(name: "Logging", package: "swift-log"),
             ],
-            exclude: ["Fixtures"], swiftSettings: strict),
+            exclude: ["Fixtures"]),
         .testTarget(
             name: "HealthAgentTests",
             dependencies: [
@@ -396,8 +327,7 @@ let package = Package(
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-            ],
-            swiftSettings: strict),
+            ]),
         .testTarget(
             name: "ScenarioTests",
             dependencies: [
@@ -406,9 +336,14 @@ let package = Package(
                 "HealthTestKit", "History", "Notifications", "PolicyConfiguration",
                 .product(name: "Logging", package: "swift-log"),
             ],
-            exclude: ["Cases"], swiftSettings: strict),
+            exclude: ["Cases"]),
     ]
 )
+
+let swiftTargets: [Target] = package.targets.filter {
+    $0.type != .system && $0.cSettings == nil && $0.cxxSettings == nil
+}
+for target in swiftTargets { target.swiftSettings = strict }
 
 // What is tested is optimised as it ships. The tests themselves are not: that takes minutes and saves seconds.
 // The scenarios are the exception, because they spend minutes in their own model of a cluster.
@@ -418,7 +353,7 @@ for target in package.targets where target.type == .test && target.name != "Scen
 
 // One optimised build serves tests, drills and packages. `--static-swift-stdlib` cannot build tests, so only the programs
 // link the runtime statically. Equal functions are folded and no symbol is exported: every page counts as memory.
-for target in package.targets where target.swiftSettings != nil {
+for target in swiftTargets {
     let release: BuildSettingCondition = .when(configuration: .release)
     if target.type == .regular { target.swiftSettings? += [.unsafeFlags(["-enable-testing"], release)] }
     guard target.type == .executable else { continue }
