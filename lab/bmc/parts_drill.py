@@ -119,8 +119,8 @@ def edit_files(site: Site, page: Any) -> None:
         text = subprocess.run(argv, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
         site.check(all(word in text for word in words), f"check-config said: {text}")
 
-    for encoding in ("utf-8-sig", "utf-16", "utf-16-be"):
-        check_config(good.replace("\n", "\r\n").encode(encoding), "ok: ")
+    for encoding in ("utf-8", "utf-16-le", "utf-16-be"):
+        check_config(("\ufeff" + good.replace("\n", "\r\n")).encode(encoding), "ok: ")
     check_config(("# " + "." * 70 + "\n").encode() * 60, "ok: ")
     check_config(b"[policy]\nmode = act\n", 'mode = "act"')
     check_config(b"[paths]\napi_socket = '/" + b"a" * 105 + b"'", "104 bytes")
