@@ -11,10 +11,12 @@ package struct BMCOperations {
     /// DMI's UUID of this machine, and its name.
     private let uuidFile: String
     private let machine: HostName
+    private let host: LocalNode
 
     package init(
-        uuidFile: String? = nil, machine: String? = nil, tell: @escaping (String) -> Void
+        on host: LocalNode, uuidFile: String? = nil, machine: String? = nil, tell: @escaping (String) -> Void
     ) {
+        self.host = host
         self.tell = tell
         self.uuidFile = uuidFile ?? SystemUUID.standardPath
         self.machine = HostName(machine)
@@ -51,7 +53,7 @@ package struct BMCOperations {
                     + " that is impossible or fails, check with the BMC's identify light, and repeat this with --unproven."
             )
         }
-        try await enrolment.record(in: LocalNode().cluster)
+        try await enrolment.record(in: host.cluster)
         tell(
             "Enrolled in the fence device \(enrolment.device); on \(otherNode) run: forewarn test-fence \(choice.node)"
         )
@@ -204,8 +206,8 @@ package struct BMCOperations {
     package func record(_ time: PowerOffTime, _ choice: BMCChoice) async {
         guard choice.configuration == nil else { return tell("To record this time, run: \(time.attribute.command)") }
         do {
-            tell("The longest measured power-off is \(try await time.record(in: LocalNode().cluster)) ms.")
-            if LocalNode().corosyncNames.count <= 2 { tell("Run forewarn setup to derive the fencing delays from it.") }
+            tell("The longest measured power-off is \(try await time.record(in: host.cluster)) ms.")
+            if host.corosyncNames.count <= 2 { tell("Run forewarn setup to derive the fencing delays from it.") }
         } catch {
             tell("\(error)")
         }
@@ -326,7 +328,7 @@ extension BMCOperations {
         return "another UUID, \(uuid), taken as unproven"
     }
 
-    private var otherNode: String { LocalNode().corosyncNames.count > 2 ? "another node" : "the other node" }
+    private var otherNode: String { host.corosyncNames.count > 2 ? "another node" : "the other node" }
 
     private func standing(_ pin: BMCPin?, _ node: String) -> String {
         pin == nil ? " (not enrolled; run `forewarn bmc enrol \(node)`)" : ""

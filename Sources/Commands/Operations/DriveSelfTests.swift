@@ -33,9 +33,9 @@ package struct DriveSelfTests {
 
     /// - Returns: the exit code.
     package static func run(_ kind: Kind, drive name: String?, socket: String) async -> Int32 {
-        let (node, daemon): (LocalNode, APIClient) = (LocalNode(), APIClient(socket: socket))
+        let daemon: APIClient = APIClient(socket: socket)
         let world: World = World(
-            smartctl: { await node.run(["smartctl"] + $0).output },
+            smartctl: { await SystemProgram.run(["smartctl"] + $0).output },
             obstacle: {
                 guard let status: StatusDocument = try? await daemon.status(),
                     let sensors: SensorsDocument = try? await daemon.sensors()
@@ -44,7 +44,7 @@ package struct DriveSelfTests {
             }, pause: { try? await Task.sleep(for: pollInterval) },
             say: { StandardStream.output.line($0.withoutControls) })
         return await Command.run(socket: socket, format: .text) { _ in
-            guard geteuid() == 0, LocalNode.path(of: "smartctl") != nil else {
+            guard geteuid() == 0, SystemProgram.path(of: "smartctl") != nil else {
                 throw APIError(.refused, "Self-tests need root and smartctl. Install smartmontools, and use sudo.")
             }
             let drives: [SensorsDocument.Entry] = try await daemon.sensors().components.filter { entry in

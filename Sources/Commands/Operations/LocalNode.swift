@@ -3,10 +3,11 @@ internal import Glibc
 internal import HealthModel
 internal import LinuxAccess
 
-/// The cluster software on this machine.
-struct LocalNode {
-    let runner: SubprocessRunner = SubprocessRunner(
-        directory: "/usr/sbin", home: Environment.value("HOME") ?? "/root", callDeadline: .seconds(120))
+/// The cluster software on this machine. Each command receives one.
+package struct LocalNode: Sendable {
+    let runner: SubprocessRunner = SystemProgram.runner
+
+    package init() {}
 
     var cluster: ClusterAccess { ClusterAccess(runner: runner) }
 
@@ -24,10 +25,6 @@ struct LocalNode {
         throw OperationsError("forewarn \(command) needs root to access the cluster and the BMCs. Run it with sudo.")
     }
 
-    static func path(of program: String) -> String? {
-        ["/usr/sbin/", "/usr/bin/", "/sbin/"].map { $0 + program }.first(where: FileName.exists)
-    }
-
     /// nil if Pacemaker is not running.
     func readCIB() async throws -> CIBReading? {
         do {
@@ -42,12 +39,5 @@ struct LocalNode {
     func usesQuorumDevice() async -> Bool {
         guard TotemTimes.read().hasQuorumDevice else { return false }
         return await cluster.quorumDeviceVotes()
-    }
-
-    func run(_ words: [String], input: [UInt8]? = nil, deadline: Duration? = nil) async -> CommandResult {
-        guard let path = Self.path(of: words[0]) else {
-            return CommandResult(.notStarted("\(words[0]) is not installed."))
-        }
-        return await runner.run(path, Array(words.dropFirst()), input: input, deadline: deadline)
     }
 }

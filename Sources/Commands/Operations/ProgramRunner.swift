@@ -2,9 +2,9 @@ internal import Cluster
 
 /// Runs this machine's administration tools.
 struct ProgramRunner {
-    var isInstalled: (String) -> Bool = { LocalNode.path(of: $0) != nil }
+    var isInstalled: (String) -> Bool = { SystemProgram.path(of: $0) != nil }
     var result: (_ command: [String], _ input: [UInt8]?) async -> CommandResult = {
-        await LocalNode().run($0, input: $1, deadline: .seconds(900))
+        await SystemProgram.run($0, input: $1, deadline: .seconds(900))
     }
 
     func require(_ program: String, from package: String) throws(OperationsError) {

@@ -12,5 +12,5 @@ struct AbortMigration: AsyncParsableCommand {
               forewarn abort-migration
             """)
 
-    func run() async throws { throw ExitCode(await MigrationAbort.run()) }
+    func run() async throws { throw ExitCode(await MigrationAbort.run(on: LocalNode())) }
 }

@@ -26,7 +26,7 @@ extension Forewarn {
             func run(_ body: (BMCOperations, BMCChoice) async throws -> Void) async throws {
                 var choice = BMCChoice(node: node)
                 (choice.device, choice.settings, choice.configuration) = (device, set, cib)
-                try await BMC.report { try await body(BMCOperations(tell: $0), choice) }
+                try await BMC.report { try await body(BMCOperations(on: LocalNode(), tell: $0), choice) }
             }
         }
 

@@ -15,5 +15,5 @@ struct CheckHost: AsyncParsableCommand {
 
     @Option(help: "The configuration file.", completion: .file()) var config: String = "/etc/forewarn/forewarn.toml"
 
-    func run() async throws { throw ExitCode(await HostAudit(configurationPath: config).run()) }
+    func run() async throws { throw ExitCode(await HostAudit(on: LocalNode(), configurationPath: config).run()) }
 }

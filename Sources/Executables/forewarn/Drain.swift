@@ -51,7 +51,7 @@ extension Forewarn {
             request.skipChecks = skipCheck.isEmpty ? nil : skipCheck
             request.timeout = timeout
             try await options.send(request, listsChecks: verbose) {
-                await StopTimeoutWarning.print(for: node)
+                await StopTimeoutWarning.print(for: node, on: LocalNode())
                 return try await $0.drain(
                     rollsBack: rollbackOnFailure, goal: requireSafe ? .safe : .empty, otherGuests: RemainingGuests.risk
                 )

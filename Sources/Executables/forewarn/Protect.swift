@@ -45,7 +45,7 @@ struct Protect: ParsableCommand {
             (request.devices, request.addresses, request.nodes, request.transport) = (
                 drbd, drbdAddress, node, transport
             )
-            throw ExitCode(await request.run(undoes: undo, applies: apply))
+            throw ExitCode(await request.run(on: LocalNode(), undoes: undo, applies: apply))
         }
     }
 }

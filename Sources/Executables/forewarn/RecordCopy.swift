@@ -10,5 +10,5 @@ struct RecordCopy: AsyncParsableCommand {
     @Argument(help: "This node.") var node: String
     @Argument(help: "What has happened.") var event: [String]
 
-    func run() async throws { throw ExitCode(await CopyReport.run(resource: resource, node: node, words: event)) }
+    func run() async throws { throw ExitCode(await CopyReport.run(resource: resource, node: node, words: event, on: LocalNode())) }
 }

@@ -23,7 +23,7 @@ extension Forewarn {
 
         func run() async throws {
             throw ExitCode(
-                await NodeRecovery(of: node, socket: parent.socket, timeout: .seconds(timeout.count)).run(
+                await NodeRecovery(of: node, from: LocalNode(), socket: parent.socket, timeout: .seconds(timeout.count)).run(
                     isDryRun: dryRun))
         }
     }

@@ -28,7 +28,7 @@ extension Forewarn {
         func run() async throws {
             if beforePacemaker { throw ExitCode(await CrashRecovery.run()) }
             throw ExitCode(
-                await NodeRejoin(socket: parent.socket).run(
+                await NodeRejoin(on: LocalNode(), socket: parent.socket).run(
                     timeout: .seconds(timeout.count), discardsData: discardData, rebuilds: rebuild, promotes: promote))
         }
     }

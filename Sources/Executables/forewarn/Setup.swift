@@ -51,7 +51,7 @@ extension Forewarn {
                 guard !convert, !convertPlacement, from == nil, (bmc + node + set).isEmpty else {
                     throw ValidationError("--standalone takes only --apply, --undo and --config.")
                 }
-                throw ExitCode(await StandaloneSetup(path: config, applies: apply, undoes: undo).run())
+                throw ExitCode(await StandaloneSetup(on: LocalNode(), path: config, applies: apply, undoes: undo).run())
             }
             guard !convertPlacement || !(undo || convert) else {
                 throw ValidationError("--convert-placement is a step of its own. Run it without --undo and --convert.")
@@ -70,7 +70,7 @@ extension Forewarn {
             request.isUnproven = unproven
             request.tool = tool
             request.tokenMilliseconds = token
-            throw ExitCode(await PairSetup(request).run())
+            throw ExitCode(await PairSetup(request, on: LocalNode()).run())
         }
     }
 }

@@ -21,7 +21,7 @@ import Testing
 
     private func output(_ body: (BMCOperations) throws -> Void) -> String {
         var text = ""
-        do { try body(BMCOperations(uuidFile: "", machine: "node-b") { text += $0 + "\n" }) } catch {
+        do { try body(BMCOperations(on: LocalNode(), uuidFile: "", machine: "node-b") { text += $0 + "\n" }) } catch {
             text += "\(error)"
         }
         return text

@@ -44,7 +44,7 @@ import Testing
         uuid: String = "", on machine: String = "node-b", _ body: (BMCOperations) throws -> Void
     ) -> (lines: [String], failure: String?) {
         var lines: [String] = []
-        let operations = BMCOperations(uuidFile: uuid, machine: machine) { lines.append($0) }
+        let operations = BMCOperations(on: LocalNode(), uuidFile: uuid, machine: machine) { lines.append($0) }
         do {
             try body(operations)
             return (lines, nil)

@@ -24,7 +24,7 @@ import Testing
                 return CommandResult(
                     .exited(code: 0), output: Array((words.compactMap { kernel[$0] }.first ?? "").utf8))
             }
-            return await LocalNode().run(["env", "DRBD_DRIVER_VERSION_OVERRIDE=\(version)"] + words)
+            return await SystemProgram.run(["env", "DRBD_DRIVER_VERSION_OVERRIDE=\(version)"] + words)
         })
         let configuration = try await DRBDConfiguration(run, file: files.root + "/drbd.conf")
         #expect(Set(configuration.minors) == [100, 102] && Set(configuration.ports) == [7801])

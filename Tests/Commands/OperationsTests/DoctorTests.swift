@@ -164,7 +164,7 @@ import Testing
 
     @Test func aMissingDaemonAndAMissingChannelAreFound() async throws {
         let file = try SavedPair(document: Array("version = 1\n".utf8))
-        let doctor = PairDoctor(socket: file.directory + "/none", configurationPath: file.path)
+        let doctor = PairDoctor(on: LocalNode(), socket: file.directory + "/none", configurationPath: file.path)
         #expect(await doctor.agent().diagnoses.problems == ["fail agent ", "warn notification "])
         try await file.shell(#"printf '[[channel]]\ntype = "webhook"\nurl = "http://127.0.0.1/"\n' >>cib.xml"#)
         #expect(await doctor.agent().diagnoses.problems == ["fail agent "])

@@ -13,7 +13,7 @@ import Testing
             to: "log")
         let seconds = try await ProgramRunner().lines(["date", "--date=Mar 04 09:10:01", "+%s"]).joined()
         let cause = await FencingCause.find(
-            of: "a", completed: try #require(Int64(seconds)) + later, in: [files.root + "/log"], run: LocalNode())
+            of: "a", completed: try #require(Int64(seconds)) + later, in: [files.root + "/log"])
         #expect(cause == (isShown ? "Mar 04 09:10:01: it is gone" : nil))
     }
 }

@@ -16,7 +16,7 @@ struct PowerStrip {
         let server: String =
             "cd \(strip.directory); MIBS= SNMP_PERSISTENT_DIR=$PWD/state exec snmpd -f -C -c conf -p pid -Lf log -I -smux udp:\(strip.address):1161"
         try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { _ = await LocalNode().run(["sh", "-c", server], deadline: .seconds(600)) }
+            group.addTask { _ = await SystemProgram.run(["sh", "-c", server], deadline: .seconds(600)) }
             defer { group.cancelAll() }
             let end: ContinuousClock.Instant = .now + .seconds(60)
             while !FileName.exists(strip.directory + "/pid") {

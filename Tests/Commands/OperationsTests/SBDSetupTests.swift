@@ -7,7 +7,7 @@ import Testing
 
 /// The daemon would reset this machine, so its processes are files here.
 @Suite struct SBDSetupTests {
-    private static let program: String? = Environment.value("FOREWARN_SBD") ?? LocalNode.path(of: "sbd")
+    private static let program: String? = Environment.value("FOREWARN_SBD") ?? SystemProgram.path(of: "sbd")
     private let disk: SBDRollout.Level = .disk(path: "/dev/shared", messageWait: .seconds(10))
 
     private func prepare(_ choice: String, _ pair: SavedPair, votes: Bool = false) async throws -> SBDPreparation {
@@ -15,7 +15,7 @@ import Testing
             isInstalled: { _ in true },
             result: { command, _ in
                 guard command[0] != "systemctl" else { return CommandResult(.exited(code: 0)) }
-                return await LocalNode().run(
+                return await SystemProgram.run(
                     ["env", command[0] == "sbd" ? Self.program ?? "" : command[0]] + command.dropFirst())
             })
         var host: SBDPreparation.Host = SBDPreparation.Host(

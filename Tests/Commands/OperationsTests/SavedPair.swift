@@ -83,13 +83,13 @@ final class SavedPair: CommandRunner {
             settle() { crm_simulate -QS -x cib.xml -O next "$@"; sed 's/<node id="bu-0" uname/<node type="remote" id="bu-0" uname/' next >cib.xml; }
 
             """#
-        let result = await LocalNode().runner.run("/bin/sh", ["-ec", prelude + script], input: nil, deadline: nil)
+        let result = await SystemProgram.runner.run("/bin/sh", ["-ec", prelude + script], input: nil, deadline: nil)
         // Not #require: its failure in the shared task would fail only the first test that waits for it.
         guard result.succeeded else { throw OperationsError(String(decoding: result.errorOutput, as: UTF8.self)) }
     }
 
     func run(_ command: PacemakerCommand) async -> CommandResult {
-        await LocalNode().runner.run(
+        await SystemProgram.runner.run(
             "/usr/bin/env", ["CIB_file=\(path)", command.tool.rawValue] + command.arguments, input: command.input,
             deadline: nil)
     }
@@ -158,7 +158,7 @@ final class SavedPair: CommandRunner {
     }
 
     func doctor() async throws -> DoctorReport {
-        DoctorReport(try await PairDoctor(socket: "", configurationPath: "").offline(path))
+        DoctorReport(try await PairDoctor(on: LocalNode(), socket: "", configurationPath: "").offline(path))
     }
 }
 

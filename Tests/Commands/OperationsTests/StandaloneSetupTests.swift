@@ -14,11 +14,11 @@ import Testing
         let tree = try FixtureTree()
         let path = tree.root + "/f.toml"
         try tree.write(start + "[bmc]\ndevice = '/dev/no-bmc' # kept", to: "f.toml")
-        #expect(await StandaloneSetup(path: path, applies: true, undoes: false).run() == 0)
+        #expect(await StandaloneSetup(on: LocalNode(), path: path, applies: true, undoes: false).run() == 0)
         let edited = try Configuration.load(path: path)
         #expect(edited.node.isStandalone && edited.bmc.isRequired == FileName.exists("/sys/firmware/dmi/entries/38-0"))
         #expect(try TextFile.read(path).count { $0 == UInt8(ascii: "#") } == start.count { $0 == "#" } + 1)
-        #expect(await StandaloneSetup(path: path, applies: true, undoes: true).run() == 0)
+        #expect(await StandaloneSetup(on: LocalNode(), path: path, applies: true, undoes: true).run() == 0)
         #expect(try !Configuration.load(path: path).node.isStandalone)
     }
 
@@ -26,7 +26,7 @@ import Testing
     func aFileThatCannotBeEditedIsLeftAlone(text: String) async throws {
         let tree = try FixtureTree()
         try tree.write(text, to: "f.toml")
-        #expect(await StandaloneSetup(path: tree.root + "/f.toml", applies: true, undoes: false).run() == 1)
+        #expect(await StandaloneSetup(on: LocalNode(), path: tree.root + "/f.toml", applies: true, undoes: false).run() == 1)
         #expect(try TextFile.read(tree.root + "/f.toml") == Array(text.utf8))
     }
 }

@@ -79,7 +79,7 @@ struct ImageImport {
 
     private func copy(_ image: Image, to device: String) async throws {
         Console().say("Copying \(image.path) to \(device) ...")
-        let result: CommandResult = await LocalNode().run(
+        let result: CommandResult = await SystemProgram.run(
             ["qemu-img", "convert", "-n", "-t", "none", "-f", image.format, "-O", "raw", image.path, device],
             deadline: .seconds(30 * 86400))
         guard result.succeeded else {

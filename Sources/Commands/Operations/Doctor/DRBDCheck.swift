@@ -4,7 +4,7 @@ internal import LinuxAccess
 
 /// Whether this node's DRBD resources keep every acknowledged write through a failover.
 struct DRBDCheck {
-    var run: ProgramRunner = ProgramRunner(result: { await LocalNode().run($0, input: $1, deadline: .seconds(60)) })
+    var run: ProgramRunner = ProgramRunner(result: { await SystemProgram.run($0, input: $1, deadline: .seconds(60)) })
 
     func diagnoses(_ cib: CIBReading) async -> [Diagnosis] {
         guard run.isInstalled("drbdadm") else { return [] }

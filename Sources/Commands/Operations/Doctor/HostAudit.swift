@@ -8,11 +8,11 @@ internal import TerminalText
 /// `forewarn check-host`: runs those of doctor's checks that need root on this node, and publishes the failures for status.
 /// It first outdates a stale DRBD copy, and keeps the guests' definitions and firmware state current.
 package struct HostAudit {
-    private let node: LocalNode = LocalNode()
+    private let node: LocalNode
     private let configurationPath: String
 
-    package init(configurationPath: String) {
-        self.configurationPath = configurationPath
+    package init(on node: LocalNode, configurationPath: String) {
+        (self.node, self.configurationPath) = (node, configurationPath)
     }
 
     /// - Returns: the exit code, which is 0 once the result is published.
@@ -50,7 +50,7 @@ package struct HostAudit {
 
     private func check(_ console: Console) async throws {
         guard try await node.readCIB() != nil else { return console.say("Pacemaker does not run here.") }
-        let upkeep: GuestUpkeep = GuestUpkeep(local: try await node.cluster.localName())
+        let upkeep: GuestUpkeep = GuestUpkeep(local: try await node.cluster.localName(), cluster: node.cluster)
         try await upkeep.accompany { try await check(with: upkeep, console) }
     }
 

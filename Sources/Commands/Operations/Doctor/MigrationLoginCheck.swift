@@ -6,7 +6,7 @@ internal import LinuxAccess
 enum MigrationLoginCheck {
     /// - Parameter targets: the node behind each URI.
     static func diagnoses(_ targets: [String: String], from local: String, deadline: Duration) async -> [Diagnosis] {
-        guard LocalNode.path(of: "virsh") != nil else { return [] }
+        guard SystemProgram.path(of: "virsh") != nil else { return [] }
         return await withTaskGroup(of: Diagnosis.self) { group in
             for (uri, node) in targets {
                 group.addTask {

@@ -7,16 +7,17 @@ internal import TerminalText
 
 /// `forewarn doctor`: collects the facts and runs every check. It changes nothing.
 package struct PairDoctor {
-    private let node: LocalNode = LocalNode()
+    private let node: LocalNode
     private let socket: String
     private let configurationPath: String
 
     private let readFile: (_ path: String, _ limit: Int) throws -> [UInt8]
 
     package init(
-        socket: String, configurationPath: String,
+        on node: LocalNode, socket: String, configurationPath: String,
         readFile: @escaping (_ path: String, _ limit: Int) throws -> [UInt8] = { try TextFile.read($0, limit: $1) }
     ) {
+        self.node = node
         self.readFile = readFile
         self.socket = socket
         self.configurationPath = configurationPath
@@ -71,7 +72,7 @@ package struct PairDoctor {
 
     private func facts(of cib: CIBReading) async throws -> DoctorFacts {
         let local: String = try await node.cluster.localName()
-        let audit: HostFindings = await HostAudit(configurationPath: configurationPath).findings(cib, of: local)
+        let audit: HostFindings = await HostAudit(on: node, configurationPath: configurationPath).findings(cib, of: local)
         var survival: SurvivalCheck = SurvivalCheck(try audit.replacingPublished(in: cib))
         survival.readHost()
         survival.usesQuorumDevice = await node.usesQuorumDevice()

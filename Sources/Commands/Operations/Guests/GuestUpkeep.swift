@@ -4,8 +4,7 @@ internal import HealthModel
 /// What `check-host` does for the guests besides checking them.
 struct GuestUpkeep: Sendable {
     let local: String
-
-    private var cluster: ClusterAccess { LocalNode().cluster }
+    let cluster: ClusterAccess
 
     /// The steps that wait for no other node.
     func react() async {

@@ -128,7 +128,7 @@ struct Hypervisor: Sendable {
     }
 
     func result(_ arguments: [String], input: [UInt8]? = nil) async -> CommandResult {
-        await LocalNode().run(
+        await SystemProgram.run(
             ["virsh", "--quiet", "--connect", uri] + arguments, input: input,
             deadline: deadline)
     }

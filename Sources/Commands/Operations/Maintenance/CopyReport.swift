@@ -8,9 +8,9 @@ internal import TerminalText
 package enum CopyReport {
     /// - Parameter words: the event, and for a measurement `STATE` or each `NODE=STATE`.
     /// - Returns: the exit code.
-    package static func run(resource: String, node: String, words: [String]) async -> Int32 {
+    package static func run(resource: String, node: String, words: [String], on host: LocalNode) async -> Int32 {
         do {
-            try await SuccessionKeeper(LocalNode().cluster).record(try event(words), of: resource, on: node)
+            try await SuccessionKeeper(host.cluster).record(try event(words), of: resource, on: node)
             return 0
         } catch {
             StandardStream.error.line("forewarn: \(error)".withoutControls)

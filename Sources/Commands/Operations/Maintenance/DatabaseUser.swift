@@ -13,7 +13,7 @@ struct DatabaseUser {
         // A password goes through standard input, because every user can read arguments.
         let wrapper: [String] =
             password == nil ? [] : ["sh", "-c", #"IFS= read -r PGPASSWORD; export PGPASSWORD; exec "$@""#, "sh"]
-        return await LocalNode().run(
+        return await SystemProgram.run(
             ["runuser", "-u", name, "--"] + wrapper + command, input: password.map { Array("\($0)\n".utf8) },
             deadline: deadline)
     }

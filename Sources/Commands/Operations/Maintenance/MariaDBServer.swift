@@ -79,7 +79,7 @@ struct MariaDBServer {
         try PrivateFile.replace(Self.loginFile, with: Array(login.utf8))
         defer { try? FileName.remove(Self.loginFile) }
         let whole: String = "set -o pipefail; login=--defaults-extra-file=\(Self.loginFile); \(script)"
-        let result: CommandResult = await LocalNode().run(
+        let result: CommandResult = await SystemProgram.run(
             ["bash", "-c", whole, "bash"] + arguments, input: Array(input.utf8), deadline: DatabaseUser.copyDeadline)
         guard result.succeeded else {
             throw OperationsError(

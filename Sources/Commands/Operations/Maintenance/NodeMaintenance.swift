@@ -6,13 +6,13 @@ internal import LinuxAccess
 /// `forewarn leave`. Each step first looks whether it is needed, so it can be repeated.
 package struct NodeMaintenance {
     private let socket: String
-    private let node: LocalNode = LocalNode()
+    private let node: LocalNode
     private let services: ClusterServices = ClusterServices()
     private let watch: StatusWatch
     private var console: Console { watch.console }
 
-    package init(socket: String) {
-        self.socket = socket
+    package init(on node: LocalNode, socket: String) {
+        (self.node, self.socket) = (node, socket)
         watch = StatusWatch(client: APIClient(socket: socket), console: Console())
     }
 
@@ -21,7 +21,7 @@ package struct NodeMaintenance {
         await watch.exclusively("leave") {
             if let cib: CIBReading = try await node.readCIB() {
                 if !ignoresGuests { try await requireOnlyClusterGuests(cib) }
-                await StopTimeoutWarning.print(for: nil)
+                await StopTimeoutWarning.print(for: nil, on: node)
                 let code: Int32 = await Command.run(socket: socket, format: .text) {
                     try await OperatorSession(request, $0).drain(rollsBack: false, goal: .leaving) {
                         ignoresGuests ? nil : RemainingGuests.risk(on: $0, in: $1)

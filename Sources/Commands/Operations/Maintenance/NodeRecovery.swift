@@ -10,12 +10,12 @@ package struct NodeRecovery {
 
     private let name: String
     private let timeout: Duration
-    private let node: LocalNode = LocalNode()
+    private let node: LocalNode
     private let watch: StatusWatch
     private var console: Console { watch.console }
 
-    package init(of name: String, socket: String, timeout: Duration) {
-        (self.name, self.timeout) = (name, timeout)
+    package init(of name: String, from node: LocalNode, socket: String, timeout: Duration) {
+        (self.name, self.node, self.timeout) = (name, node, timeout)
         watch = StatusWatch(client: APIClient(socket: socket), console: Console())
     }
 
@@ -76,7 +76,7 @@ package struct NodeRecovery {
             console.say("\(name) is \(member.online ? "online" : "offline"). Pacemaker remembers no fencing of it.")
         }
         if let record: FencingRecord = member.lastFencing,
-            let cause: String = await FencingCause.find(of: name, completed: record.completed, run: node)
+            let cause: String = await FencingCause.find(of: name, completed: record.completed)
         {
             console.say(cause, label: "Pacemaker's log: ")
         }

@@ -8,13 +8,13 @@ package struct NodeRejoin {
     private static let startLimit: Duration = .seconds(600)
 
     private let socket: String
-    private let node: LocalNode = LocalNode()
+    private let node: LocalNode
     private let services: ClusterServices = ClusterServices()
     private let watch: StatusWatch
     private var console: Console { watch.console }
 
-    package init(socket: String) {
-        self.socket = socket
+    package init(on node: LocalNode, socket: String) {
+        (self.node, self.socket) = (node, socket)
         watch = StatusWatch(client: APIClient(socket: socket), console: Console())
     }
 

@@ -8,8 +8,8 @@ internal import TerminalText
 package enum StopTimeoutWarning {
     /// Prints nothing for an operator who may not read the CIB.
     /// - Parameter name: nil for this node.
-    package static func print(for name: String?) async {
-        let cluster: ClusterAccess = LocalNode().cluster
+    package static func print(for name: String?, on node: LocalNode) async {
+        let cluster: ClusterAccess = node.cluster
         guard let cib = try? await cluster.read() else { return }
         let warnings: [ReadinessCheck] = await StopTimeouts(cib, runner: cluster.runner).warnings(in: cib)
         guard !warnings.isEmpty, let local = try? await cluster.localName(),

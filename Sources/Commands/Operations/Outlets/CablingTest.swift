@@ -14,9 +14,8 @@ package struct CablingTest {
     /// Covers a Redfish service that caches its readings.
     var patience: Duration = .seconds(45)
 
-    package static func run(node: String, tell: @escaping (String) -> Void) async throws {
+    package static func run(node: String, from host: LocalNode, tell: @escaping (String) -> Void) async throws {
         try LocalNode.requireRoot(for: "test-fence --outlets")
-        let host: LocalNode = LocalNode()
         let cib: CIBReading = try await host.cluster.read()
         let local: String = try await host.cluster.localName()
         let view: ClusterView = try await Rehearsal(.nothing, on: cib, runner: host.runner).view(from: local)

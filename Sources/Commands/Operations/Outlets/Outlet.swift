@@ -98,7 +98,7 @@ struct Outlet: Equatable, Sendable, CustomStringConvertible {
 
     /// Options go to standard input (I8). In its own session the agent is not cut short by Ctrl-C.
     func run(_ action: String) async throws(OperationsError) -> CommandResult {
-        guard let path = LocalNode.path(of: agent) else {
+        guard let path = SystemProgram.path(of: agent) else {
             throw OperationsError("\(agent) is not installed. Install fence-agents on every node.")
         }
         var input: [UInt8] = []
@@ -107,7 +107,7 @@ struct Outlet: Equatable, Sendable, CustomStringConvertible {
             input += value == "lrm://" ? try storedSecret(name) : value.utf8.filter { $0 != 0x0A }
             input.append(0x0A)
         }
-        return await LocalNode().run(
+        return await SystemProgram.run(
             ["setsid", "--wait", path], input: input + Array("action=\(action)\n".utf8), deadline: .seconds(60))
     }
 

@@ -62,7 +62,7 @@ struct GuestFiles {
             try Data(Self.shutdownOrder.utf8).write(to: URL(filePath: dropIn), options: .atomic)
             try await ProgramRunner().succeed(["systemctl", "daemon-reload"])
             // Not every installation of libvirt has this target.
-            _ = await LocalNode().run(["systemctl", "start", "virt-guest-shutdown.target"])
+            _ = await SystemProgram.run(["systemctl", "start", "virt-guest-shutdown.target"])
         }
     }
 

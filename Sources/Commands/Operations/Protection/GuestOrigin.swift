@@ -7,6 +7,7 @@ struct GuestOrigin {
     let request: GuestRequest
     let cib: CIBReading
     let cluster: ClusterAccess
+    let corosync: CorosyncSection?
     let domain: Hypervisor.Domain
     let definition: DomainText
 
@@ -31,7 +32,7 @@ struct GuestOrigin {
             try requireImportable(record)
             imports = disks.compactMap(\.path) != record.drbd?.volumes.map(\.device)
             if imports {
-                try await GuestReplication(request: request, cib: cib, cluster: cluster).add(
+                try await GuestReplication(request: request, cib: cib, cluster: cluster, corosync: corosync).add(
                     disks, of: definition, to: &record, plan: &plan)
             }
         }

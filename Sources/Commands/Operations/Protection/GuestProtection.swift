@@ -9,6 +9,7 @@ struct GuestProtection {
     let cib: CIBReading
     let local: String
     let cluster: ClusterAccess
+    var corosync: CorosyncSection?
 
     private var name: String { request.name }
     private var files: GuestFiles { GuestFiles(name: name) }
@@ -69,7 +70,7 @@ struct GuestProtection {
                 origin, nodes, transport, definition.digest
             )
             isRedefined = try await GuestOrigin(
-                request: request, cib: cib, cluster: cluster, domain: domain, definition: definition
+                request: request, cib: cib, cluster: cluster, corosync: corosync, domain: domain, definition: definition
             )
             .prepare(&record, plan: &plan)
             if !isCurrent || isRedefined { record.prepared = [] }

@@ -7,6 +7,7 @@ struct GuestReplication {
     let request: GuestRequest
     let cib: CIBReading
     let cluster: ClusterAccess
+    let corosync: CorosyncSection?
 
     private var replica: DRBDReplica { DRBDReplica(name: request.name) }
 
@@ -18,7 +19,7 @@ struct GuestReplication {
         let devices: [BackingDevice] = try await replica.devices(request.devices)
         let images: ImageImport = try await ImageImport(of: request.name, disks: disks, to: devices)
         let addresses: [String: String] = try await DRBDLayout.addresses(
-            of: record.nodes, given: request.addresses, corosync: LocalNode().corosync, run: replica.run)
+            of: record.nodes, given: request.addresses, corosync: corosync, run: replica.run)
         // Only an import that was interrupted may write over a DRBD device.
         if record.drbd == nil || !record.prepared.isEmpty {
             try requireNoResource()

@@ -20,8 +20,8 @@ package struct GuestRequest {
     var command: String { "forewarn protect vm \(name)" }
 
     /// - Returns: the exit code.
-    package func run(undoes: Bool, applies: Bool) async -> Int32 {
-        let (console, node): (Console, LocalNode) = (Console(), LocalNode())
+    package func run(on node: LocalNode, undoes: Bool, applies: Bool) async -> Int32 {
+        let console: Console = Console()
         do {
             try validate()
             try LocalNode.requireRoot(for: "protect")
@@ -37,7 +37,7 @@ package struct GuestRequest {
                 let plan: GuestPlan =
                     undoes
                     ? try await GuestRelease(request: self, cib: cib, local: local, cluster: node.cluster).plan()
-                    : try await GuestProtection(request: self, cib: cib, local: local, cluster: node.cluster).plan()
+                    : try await GuestProtection(request: self, cib: cib, local: local, cluster: node.cluster, corosync: node.corosync).plan()
                 try await plan.offer(on: console, applies: applies)
             }
             return console.output.end(0, program: "forewarn")

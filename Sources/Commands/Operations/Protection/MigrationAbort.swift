@@ -9,8 +9,8 @@ internal import TerminalText
 /// whoever starts its service gains nothing else.
 package enum MigrationAbort {
     /// - Returns: the exit code.
-    package static func run() async -> Int32 {
-        let (console, cluster): (Console, ClusterAccess) = (Console(), LocalNode().cluster)
+    package static func run(on node: LocalNode) async -> Int32 {
+        let (console, cluster): (Console, ClusterAccess) = (Console(), node.cluster)
         var code: Int32 = 0
         func report(_ error: any Error) {
             StandardStream.error.line("forewarn: \(error)".withoutControls)
@@ -18,7 +18,7 @@ package enum MigrationAbort {
         }
         do {
             try LocalNode.requireRoot(for: "abort-migration")
-            guard let cib: CIBReading = try await LocalNode().readCIB() else {
+            guard let cib: CIBReading = try await node.readCIB() else {
                 console.say("Pacemaker does not run here.")
                 return console.output.end(0, program: "forewarn")
             }

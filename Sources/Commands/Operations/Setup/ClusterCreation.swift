@@ -7,13 +7,12 @@ internal import LinuxAccess
 struct ClusterCreation {
     let peers: [String]
     private(set) var commands: [[String]] = []
-    private let node: LocalNode = LocalNode()
     private let tool: SetupRequest.Tool
     private var addresses: [String: [String]]
 
     init(_ request: SetupRequest, console: Console) async throws {
-        tool = request.tool ?? (LocalNode.path(of: "pcs") != nil ? .pcs : .crmsh)
-        guard LocalNode.path(of: tool == .pcs ? "pcs" : "crm") != nil else {
+        tool = request.tool ?? (SystemProgram.path(of: "pcs") != nil ? .pcs : .crmsh)
+        guard SystemProgram.path(of: tool == .pcs ? "pcs" : "crm") != nil else {
             throw OperationsError(
                 "This node has no cluster, and creating one needs \(request.tool?.rawValue ?? "pcs or crmsh"). Install it "
                     + "on all nodes.")
@@ -76,7 +75,7 @@ struct ClusterCreation {
         let name = file.sections("totem").last?["cluster_name"] ?? "without a name"
         if name == "debian", nodes.map({ $0["ring0_addr"] }) == ["127.0.0.1"] {
             let removal =
-                LocalNode.path(of: "pcs") != nil
+                SystemProgram.path(of: "pcs") != nil
                 ? "pcs cluster destroy"
                 : "systemctl stop pacemaker corosync && rm \(CorosyncSection.standardPath) /var/lib/pacemaker/cib/*"
             return OperationsError(
@@ -118,7 +117,7 @@ struct ClusterCreation {
 
     private func authenticate(console: Console) async throws {
         let names = addresses.keys.sorted()
-        guard await !node.run(["pcs", "status", "pcsd"] + names).succeeded else { return }
+        guard await !SystemProgram.run(["pcs", "status", "pcsd"] + names).succeeded else { return }
         let command =
             ["pcs", "host", "auth"] + names.flatMap { [$0, "addr=\(addresses[$0]?.first ?? $0)"] } + [
                 "-u", "hacluster",
@@ -130,7 +129,7 @@ struct ClusterCreation {
     }
 
     private func succeed(_ command: [String], input: [UInt8]? = nil) async throws(OperationsError) {
-        let result = await node.run(command, input: input, deadline: .seconds(900))
+        let result = await SystemProgram.run(command, input: input, deadline: .seconds(900))
         guard !result.succeeded else { return }
         let needs =
             tool == .pcs
@@ -142,7 +141,7 @@ struct ClusterCreation {
     }
 
     private func interface(with address: String) async throws(OperationsError) -> String {
-        let result = await node.run(["ip", "-o", "address", "show", "to", InternetAddress.find(address) ?? address])
+        let result = await SystemProgram.run(["ip", "-o", "address", "show", "to", InternetAddress.find(address) ?? address])
         let words = String(decoding: result.output, as: UTF8.self).split(separator: " ")
         guard words.count > 1 else {
             throw OperationsError("This node does not have the address \(address). Compare with `ip address`.")

@@ -28,9 +28,9 @@ struct MeasurementOffer {
         }
         var choice: BMCChoice = BMCChoice(node: peer)
         choice.device = device
-        let operations: BMCOperations = BMCOperations { console.output.line($0) }
+        let operations: BMCOperations = BMCOperations(on: node) { console.output.line($0) }
         guard let time = try operations.testFence(choice, powerOff: peer) else { return }
-        _ = try await time.record(in: LocalNode().cluster)
+        _ = try await time.record(in: node.cluster)
         // Pacemaker fences the lost node too, and would power it off again.
         guard await isFenced(node) else {
             return console.say("Pacemaker has not fenced \(peer) yet. Power it on once crm_mon shows it offline.")

@@ -9,11 +9,11 @@ internal import TerminalText
 /// `forewarn setup`: check, plan, simulate, confirm, apply. All of its state is in the CIB.
 package struct PairSetup {
     private let request: SetupRequest
-    private let node: LocalNode = LocalNode()
+    private let node: LocalNode
     private let console: Console = Console()
 
-    package init(_ request: SetupRequest) {
-        self.request = request
+    package init(_ request: SetupRequest, on node: LocalNode) {
+        (self.request, self.node) = (request, node)
     }
 
     /// - Returns: the exit code.
@@ -107,7 +107,7 @@ package struct PairSetup {
     /// - Returns: false if the plan was only shown.
     private func addQuorumDevice(_ cib: CIBReading) async throws -> Bool {
         guard let host = request.pair.quorumDevice else { return true }
-        let device: QuorumDeviceSetup = QuorumDeviceSetup(host: host)
+        let device: QuorumDeviceSetup = QuorumDeviceSetup(host: host, votes: node.usesQuorumDevice)
         guard
             try await device.isNeeded(cib: cib, corosync: node.corosync ?? CorosyncSection(""), sbd: SBDSettings.read())
         else { return true }
@@ -164,7 +164,7 @@ package struct PairSetup {
             try await convertPlacement(node.cluster.read())
         }
         try await StorageProbeOffer(path: Configuration.defaultPath)?.make(
-            on: console, node: node, mayAsk: !request.applies)
+            on: console, mayAsk: !request.applies)
         try await MeasurementOffer(node.cluster.read(), local: facts.local)?.make(
             on: console, node: node, mayAsk: !request.applies)
         console.say(

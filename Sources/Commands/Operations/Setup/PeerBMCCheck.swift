@@ -10,7 +10,7 @@ struct PeerBMCCheck {
 
     /// - Parameter earlier: the checks of this run, so that a shared password file is asked for once.
     init(_ task: FenceTask, peer: String, given: [String: String], console: Console, earlier: [PeerBMCCheck]) throws {
-        guard LocalNode.path(of: "fence_forewarn") != nil else {
+        guard SystemProgram.path(of: "fence_forewarn") != nil else {
             throw OperationsError("fence_forewarn is missing on this node. Install the package forewarn-fence.")
         }
         var settings = task.adjustments.merging(given) { $1 }

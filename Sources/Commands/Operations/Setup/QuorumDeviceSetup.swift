@@ -7,7 +7,7 @@ internal import PowerControl
 struct QuorumDeviceSetup {
     let host: String
     var run: ProgramRunner = ProgramRunner()
-    var votes: () async -> Bool = { await LocalNode().usesQuorumDevice() }
+    let votes: () async -> Bool
     var isConfigured: () -> Bool = { TotemTimes.read().hasQuorumDevice }
     var port: UInt16 = 5403
     var patience: Duration = .seconds(120)

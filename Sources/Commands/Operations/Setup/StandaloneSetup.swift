@@ -14,11 +14,11 @@ package struct StandaloneSetup {
     private let path: String
     private let applies: Bool
     private let undoes: Bool
-    private let node: LocalNode = LocalNode()
+    private let node: LocalNode
     private let console: Console = Console()
 
-    package init(path: String, applies: Bool, undoes: Bool) {
-        (self.path, self.applies, self.undoes) = (path, applies, undoes)
+    package init(on node: LocalNode, path: String, applies: Bool, undoes: Bool) {
+        (self.node, self.path, self.applies, self.undoes) = (node, path, applies, undoes)
     }
 
     /// - Returns: the exit code.
@@ -65,7 +65,7 @@ package struct StandaloneSetup {
         } else {
             return console.say("The plan was not applied. Add --apply to apply it.")
         }
-        if !undoes { try await StorageProbeOffer(path: path)?.make(on: console, node: node, mayAsk: !applies) }
+        if !undoes { try await StorageProbeOffer(path: path)?.make(on: console, mayAsk: !applies) }
         let channel: String =
             present.channels.isEmpty ? "add a [[channel]] to \(path) and restart forewarn-monitor, then " : ""
         console.say(undoes ? "Next: forewarn setup." : "Next: \(channel)run forewarn notify test and forewarn doctor.")
@@ -73,7 +73,7 @@ package struct StandaloneSetup {
 
     private func apply(_ text: String) async throws {
         try ConfigurationFile.replace(path, with: text)
-        let isRestarted: Bool = path == Configuration.defaultPath ? await node.run(Self.restart).succeeded : false
+        let isRestarted: Bool = path == Configuration.defaultPath ? await SystemProgram.run(Self.restart).succeeded : false
         console.say(
             isRestarted
                 ? "Applied, and the services are restarted."

@@ -59,14 +59,14 @@ struct StorageProbeOffer {
         return installed.isEmpty || (try? Configuration.parse(new, file: path)) == nil ? nil : new
     }
 
-    func make(on console: Console, node: LocalNode, mayAsk: Bool) async throws {
+    func make(on console: Console, mayAsk: Bool) async throws {
         console.say(text, label: "Note: ")
         guard mayAsk, path == Configuration.defaultPath, let new: String = try enabling(),
             console.confirms("Enable the RAID probe now? It runs \(installed.listed) as root.")
         else { return }
         try ConfigurationFile.replace(path, with: new)
         for command in Self.commands {
-            guard await node.run(command).succeeded else {
+            guard await SystemProgram.run(command).succeeded else {
                 throw OperationsError(
                     "\(path) is changed, but \(command.joined(separator: " ")) failed. Run the commands above by hand.")
             }
