@@ -15,8 +15,7 @@ package struct FencingTestDocument: Codable, Equatable, Sendable {
         package var isUnverified: Bool?
     }
 
-    /// nil from a daemon of an earlier version.
-    package var component: Component?
+    package var component: Component
     package var target: String
     package var works: Bool
     package var ageMilliseconds: Int64

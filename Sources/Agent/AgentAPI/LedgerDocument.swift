@@ -75,8 +75,8 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
     /// Evacuations, oldest first.
     package var entries: [Entry]
     /// Decisions that move nothing from this node, oldest first: of the rung "avoid" new resources are kept away from it, of
-    /// "power-off" a peer is switched off at its request. nil from earlier versions.
-    package var withoutMove: [Entry]?
+    /// "power-off" a peer is switched off at its request.
+    package var withoutMove: [Entry]
     package var rules: [Rule]
     /// The number of the entry that was stopped and is still called for.
     package var waiting: Int?

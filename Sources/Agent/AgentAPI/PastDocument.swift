@@ -73,8 +73,8 @@ package struct PastDocument: Codable, Equatable, Sendable {
     package var actions: [JournalDocument]
     /// What was written down around the time, oldest first.
     package var journal: [JournalDocument]
-    /// What would have been decided otherwise, and what would have had to change for it; nil in answers of earlier versions.
-    package var changes: [String]?
+    /// What would have been decided otherwise, and what would have had to change for it.
+    package var changes: [String]
     /// The evacuation that begins within a second after the time, or else the one that held then, or else one that begins
     /// within a minute; nil for none.
     package var evacuation: Evacuation?

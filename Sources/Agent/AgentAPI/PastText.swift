@@ -44,9 +44,9 @@ package enum PastText {
             lines += past.actions.map { entry($0, past.at) }
         }
         lines += evacuation(past)
-        if let changes = past.changes, !changes.isEmpty {
+        if !past.changes.isEmpty {
             lines.append("What would have changed the decision")
-            lines += changes.map { "  \($0)" }
+            lines += past.changes.map { "  \($0)" }
         }
         if !past.alarmsSaid.isEmpty {
             lines.append("Alarms raised in the preceding hour (some may have cleared)")

@@ -35,7 +35,7 @@ package enum ReportText {
                 ? "evacuation unfinished" : entry.wasEmpty == true ? "marked while empty" : "evacuated"
             return Self.lines(entry, done: entry.follows == nil ? evacuated : "power-off requested")
         }
-        let withoutMove = (ledger.withoutMove ?? []).filter { ledger.wall - $0.wall <= seconds }
+        let withoutMove = ledger.withoutMove.filter { ledger.wall - $0.wall <= seconds }
         if !withoutMove.isEmpty { lines.append("Decisions without a move") }
         lines += withoutMove.flatMap { Self.lines($0, done: $0.rung == "avoid" ? "avoided" : "power-off of the peer") }
         guard !ledger.rules.isEmpty else { return lines }

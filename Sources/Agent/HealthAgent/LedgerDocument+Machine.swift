@@ -8,7 +8,7 @@ extension LedgerDocument {
         let ledger: DecisionLedger = machine.ledger
         self.init(
             node: machine.node, mode: machine.mode.rawValue, wall: Int64(wall),
-            entries: ledger.entries.map(\.document), withoutMove: (ledger.withoutMove ?? []).map(\.document),
+            entries: ledger.entries.map(\.document), withoutMove: ledger.withoutMove.map(\.document),
             rules: ledger.tallies.sorted { $0.key < $1.key }.map { rule, tally in
                 LedgerDocument.Rule(
                     rule: rule, right: tally.right, wrong: tally.wrong, precision: tally.precision)

@@ -5,7 +5,7 @@ internal import Migrations
 /// Reads what `HistoryEncoder` wrote. What means nothing is refused, whatever it is.
 struct HistoryDecoder {
     private var tables = HistoryTables()
-    private var firstFormat: FirstFormatEvents = FirstFormatEvents()
+    private var firstFormat: FirstHistoryFormat = FirstHistoryFormat()
     private var last = MonotonicInstant.zero
     /// Nothing can be understood before a chapter.
     private(set) var isOpen = false
@@ -23,7 +23,7 @@ struct HistoryDecoder {
                 let chapter = try? StoredFormat.historyChapter.decode(HistoryChapter.self, from: Array(words[2].utf8)),
                 chapter.wall.isFinite
             else { return nil }
-            (tables, firstFormat) = (HistoryTables(), FirstFormatEvents())
+            (tables, firstFormat) = (HistoryTables(), FirstHistoryFormat())
             last = now
             isOpen = true
             return [HistoryEntry(at: now, event: .chapter(chapter))]
@@ -34,7 +34,12 @@ struct HistoryDecoder {
         last = now
         let rest = words.dropFirst(2)
         if let event = event(letter, rest, at: now) { return [HistoryEntry(at: now, event: event)] }
-        return firstFormat.decode(letter, Array(rest), at: now)
+        guard let rewritten: [FirstHistoryFormat.Event] = firstFormat.rewrite(letter, Array(rest)) else { return nil }
+        let entries: [HistoryEntry] = rewritten.compactMap { old in
+            guard let time: MonotonicInstant = HistoryText.instant(old.age, before: now) else { return nil }
+            return event(old.letter, [old.word], at: time).map { HistoryEntry(at: time, event: $0) }
+        }
+        return entries.count == rewritten.count ? entries : nil
     }
 
     private mutating func event(

@@ -18,13 +18,13 @@ struct PolicyChange: Codable, Equatable {
             ("recovery_readings", "\(assessor.recoveryReadings)"),
             ("reading_time_to_live", text(assessor.readingTimeToLive)),
             ("longest_reading_time_to_live", text(assessor.longestTimeToLive)),
-            ("link_debounce", text(assessor.linkDebounce ?? .seconds(30))),
+            ("link_debounce", text(assessor.linkDebounce)),
             ("bmc required", "\(assessor.requiredProbes.contains("bmc"))"),
             ("needed_mounts", "\(assessor.neededMounts ?? [])"),
             ("unneeded_mounts", "\(assessor.unneededMounts ?? [])"),
-            ("replication", "\(assessor.replicationLinks ?? [])"),
+            ("replication", "\(assessor.replicationLinks)"),
             ("overrides", assessor.overrides?.map(\.summary).joined(separator: "; ") ?? "none"),
-            ("groups", (assessor.groups ?? []).map { "\($0.name)=\($0.needed) \($0.parts)" }.joined(separator: ", ")),
+            ("groups", assessor.groups.map { "\($0.name)=\($0.needed) \($0.parts)" }.joined(separator: ", ")),
         ]
     }
 

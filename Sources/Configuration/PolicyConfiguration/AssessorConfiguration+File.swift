@@ -13,7 +13,7 @@ extension AssessorConfiguration {
         linkDebounce = policy.linkDebounce
         resumeCharge = configuration.senses.ups?.resumeCharge
         replicationLinks = configuration.senses.nic.replication
-        if !policy.groups.isEmpty { groups = policy.groups }
+        groups = policy.groups
         if !configuration.overrides.isEmpty { overrides = configuration.overrides }
         let disk = configuration.senses.disk
         let needed = disk.neededMounts + configuration.senses.system.writes

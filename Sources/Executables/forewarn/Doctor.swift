@@ -27,7 +27,8 @@ extension Forewarn {
         @Flag(help: "Exit with 1 on warnings too.") var strict: Bool = false
 
         func run() async throws {
-            let doctor = PairDoctor(on: LocalNode(), socket: options.parent.socket, configurationPath: config, readFile: SavedFile.read)
+            let doctor = PairDoctor(
+                on: LocalNode(), socket: options.parent.socket, configurationPath: config, readFile: SavedFile.read)
             throw ExitCode(await doctor.run(file: cib, asJSON: options.output == .json, isStrict: strict))
         }
     }

@@ -29,7 +29,9 @@ extension Forewarn {
                 node: OperatorRequest.thisNode, reason: reason, duration: duration)
             request.timeout = timeout
             if let defect: String = request.defect { throw ValidationError(defect) }
-            throw ExitCode(await NodeMaintenance(on: LocalNode(), socket: parent.socket).leave(request, ignoresGuests: ignoreGuests))
+            throw ExitCode(
+                await NodeMaintenance(on: LocalNode(), socket: parent.socket).leave(
+                    request, ignoresGuests: ignoreGuests))
         }
     }
 }

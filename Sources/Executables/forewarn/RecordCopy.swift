@@ -10,5 +10,7 @@ struct RecordCopy: AsyncParsableCommand {
     @Argument(help: "This node.") var node: String
     @Argument(help: "What has happened.") var event: [String]
 
-    func run() async throws { throw ExitCode(await CopyReport.run(resource: resource, node: node, words: event, on: LocalNode())) }
+    func run() async throws {
+        throw ExitCode(await CopyReport.run(resource: resource, node: node, words: event, on: LocalNode()))
+    }
 }

@@ -23,8 +23,9 @@ extension Forewarn {
 
         func run() async throws {
             throw ExitCode(
-                await NodeRecovery(of: node, from: LocalNode(), socket: parent.socket, timeout: .seconds(timeout.count)).run(
-                    isDryRun: dryRun))
+                await NodeRecovery(of: node, from: LocalNode(), socket: parent.socket, timeout: .seconds(timeout.count))
+                    .run(
+                        isDryRun: dryRun))
         }
     }
 }

@@ -23,7 +23,11 @@ extension Forewarn {
         }
 
         func run() async throws {
-            if outlets { return try await BMC.report { try await CablingTest.run(node: choice.node, from: LocalNode(), tell: $0) } }
+            if outlets {
+                return try await BMC.report {
+                    try await CablingTest.run(node: choice.node, from: LocalNode(), tell: $0)
+                }
+            }
             try await choice.run { operations, choice in
                 if let time = try operations.testFence(choice, powerOff: powerOff) {
                     await operations.record(time, choice)

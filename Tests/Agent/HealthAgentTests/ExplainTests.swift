@@ -180,7 +180,7 @@ import Testing
         node.stage.clock.advance(Explanation.alternativesDelay)
         await node.stage.loop.noteOtherwise()
         let then = try #require(await past(node.stage, node.stage.clock.time.wall()))
-        #expect(then.changes?.contains { $0.contains("PSU2 Status (power-supply) failed as well") } == true)
+        #expect(then.changes.contains { $0.contains("PSU2 Status (power-supply) failed as well") } == true)
         #expect(PastText.lines(then).contains("What would have changed the decision"))
         await node.stage.loop.noteOtherwise()
         #expect(await entries() == 1)
@@ -325,8 +325,8 @@ import Testing
         #expect(late.about?.journal.contains { $0.kind == "fence" } == true)
         #expect(PastText.lines(late).first?.hasPrefix("The findings of b are in its own journal") == true)
         let entries = await stage.loop.ledgerDocument().withoutMove
-        #expect(entries?.map(\.causes) == [["request 9f of b"]] && entries?.first?.outcome == "confirmed")
-        #expect(entries?.first?.gate?.contains("self-green") == true)
+        #expect(entries.map(\.causes) == [["request 9f of b"]] && entries.first?.outcome == "confirmed")
+        #expect(entries.first?.gate?.contains("self-green") == true)
     }
 
     @Test func ofThePeerItIsToldWhatThisNodeKnows() async throws {

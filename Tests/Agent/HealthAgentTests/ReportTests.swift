@@ -53,8 +53,8 @@ import Testing
         stage.judge.say(.yellow, [warm])
         await stage.pass(.seconds(1300))
         let report = await stage.loop.ledgerDocument()
-        #expect(report.withoutMove?.count == 1 && report.entries.isEmpty)
-        let entry = try #require(report.withoutMove?.first)
+        #expect(report.withoutMove.count == 1 && report.entries.isEmpty)
+        let entry = try #require(report.withoutMove.first)
         #expect(entry.evidence == [warm.evidence[0]] && entry.gate?.contains("quorate") == true)
         let words = "\(mode == .act ? "avoided (confirmed)" : "only recorded"), no verdict yet: \(warm.id)"
         #expect(ReportText.lines(report, since: 3600).contains { $0.hasSuffix(words) })
@@ -71,11 +71,11 @@ import Testing
         stage.judge.say(.yellow, [warm])
         await stage.pass(.seconds(30))
         let stopped = await stage.loop.ledgerDocument().withoutMove
-        #expect(stopped?.first?.stoppedBy?["avoid"]?.contains("no scheduler") == true)
+        #expect(stopped.first?.stoppedBy?["avoid"]?.contains("no scheduler") == true)
         stage.cluster.change { $0.refusesToSimulate = nil }
         await stage.pass(.seconds(30))
         let passed = await stage.loop.ledgerDocument().withoutMove
-        #expect(passed?.map(\.outcome) == ["confirmed"] && passed?.first?.stoppedBy == nil)
+        #expect(passed.map(\.outcome) == ["confirmed"] && passed.first?.stoppedBy == nil)
     }
 
     @Test func adviceThatLastsHidesNoLaterWarning() async {
@@ -88,7 +88,7 @@ import Testing
             stage.judge.say(.yellow, [warm, advice])
             await stage.pass(.seconds(30))
         }
-        #expect(await stage.loop.ledgerDocument().withoutMove?.map(\.causes) == [[warm.id], [warm.id]])
+        #expect(await stage.loop.ledgerDocument().withoutMove.map(\.causes) == [[warm.id], [warm.id]])
     }
 
     @Test func aPowerOffThatIsRefusedSaysWhy() async {
@@ -97,8 +97,8 @@ import Testing
         await stage.settle()
         stage.cluster.change { $0.peerAsks("9f") }
         await stage.pass(.seconds(30))
-        let refused = await stage.loop.ledgerDocument().withoutMove?.filter { $0.rung == "power-off" }
-        #expect(refused?.map { $0.stoppedBy?["self-green"] != nil && !$0.carriedOut } == [true])
+        let refused = await stage.loop.ledgerDocument().withoutMove.filter { $0.rung == "power-off" }
+        #expect(refused.map { $0.stoppedBy?["self-green"] != nil && !$0.carriedOut } == [true])
     }
 
     @Test func aVerdictOnThePowerOffOfAPeerSaysWhereItsRulesAreJudged() async throws {
@@ -106,7 +106,7 @@ import Testing
         await stage.settle()
         stage.cluster.change { $0.peerAsks("9f") }
         await stage.pass(.seconds(30))
-        let entry = try #require(await stage.loop.ledgerDocument().withoutMove?.first)
+        let entry = try #require(await stage.loop.ledgerDocument().withoutMove.first)
         let said = Mutex("")
         await stage.loop.command(.verdict, OperatorRequest(node: "\(entry.number)", reason: "false"), owner: "root") {
             line in
@@ -129,7 +129,7 @@ import Testing
         await stage.loop.command(.verdict, OperatorRequest(node: "41", reason: "false"), owner: "root") { _ in }
         let report = await stage.loop.ledgerDocument()
         #expect(report.entries.map(\.number) == [1] && report.forgotten == 28)
-        #expect(report.withoutMove?.last?.verdict == "false")
+        #expect(report.withoutMove.last?.verdict == "false")
         #expect(report.rules.map(\.rule) == [warm.rule] && report.rules.first?.wrong == 1)
     }
 }

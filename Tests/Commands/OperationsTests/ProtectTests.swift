@@ -27,7 +27,8 @@ import Testing
         try await protect(record, on: pair)
         #expect(try GuestRecord.all(in: pair.read()) == [record])
         #expect(try await pair.places() == ["svc@node-a", "web@node-a"])
-        #expect(try await PairDoctor(on: LocalNode(), socket: "", configurationPath: "").offline(pair.path).problems == [])
+        #expect(
+            try await PairDoctor(on: LocalNode(), socket: "", configurationPath: "").offline(pair.path).problems == [])
         #expect(
             try await pair.carryOut(.move(node: "node-a", level: .evacuate)).preview.migrations == ["web"])
     }

@@ -26,7 +26,9 @@ import Testing
     func aFileThatCannotBeEditedIsLeftAlone(text: String) async throws {
         let tree = try FixtureTree()
         try tree.write(text, to: "f.toml")
-        #expect(await StandaloneSetup(on: LocalNode(), path: tree.root + "/f.toml", applies: true, undoes: false).run() == 1)
+        #expect(
+            await StandaloneSetup(on: LocalNode(), path: tree.root + "/f.toml", applies: true, undoes: false).run() == 1
+        )
         #expect(try TextFile.read(tree.root + "/f.toml") == Array(text.utf8))
     }
 }

@@ -72,7 +72,8 @@ package struct PairDoctor {
 
     private func facts(of cib: CIBReading) async throws -> DoctorFacts {
         let local: String = try await node.cluster.localName()
-        let audit: HostFindings = await HostAudit(on: node, configurationPath: configurationPath).findings(cib, of: local)
+        let audit: HostFindings = await HostAudit(on: node, configurationPath: configurationPath).findings(
+            cib, of: local)
         var survival: SurvivalCheck = SurvivalCheck(try audit.replacingPublished(in: cib))
         survival.readHost()
         survival.usesQuorumDevice = await node.usesQuorumDevice()

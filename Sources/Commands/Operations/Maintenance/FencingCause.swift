@@ -6,8 +6,7 @@ enum FencingCause {
 
     /// "Mar 04 09:10:01: peer is no longer part of the cluster".
     /// - Parameter completed: when the fencing ended. Not every fencing logs a cause, so an old line is another one's.
-    static func find(of name: String, completed: Int64, in logs: [String] = logs) async -> String?
-    {
+    static func find(of name: String, completed: Int64, in logs: [String] = logs) async -> String? {
         let phrase: String = " \(name) will be fenced: "
         let lines: [UInt8] = await SystemProgram.run(["grep", "-ahsF", "-e", phrase] + logs).output
         guard let line = String(decoding: lines, as: UTF8.self).split(separator: "\n").last,

@@ -37,7 +37,9 @@ package struct GuestRequest {
                 let plan: GuestPlan =
                     undoes
                     ? try await GuestRelease(request: self, cib: cib, local: local, cluster: node.cluster).plan()
-                    : try await GuestProtection(request: self, cib: cib, local: local, cluster: node.cluster, corosync: node.corosync).plan()
+                    : try await GuestProtection(
+                        request: self, cib: cib, local: local, cluster: node.cluster, corosync: node.corosync
+                    ).plan()
                 try await plan.offer(on: console, applies: applies)
             }
             return console.output.end(0, program: "forewarn")

@@ -95,7 +95,7 @@ struct ClusterCreation {
     }
 
     /// - Returns: the CIB, once the nodes that were started have joined.
-    func run(console: Console) async throws -> CIBReading {
+    func run(on node: LocalNode, console: Console) async throws -> CIBReading {
         if tool == .pcs { try await authenticate(console: console) }
         for command in commands {
             console.say("Running \(command.prefix(3).joined(separator: " ")) ...")
@@ -141,7 +141,9 @@ struct ClusterCreation {
     }
 
     private func interface(with address: String) async throws(OperationsError) -> String {
-        let result = await SystemProgram.run(["ip", "-o", "address", "show", "to", InternetAddress.find(address) ?? address])
+        let result = await SystemProgram.run([
+            "ip", "-o", "address", "show", "to", InternetAddress.find(address) ?? address,
+        ])
         let words = String(decoding: result.output, as: UTF8.self).split(separator: " ")
         guard words.count > 1 else {
             throw OperationsError("This node does not have the address \(address). Compare with `ip address`.")

@@ -62,7 +62,7 @@ package struct PairSetup {
         console.list("Plan to create the cluster:", checks.steps + creation.commands.map { $0.joined(separator: " ") })
         guard isConfirmed() else { return }
         try checks.storePasswords()
-        try await configure(creation.run(console: console), checked: checks, joining: creation.peers)
+        try await configure(creation.run(on: node, console: console), checked: checks, joining: creation.peers)
     }
 
     private func departedNodes(_ cib: CIBReading) -> DepartedNodes? {

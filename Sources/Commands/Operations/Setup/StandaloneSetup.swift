@@ -73,7 +73,8 @@ package struct StandaloneSetup {
 
     private func apply(_ text: String) async throws {
         try ConfigurationFile.replace(path, with: text)
-        let isRestarted: Bool = path == Configuration.defaultPath ? await SystemProgram.run(Self.restart).succeeded : false
+        let isRestarted: Bool =
+            path == Configuration.defaultPath ? await SystemProgram.run(Self.restart).succeeded : false
         console.say(
             isRestarted
                 ? "Applied, and the services are restarted."

@@ -16,18 +16,18 @@ package struct AssessorConfiguration: Codable, Equatable, Sendable {
     package var readingTimeToLive: Duration
     /// What a probe says of its next report counts up to this: no probe can make its readings eternal.
     package var longestTimeToLive: Duration
-    /// The links that are named for replication, as the configuration names them; nil in what earlier versions recorded.
-    package var replicationLinks: [String]?
-    /// Groups that the hardware does not tell; nil in what earlier versions recorded.
-    package var groups: [PartGroup]?
+    /// The links that are named for replication, as the configuration names them.
+    package var replicationLinks: [String] = []
+    /// Groups that the hardware does not tell.
+    package var groups: [PartGroup] = []
     /// Paths that a person says the workload uses; nil without any.
     package var neededMounts: [String]?
     /// Mounts that a person says no resource uses without naming them; nil without any.
     package var unneededMounts: [String]?
     /// nil without any.
     package var overrides: [HealthOverride]?
-    /// How long a service link must be down while a peer's works; nil in what earlier versions recorded.
-    package var linkDebounce: Duration? = .seconds(4)
+    /// How long a service link must be down while a peer's works.
+    package var linkDebounce: Duration = .seconds(4)
     /// The charge in percent at which a UPS counts as charged; nil without a UPS.
     package var resumeCharge: Int?
 
@@ -63,6 +63,6 @@ extension AssessorConfiguration {
 
     /// How many a person says are needed; nil: as many as the rules say.
     func needed(_ group: PartGroup.Known) -> Int? {
-        groups?.first { $0.name == group.rawValue && $0.parts.isEmpty }?.needed
+        groups.first { $0.name == group.rawValue && $0.parts.isEmpty }?.needed
     }
 }

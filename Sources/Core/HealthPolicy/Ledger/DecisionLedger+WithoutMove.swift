@@ -8,13 +8,13 @@ extension DecisionLedger {
     static let standingAvoidLimit = 6
 
     private var standing: [Int] {
-        guard let standingAvoids, let withoutMove else { return [] }
+        guard let standingAvoids else { return [] }
         return withoutMove.indices.filter { standingAvoids.contains(withoutMove[$0].number) }
     }
 
     /// Whether an entry that stands names the finding.
     package func isAvoided(for cause: String) -> Bool {
-        standing.contains { withoutMove?[$0].causes.contains(cause) == true }
+        standing.contains { withoutMove[$0].causes.contains(cause) }
     }
 
     /// An entry for findings that none names yet. It stands for as long as one of them is left.
@@ -32,10 +32,11 @@ extension DecisionLedger {
     /// One episode counts once for a rule: the entry of an evacuation takes the verdict that a warning has not had yet.
     mutating func handRulesOver(to evacuation: Entry) {
         for index in standing {
-            guard let warning = withoutMove?[index], warning.verdict == nil,
+            let warning = withoutMove[index]
+            guard warning.verdict == nil,
                 warning.causes.contains(where: evacuation.causes.contains)
             else { continue }
-            withoutMove?[index].rules.removeAll(where: evacuation.rules.contains)
+            withoutMove[index].rules.removeAll(where: evacuation.rules.contains)
         }
     }
 
@@ -43,7 +44,7 @@ extension DecisionLedger {
     /// - Parameter gate: the questions that were answered yes.
     package mutating func avoidPassed(_ gate: [String]) {
         for index in standing {
-            guard var grounds = withoutMove?[index].grounds else { continue }
+            guard var grounds = withoutMove[index].grounds else { continue }
             (grounds.gate, grounds.stoppedBy) = (gate, nil)
             passes(withoutMoveAt: index, grounds)
         }
@@ -51,14 +52,14 @@ extension DecisionLedger {
 
     /// The value that `avoids` stands for was tried, or stands already. What succeeded once stays so.
     package mutating func avoided(_ status: ActionOutcome.Status) {
-        for index in standing where withoutMove?[index].outcome != ActionOutcome.Status.confirmed.rawValue {
+        for index in standing where withoutMove[index].outcome != ActionOutcome.Status.confirmed.rawValue {
             ended(withoutMoveAt: index, status)
         }
     }
 
     /// - Parameter findings: all that stand or are suspected.
     package mutating func endAvoiding(unlessAmong findings: [Finding]) {
-        let left = standing.compactMap { withoutMove?[$0] }
+        let left = standing.map { withoutMove[$0] }
             .filter { entry in findings.contains { entry.causes.contains($0.id) } }
         standingAvoids = left.isEmpty ? nil : left.map(\.number)
     }
@@ -66,7 +67,7 @@ extension DecisionLedger {
     /// One entry a request. It names no rule: those are in the ledger of the node that asks.
     package mutating func fences(_ node: String, nonce: String, wall: Int64, grounds: Grounds) {
         let causes = [Self.request(of: node, nonce)]
-        if let index = withoutMove?.firstIndex(where: { $0.causes == causes }) {
+        if let index = withoutMove.firstIndex(where: { $0.causes == causes }) {
             passes(withoutMoveAt: index, grounds)
             return
         }
@@ -74,7 +75,7 @@ extension DecisionLedger {
     }
 
     package mutating func fenced(_ node: String, nonce: String, _ status: ActionOutcome.Status) {
-        guard let index = withoutMove?.firstIndex(where: { $0.causes == [Self.request(of: node, nonce)] }) else {
+        guard let index = withoutMove.firstIndex(where: { $0.causes == [Self.request(of: node, nonce)] }) else {
             return
         }
         ended(withoutMoveAt: index, status)
@@ -86,17 +87,17 @@ extension DecisionLedger {
 
     /// What was stopped is so no longer. Otherwise the first grounds stay: every change is written to the disk.
     private mutating func passes(withoutMoveAt index: Int, _ grounds: Grounds) {
-        guard withoutMove?[index].grounds?.stoppedBy != nil, grounds.stoppedBy == nil else { return }
-        withoutMove?[index].grounds = grounds
+        guard withoutMove[index].grounds?.stoppedBy != nil, grounds.stoppedBy == nil else { return }
+        withoutMove[index].grounds = grounds
     }
 
     private mutating func ended(withoutMoveAt index: Int, _ status: ActionOutcome.Status) {
-        withoutMove?[index].carriedOut = true
-        withoutMove?[index].outcome = status.rawValue
+        withoutMove[index].carriedOut = true
+        withoutMove[index].outcome = status.rawValue
     }
 
     private mutating func keep(_ entry: Entry) {
-        var kept = withoutMove ?? []
+        var kept = withoutMove
         if kept.count >= Self.withoutMoveLimit {
             // A power-off outlasts the warnings.
             let over = kept.indices.filter { standingAvoids?.contains(kept[$0].number) != true }

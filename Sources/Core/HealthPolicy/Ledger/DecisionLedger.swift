@@ -80,13 +80,13 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     }
 
     package private(set) var entries: [Entry] = []
-    /// Decisions to avoid this node, and to switch a peer off; nil in what earlier versions wrote. They have room of their own, so
+    /// Decisions to avoid this node, and to switch a peer off. They have room of their own, so
     /// that a warning that comes and goes pushes out no evacuation.
-    package internal(set) var withoutMove: [Entry]?
+    package internal(set) var withoutMove: [Entry] = []
     /// The numbers of the entries whose findings still call for avoid.
     var standingAvoids: [Int]?
     package private(set) var tallies: [String: Tally] = [:]
-    /// Seconds since 1970 of the newest entry that is gone; nil for none, and in what earlier versions wrote.
+    /// Seconds since 1970 of the newest entry that is gone; nil for none.
     package private(set) var forgottenUntil: Int64?
     private var last = 0
     private var incident: Incident?
@@ -128,7 +128,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     }
 
     /// How many entries are gone.
-    package var forgotten: Int { last - entries.count - (withoutMove?.count ?? 0) }
+    package var forgotten: Int { last - entries.count - withoutMove.count }
 
     /// The entry of what is called for now, if the gate has not let it pass.
     package var waiting: Entry? {
@@ -234,7 +234,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     mutating func forget(_ gone: Entry) { forgottenUntil = max(gone.wall, forgottenUntil ?? gone.wall) }
 
     /// Of both kinds.
-    package var allEntries: [Entry] { entries + (withoutMove ?? []) }
+    package var allEntries: [Entry] { entries + withoutMove }
 
     package mutating func ended(_ number: Int, as outcome: String) {
         guard let index = entries.firstIndex(where: { $0.number == number }) else { return }
@@ -249,7 +249,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         let before = entry.verdict
         entry.verdict = verdict
         entries = entries.map { $0.number == number ? entry : $0 }
-        withoutMove = withoutMove?.map { $0.number == number ? entry : $0 }
+        withoutMove = withoutMove.map { $0.number == number ? entry : $0 }
         for rule in Set(entry.rules) {
             guard tallies[rule] != nil || tallies.count < Self.ruleLimit else { continue }
             var tally = tallies[rule] ?? Tally()
@@ -265,7 +265,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
     package mutating func forgetEntries() -> Bool {
         let gone = allEntries
         for entry in gone { forget(entry) }
-        (entries, withoutMove) = ([], nil)
+        (entries, withoutMove) = ([], [])
         return !gone.isEmpty
     }
 }

@@ -11,6 +11,11 @@ extension Release {
             .adding("heldUntilUptime", .integer(.max), at: "book.open.*.faults.*", in: .problems),
             .removing("testMarks", at: "ledger.entries.*", in: .decisionState),
             .removing("testMarks", at: "ledger.withoutMove.*", in: .decisionState),
+            .adding("withoutMove", [], at: "ledger", in: .decisionState),
+            .adding("replicationLinks", [], at: "assessor", in: .historyChapter),
+            .adding("groups", [], at: "assessor", in: .historyChapter),
+            // Without a debounce, a lost link had its whole grace: 30 s, in the high and low words of attoseconds.
+            .adding("linkDebounce", [1, .unsigned(11_553_255_926_290_448_384)], at: "assessor", in: .historyChapter),
             // A replay runs only the assessor.
             .removing("engine", "previews", "boot", "day", "demoted", at: "", in: .historyChapter),
         ] + Migration.ofFindings { $0["isDemoted"] = nil } + Migration.ofFindings(AdviceText.structure)

@@ -43,7 +43,7 @@ struct EventTracker: Codable, Equatable, Sendable {
         ineffective = ineffective.filter { active[$0.key] != nil }
         read(wall: ledger.wall)
         var events: [Notice] = []
-        let requests: [LedgerDocument.Entry] = (ledger.withoutMove ?? []).filter { $0.rung == Rung.powerOff.rawValue }
+        let requests: [LedgerDocument.Entry] = ledger.withoutMove.filter { $0.rung == Rung.powerOff.rawValue }
         let all: [LedgerDocument.Entry] = ledger.entries + requests
         entries = entries.filter { number, _ in all.contains { $0.number == number } }
         undecided = undecided?.filter { number, _ in all.contains { $0.number == number && !$0.carriedOut } }

@@ -13,12 +13,12 @@ package struct LinkGrace: Sendable {
         peerLinkWorkedAt = max(peerLinkWorkedAt ?? instant, instant)
     }
 
-    func covers(_ finding: Finding, debounce: Duration?, at now: MonotonicInstant) -> Bool {
+    func covers(_ finding: Finding, debounce: Duration, at now: MonotonicInstant) -> Bool {
         // A hypothetical failure is dated in the future and gets no grace.
         guard finding.rule == LinkRules.carrierLost || finding.rule == LinkRules.bondDown, finding.severity >= .failing,
             finding.firstSeen <= now, finding.firstSeen.age(at: now) < Self.period
         else { return false }
-        guard finding.cutsService == true, finding.isReceding != true, let debounce, let peerLinkWorkedAt else {
+        guard finding.cutsService == true, finding.isReceding != true, let peerLinkWorkedAt else {
             return true
         }
         return peerLinkWorkedAt < finding.firstSeen.advanced(by: debounce)

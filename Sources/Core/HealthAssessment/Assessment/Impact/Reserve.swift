@@ -23,7 +23,7 @@ extension Reserve {
         configuredFor key: ComponentKey, _ measurements: MeasurementTracker, _ configuration: AssessorConfiguration,
         isLost: (MeasurementRecord) -> Bool
     ) {
-        for group in configuration.groups ?? [] {
+        for group in configuration.groups {
             let parts = group.parts.compactMap { name in
                 measurements.deviceRecords.first {
                     ($0.component.name == name || $0.component.id == name) && $0.missed == 0

@@ -16,14 +16,14 @@ enum ReplicationLinks {
         _ measurements: MeasurementTracker, _ findings: [Finding], _ freshness: ProbeFreshness,
         _ configuration: AssessorConfiguration
     ) -> [ReplicationLink] {
-        let isNamed = configuration.replicationLinks?.isEmpty == false
+        let isNamed = !configuration.replicationLinks.isEmpty
         guard isNamed || measurements.byProbe.values.contains(where: \.carriesReplication) else { return [] }
         var failing: [ComponentKey: String] = [:]
         for finding in findings where finding.confidence == .confirmed && finding.severity >= .failing {
             failing[ComponentKey(finding.component)] = finding.id
         }
         var carriers: [String: [Carrier]] = Dictionary(
-            (configuration.replicationLinks ?? []).map { ($0, []) }, uniquingKeysWith: { first, _ in first })
+            configuration.replicationLinks.map { ($0, []) }, uniquingKeysWith: { first, _ in first })
         for (probe, sense) in measurements.byProbe where !ExtensionLimit.isExtension(probe) {
             for (key, known) in sense.uses {
                 guard let record = sense.record(of: key) else { continue }
