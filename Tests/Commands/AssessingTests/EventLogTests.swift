@@ -13,6 +13,9 @@ import Testing
                1 | 05/06/2019 | 12:00:00 | Unknown #0xff |  | Asserted
                2 | 05/06/2019 | 12:10:00 | Memory | Uncorrectable ECC (@DIMMA1(CPU1)) | Asserted
             """),
+        Variant(
+            "a listing that has lost its column of sensors", "a SEL listing", .unknown,
+            "   2 | 11/03/2026 | 22:41:53 | Uncorrectable ECC | Asserted\n"),
         Variant("an empty log", "a SEL listing", .healthy, "SEL has no entries\n"),
         Variant(
             "the day's work", "a SEL listing", .healthy,

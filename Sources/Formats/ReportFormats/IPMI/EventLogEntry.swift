@@ -25,6 +25,8 @@ struct EventLogEntry {
     var isDamaged: Bool {
         // No record has this number: it stands for the last one (IPMI 2.0 section 31.5).
         if recordID == 0xFFFF { return true }
+        // The direction in the place of the event: a column is missing.
+        if type == nil, isAssertion != nil, ["asserted", "deasserted"].contains(event.lowercased()) { return true }
         if sensor.isDamaged || event.isDamaged || (type?.isDamaged ?? false) { return true }
         return !event.isEmpty && !event.readsAsWords && !event.contains(where: { $0.isNumber })
     }
