@@ -53,6 +53,8 @@ def main() -> int:
     try:
         if own:
             lab.up(arguments.build.absolute())
+            # While a new cluster still changes, each status reads all of it.
+            time.sleep(20)
         return subprocess.call([*nodes.enter_argv("node-a"), sys.executable, Path(__file__).resolve(), "--inside"])
     finally:
         if own:
