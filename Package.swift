@@ -101,7 +101,7 @@ let package = Package(
             dependencies: [
                 "AgentAPI", "AgentConfiguration", "Cluster", "HealthModel", "HealthPolicy", "HealthStore",
                 "LinuxAccess",
-                "PowerControl", "TerminalText",
+                "PowerControl", "ReportFormats", "TerminalText",
             ]),
         .target(name: "HealthStore", dependencies: ["HealthAssessment", "HealthModel", "LinuxAccess", "Migrations"]),
 

@@ -7,7 +7,7 @@ import select
 import subprocess
 import termios
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from . import agent
 from . import node as nodes
@@ -21,11 +21,11 @@ TIMEOUT: float = 90
 class Terminal:
     """The operator's side of one command."""
 
-    def __init__(self, process: subprocess.Popen[bytes], descriptor: int) -> None:
+    def __init__(self, process: subprocess.Popen[bytes], descriptor: int, timeout: float) -> None:
         self._process: subprocess.Popen[bytes] = process
         self._descriptor: int = descriptor
         self._output: bytes = b""
-        self._deadline: float = time.monotonic() + TIMEOUT
+        self._deadline: float = time.monotonic() + timeout
 
     @property
     def text(self) -> str:
@@ -35,6 +35,13 @@ class Terminal:
         while self.text.count(text) < count:
             if not self._read():
                 raise LabError(f"the command ended without printing {text!r}: {self.text}")
+
+    def answer(self, is_yes: Callable[[str], bool]) -> int:
+        """Answers every question until the command ends. Returns the exit code."""
+        while self._read():
+            if self._output.endswith(b"[y/N]: "):
+                os.write(self._descriptor, b"y\n" if is_yes(self.text.splitlines()[-1]) else b"n\n")
+        return self.finish()
 
     def press_ctrl_c(self) -> None:
         os.write(self._descriptor, b"\x03")
@@ -58,7 +65,7 @@ class Terminal:
 
 
 @contextlib.contextmanager
-def run(node: str, *words: str, colour: bool = False) -> Iterator[Terminal]:
+def run(node: str, *words: str, colour: bool = False, timeout: float = TIMEOUT) -> Iterator[Terminal]:
     ours, theirs = pty.openpty()
     termios.tcsetwinsize(theirs, (ROWS, COLUMNS))
     # A lab that runs as a background job inherits an ignored SIGINT.
@@ -68,7 +75,7 @@ def run(node: str, *words: str, colour: bool = False) -> Iterator[Terminal]:
     with subprocess.Popen(argv, stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
         try:
-            yield Terminal(process, ours)
+            yield Terminal(process, ours, timeout)
         finally:
             process.kill()
             # The hangup ends the command, if it still runs.

@@ -112,6 +112,9 @@ if [ -x "$run/layer/usr/sbin/forewarnd" ]; then
     supervise forewarn-probe-disk forewarn-disk "--groups disk" "+sys_rawio,+sys_admin" $probe disk --config $config &
     supervise forewarn-probe-host forewarn-host "--clear-groups" "" $probe host --config $config &
     supervise forewarn-probe-extensions forewarn-extensions "--clear-groups" "" $probe extensions --config $config &
+    for service in rejoin check-fenced; do
+        "${0%/*}/path-watcher" $service >>/var/log/forewarn/$service.log 2>&1 &
+    done
     start_kernel_probe
     start_ups_probe
     trap start_ups_probe USR1

@@ -102,7 +102,8 @@ package struct ActuatorProgram: Sendable {
         service = ActuatorService(
             runner: runner, clock: clock, ledger: ledger, fenceTimeoutSeconds: settings.fenceTimeoutSeconds,
             logger: logger, guests: guests, crashes: crashes, addresses: HostAddresses.read,
-            outside: OutsideGuestWatch(runner: runner, socket: settings.socketPath, logger: logger))
+            outside: OutsideGuestWatch(runner: runner, socket: settings.socketPath, logger: logger),
+            repairs: RepairWatch(runner: runner, clock: clock, socket: settings.socketPath, logger: logger))
     }
 
     /// Serves until SIGTERM or SIGINT.

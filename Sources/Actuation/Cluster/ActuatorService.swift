@@ -19,6 +19,7 @@ package struct ActuatorService: Sendable {
     private let guestBan: GuestBan
     private let migrations: MigrationRetry
     private let outside: OutsideGuestWatch?
+    private let repairs: RepairWatch?
     private let logger: Logger
     private let failures = Failures()
 
@@ -31,10 +32,11 @@ package struct ActuatorService: Sendable {
         runner: any CommandRunner, clock: ActuatorClock, ledger: FencingLedger, fenceTimeoutSeconds: Int,
         logger: Logger,
         guests: GuestWatch? = nil, crashes: CrashWatch? = nil, addresses: (@Sendable () -> [String])? = nil,
-        outside: OutsideGuestWatch? = nil
+        outside: OutsideGuestWatch? = nil, repairs: RepairWatch? = nil
     ) {
-        self.outside = outside
-        reader = ClusterReader(runner: runner, now: clock.now, guests: guests, crashes: crashes, outside: outside)
+        (self.outside, self.repairs) = (outside, repairs)
+        reader = ClusterReader(
+            runner: runner, now: clock.now, guests: guests, crashes: crashes, outside: outside, repairs: repairs)
         guestBan = GuestBan(runner: runner, clock: clock)
         migrations = MigrationRetry(runner: runner, reader: reader, clock: clock) {
             await guests?.hasArrived($0, on: $1) ?? false
@@ -102,6 +104,7 @@ package struct ActuatorService: Sendable {
 
     private func state(_ statement: PeerStatement) async throws(ClusterError) -> [String: String] {
         await outside?.follow(statement)
+        await repairs?.follow(statement)
         return try await statements.write(statement)
     }
 

@@ -11,6 +11,7 @@ package actor ClusterReader {
     private let guests: GuestWatch?
     private let crashes: CrashWatch?
     private let outside: OutsideGuestWatch?
+    private let repairs: RepairWatch?
     private var unprobed: UnprobedGuests = UnprobedGuests()
     private var localNode: (name: String, askedAt: MonotonicInstant)?
     /// For so long the name stands: the one of before may be that of the other node now.
@@ -24,8 +25,10 @@ package actor ClusterReader {
     package init(
         runner: any CommandRunner, now: @escaping @Sendable () -> MonotonicInstant,
         wall: @escaping @Sendable () -> Date = { Date() }, hasQuorumDevice: (@Sendable () -> Bool)? = nil,
-        guests: GuestWatch? = nil, crashes: CrashWatch? = nil, outside: OutsideGuestWatch? = nil
+        guests: GuestWatch? = nil, crashes: CrashWatch? = nil, outside: OutsideGuestWatch? = nil,
+        repairs: RepairWatch? = nil
     ) {
+        self.repairs = repairs
         (self.guests, self.crashes, self.outside) = (guests, crashes, outside)
         self.hasQuorumDevice = hasQuorumDevice ?? { TotemTimes.read().mayHaveQuorumDevice }
         self.runner = runner
@@ -88,6 +91,11 @@ package actor ClusterReader {
             let checked: String = await crashes.revisionSuffix
             view.revision?.append(checked)
         }
+        if let repairs {
+            view = await repairs.observe(view, cib)
+            let repairing: String = await repairs.revisionSuffix
+            view.revision?.append(repairing)
+        }
         return view
     }
 
@@ -99,8 +107,9 @@ package actor ClusterReader {
             throw ClusterError(.unreadableAnswer, "cibadmin did not report the CIB's version.")
         }
         let running: String = await outside?.revisionSuffix ?? ""
+        let repairing: String = await repairs?.revisionSuffix ?? ""
         return await revision + GuestWatch.revisionSuffix(of: guests?.guests) + running
-            + (crashes?.revisionSuffix ?? "")
+            + (crashes?.revisionSuffix ?? "") + repairing
     }
 
     /// The name of this node as Pacemaker knows it.
@@ -206,6 +215,8 @@ extension NodeView {
             attributes: permanent.merging(transient) { _, newer in newer }
                 .filter { ReplicationReading.isAnswer($0.key) || declared.contains($0.key) })
         lastFencing = node.lastFencing
+        rejoin = RejoinRecord(attributeValue: transient[RejoinRecord.attribute])
+        crash = node.lastFencing.flatMap { cib.crashReport(of: node.name, fencedAt: $0.completed) }
         outsideGuests = RunningGuests.reported(in: transient)
         attributes.merge(HANAReading.syncStatus(of: permanent.merging(transient) { $1 }, in: cib)) { $1 }
         // An agent inside a bundle writes to its guest node, unless container-attribute-target is "host".

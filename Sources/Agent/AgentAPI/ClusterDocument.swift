@@ -104,6 +104,19 @@ package struct NodeDocument: Codable, Equatable, Sendable {
     package var lastFencing: FencingRecord?
     /// The libvirt guests that run there outside the cluster, by the node's own report; nil without one.
     package var outsideGuests: [String]?
+    /// When the standby began, if Forewarn set it.
+    package var standbySince: Int64?
+    /// It has the danger mark. nil is no.
+    package var isMarked: Bool?
+    /// The automatic rejoin of its databases; nil for none.
+    package var rejoin: RejoinRecord?
+    /// What its BMC logged before `lastFencing`; nil for no report.
+    package var crash: CrashReport?
+
+    /// Otherwise a drained node that is offline was stopped on purpose, and may not start its cluster services at boot.
+    package var wasFencedWhileDrained: Bool {
+        lastFencing.map { $0.succeeded && $0.completed >= standbySince ?? .max } == true
+    }
 
     /// By an operator's `forewarn drain` or `leave`.
     package var isDrained: Bool {
@@ -114,6 +127,8 @@ package struct NodeDocument: Codable, Equatable, Sendable {
         name = node.name
         lastFencing = node.lastFencing
         outsideGuests = node.outsideGuests
+        (rejoin, crash, standbySince) = (node.rejoin, node.crash, node.standbyMark?.since)
+        isMarked = node.permanentHealth.isMark ? true : nil
         online = node.online
         unclean = node.unclean
         standby = node.standby

@@ -1,4 +1,4 @@
-internal import HealthModel
+package import HealthModel
 
 extension StatusDocument {
     /// The IDs of the workload that is active on `node`.
@@ -20,12 +20,10 @@ extension StatusDocument {
         }.sorted().joined(separator: " ")
     }
 
-    /// For a cluster in which nothing but time stands in the way of an evacuation.
-    package var protectionReturns: String? {
-        guard let pacingEndsAt, AgentMode(rawValue: mode) == .act, AgentReadiness(self).lastingObstacles.isEmpty else {
-            return nil
-        }
-        return "Protected again at \(CivilDate.text(pacingEndsAt + 59).dropLast(3)) UTC; nothing to do."
+    /// When the recovery dwell and the rate limits end. Only a repaired node knows the length of its dwell.
+    var pacingEnd: String {
+        pacingEndsAt.map { "\(CivilDate.text($0 + 59).dropLast(3)) UTC" }
+            ?? recovering.map { "the recovery dwell of \($0.listed) ends" } ?? "the rate limit ends"
     }
 
     /// For a node that is a member again, although `forewarn leave` has disabled its cluster services.
@@ -33,6 +31,14 @@ extension StatusDocument {
         guard hasLeft == true, cluster.reachable else { return nil }
         return
             "\(node) has not finished rejoining since forewarn leave, so it may stay out of the cluster after a reboot."
+    }
+
+    /// What brings an absent or drained node back; nil for one that is in service.
+    package func step(about node: String) -> NextStep? {
+        guard let member: NodeDocument = cluster.nodes.first(where: { $0.name == node }) else { return nil }
+        return ClusterReadiness(cluster).membership(of: member, alarms: alarmDetails).flatMap {
+            NextSteps(status: self).resolved($0).next
+        }
     }
 
     func serves(_ node: String) -> Bool { cluster.nodes.contains { $0.name == node && $0.online && !$0.standby } }

@@ -58,9 +58,11 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var acknowledgements: [AcknowledgementDocument]?
     /// From `forewarn leave` until `forewarn rejoin` has succeeded. nil is no.
     package var hasLeft: Bool?
-    /// When this node's recovery dwell and the move interval will both have ended, in seconds since 1970; nil if neither
+    /// When this node's recovery dwell and the rate limits will all have ended, in seconds since 1970; nil if none
     /// runs, or if something else is waited for.
     package var pacingEndsAt: Int64?
+    /// With `recovery = "latched"`, only `forewarn clear` ends a dwell. nil is no.
+    package var isRecoveryLatched: Bool?
     package var verdict: NodeVerdict?
 
     package init(

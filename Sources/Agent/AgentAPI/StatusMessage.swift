@@ -52,7 +52,12 @@ package struct StatusMessage: Encodable {
         messages += protection.reasons.filter {
             !($0.code == .readiness && $0.affects == .evacuation && !$0.isPlanned
                 && explained.contains($0.subject))
-        }.map { StatusMessage($0.isPending == true ? .note : $0.isPlanned ? .warning : .critical, $0.message) }
+        }.map {
+            StatusMessage(
+                $0.isPending == true ? .note : $0.isPlanned || $0.next?.kind == .repair ? .warning : .critical,
+                $0.message)
+        }
+        messages += status.cluster.nodes.flatMap { repairs(of: $0, status, protection) }
         let silent: [String] = status.alarmDetails.filter { $0.code == .peerSilent }.map(\.subject)
         messages += AgentReadiness(status).lostSpares.filter {
             $0.isPlanned || !(explained + silent).contains($0.subject)
@@ -75,6 +80,22 @@ package struct StatusMessage: Encodable {
         messages += notes(status, protection).map { StatusMessage(.note, $0) }
         var seen: Set<String> = Set(FaultResponse(status).alarms.map(\.message))
         return messages.filter { seen.insert($0.text).inserted }.sorted { $0.level > $1.level }
+    }
+
+    /// Why an absent node crashed, and a rejoin that waits for a person although other copies protect the database.
+    private static func repairs(of node: NodeDocument, _ status: StatusDocument, _ protection: Protection)
+        -> [StatusMessage]
+    {
+        var messages: [StatusMessage] = []
+        if let crash: CrashReport = node.crash, !node.online, crash.state != .pending {
+            messages.append(StatusMessage(crash.state == .fault ? .critical : .note, "\(node.name): \(crash.text)"))
+        }
+        if let step: NextStep = NextSteps(status: status).step(ofRejoinOn: node), step.kind == .person,
+            !protection.reasons.contains(where: { $0.next == step })
+        {
+            messages.append(StatusMessage(.warning, "A database copy on \(node.name) is out of service. \(step.text)"))
+        }
+        return messages
     }
 
     private static func problem(_ problem: ProblemDocument, node: String, consequence: String?) -> StatusMessage {
@@ -124,7 +145,10 @@ package struct StatusMessage: Encodable {
         if status.decision.underWay != nil, ![.observe, .avoid].contains(status.wanted) {
             notes.append("In progress: \(status.decision.reason.asSentence)")
         }
-        notes += [status.protectionReturns].compactMap(\.self)
+        let readiness: AgentReadiness = AgentReadiness(status)
+        if status.standalone != true {
+            notes += readiness.checks.filter { $0.isObstacle && readiness.isPacing($0) }.map(\.message)
+        }
         notes += (status.cluster.actions ?? []).prefix(5).compactMap(\.progress).map { "Pacemaker is working: \($0)." }
         notes += (status.notices ?? []) + PlacementText.notes(status.cluster)
         notes += status.peer.filter { $0.lacksAgent == true }.map {

@@ -10,7 +10,10 @@ package enum StatusText {
         let protection: Protection = Protection(status)
         var lines: [String] = terminal.paragraph(
             protection.summary, label: "\(protection.label): ", style: style(protection.state))
-        if !protection.isProtected, let outlook = protection.outlook { lines.append(outlook.line) }
+        if !protection.isProtected || protection.pausedUntil != nil, let outlook = protection.outlook {
+            lines += terminal.paragraph(outlook.line)
+        }
+        if let next: NextStep = protection.next { lines += terminal.paragraph(next.text, label: "\(next.label): ") }
         if let server: String = status.server?.words,
             isVerbose || status.openProblems.contains(where: { $0.severity > .advisory })
         {

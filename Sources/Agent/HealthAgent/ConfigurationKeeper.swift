@@ -76,6 +76,7 @@ extension Configuration {
         result.policy.environmentPlan = other.policy.environmentPlan
         result.policy.environmentDelay = other.policy.environmentDelay
         result.policy.acknowledged = other.policy.acknowledged
+        result.policy.restartsAfterCrash = other.policy.restartsAfterCrash
         result.overrides = other.overrides
         return result
     }

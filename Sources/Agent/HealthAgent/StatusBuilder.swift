@@ -33,6 +33,7 @@ struct StatusBuilder {
         (status.alarmDetails, status.standalone) = (alarms, machine.settings.isStandalone)
         (status.readiness, status.replicas) = (machine.cluster.view.map(readiness), current.replicas)
         status.recovering = machine.cluster.view.flatMap(recovering)
+        if !machine.settings.decision.recoversByItself { status.isRecoveryLatched = true }
         if let view = machine.cluster.view, view.hasSeveralPeers { describeTargets(in: view, &status) }
         (status.pacingEndsAt, status.verdict) = (pacingEnd(status), machine.verdict)
         status.protection = Protection(status)
@@ -50,11 +51,12 @@ struct StatusBuilder {
     /// Only the repaired node knows the length of its dwell.
     private func pacingEnd(_ status: StatusDocument) -> Int64? {
         let closed: [GateDocument] = (status.readiness?[localNode] ?? []).filter { $0.verdict != .yes }
-        guard (status.recovering ?? []).allSatisfy({ $0 == localNode }),
-            !closed.contains(where: { $0.question == .budget })
-        else { return nil }
-        var waits: [Duration] = closed.filter { $0.question == .moveInterval }.map {
-            machine.settings.decision.moveInterval - .milliseconds($0.ageMilliseconds ?? 0)
+        guard (status.recovering ?? []).allSatisfy({ $0 == localNode }) else { return nil }
+        let periods: [GateQuestion: Duration] = [
+            .moveInterval: machine.settings.decision.moveInterval, .budget: .seconds(86_400),
+        ]
+        var waits: [Duration] = closed.compactMap { answer in
+            answer.question.flatMap { periods[$0] }.map { $0 - .milliseconds(answer.ageMilliseconds ?? 0) }
         }
         if status.recovering != nil {
             guard let dwell: Duration = engine.remainingDwell(machine.input(at: moment)) else { return nil }

@@ -110,6 +110,14 @@ package struct NodeRecords: Codable, Sendable {
                 ]
             revision += 1
         }
+        for node in view.nodes {
+            guard let report: CrashReport = node.crash, report.state != .pending,
+                let index: Int = fencings?.lastIndex(where: { $0.node == node.name && $0.time == report.fencedAt }),
+                fencings?[index].cause != report.text
+            else { continue }
+            fencings?[index].cause = report.text
+            revision += 1
+        }
     }
 
     /// The faulty drives that are gone, and whose arrays are whole again.

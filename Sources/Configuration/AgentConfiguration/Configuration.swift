@@ -120,6 +120,7 @@ package struct Configuration: Equatable, Sendable {
         /// Redundancy that the hardware does not tell.
         package var groups: [PartGroup]
         package var acknowledged: Set<Weakness>
+        package var restartsAfterCrash: Bool = false
     }
 
     package struct Cluster: Equatable, Sendable {

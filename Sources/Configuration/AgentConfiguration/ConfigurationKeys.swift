@@ -148,6 +148,9 @@ enum PolicyKeys {
     static let linkDebounce: Key<Duration> = .duration(
         "policy", "link_debounce", .seconds(4), .seconds(1)...(.seconds(30)),
         "How long a service link must be down before a move, while the peer's works.")
+    static let restartAfterCrash: Key<Bool> = .boolean(
+        "policy", "restart_after_crash", false,
+        "Power a crashed peer on again, at most once a day, if its BMC's event log shows no hardware fault.")
     static let groups = Key<[String]>.names(
         "policy", "groups", [], .group,
         "Redundant parts and how many are needed. Arrays, bonds, rings and redundancy sensors are detected.")
@@ -161,7 +164,7 @@ enum PolicyKeys {
         longestReadingTimeToLive.description,
         recoveryReadings.description, moveInterval.description, recoveryDwell.description, movesPerDay.description,
         scoreMargin.description, recoveryDwellLimit.description, recovery.description, environmentPlan.description,
-        environmentDelay.description, linkDebounce.description,
+        environmentDelay.description, linkDebounce.description, restartAfterCrash.description,
         groups.description, acknowledge.description,
     ]
 }

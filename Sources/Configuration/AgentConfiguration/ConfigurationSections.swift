@@ -90,6 +90,7 @@ extension Configuration.Policy {
         environmentPlan = reader.value(PolicyKeys.environmentPlan)
         environmentDelay = reader.value(PolicyKeys.environmentDelay)
         linkDebounce = reader.value(PolicyKeys.linkDebounce)
+        restartsAfterCrash = reader.value(PolicyKeys.restartAfterCrash)
         groups = reader.value(PolicyKeys.groups).compactMap(PartGroup.init)
         acknowledged = Set(reader.value(PolicyKeys.acknowledge).compactMap(Configuration.Weakness.init(rawValue:)))
         reader.require(

@@ -34,7 +34,7 @@ extension PeerStatement {
         let flags: Int = [intent?.urgent, moved?.urgent, word.relayed?.urgent].count { $0 != nil }
         word.why = word.why.map {
             $0.count > PeerStatement.longestWhyBesideReason / 2
-                ? String($0.dropLast(flags * PeerStatement.urgentFlag)) : $0
+                ? StatementReason.plain($0, limit: $0.count - flags * PeerStatement.urgentFlag) : $0
         }
         var room = PeerStatement.longestNames - (powerOff?.peer.map { $0.utf8.count + 10 } ?? 0)
         if word.relayed != nil { room -= PeerStatement.longestRelay }

@@ -35,6 +35,9 @@ package enum StatementReason {
         var kept: [Unicode.Scalar] = Array(text.unicodeScalars.prefix(limit + 1))
         if kept.count > limit {
             kept = Array(kept[..<(kept.lastIndex(of: " ") ?? limit)])
+            if kept.reversed().starts(with: "stopped by".unicodeScalars.reversed()) {
+                kept.removeLast(min(11, kept.count))
+            }
             while kept.last == ";" || kept.last == "," { kept.removeLast() }
         }
         return String(

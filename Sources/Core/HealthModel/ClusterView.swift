@@ -173,6 +173,10 @@ package struct NodeView: Codable, Equatable, Sendable {
     package var capacity: [String: Int]?
     /// The libvirt guests that run there outside the cluster, by the node's own report; nil without one.
     package var outsideGuests: [String]?
+    /// For reports only; nil for none.
+    package var rejoin: RejoinRecord?
+    /// About `lastFencing`. For reports only; nil for none.
+    package var crash: CrashReport?
 
     package init(
         name: String, id: String, online: Bool, unclean: Bool, standby: Bool, maintenance: Bool, pending: Bool,

@@ -34,12 +34,20 @@ package struct ReadinessCheck: Codable, Equatable, Sendable {
     package var remedy: String
     /// Shell commands that doctor prints instead of `remedy`.
     package var commands: [String]
+    /// The node whose return, or whose copy of a database, ends it; nil for none.
+    package var awaits: String?
+    /// It usually ends by itself. nil is no.
+    package var isPassing: Bool?
+    /// Only the checks of a running agent have one.
+    package var next: NextStep?
 
     /// - Parameter detail: follows the summary after a colon.
     package init(
         _ code: CheckCode, subject: String = "", _ verdict: Verdict = .failed, affects: Effect, isPlanned: Bool = false,
-        _ summary: String, detail: String? = nil, remedy: String = "", commands: [String] = []
+        _ summary: String, detail: String? = nil, remedy: String = "", commands: [String] = [], awaits: String? = nil,
+        isPassing: Bool = false
     ) {
+        (self.awaits, self.isPassing) = (awaits, isPassing ? true : nil)
         self.code = code
         self.subject = subject
         self.verdict = verdict

@@ -36,7 +36,8 @@ struct Forewarn: AsyncParsableCommand {
                 name: "Setup",
                 subcommands: [Setup.self, Protect.self, Doctor.self, BMC.self, TestFence.self, Notify.self]),
             CommandGroup(
-                name: "Automatic", subcommands: [CheckHost.self, AbortMigration.self, SlurmCheck.self, RecordCopy.self]),
+                name: "Automatic",
+                subcommands: [CheckHost.self, CheckFenced.self, AbortMigration.self, SlurmCheck.self, RecordCopy.self]),
         ])
 
     @Option(help: "The daemon's socket.", completion: .file())

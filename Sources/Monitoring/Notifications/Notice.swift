@@ -83,6 +83,16 @@ struct Notice: Codable, Equatable, Sendable {
         startedAt = time
     }
 
+    /// The same notice in the words of a newer one.
+    func rewritten(as newer: Notice) -> Notice {
+        var notice: Notice = self
+        (notice.summary, notice.evidence, notice.action, notice.advice) = (
+            newer.summary, newer.evidence, newer.action, newer.advice
+        )
+        notice.isPlanned = newer.isPlanned
+        return notice
+    }
+
     static func id(_ kind: Kind, key: String) -> String { Printable.clean("\(kind.rawValue)/\(key)") }
 
     static func timestamp(_ time: Int64) -> String { Date(timeIntervalSince1970: Double(time)).formatted(.iso8601) }

@@ -26,6 +26,8 @@ struct NotifierState: Codable, Sendable {
     /// The notice ids of muted parts.
     private var mutedParts: Set<String> = []
     private var isDaemonUp: Bool = false
+    /// The newest answer of the daemon, from which a message is written when it is sent.
+    private var latest: (status: StatusDocument, ledger: LedgerDocument)?
     /// Channels that carry notifications.
     private var notifying: [String] = []
 
@@ -54,6 +56,7 @@ struct NotifierState: Codable, Sendable {
         outboxes = outboxes.filter { names.contains($0.key) }
         let status: StatusDocument? = try? poll.get().status
         isDaemonUp = status != nil
+        latest = try? poll.get()
         follow(mute: status == nil ? mutedUntil : status?.notifications?.mute?.until, at: now)
         if let status {
             // A daemon that has never read its cluster does not know the node's name.
@@ -83,6 +86,10 @@ struct NotifierState: Codable, Sendable {
         let isSilent: Bool = isMuted(at: now)
         if isSilent || !problems.courses.isEmpty || !problems.active.isEmpty {
             isChanged = uptime?.takeWrite(isMuted: isSilent) == true || isChanged
+        }
+        for name in outboxes.keys where outboxes[name]?.pending.isEmpty == false {
+            let obsolete: [Notice] = outboxes[name]?.pending.filter { current($0) == nil } ?? []
+            outboxes[name]?.discard(where: obsolete.contains)
         }
         for channel in configuration.channels {
             let isQueued: Bool = outboxes[channel.name, default: Outbox()].update(
@@ -161,8 +168,26 @@ struct NotifierState: Codable, Sendable {
         if lane.kind == .heartbeat { return isDaemonUp && canNotify ? Message([], sender: node, dropped: 0) : nil }
         // Alertmanager would resolve an alert that is not refreshed.
         guard !outbox.pending.isEmpty, !isMuted(at: now) || lane.kind == .alertmanager else { return nil }
-        return Message(
-            outbox.batch(bytes: lane.batchBytes), sender: node, dropped: outbox.dropped, limit: lane.textBytes)
+        let queued: [Notice] = outbox.batch(
+            bytes: lane.batchBytes, except: lane.kind == .alertmanager ? [] : problems.unsettled)
+        guard !queued.isEmpty else { return nil }
+        var message: Message = Message(
+            queued.map { current($0) ?? $0 }, sender: node, dropped: outbox.dropped, limit: lane.textBytes)
+        message.queued = queued
+        return message
+    }
+
+    /// What a queued notice says now; nil if it no longer holds and nothing else would correct it.
+    private func current(_ queued: Notice) -> Notice? {
+        if [.evacuation, .fencing].contains(queued.kind), let latest, latest.status.cluster.reachable {
+            var status: StatusDocument = latest.status
+            status.node = node
+            return EventTracker.current(queued, latest.ledger, status, peers)
+        }
+        guard queued.state != .resolved, let active: Notice = problems.active[queued.id],
+            active.startedAt == queued.startedAt
+        else { return queued }
+        return queued.rewritten(as: active)
     }
 
     mutating func finish(
@@ -180,7 +205,7 @@ struct NotifierState: Codable, Sendable {
             return
         }
         for address in channel.to.filter({ !lane.to.contains($0) }) + (failure?.deferred ?? []) {
-            outboxes[channel.backlogName(address), default: Outbox()].enqueue(message.notifications)
+            outboxes[channel.backlogName(address), default: Outbox()].enqueue(message.queued)
         }
     }
 

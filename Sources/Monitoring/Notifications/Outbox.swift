@@ -50,12 +50,26 @@ struct Outbox: Codable, Sendable {
         }
         guard !additions.isEmpty else { return false }
         if pending.isEmpty { notBefore = max(notBefore ?? now.instant, now.instant.advanced(by: timing.groupWait)) }
+        // A page does not wait for `min_interval`, only for a channel that is failing.
+        if failures == 0,
+            additions.contains(where: { $0.severity == .critical && [.firing, .event].contains($0.state) })
+        {
+            notBefore = min(notBefore ?? now.instant, now.instant.advanced(by: timing.groupWait))
+        }
         enqueue(additions)
         return true
     }
 
     mutating func enqueue(_ notices: [Notice]) {
-        for notice in notices {
+        for var notice in notices {
+            // A change is relative to what this channel was sent, and it has not been sent the beginning.
+            if notice.state == .firing, notice.change != .unobserved,
+                let last: Notice = pending.last(where: { $0.id == notice.id }),
+                last.state == .firing, last.change == nil || last.change == .flapping,
+                last.startedAt == notice.startedAt
+            {
+                notice.change = last.change
+            }
             pending.removeAll {
                 $0.id == notice.id
                     && ($0.state == .reminder
@@ -69,10 +83,13 @@ struct Outbox: Codable, Sendable {
         }
     }
 
+    mutating func discard(where isObsolete: (Notice) -> Bool) { pending.removeAll(where: isObsolete) }
+
     func isDue(at now: Moment) -> Bool { now.instant >= notBefore ?? now.instant }
 
     /// The notices whose text fits into `bytes`, and at least one: critical ones first, and each end after its beginning.
-    func batch(bytes: Int) -> [Notice] {
+    func batch(bytes: Int, except waiting: Set<String> = []) -> [Notice] {
+        let pending: [Notice] = pending.filter { !waiting.contains($0.id) }
         let urgent: Set<String> = Set(pending.filter { $0.severity == .critical }.map(\.id))
         var groups: [String: [Notice]] = Dictionary(grouping: pending, by: \.id)
         let ordered: [Notice] = (pending.filter { urgent.contains($0.id) } + pending).flatMap {
@@ -90,7 +107,7 @@ struct Outbox: Codable, Sendable {
     }
 
     mutating func delivered(_ message: Message, refusal: String?, timing: Configuration.Notify, at now: Moment) {
-        pending.removeAll(where: message.notifications.contains)
+        pending.removeAll(where: message.queued.contains)
         if pending.isEmpty { batchLimit = Self.capacity }
         dropped -= message.dropped
         (failures, lastError, self.refusal) = (0, nil, refusal)
@@ -115,7 +132,7 @@ struct Outbox: Codable, Sendable {
             batchLimit = max(1, message.notifications.count / 2)
             // Only after the failure was reported: a wrong `type` is rejected too, and can be corrected.
             if message.notifications.count == 1, failures > Self.failureLimit {
-                pending.removeAll(where: message.notifications.contains)
+                pending.removeAll(where: message.queued.contains)
                 dropped += 1
             }
         }

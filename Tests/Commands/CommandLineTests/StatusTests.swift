@@ -29,6 +29,36 @@ import Testing
         #expect(Protection(status).headline.contains("b is powered off for heat or a mains failure"))
     }
 
+    @Test func aRateLimitAloneIsProtectedUnlessItHoldsARedNodeBack() {
+        var status = pair { $0.readiness?["a"] = [check("budget", .no)] }
+        status.pacingEndsAt = 1_800_000_000
+        #expect(Protection(status).isProtected && CheckResult(status).state == .ok)
+        #expect(StatusText.lines(status)[1] == "Crash recovery: ready. Evacuation: paused until 2027-01-15 08:00 UTC.")
+        status.health = .red
+        #expect(Protection(status).state == .notProtected)
+        (status.health, status.recovering, status.isRecoveryLatched) = (.green, ["b"], true)
+        #expect(Protection(status).next?.command == "forewarn clear" && Protection(status).next?.node == "b")
+    }
+
+    @Test func aMissingReplicaHasTheStepThatItsNodeNeedsFirst() {
+        func step(_ change: (inout StatusDocument) -> Void) -> String {
+            let status = pair {
+                $0.cluster.faults = [
+                    ReadinessCheck(.replication, subject: "db", affects: .both, "no replica", awaits: "b")
+                ]
+                change(&$0)
+            }
+            let next = Protection(status).reasons.first { $0.code == .replication }?.next
+            return [next?.kind.rawValue, next?.command, next?.node].compactMap(\.self).joined(separator: ", ")
+        }
+        #expect(step { _ in } == "person, forewarn rejoin, b")
+        #expect(step { $0.cluster.nodes[1].rejoin = RejoinRecord(.running) } == "repair")
+        #expect(step { $0.cluster.nodes[1].rejoin = RejoinRecord(.asks, "Discard?") } == "person, forewarn rejoin, b")
+        #expect(step { $0.cluster.nodes[1].online = false } == "person, forewarn recover b")
+        #expect(step { $0.cluster.nodes[1].isMarked = true } == "person, forewarn clear, b")
+        #expect(step { $0.peer[0].health = .red } == "person")
+    }
+
     @Test func eachObstacleEndsProtectionAndIsNamed() {
         func expect(_ summary: String, _ state: CheckResult.State, _ change: (inout StatusDocument) -> Void) {
             #expect(Protection(pair(change)).headline == "NOT PROTECTED: \(summary) (mode: act)")
@@ -55,7 +85,6 @@ import Testing
         expect("b cannot be fenced", .critical) { $0.fencing.removeLast() }
         expect("a cannot be fenced", .critical) { $0.readiness?["a"] = [check("fence-path-proved", .no)] }
         expect("a cannot be evacuated", .critical) { $0.readiness?["a"] = [check("replica-in-sync", .unknown)] }
-        expect("evacuation of a is rate-limited", .warning) { $0.readiness?["a"] = [check("budget", .no)] }
         expect("vip has failed", .critical) { $0.cluster.resources[0].failed = true }
         expect("vip is unmanaged", .warning) { $0.cluster.resources[0].managed = false }
         expect("vip is not running", .critical) { $0.cluster.resources[0].nodes = [] }
@@ -128,8 +157,8 @@ import Testing
         }
         let screen = StatusText.lines(status, on: Terminal(columns: 80, rows: 24, hasColour: false))
         #expect(screen.count < 24 && screen.allSatisfy { $0.count <= 80 })
-        #expect(screen[7].hasPrefix("CRITICAL  no30") && screen.last?.hasSuffix("--verbose") == true)
-        #expect(StatusText.lines(status).count == 37 && StatusText.lines(status)[4].hasSuffix("vm-50"))
+        #expect(screen[8].hasPrefix("CRITICAL  no30") && screen.last?.hasSuffix("--verbose") == true)
+        #expect(StatusText.lines(status).count == 38 && StatusText.lines(status)[5].hasSuffix("vm-50"))
     }
 
     @Test func aLongSensorStateDoesNotWidenTheTable() {

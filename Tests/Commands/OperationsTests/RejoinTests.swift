@@ -26,6 +26,31 @@ import Testing
             primary: PrimaryHistory(systemID: "7", timeline: 3, history: history, oldestSegment: oldest))
     }
 
+    @Test(arguments: [
+        ("shut down", 1, "0/0", true), ("in production", 1, "0/0", false),
+        ("shut down in recovery", 2, "0/5000000", true), ("shut down in recovery", 1, "0/2500000", false),
+    ])
+    func onlyACopyWithoutDataOfItsOwnIsReplacedUnasked(
+        state: String, timeline: Int, replayed: String, isRedundant: Bool
+    )
+        throws
+    {
+        let text = """
+            Database system identifier: 7
+            Database cluster state: \(state)
+            Latest checkpoint location: 0/2000060
+            Latest checkpoint's REDO location: 0/2000028
+            Latest checkpoint's TimeLineID: \(timeline)
+            Minimum recovery ending location: \(replayed)
+            Bytes per WAL segment: 16777216
+            """
+        let copy = try #require(ControlData(text))
+        #expect(
+            PrimaryHistory(systemID: "7", timeline: 2, history: "1\t0/3000000\t-").hasEverything(of: copy)
+                == isRedundant)
+        #expect(!PrimaryHistory(systemID: "8", timeline: 2, history: "1\t0/3000000\t-").hasEverything(of: copy))
+    }
+
     @Test(arguments: [("0/0", false), ("0/4000100", true), ("0/5000100", false)])
     func aStandbyCanFallBehindThePrimarysLog(replayed: String, isBehind: Bool) throws {
         let text = """

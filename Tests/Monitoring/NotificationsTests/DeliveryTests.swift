@@ -210,7 +210,7 @@ private struct Receiver {
             func start(path: String, directory: String, isFailing: Bool) async throws {
                 var stage = try Stage(
                     "[monitor]\nstate_directory = '\(directory)'\n[[channel]]\nurl = '\(receiver.url("http"))\(path)'")
-                if isFailing { stage.find(.failing) }
+                if isFailing { stage.find(.failing) } else { stage.isDaemonUp = false }
                 let notifier = Notifier(stage.configuration) { _ in }
                 await notifier.handle(stage.poll, at: stage.now)
                 await notifier.flush(within: .seconds(60), at: stage.now)

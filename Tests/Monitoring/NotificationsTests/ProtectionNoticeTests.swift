@@ -88,7 +88,10 @@ import Testing
         #expect(headlines(&stage) == ["WARNING a: not protected: a is on hold"])
         (stage.status.hold, stage.status.recovering) = (nil, ["a"])
         #expect(headlines(&stage) == ["RESOLVED a: not protected: a is on hold"])
-        #expect(stage.status.protection?.outlook?.line == "Crash recovery: ready. Evacuation: paused.")
+        #expect(
+            stage.status.protection?.outlook?.line
+                == "Crash recovery: ready. Evacuation: paused until the recovery dwell of a ends.")
+        #expect(stage.status.protection?.isProtected == true)
     }
 
     @Test func statusLeadsWithTheStoppedService() throws {

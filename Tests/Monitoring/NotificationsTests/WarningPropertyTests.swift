@@ -7,15 +7,6 @@ import Testing
 
 /// Random faults, worsenings, repairs, restarts, dead probes and failing receivers, against the true state of the hardware.
 @Suite struct WarningPropertyTests {
-    private struct Generator: RandomNumberGenerator {
-        var state: UInt64
-
-        mutating func next() -> UInt64 {
-            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return state
-        }
-    }
-
     /// One part with a ladder of states, and the words that a message has for each bad one.
     private struct Ladder {
         let component: String
@@ -56,7 +47,7 @@ import Testing
     }
 
     @Test(arguments: 1...12) func messagesAreTrueCompleteAndFew(seed: UInt64) throws {
-        var (random, server, parts) = (Generator(state: seed), try Server(), ladders())
+        var (random, server, parts) = (SeededGenerator(state: seed), try Server(), ladders())
         var (sent, causes): ([Notice], Int) = ([], 0)
         func run(_ seconds: Int64) {
             for index in parts.indices {

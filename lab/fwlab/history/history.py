@@ -2,6 +2,7 @@
 
 import contextlib
 import random
+import signal
 import threading
 import time
 from collections.abc import Callable
@@ -42,6 +43,7 @@ class History:
         self.operator = Operator(self.checker)
         self.chance = random.Random(str(plan))
         self.primary: str = ""
+        self.command_counts: list[int] = []
 
     def run(self) -> None:
         self.record.note(str(self.plan))
@@ -51,12 +53,13 @@ class History:
         resources.command("crm_attribute", "--type", "rsc_defaults", *stickiness)
         with contextlib.ExitStack() as workload:
             workload.enter_context(self.subject.running())
-            wait_for("the cluster to be protected", lambda: self.operator.reasons() == [], 2 * PATIENCE, 1)
+            wait_for("the cluster to be protected", lambda: self.operator.steps() == [], 2 * PATIENCE, 1)
             last = Step(Kind.CRASH, self.chance.random() < 0.8)
             for step in (*self.plan.steps, Step(Kind.REPAIR), last):
                 self.take(step)
                 self.checker.check()
-            self.record.note(f"{len(self.subject.client.acknowledged)} writes; {len(self.operator.commands)} commands")
+            counts = ", ".join(map(str, self.command_counts))
+            self.record.note(f"{len(self.subject.client.acknowledged)} writes; commands for each repair: {counts}")
             for gap in self.operator.gaps:
                 self.record.note(f"the advice failed: {gap}")
             # The lab ends here, so its resources need not be stopped one by one.
@@ -70,10 +73,12 @@ class History:
             self.primary = self.subject.holder() or self.primary
         node = self.primary if step.on_primary else self.chance.choice(topology.peers(self.primary))
         self.record.inject(f"STEP {step}, with {self.primary} as the primary")
-        if step.kind is Kind.REPAIR:
-            with in_background(self.mend_link):
-                return self.operator.repair()
-        if step.kind is Kind.POWER_CUT:
+        if step.kind in (Kind.REPAIR, Kind.SELF_REPAIR, Kind.SINGLE_COMMAND):
+            return self.repair(step.kind)
+        if step.kind is Kind.CLEAN_RESTART:
+            self.stop_cluster()
+            self.cut_power(node)
+        elif step.kind is Kind.POWER_CUT:
             self.cut_power(node)
         elif step.kind is Kind.UNDRAIN:
             for drained in set(running_nodes()) & (cluster.view().standby if running_nodes() else set()):
@@ -101,6 +106,21 @@ class History:
         elif self.subject.holder() == node:
             self.break_replication(node, step.kind)
         self.settle()
+
+    def repair(self, kind: Kind) -> None:
+        self.operator.moves_back = kind is Kind.SINGLE_COMMAND or self.chance.random() < 0.3
+        with in_background(self.mend_link):
+            count = self.operator.repair(is_absent=kind is Kind.SELF_REPAIR)
+        self.command_counts.append(count)
+        if kind is Kind.SINGLE_COMMAND and count > 1:
+            raise Violation(f"the repair took {count} commands: {self.operator.commands[-count:]}")
+
+    def stop_cluster(self) -> None:
+        """As `pcs cluster stop --all` does."""
+        for node in running_nodes():
+            nodes.signal_process(node, "pacemakerd", signal.SIGTERM)
+        for node in running_nodes():
+            wait_for("Pacemaker to end", lambda node=node: not nodes.processes(node, "pacemakerd"), PATIENCE, 1)
 
     def command(self, node: str, *words: str) -> None:
         done = agent.command(node, *words, timeout=3 * PATIENCE)

@@ -1,43 +1,31 @@
-"""An operator who does what Forewarn's output says, and opens the guide only when that leads nowhere."""
+"""An operator who takes each step from `forewarn status -o json`, and opens the guide only when that leads nowhere."""
 
-import collections
 import re
 import shlex
 import time
 from typing import NamedTuple
 
-from .. import agent, bmc, topology
+from .. import agent, bmc, terminal, topology
 from .. import node as nodes
 from ..shell import LabError, say
 from .checker import Checker, running_nodes
 
 PATIENCE_SECONDS: float = 600
-# The status has to say the same for so long before the operator acts, and for the second time before opening the guide.
-READING_SECONDS: float = 5
+ABSENT_SECONDS: float = 200
+# The status has to give the same step for so long before the operator takes it.
+READING_SECONDS: float = 8
+# The same for a step that says "if that lasts", or was taken already. After twice as long, the guide is opened.
 STUCK_SECONDS: float = 60
 WAITING: tuple[str, ...] = ("recover", "rejoin")
-# "Run forewarn rejoin on node-a", "run forewarn clear there", or a command that doctor lists.
-ADVICE: re.Pattern[str] = re.compile(
-    r"forewarn (?P<verb>recover|undrain|rejoin|clear|doctor)(?! --promote)(?P<argument> node-\w)?"
-    r"(?: (?:# )?on (?P<place>node-\w)| (?P<there>there))?|(?P<cleanup>crm_resource --cleanup(?: --\w+ [\w-]+)*)"
-)
+# Commands that change nothing.
+READING: re.Pattern[str] = re.compile(r"forewarn (doctor|status)|corosync-quorumtool|stonith_admin --history")
 
 
-class Command(NamedTuple):
+class Step(NamedTuple):
+    kind: str
+    text: str
     node: str
-    words: tuple[str, ...]
-
-
-def advice(text: str, node: str, subject: str) -> list[Command]:
-    """The commands in a text that `node` has printed about the node `subject`."""
-    found = []
-    for match in ADVICE.finditer(" ".join(text.split())):
-        if match["cleanup"]:
-            found.append(Command(node, tuple(shlex.split(match["cleanup"]))))
-        else:
-            place = match["place"] or (subject if match["there"] and subject in topology.nodes() else node)
-            found.append(Command(place, ("forewarn", match["verb"], *(match["argument"] or "").split())))
-    return found
+    command: str
 
 
 class Operator:
@@ -46,39 +34,56 @@ class Operator:
         self.commands: list[str] = []
         # Where the advice failed: what status said, and the guide's section that was followed instead.
         self.gaps: list[str] = []
+        # The answer when a command offers to move resources back.
+        self.moves_back: bool = False
 
-    def repair(self) -> None:
-        deadline, tried = time.monotonic() + PATIENCE_SECONDS, set[Command]()
+    def repair(self, is_absent: bool = False) -> int:
+        """Returns the number of commands that it took. An absent operator only watches."""
+        deadline = time.monotonic() + (ABSENT_SECONDS if is_absent else PATIENCE_SECONDS)
+        tried, before = set[Step](), len(self.commands)
         shown, since = "", time.monotonic()
-        while (reasons := self.reasons()) != []:
-            summary = "; ".join(dict.fromkeys(message for _, _, message in reasons or []))
+        while (steps := self.steps()) != []:
+            summary = "; ".join(dict.fromkeys(f"[{step.kind}] {step.text}" for step in steps or []))
             if time.monotonic() > deadline:
                 raise LabError(f"the cluster did not return to PROTECTED: {summary}")
             if re.sub(r"\d", "", summary) != shown:
                 shown, since = re.sub(r"\d", "", summary), time.monotonic()
                 say(f"    status: {summary}")
-            advised = [command for node, subject, text in reasons or [] for command in advice(text, node, subject)]
-            untried = [command for command in advised if command not in tried and nodes.running(command.node)]
-            if not running_nodes():
+            waited = time.monotonic() - since
+            due = [step for step in steps or [] if self.is_due(step, waited, step in tried)]
+            if is_absent:
+                pass
+            elif not running_nodes():
                 self.press_power_buttons()
-            elif untried and time.monotonic() - since > READING_SECONDS:
-                self.follow(min(untried, key=lambda command: "doctor" in command.words), tried)
+            elif due:
+                tried.add(due[0])
+                self.run(due[0].node, shlex.split(due[0].command))
                 since = time.monotonic()
                 self.checker.check()
-            elif time.monotonic() - since > STUCK_SECONDS:
-                self.gaps.append(f"{summary} -> {self.follow_guide()}")
+            elif waited > 2 * STUCK_SECONDS:
+                self.gaps.append(f"{summary} -> {self.checker.subject.follow_guide()}")
                 say(f"    GUIDE {self.gaps[-1]}")
-                tried, since = set(), time.monotonic()
+                since = time.monotonic()
             time.sleep(1)
         self.checker.check()
+        return len(self.commands) - before
 
-    def reasons(self) -> list[tuple[str, str, str]] | None:
-        """The node that says it, its subject and its text. None while a running node does not answer."""
+    def is_due(self, step: Step, waited: float, is_tried: bool) -> bool:
+        if not step.command or READING.match(step.command) or not nodes.running(step.node):
+            return False
+        return waited > (READING_SECONDS if step.kind == "person" and not is_tried else STUCK_SECONDS)
+
+    def steps(self) -> list[Step] | None:
+        """The next step according to each running node that is not protected. None while one does not answer."""
         try:
             protections = {node: agent.status(node).raw["protection"] for node in running_nodes()}
         except LabError:
             return None
-        found = [(node, one["subject"], one["message"]) for node in protections for one in protections[node]["reasons"]]
+        found = [
+            Step(step["kind"], f"{one['summary']}: {step['text']}", step.get("node", node), step.get("command", ""))
+            for node, one in protections.items()
+            if (step := one.get("next"))
+        ]
         return found if protections else None
 
     def press_power_buttons(self) -> None:
@@ -86,35 +91,16 @@ class Operator:
             bmc.set_power(node, "off")
             bmc.set_power(node, "on")
 
-    def follow(self, first: Command, tried: set[Command]) -> None:
-        """Also what the command itself advises."""
-        queue, done = collections.deque([first]), set[Command]()
-        while queue:
-            command = queue.popleft()
-            if command in done or not nodes.running(command.node):
-                continue
-            done.add(command)
-            text = self.run(command)
-            if "add --discard-data" in text and "--promote" not in text:
-                text = self.run(Command(command.node, (*command.words, "--discard-data")))
-            queue += advice(text, command.node, command.words[-1])
-        tried |= done - {command for command in done if "doctor" in command.words and command != first}
-
-    def run(self, command: Command) -> str:
-        words = [*command.words, *(["--timeout=90s"] if command.words[1] in WAITING else [])]
-        say(f"  {command.node}# {' '.join(words)}")
-        done = nodes.enter(command.node, words, timeout=PATIENCE_SECONDS, check=False)
-        text: str = done.stdout + done.stderr
-        if "doctor" in words:
-            text = re.split(r"^(?:WARN|OK) ", text, flags=re.MULTILINE)[0]
+    def run(self, node: str, words: list[str]) -> None:
+        say(f"  {node}# {' '.join(words)}")
+        self.commands.append(" ".join(words))
+        if words[0] == "forewarn":
+            options = ["--timeout=150s"] if words[1] in WAITING else []
+            with terminal.run(node, *words[1:], *options, timeout=PATIENCE_SECONDS) as session:
+                session.answer(lambda question: self.moves_back or not question.startswith("Move "))
+                text = session.text
+        else:
+            done = nodes.enter(node, words, timeout=PATIENCE_SECONDS, check=False)
+            text = done.stdout + done.stderr
         for line in text.splitlines():
             say(f"    {line}")
-        if "doctor" not in words:
-            self.commands.append(" ".join(command.words))
-        return " ".join(text.split()) if done.returncode != 0 or "doctor" in words else ""
-
-    def follow_guide(self) -> str:
-        unhealthy = [node for node in running_nodes() if agent.status(node).health == "red"]
-        for node in unhealthy:
-            self.run(Command(node, ("forewarn", "clear", node)))
-        return "Recover a fenced node" if unhealthy else self.checker.subject.follow_guide()

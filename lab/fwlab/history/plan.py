@@ -26,6 +26,11 @@ class Kind(enum.Enum):
     PIVOT = "pivot"
     # The operator follows Forewarn's advice until the cluster is protected.
     REPAIR = "repair"
+    # The same, where Forewarn promises that it takes no command, or only one.
+    SELF_REPAIR = "no command"
+    SINGLE_COMMAND = "one command"
+    # Of every node at once.
+    CLEAN_RESTART = "clean restart"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,6 +65,16 @@ INCIDENTS: dict[str, Plan] = {
     "diverged": Plan(1000, (Step(Kind.SUDDEN_LOSS), Step(Kind.REPAIR), Step(Kind.DRAIN))),
     "cut-off": Plan(2000, (Step(Kind.CUT), Step(Kind.CRASH))),
     "hasty": Plan(1000, (Step(Kind.HASTY_DRAIN),)),
+    "unattended": Plan(
+        1000,
+        tuple(
+            Step(kind)
+            for kind in (
+                *(Kind.HEAT, Kind.SELF_REPAIR, Kind.DRAIN, Kind.UNDRAIN, Kind.SELF_REPAIR),
+                *(Kind.CLEAN_RESTART, Kind.SELF_REPAIR, Kind.CRASH, Kind.SINGLE_COMMAND),
+            )
+        ),
+    ),
     "pivot": Plan(1000, (Step(Kind.PIVOT), Step(Kind.CRASH))),
 }
 

@@ -119,13 +119,6 @@ class Postgres(Replicated):
     def disconnect_replicas(self, primary: str) -> None:
         postgresql.sql(primary, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication")
 
-    def follow_guide(self) -> str:
-        primary = self.holder()
-        if primary is None:
-            return super().follow_guide()
-        agent.command(profile.other(primary), "rejoin", "--discard-data", "--timeout=90s", timeout=3 * PATIENCE)
-        return "Bring the old primary back"
-
 
 class CountingMariaDB(mariadb.MariaDB):
     def prepare_writes(self) -> None:

@@ -48,7 +48,13 @@ def test_pg_heat(drill: Drill) -> None:
         drill.check(agent.decided(source, drill.t0), f"the primary left {source} without a decision in its journal")
         bmc.nominal(source)
         drill.health(source, "green", PATIENCE)
-        rejoined(drill, client, source, "directly")
+        drill.until(
+            f"{source} to rejoin by itself",
+            lambda: sql(target, "SELECT application_name, sync_state FROM pg_stat_replication") == f"{source}|sync",
+            PATIENCE,
+            0.5,
+        )
+        drill.until(f"every acknowledged row on {source}", lambda: client.check_rows(source), 30, 0.5)
         health.wait_for_agents(PATIENCE)
         wait_plan(drill, target, 0, postgresql.NAME, "promotion")
         drain(drill, target)
@@ -89,7 +95,7 @@ def test_pg_rejoin(drill: Drill) -> None:
 
         crash_and_fence(drill, first, second)
         promoted(drill, client, second)
-        expect(drill, second, f"recover {first} --timeout {PATIENCE}s", 1, f"forewarn rejoin on {first}")
+        expect(drill, second, f"recover {first} --timeout {PATIENCE}s", 1, "pg_rewind", "--discard-data")
         resources.wait_idle()
         before = data_checksum(first)
         expect(drill, first, "rejoin", 1, "pg_rewind", "--discard-data")
@@ -122,10 +128,11 @@ def test_pg_away(drill: Drill) -> None:
         for _ in range(3):
             sql(primary, "SELECT pg_switch_wal()")
             sql(primary, "CHECKPOINT")
-        expect(drill, standby, "rejoin --timeout 60s", 1, "no longer has the WAL", "--discard-data")
+        rejoined(drill, client, standby, "no longer has the WAL")
+        left = nodes.enter(standby, ["find", "/var/lib/postgresql", "-maxdepth", "2", "-name", "main.*"]).stdout
+        drill.check(not left, f"the base backup left {left}")
         sql(primary, "ALTER SYSTEM RESET wal_keep_size")
         sql(primary, "SELECT pg_reload_conf()")
-        rejoined(drill, client, standby, "base backup", "--discard-data")
 
         wait_plan(drill, standby, 0, "Dry run")
         drain(drill, standby)

@@ -14,11 +14,11 @@ from fwtest import results, selection
 
 SEEDS = range(1, int(os.environ.get("FOREWARN_HISTORY_SEEDS") or 5) + 1)
 INCIDENTS = {
-    "pgsql": ["drained", "cut-off"],
-    "paf": ["drained", "cut-off", "diverged", "hasty"],
-    "mariadb": ["drained", "stale-first", "cut-off", "diverged", "hasty"],
-    "galera": ["drained"],
-    "redis": ["drained", "cut-off", "diverged"],
+    "pgsql": ["unattended", "drained", "cut-off"],
+    "paf": ["unattended", "drained", "cut-off", "diverged", "hasty"],
+    "mariadb": ["unattended", "drained", "stale-first", "cut-off", "diverged", "hasty"],
+    "galera": ["unattended", "drained"],
+    "redis": ["unattended", "drained", "cut-off", "diverged"],
     "guest": ["pivot"],
 }
 

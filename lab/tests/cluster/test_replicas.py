@@ -171,7 +171,7 @@ def test_db_rejoin(drill: Drill, kind: Callable[[], PAF | InitdbLayout]) -> None
         crash_and_fence(drill, old, new)
         drill.until(f"the database on {new}", lambda: database.holder() == new, PATIENCE, 0.5)
         database.client.wait_served()
-        expect(drill, new, f"recover {old} --timeout {PATIENCE}s", 1, f"forewarn rejoin on {old}")
+        expect(drill, new, f"recover {old} --timeout {PATIENCE}s", 1, "pg_rewind", "--discard-data")
         expect(drill, old, "rejoin", 1, "pg_rewind", "--discard-data")
         expect(drill, old, f"rejoin --discard-data --timeout {PATIENCE}s", 0, "pg_rewind")
         drill.check(database.own_files(old) == before, f"the rewind left: {database.own_files(old)}")

@@ -66,8 +66,8 @@ def test_story_heat(drill: Drill) -> None:
         if f"run on {peer}" not in inbox.next(f"CRITICAL {node}: CPU Temp is failing", "heat sink"):
             inbox.next(f"UPDATE {node}: evacuation is complete", f"run on {peer}")
         bmc.nominal(node)
-        inbox.next(f"RESOLVED {node}: CPU Temp", f"run on {peer}", "Protected again at", "nothing to do")
-        expect(drill, node, "check", 1, "is repaired")
+        inbox.next(f"RESOLVED {node}: CPU Temp", f"run on {peer}", "evacuation is paused until")
+        expect(drill, node, "status", 0, "paused until", "is repaired")
         drill.check("would move" not in expect(drill, peer, "doctor", 0, "PARTLY READY"), "doctor promises a move")
 
 
@@ -110,7 +110,7 @@ def test_story_memory(drill: Drill) -> None:
         while "was fenced" not in text or f"RESOLVED {peer}: PSU2" not in text:
             text += inbox.next("")
         drill.check(text.count("CRITICAL") == 1, "the power-off paged more than once")
-        expect(drill, peer, advised(text, "recover"), 1, "unhealthy")
+        expect(drill, peer, advised(text, "recover") + " --repaired", 1, "unhealthy")
         drill.until("the repair", lambda: agent.command(node, "clear", "DIMM ECC").returncode == 0, PATIENCE, 2)
         wait_plan(drill, peer, 0, "Dry run")
         inbox.next(f"RESOLVED {node}: the node is back")

@@ -17,14 +17,19 @@ struct GaleraMajority {
             let others: [NodeView] = view.nodes.filter {
                 cib.memberNames.contains($0.name) && !members.contains($0.name)
             }
-            let command: String? = (others.first { !$0.online || $0.standby } ?? others.first).map { start(id, on: $0) }
+            let absent: NodeView? = others.first { !$0.online || $0.standby }
+            let hasFailed: Bool = others.contains {
+                cib.transientAttributes(of: $0.name).keys.contains { $0.hasPrefix("fail-count-\(id)#") }
+            }
+            let command: String? = (absent ?? others.first).map { start(id, on: $0) }
             return ReadinessCheck(
                 .replication, subject: id, affects: .crashRecovery, isPlanned: isDrained,
                 "a crash of \(members[0]) or \(members[1]) would stop \(id)",
                 detail: "Galera needs a majority of its members, and only those two are running",
                 remedy: command.map { "To start a third, run \($0)." }
                     ?? "Add an arbitrator (garbd), or set the agent's two_node_mode.",
-                commands: command.map { [$0] } ?? [])
+                commands: command.map { [$0] } ?? [], awaits: absent?.name,
+                isPassing: absent == nil && !others.isEmpty && !hasFailed)
         }
     }
 

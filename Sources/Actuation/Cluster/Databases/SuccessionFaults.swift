@@ -33,7 +33,7 @@ struct SuccessionFaults {
                 ?? "\(awaited) has the most complete copy",
             remedy: "Run \(step)."
                 + (other.map { " Only if that copy is lost for good, run forewarn rejoin --promote on \($0)." } ?? ""),
-            commands: [command])
+            commands: [command], awaits: awaited)
     }
 
     /// The crash simulation would find this too, but later.
@@ -52,7 +52,8 @@ struct SuccessionFaults {
             .replication, subject: record.clone, affects: .both, "\(record.resource) cannot fail over from \(primary)",
             detail: "the copy on \(node) \(state)",
             remedy: "\(isLasting ? "Run" : "If that lasts, check replication, and run") forewarn rejoin on \(node).",
-            commands: ["forewarn rejoin   # on \(node.shellWord)"])
+            commands: ["forewarn rejoin   # on \(node.shellWord)"], awaits: node,
+            isPassing: !isLasting && ![.outdated, .disconnected].contains(succession.lag[node]))
     }
 }
 

@@ -19,16 +19,14 @@ package struct SuccessionKeeper {
 
     /// Makes a resource agent offer a copy that it would not offer by itself.
     package func offer(_ id: String, on node: String) async throws(ClusterError) {
-        func setPermanent(_ name: String, to value: String, of node: String) async throws(ClusterError) {
-            try await cluster.runner.succeed(PacemakerCommand(.crmAttribute, ["-N", node, "-n", name, "-v", value]))
-        }
         let cib: CIBReading = try await cluster.read()
         switch cib.primitives.first(where: { $0["id"] == id })?["type"] {
         case "pgsql":
             for other in cib.memberNames {
-                try await setPermanent("\(id)-data-status", to: other == node ? "LATEST" : "DISCONNECT", of: other)
+                try await cluster.setPermanent(
+                    "\(id)-data-status", to: other == node ? "LATEST" : "DISCONNECT", of: other)
             }
-        case "pgsqlms": try await setPermanent("master-\(id)", to: "1001", of: node)
+        case "pgsqlms": try await cluster.setPermanent("master-\(id)", to: "1001", of: node)
         case "redis": try await cluster.setTransient("master-\(id)", to: "1000", of: node)
         default: break
         }

@@ -64,7 +64,8 @@ struct CrashCheck: Sendable {
                         ? "a crash of \(node) would stop \(lost.listed)"
                         : "\(lost.listed) cannot fail over from \(node)",
                     detail: cause,
-                    remedy: ReadinessCheck.seeDoctor, commands: commands))
+                    remedy: ReadinessCheck.seeDoctor, commands: commands,
+                    awaits: CopyNeeds(cib).awaited(by: lost, ResourceGraph(cib), view)))
         }
         return found
     }

@@ -10,7 +10,7 @@ package actor CrashWatch {
     private static let retryPause: Duration = .seconds(60)
     private static let unchecked: ReadinessCheck = ReadinessCheck(
         .crash, .unknown, affects: .crashRecovery, "crash recovery has not been checked yet",
-        remedy: "The actuator has just started, and checks it once Pacemaker is idle.")
+        remedy: "The actuator has just started, and checks it once Pacemaker is idle.", isPassing: true)
 
     private let runner: any CommandRunner
     private let clock: ActuatorClock
@@ -89,12 +89,20 @@ package actor CrashWatch {
     }
 
     /// Added to the CIB's revision, so that an idle daemon notices a new result.
-    var revisionSuffix: String { faults.isEmpty ? "" : " crash " + ShortDigest.of(faults.map(\.cause).joined()) }
+    var revisionSuffix: String {
+        faults.isEmpty
+            ? "" : " crash " + ShortDigest.of(faults.map { $0.cause + ($0.isPassing == true ? "?" : "") }.joined())
+    }
 
     /// Until a change has been checked, the faults from before it stand.
     private var faults: [ReadinessCheck] {
         guard latest == nil || latest != result.basis else { return result.faults }
-        return result.faults.filter { $0 != Self.unchecked || evident.isEmpty }
+        return result.faults.filter { $0 != Self.unchecked || evident.isEmpty }.map { fault in
+            // The copy that it waits for may have just returned.
+            var outdated: ReadinessCheck = fault
+            if fault.awaits != nil { outdated.isPassing = true }
+            return outdated
+        }
             + evident.filter { fault in !result.faults.contains { $0.subject == fault.subject } }
     }
 

@@ -40,7 +40,8 @@ struct ServiceFaults {
             return ReadinessCheck(
                 .resource, subject: id, affects: .both, isPlanned: isPlanned, "\(id) is not running",
                 detail: found.prefix(5).map(\.text).joined(separator: "; "), remedy: ReadinessCheck.seeDoctor,
-                commands: found.flatMap(\.commands).removingDuplicates)
+                commands: found.flatMap(\.commands).removingDuplicates,
+                awaits: CopyNeeds(cib).awaited(by: [id], graph, view))
         }
     }
 
@@ -94,7 +95,8 @@ struct ServiceFaults {
                 return ReadinessCheck(
                     .crash, subject: node, affects: .both, "\(resource.id) cannot fail over from \(node)",
                     detail: fault.text,
-                    remedy: ReadinessCheck.seeDoctor, commands: fault.commands)
+                    remedy: ReadinessCheck.seeDoctor, commands: fault.commands,
+                    awaits: CopyNeeds(cib).awaited(by: [resource.id], graph, view))
             }
             return nil
         }

@@ -11,6 +11,8 @@ struct FenceHistory: Equatable {
         var delegate: String?
         /// Seconds since 1970; nil while it is pending.
         var completed: Int64?
+        /// The program that asked for it, with its process ID.
+        var client: String?
     }
 
     var events: [Event]
@@ -28,7 +30,7 @@ struct FenceHistory: Equatable {
             }
             return Event(
                 action: action, target: target, status: status, delegate: event["delegate"],
-                completed: event["completed"].flatMap(FenceHistory.seconds(of:)))
+                completed: event["completed"].flatMap(FenceHistory.seconds(of:)), client: event["client"])
         }
     }
 
@@ -45,6 +47,15 @@ struct FenceHistory: Equatable {
             else { return nil }
             return event.completed.flatMap { $0 >= since ? $0 : nil }
         }
+    }
+
+    /// Whether `node` was fenced at that time, and only the scheduler has asked for that since a minute before.
+    func isOnlyByScheduler(_ node: String, since time: Int64) -> Bool {
+        let recent: [Event] = events.filter {
+            $0.target == node && $0.action != "on" && $0.completed ?? .max >= time - 60
+        }
+        return !powerOffs(of: node, since: time).isEmpty
+            && recent.allSatisfy { $0.client?.hasPrefix("pacemaker-controld") == true }
     }
 
     /// The newest completed fencing of `node`. Within one second, a success counts as newer than a failure.

@@ -14,13 +14,22 @@ struct ServiceSignal: Sendable {
         (self.service, self.logger) = (service, logger)
     }
 
+    var isRequested: Bool { FileName.exists(path) }
+    /// systemd keeps the service's runtime directory for exactly as long as it runs.
+    var isRunning: Bool { FileName.exists("/run/forewarn-\(service)") }
+    /// In this order, because the directory appears before the request is removed.
+    var isActive: Bool { isRequested || isRunning }
+
     /// Takes back a request that the service has not seen.
     func withdraw() { try? FileName.remove(path) }
 
     /// Starts the service if one of the reasons is new.
     mutating func update(reasons: Set<String>) {
         defer { known = reasons }
-        guard !reasons.isSubset(of: known) else { return }
+        if !reasons.isSubset(of: known) { start() }
+    }
+
+    func start() {
         do { try PrivateFile.replace(path, with: []) } catch {
             logger.error("forewarn-\(service).service cannot be started: \(error)")
         }

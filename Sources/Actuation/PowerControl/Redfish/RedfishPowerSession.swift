@@ -43,6 +43,8 @@ final class RedfishPowerSession: PowerSession {
 
     func readSupplies() throws -> PowerSupplies { try PowerSupplies(system: system) { try connection.get($0) } }
 
+    func readLogs() throws -> [RedfishLogs.Log] { try RedfishLogs.read(system: system) { try connection.get($0) } }
+
     /// A Redfish service that is starting answers 503.
     func isStarting() -> Bool { false }
 

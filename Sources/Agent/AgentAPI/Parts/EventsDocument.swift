@@ -24,6 +24,8 @@ package struct EventsDocument: Codable, Equatable, Sendable {
         package var action: String
         /// Seconds since 1970.
         package var time: Int64
+        /// What the node's BMC had logged; nil without a report.
+        package var cause: String?
 
         package init(node: String, action: String, time: Int64) {
             (self.node, self.action, self.time) = (node, action, time)
@@ -72,8 +74,9 @@ package struct EventsDocument: Codable, Equatable, Sendable {
             rows.isEmpty
             ? [sel == nil ? "Not read." : "No entries."]
             : TextTable(header: ["ID", "BMC TIME", "SENSOR", "EVENT"], rows: rows).lines()
-        let fenced: [String] = (fencings ?? []).map {
-            "\(CivilDate.text($0.time))  \($0.node) was fenced (\($0.action))"
+        let fenced: [String] = (fencings ?? []).flatMap {
+            ["\(CivilDate.text($0.time))  \($0.node) was fenced (\($0.action))"]
+                + ($0.cause.map { ["    \($0)"] } ?? [])
         }
         let cluster: [String] = fenced.isEmpty ? [] : ["", "Fencings (UTC)"] + fenced
         return

@@ -4,7 +4,7 @@ package import HealthModel
 package struct AgentReadiness {
     private static let unread: ReadinessCheck = ReadinessCheck(
         .readiness, .unknown, affects: .both, "the cluster has not been read yet",
-        remedy: "The daemon has just started.")
+        remedy: "The daemon has just started.", isPassing: true)
 
     private let status: StatusDocument
 
@@ -13,7 +13,9 @@ package struct AgentReadiness {
     }
 
     /// Most fundamental first, and without those that merely follow from an earlier one.
-    package var checks: [ReadinessCheck] {
+    package var checks: [ReadinessCheck] { unresolved.map(NextSteps(status: status).resolved) }
+
+    private var unresolved: [ReadinessCheck] {
         // An unhealthy node that is empty reaches the same verdict as its peers.
         let isSpare: Bool = lostSpares.contains { $0.subject == status.node }
         let alarms: [ReadinessCheck] = status.alarmDetails.filter {
@@ -23,7 +25,8 @@ package struct AgentReadiness {
             let left: ReadinessCheck = ReadinessCheck(
                 .readiness, subject: status.node, affects: .both, isPlanned: true,
                 "\(status.node) has left the cluster for maintenance",
-                remedy: "Run forewarn rejoin when the work is done.")
+                remedy: "Run forewarn rejoin when the work is done.",
+                commands: ["forewarn rejoin   # on \(status.node.shellWord)"])
             return [left] + alarms
         }
         if status.cluster.isUnread == true { return [Self.unread] + alarms }
@@ -37,7 +40,7 @@ package struct AgentReadiness {
         let nodes: [ReadinessCheck] = nodeChecks(cluster)
         var found: [ReadinessCheck] = cluster.quorum + cluster.outages + nodes
         let obstacles: [ReadinessCheck] = (cluster.quorum + nodes).filter {
-            $0.isObstacle && $0.affects != .crashRecovery
+            $0.isObstacle && $0.affects != .crashRecovery && !isPacing($0)
         }
         let (areNodesReady, canRecover): (Bool, Bool) = (
             obstacles.isEmpty, obstacles.allSatisfy { $0.affects == .evacuation }
@@ -54,22 +57,23 @@ package struct AgentReadiness {
 
     /// The obstacles that neither the recovery dwell nor a rate limit explains. Those two end by themselves, and delay
     /// neither crash recovery nor an urgent move.
-    package var lastingObstacles: [ReadinessCheck] {
-        let pacing: [ReadinessCheck] = status.cluster.nodes.map(\.name).flatMap {
-            [health(of: $0), gate(of: $0)].compactMap(\.self).filter(\.isPlanned)
-        }
-        return checks.filter { $0.isObstacle && !pacing.contains($0) }
+    package var lastingObstacles: [ReadinessCheck] { checks.filter { $0.isObstacle && !isPacing($0) } }
+
+    /// The recovery dwell or a rate limit.
+    func isPacing(_ check: ReadinessCheck) -> Bool {
+        check.code == .readiness && check.isPlanned && check.isPassing == true
     }
 
     /// Whether the answer is only outstanding, as after a restart. That is no protection, but no fault either.
     package func isPending(_ check: ReadinessCheck) -> Bool {
-        check == Self.unread || check == awaited(check.subject)
+        check.cause == Self.unread.cause || check.cause == awaited(check.subject)?.cause
             || check.code == .crash && check.verdict == .unknown && !check.refersToDoctor
     }
 
     /// Whether the check only repeats an alarm, or the health or absence of a node.
     package func isReportedElsewhere(_ check: ReadinessCheck) -> Bool {
-        status.alarmDetails.contains { CheckCode($0.code) == check.code } || check == health(of: check.subject)
+        status.alarmDetails.contains { CheckCode($0.code) == check.code }
+            || check.cause == health(of: check.subject)?.cause
             || check.code == .node && !check.isPlanned
     }
 
@@ -108,7 +112,7 @@ package struct AgentReadiness {
         guard status.peer.contains(where: { $0.node == name && $0.isAwaited == true }) else { return nil }
         return ReadinessCheck(
             .readiness, subject: name, .unknown, affects: .evacuation, "waiting for a heartbeat of \(name)",
-            remedy: "That is normal after a restart, and takes at most peer_time_to_live.")
+            remedy: "That is normal after a restart, and takes at most peer_time_to_live.", isPassing: true)
     }
 
     private func health(of name: String) -> ReadinessCheck? {
@@ -127,17 +131,22 @@ package struct AgentReadiness {
             return obstacle(name, "\(name) has lost its link \(link)", "Check the cable and the switch.")
         }
         switch peer?.health ?? status.health {
-        case .red: return obstacle(name, "\(name) is unhealthy", remedy)
+        case .red: return obstacle(name, "\(name) is unhealthy", remedy, awaits: name)
         case .unknown: return obstacle(name, "the health of \(name) is unknown", detail: peer?.reason, remedy)
         case .green, .yellow:
+            if status.recovering?.contains(name) == true, status.isRecoveryLatched == true {
+                return obstacle(
+                    name, "\(name) is repaired, and waits for an operator", "Run forewarn clear on \(name).",
+                    command: "forewarn clear", isPlanned: true)
+            }
             if status.recovering?.contains(name) == true {
                 return obstacle(
                     name, "\(name) is repaired, and in its recovery dwell",
                     "Until that ends, services move to it only after a crash or an urgent fault. To end it now, run forewarn clear \(name)"
-                        + (isLocal ? "." : " there."), isPlanned: true)
+                        + (isLocal ? "." : " there."), isPlanned: true, isPassing: true)
             }
             let isEvacuated: Bool = [.evacuate, .standby, .powerOff].contains(isLocal ? status.rung : peer?.rung)
-            return isEvacuated ? obstacle(name, "\(name) is still evacuated", remedy) : nil
+            return isEvacuated ? obstacle(name, "\(name) is still evacuated", remedy, awaits: name) : nil
         }
     }
 
@@ -153,12 +162,13 @@ package struct AgentReadiness {
             let end: String = hold.remainingMilliseconds.map { ", for another \(AgeText.words($0))" } ?? ""
             return obstacle(
                 status.node, "\(status.node) is on hold", detail: "\(hold.reason), by \(hold.owner)\(end)",
-                "Run forewarn unhold to allow automatic moves.", isPlanned: true)
+                "Run forewarn unhold to allow automatic moves.", command: "forewarn unhold", isPlanned: true)
         }
         return own
             + status.peer.filter { $0.held == true }.map {
                 obstacle(
                     $0.node, "\($0.node) is on hold", "Run forewarn unhold there to allow automatic moves.",
+                    command: "forewarn unhold",
                     isPlanned: true)
             }
     }
@@ -166,6 +176,8 @@ package struct AgentReadiness {
     private func gate(of name: String) -> ReadinessCheck? {
         let closed: [GateDocument] = (status.readiness?[name] ?? []).filter {
             $0.verdict != .yes && $0.question != .fencePathProved
+                // The dwell is reported as such.
+                && ($0.question != .evacuatedShare || status.recovering == nil)
         }
         // After a crash, a replica that is behind is not promoted, or loses what it lacks.
         let stale: GateDocument? = closed.first { $0.question == .replicaInSync && $0.verdict == .no }
@@ -174,20 +186,28 @@ package struct AgentReadiness {
             var check: ReadinessCheck = obstacle(
                 name, "\(name) cannot be evacuated", detail: answer.evidence, ReadinessCheck.seeDoctor)
             if stale != nil { check.affects = .both }
+            if [.replicaInSync, .replicationLinkHealthy].contains(answer.question) {
+                let cause: ReadinessCheck? = status.cluster.faults?.first { $0.awaits != nil && $0.awaits != name }
+                check.awaits = cause?.awaits ?? status.cluster.nodes.first { $0.name != name && $0.rejoin != nil }?.name
+                check.isPassing = cause?.isPassing
+            }
             return check
         }
         return obstacle(
             name, "evacuation of \(name) is rate-limited", detail: answer.evidence,
             "The limit does not apply to crash recovery or to a drain. It applies to an urgent fault only once all urgent moves of the day are used.",
-            isPlanned: true)
+            isPlanned: true, isPassing: true)
     }
 
     private func obstacle(
-        _ node: String, _ summary: String, detail: String? = nil, _ remedy: String, isPlanned: Bool = false
+        _ node: String, _ summary: String, detail: String? = nil, _ remedy: String, command: String? = nil,
+        awaits: String? = nil,
+        isPlanned: Bool = false, isPassing: Bool = false
     ) -> ReadinessCheck {
         ReadinessCheck(
             .readiness, subject: node, affects: .evacuation, isPlanned: isPlanned, summary, detail: detail,
-            remedy: remedy)
+            remedy: remedy, commands: command.map { ["\($0)   # on \(node.shellWord)"] } ?? [], awaits: awaits,
+            isPassing: isPassing)
     }
 }
 

@@ -20,7 +20,7 @@ package struct ClusterReadiness {
             found.append(
                 ReadinessCheck(
                     .cluster, affects: .both, "the cluster has no quorum", remedy: "Check corosync-quorumtool -s.",
-                    commands: ["corosync-quorumtool -s"]))
+                    commands: ["corosync-quorumtool -s"], awaits: cluster.nodes.first { !$0.online }?.name))
         }
         if cluster.nodes.count < 2 {
             found.append(
@@ -49,19 +49,20 @@ package struct ClusterReadiness {
             others >= 2 && !node.unclean && !node.maintenance && !workload.contains { $0.nodes.contains(name) }
         let endangersQuorum: Bool = !node.online && cluster.nodes.contains { $0.online && $0.quorumRisk != nil }
         func obstacle(
-            _ state: String, detail: String? = nil, _ remedy: String, _ command: String, isPlanned: Bool = false
+            _ state: String, detail: String? = nil, _ remedy: String, _ command: String, isPlanned: Bool = false,
+            returnsByItself: Bool = false
         ) -> ReadinessCheck {
             ReadinessCheck(
                 .node, subject: name, isSpare && !endangersQuorum ? .degraded : .failed,
                 affects: isSpare ? .crashRecovery : .both,
                 isPlanned: isPlanned, "\(name) is \(state)",
                 detail: isSpare && endangersQuorum ? "losing another node would cost the quorum" : detail,
-                remedy: remedy, commands: [command])
+                remedy: remedy, commands: [command], awaits: returnsByItself ? nil : name)
         }
         // Without quorum nothing is fenced, and a confirmation starts nothing.
         if node.unclean, !cluster.quorate {
             return obstacle(
-                "missing", "Power it on and start Pacemaker there, or repair the network.", "corosync-quorumtool -s")
+                "missing", "Run forewarn recover \(word), or repair the network.", "forewarn recover \(word)")
         }
         if node.unclean {
             return obstacle(
@@ -73,13 +74,13 @@ package struct ClusterReadiness {
         if !node.online, alarms.contains(where: { $0.code == .peerShed && $0.subject == name }) {
             return obstacle(
                 "powered off for heat or a mains failure", "The alarm peer-shed says when it returns.",
-                "forewarn status")
+                "forewarn status", returnsByItself: true)
         }
         if node.standby, let owner = node.standbyOwner {
             if owner == StandbyMark.upsOwner {
                 return obstacle(
                     "stopped for a low UPS battery", "It resumes once mains power and charge are back.",
-                    "forewarn undrain \(word)")
+                    "forewarn undrain \(word)", returnsByItself: true)
             }
             guard owner != StandbyMark.agentOwner else {
                 return obstacle(
@@ -176,7 +177,7 @@ package struct ClusterReadiness {
         }.map {
             ReadinessCheck(
                 .crash, subject: $0.subject, .unknown, affects: .both, isPlanned: $0.isPlanned, $0.summary,
-                remedy: "Pacemaker is still at work; see crm_mon -1rf.")
+                remedy: "Pacemaker is still at work; see crm_mon -1rf.", isPassing: true)
         }
         return impairedServices + starting + (cluster.faults ?? []).filter { $0.code == .crash }
     }

@@ -16,6 +16,7 @@ package struct FailoverOutlook: Equatable, Sendable {
 
     package let crashRecovery: State
     package let evacuation: State
+    private var pausedUntil: String?
 
     /// - Parameter acts: every agent is in mode `act`.
     package init(_ checks: [ReadinessCheck], acts: Bool) {
@@ -29,9 +30,11 @@ package struct FailoverOutlook: Equatable, Sendable {
         evacuation = moving == .ready && !acts ? .off : moving
     }
 
-    package init(crashRecovery: State, evacuation: State) {
-        (self.crashRecovery, self.evacuation) = (crashRecovery, evacuation)
+    package init(crashRecovery: State, evacuation: State, pausedUntil: String? = nil) {
+        (self.crashRecovery, self.evacuation, self.pausedUntil) = (crashRecovery, evacuation, pausedUntil)
     }
 
-    package var line: String { "Crash recovery: \(crashRecovery.words). Evacuation: \(evacuation.words)." }
+    package var line: String {
+        "Crash recovery: \(crashRecovery.words). Evacuation: \(evacuation.words)\(pausedUntil.map { " until \($0)" } ?? "")."
+    }
 }

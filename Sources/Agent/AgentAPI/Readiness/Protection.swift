@@ -22,6 +22,7 @@ package struct Protection: Codable, Equatable, Sendable {
         package var code: CheckCode
         package var subject: String
         package var affects: ReadinessCheck.Effect
+        package var next: NextStep?
     }
 
     package var state: State
@@ -32,10 +33,14 @@ package struct Protection: Codable, Equatable, Sendable {
     /// Whether each would work now; nil on a standalone server.
     package var crashRecovery: FailoverOutlook.State?
     package var evacuation: FailoverOutlook.State?
+    /// The step to take first; nil unless `state` is `notProtected`.
+    package var next: NextStep?
+    /// When a rate limit or the recovery dwell stops delaying evacuations, as words; nil unless they alone do.
+    package var pausedUntil: String?
 
     package var outlook: FailoverOutlook? {
         guard let crashRecovery, let evacuation else { return nil }
-        return FailoverOutlook(crashRecovery: crashRecovery, evacuation: evacuation)
+        return FailoverOutlook(crashRecovery: crashRecovery, evacuation: evacuation, pausedUntil: pausedUntil)
     }
 
     package var isProtected: Bool { state == .protected }
@@ -61,28 +66,29 @@ package struct Protection: Codable, Equatable, Sendable {
             return
         }
         let readiness: AgentReadiness = AgentReadiness(status)
-        var obstacles: [ReadinessCheck] = readiness.checks.filter(\.isObstacle)
-        if obstacles.count > 1 {
-            // What ends by itself comes last.
-            let lasting: [ReadinessCheck] = readiness.lastingObstacles.filter { !readiness.isPending($0) }
-            obstacles = lasting + obstacles.filter { !lasting.contains($0) }
-        }
+        let all: [ReadinessCheck] = readiness.checks.filter(\.isObstacle)
+        let lasting: [ReadinessCheck] = all.filter { !readiness.isPacing($0) }
+        // What is only outstanding comes last.
+        let obstacles: [ReadinessCheck] =
+            lasting.filter { !readiness.isPending($0) } + lasting.filter(readiness.isPending)
         let modes: [(node: String, mode: String)] =
             [(status.node, status.mode)]
             + status.peer.filter { status.peer.count == 1 || $0.freshness == .fresh && status.serves($0.node) }.map {
                 ($0.node, $0.mode ?? "unknown")
             }
         let outlook: FailoverOutlook = FailoverOutlook(
-            obstacles, acts: modes.allSatisfy { AgentMode(rawValue: $0.mode) == .act })
+            all, acts: modes.allSatisfy { AgentMode(rawValue: $0.mode) == .act })
         (crashRecovery, evacuation) = (outlook.crashRecovery, outlook.evacuation)
+        if obstacles.isEmpty, !all.isEmpty { pausedUntil = status.pacingEnd }
         if let first = obstacles.first {
             state = .notProtected
             summary = "\(first.summary) (mode: \(status.mode))"
             reasons = obstacles.map {
                 Reason(
                     message: $0.message, isPlanned: $0.isPlanned, isPending: readiness.isPending($0) ? true : nil,
-                    code: $0.code, subject: $0.subject, affects: $0.affects)
+                    code: $0.code, subject: $0.subject, affects: $0.affects, next: $0.next)
             }
+            next = NextSteps.first(of: obstacles.compactMap(\.next))
         } else if let passive = modes.first(where: { AgentMode(rawValue: $0.mode) != .act }) {
             state = .monitoringOnly
             let subject: String = modes.allSatisfy { $0.mode == passive.mode } ? "a failing node" : passive.node

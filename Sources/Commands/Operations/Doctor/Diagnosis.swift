@@ -22,10 +22,10 @@ struct Diagnosis: Equatable, Encodable {
     let check: CheckCode
     /// A node, resource or constraint; empty for the cluster.
     let subject: String
-    let text: String
+    private(set) var text: String
     /// The part of the remedy that setup can apply.
     let settings: [ClusterSetting]
-    let commands: [String]
+    private(set) var commands: [String]
     /// What a failure prevents.
     let affects: ReadinessCheck.Effect
     /// An operator's command or a rate limit is in the way, not a fault.
@@ -57,6 +57,14 @@ struct Diagnosis: Equatable, Encodable {
     func grouped(by key: String) -> Diagnosis {
         var row: Diagnosis = self
         row.groupKey = key
+        return row
+    }
+
+    /// With the next step that status gives for the same cause.
+    func taking(stepOf check: ReadinessCheck) -> Diagnosis {
+        var row: Diagnosis = self
+        row.commands = check.commands
+        if check.commands.isEmpty, !text.hasSuffix(check.remedy) { row.text += " " + check.remedy }
         return row
     }
 

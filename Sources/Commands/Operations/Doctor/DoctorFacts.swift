@@ -74,6 +74,11 @@ struct DoctorFacts {
             found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file)
             found += PreferredRingCheck(cib: cib, corosync: file).diagnoses()
         }
+        let steps: [ReadinessCheck] =
+            (try? AgentReadiness(node.agent.status.get()).checks)?.filter { $0.awaits != nil } ?? []
+        found = found.map { row in
+            steps.first { !row.isGood && $0.code == row.check && $0.subject == row.subject }.map(row.taking) ?? row
+        }
         return found + reported + HostCheck.agreement(node.statements, path: node.agent.path)
     }
 

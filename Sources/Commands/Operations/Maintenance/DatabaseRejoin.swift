@@ -9,11 +9,14 @@ struct DatabaseRejoin {
 
     let local: String
     let console: Console
-    let discardsData: Bool
+    let consent: Consent
     let rebuilds: Bool
     let cluster: ClusterAccess
 
-    func run() async throws {
+    /// - Returns: whether it changed anything.
+    @discardableResult
+    func run() async throws -> Bool {
+        var isChanged: Bool = false
         let configured: CIBReading = try await cluster.read()
         let layouts: [PostgresLayout] = PostgresLayout.all(in: configured).filter { $0.isConfigured(on: local) }
         if rebuilds, layouts.isEmpty, MariaDBServer.all(in: configured).isEmpty {
@@ -25,7 +28,10 @@ struct DatabaseRejoin {
             if instance.isLocked, !rebuilds, !(await instance.isStopped()) { continue }
             let ban: RejoinBan? = layout.isPAF ? RejoinBan(resource: layout.id, node: local, cluster: cluster) : nil
             do {
-                if await needsRepair(instance) { try await rejoin(instance, ban: ban) }
+                if await needsRepair(instance) {
+                    try await rejoin(instance, ban: ban)
+                    isChanged = true
+                }
             } catch {
                 if !instance.isLocked { try? await ban?.set(false) }
                 throw error
@@ -39,7 +45,9 @@ struct DatabaseRejoin {
             do { try await cluster.cleanUp(instance.id, on: local) } catch {
                 throw OperationsError("\(error) Run forewarn rejoin again.")
             }
+            isChanged = true
         }
+        return isChanged
     }
 
     /// A standby that was away for long would start, and then never catch up. PAF starts a crashed primary in the same way.
@@ -81,6 +89,10 @@ struct DatabaseRejoin {
                 ? .baseBackup(because: "the replication user may not rewind from the primary")
                 : try RejoinMethod(local: await instance.controlData(), primary: await instance.primary())
         }
+        let absence: Succession.Absence? = SuccessionRecord(of: instance.id, in: try await cluster.read())?.succession
+            .absences[local]
+        let data: ControlData? = await instance.controlData()
+        let isRedundant: Bool = !rebuilds && absence?.role != .overridden && data.map(primary.hasEverything) == true
         switch method {
         case .direct:
             console.say(
@@ -88,8 +100,13 @@ struct DatabaseRejoin {
         case .rewind:
             try await confirm(
                 "\(instance.id): \(local) was not switched over cleanly. pg_rewind discards every transaction that the primary on \(peer) lacks. "
-                    + (try await acknowledgement(of: instance.layout)), instance, peer: peer)
+                    + acknowledgement(of: instance.layout, absence), instance, peer: peer)
             try await instance.rewind()
+        case .baseBackup(let reason) where isRedundant:
+            console.say(
+                "\(instance.id): \(local) takes a base backup from \(peer), because \(reason). The primary has all of its data."
+            )
+            try await instance.replaceRedundantCopy()
         case .baseBackup(let reason):
             try await confirm(
                 "\(instance.id): \(local) needs a base backup from the primary on \(peer), because \(reason). It replaces \(instance.dataDirectory).",
@@ -102,10 +119,8 @@ struct DatabaseRejoin {
     }
 
     /// Whether clients know of the transactions that a rewind discards.
-    private func acknowledgement(of layout: PostgresLayout) async throws -> String {
-        let absence: Succession.Absence? = SuccessionRecord(of: layout.id, in: try await cluster.read())?.succession
-            .absences[local]
-        return switch absence {
+    private func acknowledgement(of layout: PostgresLayout, _ absence: Succession.Absence?) -> String {
+        switch absence {
         case let absence? where absence.role == .overridden:
             "That is everything that was committed here since about \(CivilDate.text(absence.since)) UTC."
         case let absence? where absence.role == .primary && layout.isSynchronous:
@@ -116,10 +131,7 @@ struct DatabaseRejoin {
 
     /// The answer can take long, so the primary is checked again.
     private func confirm(_ plan: String, _ instance: PostgresInstance, peer: String) async throws {
-        console.say(plan)
-        guard discardsData || console.confirms("Continue?") else {
-            throw OperationsError("The database was not changed. To go ahead, add --discard-data.")
-        }
+        try consent.require(for: plan)
         guard try await primaryNode(of: instance) == peer else {
             throw OperationsError("The primary has moved. Run forewarn rejoin again.")
         }

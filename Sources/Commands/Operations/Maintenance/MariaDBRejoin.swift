@@ -7,20 +7,30 @@ internal import LinuxAccess
 struct MariaDBRejoin {
     let local: String
     let console: Console
-    let discardsData: Bool
+    let consent: Consent
     let rebuilds: Bool
     let cluster: ClusterAccess
 
-    func run() async throws {
+    /// - Parameter attaches: also a replica that is set up for its primary, and so may have been stopped on purpose.
+    ///   The resource agent leaves a demoted primary without that setup if a crash had promoted it.
+    /// - Returns: whether it changed anything.
+    @discardableResult
+    func run(attaches: Bool = true) async throws -> Bool {
+        var isChanged: Bool = false
         for server in MariaDBServer.all(in: try await cluster.read()) {
             guard let lag: ReplicaLag = try await measurement(of: server.id) else { continue }
             guard rebuilds || [.diverged, .disconnected].contains(lag) else { continue }
             let (primary, host): (String, String) = try await primary(of: server.id)
+            if !attaches, lag == .disconnected, try await server.query("SHOW SLAVE STATUS").joined().contains(host) {
+                continue
+            }
+            isChanged = true
             if rebuilds || lag == .diverged { try await rebuild(server, from: primary, host: host) }
             try await server.attach(to: host)
             console.say("\(server.id): \(local) is attached to the primary on \(primary).")
             _ = try await waitForLagAgent(of: server.id) { $0.lag[local] != .diverged }
         }
+        return isChanged
     }
 
     /// nil unless this node runs a replica beside a primary.
@@ -61,19 +71,19 @@ struct MariaDBRejoin {
         let folder: String = try await server.query("SELECT @@datadir").first?.first ?? ""
         let file: String = "\(folder)forewarn-discarded-\(Int64(WallClock.now())).sql"
         let named: [String] = ranges.map { ($0.shared.map { "after \($0.text), " } ?? "") + "up to \($0.last.text)" }
-        console.say(
-            "\(server.id): every database on \(local) is replaced with a dump of the primary on \(primary). "
+        try consent.require(
+            for: "\(server.id): every database on \(local) is replaced with a dump of the primary on \(primary). "
                 + (ranges.isEmpty
                     ? "\(local) has logged no transaction that the primary lacks."
                     : "That discards the transactions that only \(local) has (GTIDs \(named.listed)). Clients may have been told that "
-                        + "they are committed. They are saved in \(file) first."))
-        guard discardsData || console.confirms("Continue?") else {
-            throw OperationsError("The database was not changed. To go ahead, add --discard-data.")
-        }
+                        + "they are committed. They are saved in \(folder) first."))
         guard try await self.primary(of: server.id).node == primary else {
             throw OperationsError("The primary has moved. Run forewarn rejoin again.")
         }
-        if !ranges.isEmpty { try await server.saveLog(after: ranges.compactMap(\.shared), to: file) }
+        if !ranges.isEmpty {
+            try await server.saveLog(after: ranges.compactMap(\.shared), to: file)
+            console.say("\(server.id): the discarded transactions are in \(file).")
+        }
         try await server.replace(withCopyOf: host) { try await awaitBan(of: server.id) }
     }
 

@@ -5,9 +5,17 @@ internal import LinuxAccess
 
 /// `forewarn recover`: explains why a node is off, powers it on and follows its return.
 package struct NodeRecovery {
-    /// For a standby to start and connect, and for the primary's monitor to notice it.
-    private static let connectionTime: Duration = .seconds(45)
+    package struct Answers {
+        let discardsData: Bool
+        let isRepaired: Bool
+        let movesBack: Bool
 
+        package init(discardsData: Bool, isRepaired: Bool, movesBack: Bool) {
+            (self.discardsData, self.isRepaired, self.movesBack) = (discardsData, isRepaired, movesBack)
+        }
+    }
+
+    private let socket: String
     private let name: String
     private let timeout: Duration
     private let node: LocalNode
@@ -15,12 +23,12 @@ package struct NodeRecovery {
     private var console: Console { watch.console }
 
     package init(of name: String, from node: LocalNode, socket: String, timeout: Duration) {
-        (self.name, self.node, self.timeout) = (name, node, timeout)
+        (self.name, self.node, self.socket, self.timeout) = (name, node, socket, timeout)
         watch = StatusWatch(client: APIClient(socket: socket), console: Console())
     }
 
     /// - Returns: the exit code.
-    package func run(isDryRun: Bool) async -> Int32 {
+    package func run(isDryRun: Bool, _ answers: Answers) async -> Int32 {
         await watch.run("recover") {
             let first: StatusDocument = try await watch.statusOfCluster()
             // The daemon learns of a crash and of a fencing some seconds after Pacemaker.
@@ -40,17 +48,28 @@ package struct NodeRecovery {
                     "\(name) has not been fenced yet, and Pacemaker would power it off again. If fencing keeps failing: \(ManualFencing.steps(for: name))."
                 )
             }
-            if !member.online { try await warnOfOverwrite() }
+            let crash: CrashReport? = try await crashReport(of: member)
+            if let crash { console.say(crash.text) }
+            if !member.online {
+                for warning in OverwrittenCopies.warnings(about: name, in: try await node.cluster.read()) {
+                    console.say(warning)
+                }
+            }
             guard !isDryRun else {
                 console.say("Dry run: nothing was done.")
                 return 0
             }
+            guard crash?.state != .fault || answers.isRepaired || console.confirms("Has \(name) been repaired?") else {
+                throw OperationsError("\(name) was not powered on. Once it is repaired, add --repaired.")
+            }
             if !member.online { try await powerOn() }
             try await restartFenceDevices()
-            let remaining: [String] = try await follow(member)
+            let remaining: [String] = try await follow(member, discardsData: answers.discardsData)
             for step in remaining { console.say(step, label: "To do: ") }
             console.say(Protection(try await watch.client.status()).headline)
-            return remaining.isEmpty ? 0 : 1
+            guard remaining.isEmpty else { return 1 }
+            try await ReturnMove(home: name, watch: watch, cluster: node.cluster).offer(isConfirmed: answers.movesBack)
+            return 0
         }
     }
 
@@ -83,22 +102,16 @@ package struct NodeRecovery {
         console.list("What this node knows of it:", PeerExplainText.lines(known).dropLast().map(\.self))
     }
 
-    /// Redis replaces a former primary's data without asking, as soon as it starts.
-    private func warnOfOverwrite() async throws {
-        let cib: CIBReading = try await node.cluster.read()
-        for record in SuccessionRecord.all(in: cib)
-        where cib.primitives.contains(where: { $0["id"] == record.resource && $0["type"] == "redis" }) {
-            guard let absence: Succession.Absence = record.succession.absences[name], absence.role != .replica,
-                let primary: String = record.succession.lastPrimary
-            else { continue }
-            console.say(
-                "\(name) was the primary of \(record.resource), and may hold writes that \(primary) lacks: "
-                    + (absence.role == .overridden
-                        ? "all since about \(CivilDate.text(absence.since)) UTC"
-                        : "its last ones, which WAIT had not confirmed")
-                    + ". Redis overwrites them when it starts. To copy its files first, run crm_standby -N \(name) -v on before it boots."
-            )
+    /// The log is read here if no survivor has reported on it.
+    private func crashReport(of member: NodeDocument) async throws -> CrashReport? {
+        guard let fencing: FencingRecord = member.lastFencing, fencing.succeeded, !member.online else { return nil }
+        var report: CrashReport?
+        _ = try? await watch.wait(min(timeout, .seconds(20)), remedy: "") { _ in
+            report = try await node.cluster.read().crashReport(of: name, fencedAt: fencing.completed)
+            return report?.state == .pending ? "the event log of \(name) has not been read" : nil
         }
+        if let report, report.state != .pending { return report }
+        return await CrashExamination.report(of: name, fencedAt: fencing.completed)
     }
 
     /// Pacemaker's fencer has the device's secrets, whichever agent it uses.
@@ -138,12 +151,9 @@ package struct NodeRecovery {
     }
 
     /// - Returns: what the operator has to do.
-    private func follow(_ before: NodeDocument) async throws -> [String] {
-        let rejoin: String = "Run forewarn rejoin on \(name)"
-        if before.standby, let owner: String = before.standbyOwner,
-            ![StandbyMark.agentOwner, StandbyMark.upsOwner].contains(owner)
-        {
-            return ["\(rejoin): it is drained."]
+    private func follow(_ before: NodeDocument, discardsData: Bool) async throws -> [String] {
+        if before.isDrained, !before.online, !before.wasFencedWhileDrained, before.crash?.state != .restarting {
+            return ["Run forewarn rejoin on \(name): it is drained."]
         }
         try await watch.wait(
             min(timeout, .seconds(1200)), remedy: "Check its console. If it is up, run forewarn rejoin there."
@@ -157,46 +167,38 @@ package struct NodeRecovery {
         }
         // A start that was already under way may have failed since.
         try await restartFenceDevices()
+        let now: CIBReading = try await node.cluster.read()
+        let peer: PeerDocument? = try await watch.client.status().peer.first { $0.node == name }
+        if peer?.health == .red || now.isMarked(name) {
+            return [
+                "\(name) is unhealthy\(peer?.reason.map { " (\($0))" } ?? ""). Repair it, then run forewarn clear there."
+            ]
+        }
+        if before.standby, before.standbyOwner == nil { return ["End its standby: crm_standby -N \(name) -D"] }
+        if before.isDrained, try await NodeUndrain.run(name, socket: socket, cluster: node.cluster) != 0 {
+            return ["Run forewarn rejoin on \(name): it is drained."]
+        }
         var steps: [String] = []
-        var lastFollowing: MonotonicInstant = MonotonicClock.now()
+        var databases: RemoteRejoin = RemoteRejoin(console: console, discardsData: discardsData, cluster: node.cluster)
         try await watch.wait(timeout, remedy: "Run the command again to keep waiting. \(DatabaseRejoin.advice)") {
             status in
             let cib: CIBReading = try await node.cluster.read()
-            let layouts: [PostgresLayout] = PostgresLayout.all(in: cib)
-            let databases: [String] = layouts.map(\.id)
-            var failed: [String] = cib.primitives.filter { $0["class"] != "stonith" }.compactMap { $0["id"] }
-                .filter { cib.transientAttributes(of: name)["fail-count-\($0)#start_0"] != nil }
-            // PAF starts a former primary even if it cannot follow, and gives it a negative score.
-            let disconnected: [String] = layouts.filter(\.isPAF).map(\.id).filter {
-                cib.permanentAttributes(of: name)["master-\($0)"]?.hasPrefix("-") == true
-                    && !["current", "lagging"].contains(cib.transientAttributes(of: name)["\($0)-lag-status"])
-            }
-            if disconnected.isEmpty { lastFollowing = MonotonicClock.now() }
-            if lastFollowing.age(at: MonotonicClock.now()) > Self.connectionTime {
-                failed = (failed + disconnected).removingDuplicates
-            }
-            steps = failed.map {
-                databases.contains($0)
-                    ? "\(rejoin): its database \($0) has to become the standby, or the primary if there is none."
-                    : "\($0) did not start on \(name). See crm_mon -1rf."
-            }
-            for record in SuccessionRecord.all(in: cib) where record.succession.lag[name] == .diverged {
-                steps.append("\(rejoin): its copy of \(record.resource) has commits that the primary lacks.")
-            }
-            if let peer: PeerDocument = status.peer.first(where: { $0.node == name }),
-                peer.health == .red || cib.isMarked(name)
-            {
-                steps.append(
-                    "\(name) is unhealthy\(peer.reason.map { " (\($0))" } ?? ""). Repair it, then run forewarn clear there."
-                )
-            }
-            if before.standby, before.standbyOwner == nil { steps.append("End its standby: crm_standby -N \(name) -D") }
+            if let isRejoining: String = try await databases.advance(cib) { return isRejoining }
+            let rejoinable: [String] = PostgresLayout.all(in: cib).map(\.id)
+            let failed: [String] = cib.primitives.filter { $0["class"] != "stonith" }.compactMap { $0["id"] }
+                .filter {
+                    cib.transientAttributes(of: name)["fail-count-\($0)#start_0"] != nil && !rejoinable.contains($0)
+                }
+            steps = databases.steps.values.sorted() + failed.map { "\($0) did not start on \(name). See crm_mon -1rf." }
             return steps.isEmpty ? MaintenanceCheck.pendingReturn(of: name, in: status) : nil
         }
         guard steps.isEmpty else { return steps }
         console.say("\(name) is online, and no replica is behind.")
         // The node's first fencing test is still to come.
         _ = try? await watch.wait(min(timeout, .seconds(90)), remedy: "") { status in
+            if let isRejoining: String = try await databases.advance(node.cluster.read()) { return isRejoining }
+            steps = databases.steps.values.sorted()
+            guard steps.isEmpty else { return nil }
             steps = Protection(status).reasons.filter { !$0.isPlanned }.map(\.message)
             return steps.isEmpty ? nil : Protection(status).summary
         }

@@ -19,8 +19,12 @@ package struct NodeRejoin {
     }
 
     /// - Returns: the exit code.
-    package func run(timeout: Duration, discardsData: Bool, rebuilds: Bool, promotes: Bool) async -> Int32 {
-        await watch.exclusively("rejoin") {
+    package func run(timeout: Duration, discardsData: Bool, rebuilds: Bool, promotes: Bool, movesBack: Bool) async
+        -> Int32
+    {
+        var local: String = ""
+        let code: Int32 = await watch.exclusively("rejoin") {
+            let consent: Consent = .asked(console, isGiven: discardsData)
             let limit: Duration = min(timeout, Self.startLimit)
             try await watch.wait(min(limit, .seconds(60)), remedy: "Run systemctl start forewarnd.") { _ in nil }
             _ = try await watch.statusOfCluster()
@@ -40,10 +44,10 @@ package struct NodeRejoin {
                     ? "this node is not online" : status.cluster.quorate ? nil : "the cluster has no quorum"
             }.node
             let restart: PrimaryRestart = PrimaryRestart(
-                local: name, console: console, discardsData: discardsData, cluster: node.cluster)
+                local: name, console: console, consent: consent, cluster: node.cluster)
             try await restart.run(overrides: promotes)
             try await DatabaseRejoin(
-                local: name, console: console, discardsData: discardsData, rebuilds: rebuilds, cluster: node.cluster
+                local: name, console: console, consent: consent, rebuilds: rebuilds, cluster: node.cluster
             )
             .run()
             try await watch.wait(limit, remedy: "See forewarn status.") { status in
@@ -54,15 +58,22 @@ package struct NodeRejoin {
                 }
                 return status.health == .unknown ? "the health of \(name) is unknown" : nil
             }
-            if case let code = try await undrain(name), code != 0 { return code }
+            if case let code = try await NodeUndrain.run(name, socket: socket, cluster: node.cluster), code != 0 {
+                return code
+            }
             try await restart.requirePrimaries()
             try await MariaDBRejoin(
-                local: name, console: console, discardsData: discardsData, rebuilds: rebuilds, cluster: node.cluster
+                local: name, console: console, consent: consent, rebuilds: rebuilds, cluster: node.cluster
             )
             .run()
+            var others: RemoteRejoin = RemoteRejoin(
+                console: console, discardsData: false, cluster: node.cluster, except: name)
             try await watch.wait(timeout, remedy: "Run forewarn rejoin again to keep waiting. \(DatabaseRejoin.advice)")
             {
-                MaintenanceCheck.pendingReturn(of: name, in: $0)
+                // Another node's copy may have been waiting for this node's.
+                let isRejoining: String? = try await others.advance(node.cluster.read())
+                if let step: String = others.steps.values.first { throw OperationsError(step) }
+                return isRejoining ?? MaintenanceCheck.pendingReturn(of: name, in: $0)
             }
             try services.forget()
             // A finding outlasts its cause by a few readings, and `forewarn clear` would refuse it meanwhile.
@@ -71,23 +82,14 @@ package struct NodeRejoin {
                     .map { "the disk probe has not yet confirmed that \($0.component) is in sync" }
             }
             console.say("No replica on \(name) is behind.")
+            local = name
             return 0
         }
-    }
-
-    /// A cluster that is still probing the node can invalidate the simulation that an undrain starts with.
-    private func undrain(_ name: String) async throws -> Int32 {
-        guard PacemakerBoolean.holds(try await node.cluster.read().permanentAttributes(of: name)["standby"]) else {
+        guard code == 0 else { return code }
+        // Without the lock, since the question can wait for long.
+        return await watch.run("rejoin") {
+            try await ReturnMove(home: local, watch: watch, cluster: node.cluster).offer(isConfirmed: movesBack)
             return 0
         }
-        var code: Int32 = 0
-        for _ in 0..<3 {
-            code = await Command.run(socket: socket, format: .text) {
-                try await OperatorSession(OperatorRequest(node: name), $0).undrain(waits: false)
-            }
-            guard code == CommandOutcome.unknown.rawValue else { break }
-            try await Task.sleep(for: .seconds(3))
-        }
-        return code
     }
 }

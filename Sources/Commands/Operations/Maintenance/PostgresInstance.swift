@@ -133,6 +133,20 @@ struct PostgresInstance {
         return hasOld ? old : nil
     }
 
+    /// For a copy that holds nothing of its own. Neither it nor a failed backup is left to fill the disk.
+    func replaceRedundantCopy() async throws {
+        let remove: [String] = ["rm", "-rf", "--one-file-system"]
+        do {
+            guard let old: String = try await replaceWithBaseBackup() else { return }
+            try await user.output(remove + [old], deadline: DatabaseUser.copyDeadline)
+        } catch {
+            if FileName.exists(dataDirectory) {
+                _ = await user.result(remove + ["\(dataDirectory).forewarn-new"], deadline: DatabaseUser.copyDeadline)
+            }
+            throw error
+        }
+    }
+
     func unlock() async throws {
         try await user.output(["rm", "-f", rewindMark, lock])
         try await kept.discard()

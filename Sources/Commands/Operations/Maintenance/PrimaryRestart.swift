@@ -5,15 +5,18 @@ internal import HealthModel
 struct PrimaryRestart {
     let local: String
     let console: Console
-    let discardsData: Bool
+    let consent: Consent
     let cluster: ClusterAccess
 
     /// - Parameter overrides: the operator has asked for a promotion that loses data.
-    func run(overrides: Bool) async throws {
+    /// - Returns: whether it restarted one.
+    @discardableResult
+    func run(overrides: Bool) async throws -> Bool {
         let records: [SuccessionRecord] = SuccessionRecord.all(in: try await cluster.read())
         if overrides, !records.contains(where: { !$0.hasPrimary }) {
             throw OperationsError("No database waits for a more complete copy. Leave out --promote.")
         }
+        var isRestarted: Bool = false
         for id in records.filter({ !$0.hasPrimary }).map(\.resource) {
             // Pacemaker may be about to promote a copy.
             _ = try await cluster.waitUntilIdle(seconds: 60)
@@ -25,8 +28,10 @@ struct PrimaryRestart {
             } else if record.succession.lastPrimary != local {
                 continue
             }
-            try await release(id, isOverridden: !record.succession.mayPromote(local))
+            if !overrides, try await isTakenOver(record) { continue }
+            if try await release(id, isOverridden: !record.succession.mayPromote(local)) { isRestarted = true }
         }
+        return isRestarted
     }
 
     /// Waiting for this node's replicas would not help while a database waits for a node that is off.
@@ -42,6 +47,19 @@ struct PrimaryRestart {
         }
     }
 
+    /// A replica that may take over is offered by its resource agent only at its next monitor. If this copy started
+    /// meanwhile, it could come up beside that primary, with writes that keep it from following.
+    private func isTakenOver(_ record: SuccessionRecord) async throws -> Bool {
+        guard record.instances.contains(where: { $0 != local && $1 == .unpromoted && record.succession.mayPromote($0) })
+        else { return false }
+        for _ in 0..<30 {
+            try await Task.sleep(for: .seconds(1))
+            if try await withoutPrimary(record.resource) == nil { return true }
+        }
+        _ = try await cluster.waitUntilIdle(seconds: 60)
+        return try await withoutPrimary(record.resource) == nil
+    }
+
     private func withoutPrimary(_ id: String) async throws -> SuccessionRecord? {
         SuccessionRecord(of: id, in: try await cluster.read()).flatMap { $0.hasPrimary ? nil : $0 }
     }
@@ -49,13 +67,12 @@ struct PrimaryRestart {
     private func override(_ record: SuccessionRecord) async throws {
         let (id, succession): (String, Succession) = (record.resource, record.succession)
         let other: String = succession.lastPrimary.flatMap { $0 == local ? nil : $0 } ?? "another node"
-        console.say(
-            "\(id): the copy on \(local) \(succession.loss(on: local, comparedTo: other)). Promoting it loses those writes, "
-                + "although clients were told that they are stored. The other copy is overwritten when it becomes a replica."
-        )
-        guard discardsData || console.confirms("Promote the copy on \(local)?") else {
-            throw OperationsError("Nothing was promoted. To accept the loss, run it with --promote --discard-data.")
-        }
+        try consent.require(
+            for:
+                "\(id): the copy on \(local) \(succession.loss(on: local, comparedTo: other)). Promoting it loses those writes, "
+                + "although clients were told that they are stored. The other copy is overwritten when it becomes a replica.",
+            asking: "Promote the copy on \(local)?",
+            otherwise: "Nothing was promoted. To accept the loss, run it with --promote --discard-data.")
         guard try await withoutPrimary(id)?.succession.lastPrimary == succession.lastPrimary else {
             throw OperationsError("\(id) has got a primary meanwhile. Nothing was changed.")
         }
@@ -63,12 +80,14 @@ struct PrimaryRestart {
     }
 
     /// Removes what keeps the resource agent from starting and offering the copy.
-    private func release(_ id: String, isOverridden: Bool) async throws {
+    private func release(_ id: String, isOverridden: Bool) async throws -> Bool {
         let cib: CIBReading = try await cluster.read()
         if isOverridden { try await SuccessionKeeper(cluster).offer(id, on: local) }
         if let layout: PostgresLayout = PostgresLayout.all(in: cib).first(where: { $0.id == id && !$0.isPAF }) {
             // The agent may have promoted a synchronous standby while nothing recorded it.
-            guard isOverridden || cib.permanentAttributes(of: local)["\(id)-data-status"] == "LATEST" else { return }
+            guard isOverridden || cib.permanentAttributes(of: local)["\(id)-data-status"] == "LATEST" else {
+                return false
+            }
             let instance: PostgresInstance = try await PostgresInstance(layout)
             guard await instance.controlData() != nil else {
                 throw OperationsError(
@@ -78,5 +97,6 @@ struct PrimaryRestart {
         }
         console.say("\(id) has no primary, so the copy on \(local) becomes it.")
         try await cluster.cleanUp(id, on: local)
+        return true
     }
 }

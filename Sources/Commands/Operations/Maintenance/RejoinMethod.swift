@@ -75,6 +75,14 @@ struct PrimaryHistory {
         return copy.replayed.map { $0 > fork } ?? !(copy.isShutDown && copy.checkpoint < fork)
     }
 
+    /// Whether a stopped copy is certain to hold nothing that this primary lacks. A standby of an earlier timeline may have
+    /// received more than it has replayed.
+    func hasEverything(of copy: ControlData) -> Bool {
+        guard copy.systemID == systemID else { return false }
+        guard copy.replayed == nil else { return copy.replayedTimeline == timeline }
+        return copy.isShutDown && end(of: copy.timeline).map { copy.checkpoint < $0 } == true
+    }
+
     func hasLog(from position: UInt64, segmentSize: UInt64) -> Bool {
         guard let oldest: UInt64 = oldestSegment.flatMap({ UInt64($0, radix: 16) }) else { return true }
         return (oldest >> 32, oldest & 0xFFFF_FFFF) <= (position >> 32, (position & 0xFFFF_FFFF) / segmentSize)

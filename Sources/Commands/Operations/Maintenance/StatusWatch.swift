@@ -51,14 +51,7 @@ struct StatusWatch {
 
     /// As `run`, and never beside another such command.
     func exclusively(_ name: String, _ body: () async throws -> Int32) async -> Int32 {
-        await run(name) {
-            guard let lock: FixedFile = try? FixedFile(path: "/run/forewarn-maintenance.lock", size: 1) else {
-                throw OperationsError(
-                    "Another forewarn leave or rejoin is running on this node. Wait for it, or end it.")
-            }
-            defer { withExtendedLifetime(lock) {} }
-            return try await body()
-        }
+        await run(name) { try await MaintenanceLock.holding(console, body) }
     }
 
     func statusOfCluster() async throws -> StatusDocument {

@@ -6,7 +6,7 @@ internal import TerminalText
 /// Setup's dialogue. Without a terminal nothing is asked, and every answer is nil or no.
 struct Console {
     let output: ResultOutput = ResultOutput()
-    private let isInteractive: Bool = isatty(STDIN_FILENO) == 1
+    let isInteractive: Bool = isatty(STDIN_FILENO) == 1
 
     func say(_ text: String, label: String = "") {
         for line in Terminal.standardOutput.paragraph(text, label: label) { output.line(line) }

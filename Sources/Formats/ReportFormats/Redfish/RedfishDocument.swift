@@ -23,6 +23,10 @@ package enum RedfishDocument: JSONFormat {
         }
         return readings
     }
+
+    package static func readings(ofLog entries: [JSON]) -> [Reading] {
+        RedfishLogEntry.readings(entries.map(RedfishLogEntry.init))
+    }
 }
 
 /// Goes over every object of a document.

@@ -3,6 +3,10 @@ internal import HealthModel
 
 /// A group of notices that is delivered as one. Its JSON is the body of a webhook.
 struct Message: Encodable, Sendable {
+    private enum CodingKeys: CodingKey {
+        case schema, sender, severity, title, text, notifications, dropped
+    }
+
     let schema: String = "forewarn.notification/1"
     /// The node that sends it.
     let sender: String
@@ -13,6 +17,8 @@ struct Message: Encodable, Sendable {
     let notifications: [Notice]
     /// Notices lost to a full queue or a rejection.
     let dropped: Int
+    /// The entries of the queue that `notifications` were written for.
+    var queued: [Notice]
 
     /// - Parameter limit: bytes of `text`, beyond which it is a summary.
     init(_ notices: [Notice], sender: String, dropped: Int, limit: Int = .max) {
@@ -27,7 +33,7 @@ struct Message: Encodable, Sendable {
         let lead: Notice? = Self.lead(of: shown)
         self.sender = sender
         self.dropped = dropped
-        notifications = notices
+        (notifications, queued) = (notices, notices)
         severity = lead.flatMap { $0.state == .resolved ? nil : $0.severity.rawValue } ?? "resolved"
         title = "[Forewarn] \(lead?.headline ?? "")" + (shown.count > 1 ? " (+\(shown.count - 1) more)" : "")
         let loss: [String] = dropped > 0 ? ["\(dropped) notifications were dropped: queue full, or rejected."] : []

@@ -75,9 +75,7 @@ struct EventTracker: Codable, Equatable, Sendable {
             }
             // The notice of the peer's absence pages.
             if requests.contains(entry), phase == .done {
-                (event.severity, event.change, event.advice) = (
-                    .warning, .progress, "Repair that node before you power it on."
-                )
+                (event.severity, event.change) = (.warning, .progress)
             }
             events.append(event)
         }
@@ -100,12 +98,38 @@ struct EventTracker: Codable, Equatable, Sendable {
             failures = failures ?? [:]
             failures?[node.name] = record.succeeded ? nil : Failure(completed: record.completed, uptime: uptime)
             guard isReporter else { continue }
-            var event: Notice = Self.notice(record, of: node.name, status, peers)
+            var event: Notice = Self.notice(record, of: node, status, peers)
             event.incident = absence?.incident
             if record.succeeded, absence?.severity == .critical { event.change = .progress }
             events.append(event)
         }
         return events.filter { $0.startedAt >= horizon }
+    }
+
+    /// A queued event in the words of this poll. One that is no longer on record keeps its own.
+    /// - Returns: nil for a failed fencing that has since been overtaken.
+    static func current(_ queued: Notice, _ ledger: LedgerDocument, _ status: StatusDocument, _ peers: PeerMemory)
+        -> Notice?
+    {
+        let key: [Substring] = queued.id.split(separator: "/")
+        if key.count == 2, let number: Int = Int(key[1]),
+            let entry = (ledger.entries + ledger.withoutMove).first(where: {
+                $0.number == number && $0.wall == queued.startedAt
+            }),
+            let phase: Phase = phase(of: entry, age: .max, in: ledger)
+        {
+            return queued.rewritten(
+                as: notice(entry, phase, isRequestOfPeer: ledger.withoutMove.contains(entry), status))
+        }
+        guard queued.kind == .fencing, key.count == 3,
+            let node = status.cluster.nodes.first(where: { $0.name == queued.node }),
+            let record: FencingRecord = node.lastFencing
+        else { return queued }
+        let now: Notice = notice(record, of: node, status, peers)
+        guard queued.summary.hasPrefix("fencing failed") else {
+            return now.id == queued.id ? queued.rewritten(as: now) : queued
+        }
+        return record.succeeded ? nil : queued.rewritten(as: now)
     }
 
     var isBlockSent: Bool { ineffective.values.joined().contains { $0.hasPrefix(Phase.blocked.rawValue) } }
@@ -155,21 +179,22 @@ struct EventTracker: Codable, Equatable, Sendable {
             component: cause?.component ?? "", summary: "\(subject) \(outcome)",
             evidence: entry.evidence ?? entry.causes.map(Finding.label),
             action: [action, status.placement].filter { !$0.isEmpty }.joined(separator: " "),
-            advice: cause?.advice ?? explain,
+            advice: isRequestOfPeer && phase == .done ? "" : cause?.advice ?? explain,
             at: entry.wall)
     }
 
     private static func notice(
-        _ record: FencingRecord, of node: String, _ status: StatusDocument, _ peers: PeerMemory
+        _ record: FencingRecord, of member: NodeDocument, _ status: StatusDocument, _ peers: PeerMemory
     ) -> Notice {
-        Notice(
+        let node: String = member.name
+        return Notice(
             .fencing, key: "\(node)/\(record.completed)", .critical, node: node,
             summary: record.succeeded ? "the node was fenced (\(record.action))" : "fencing failed (\(record.action))",
-            evidence: [peers.lastKnown(of: node, in: status)],
+            evidence: peers.evidence(about: member, in: status),
             action:
                 "Pacemaker \(record.succeeded ? "confirmed" : "could not confirm") the fencing. \(status.placement)",
             advice: record.succeeded
-                ? "Find the cause, then run forewarn recover \(node.shellWord) on \(status.node)."
+                ? status.step(about: node)?.text ?? "Nothing: the node is back."
                 : "Its resources cannot be recovered until it is fenced: run forewarn test-fence \(node) on \(status.node). "
                     + "If it cannot be fenced: \(ManualFencing.steps(for: node)).",
             at: record.completed)

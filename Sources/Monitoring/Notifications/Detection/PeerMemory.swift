@@ -13,7 +13,16 @@ struct PeerMemory: Codable, Equatable, Sendable {
 
     func hasReported(_ node: String) -> Bool { reports[node] != nil }
 
-    func lastKnown(of node: String, in status: StatusDocument) -> String {
+    /// The cause of its crash takes the place of a last state that knew nothing of it.
+    func evidence(about node: NodeDocument, in status: StatusDocument) -> [String] {
+        guard let crash: CrashReport = node.crash, crash.state != .pending else {
+            return [lastKnown(of: node.name, in: status)]
+        }
+        let knewNothing: Bool = crash.state == .fault && reports[node.name] == NodeHealth.green.rawValue
+        return [crash.text] + (knewNothing ? [] : [lastKnown(of: node.name, in: status)])
+    }
+
+    private func lastKnown(of node: String, in status: StatusDocument) -> String {
         // The daemon may have seen a last statement between two polls.
         let reason: String? = status.peer.first { $0.node == node }?.reason
         return "Last known state: \(reason ?? reports[node] ?? "none was received")"

@@ -11,6 +11,8 @@ struct PeerProblem {
     let isLost: Bool
     /// It has been fenced and its services are recovered, so there is nothing to wait for.
     let isSettled: Bool
+    /// Its BMC has logged the fault behind its crash.
+    let hasCause: Bool
 
     init?(_ peer: PeerDocument, _ status: StatusDocument, _ peers: PeerMemory, at time: Int64) {
         guard let node: NodeDocument = status.cluster.nodes.first(where: { $0.name == peer.node }) else { return nil }
@@ -21,11 +23,12 @@ struct PeerProblem {
         let isFenced: Bool =
             !node.online && !node.unclean
             && node.lastFencing.map { $0.succeeded && time - $0.completed < Self.fencingAge } == true
-        (isLost, isSettled) = (
-            !node.online && (node.unclean || !node.isDrained), isFenced && status.cluster.transition == .idle
-        )
+        let isDrained: Bool = node.isDrained && node.crash?.state != .restarting
+        isLost = !node.online && (node.unclean || !isDrained)
+        isSettled = isFenced && status.cluster.transition == .idle && node.crash?.state != .pending
+        hasCause = isLost && node.crash?.state == .fault
         notice =
-            node.isDrained && !node.unclean
+            isDrained && !node.unclean
             ? Self.maintenance(of: node, status, at: time)
             : Self.absence(of: node, peer, isFenced: isFenced, status, peers, at: time)
     }
@@ -49,22 +52,20 @@ struct PeerProblem {
         let shed: Alarm? = status.alarmDetails.first {
             $0.code == .peerShed && $0.subject == node.name && !node.unclean
         }
-        var evidence: [String] = [peers.lastKnown(of: node.name, in: status)]
+        var evidence: [String] = peers.evidence(about: node, in: status)
         if node.standby { evidence.append("It is in standby: \(node.standbyReason ?? "no reason recorded")") }
         if node.unclean { evidence.append("It has not been fenced, so its resources cannot start elsewhere") }
         if node.online, let message: String = peer.message { evidence.append(message) }
-        let recover: String = "run forewarn recover \(node.name.shellWord) on \(status.node)."
+        let step: NextStep? = status.step(about: node.name)
         let advice: String =
-            if node.online {
+            if node.online, step?.kind != .repair {
                 "Run systemctl status forewarnd forewarn-actuator on \(node.name)."
             } else if node.unclean {
                 "Check its power and console."
                     + (status.cluster.quorate
                         ? " If fencing keeps failing: \(ManualFencing.steps(for: node.name))." : "")
             } else {
-                shed.map { $0.message + "." }
-                    ?? (node.standby
-                        ? "Repair it, then \(recover)" : "To power it on and follow its return, \(recover)")
+                shed.map { $0.message + "." } ?? step?.text ?? ""
             }
         let isStopped: Bool = node.standby && node.standbyOwner == StandbyMark.upsOwner
         return Notice(

@@ -29,6 +29,8 @@ struct ProblemTracker: Codable, Sendable {
     private(set) var courses: [String: Course] = [:]
     /// Active problems that were notified as `Problems.lost`.
     private var lost: Set<String> = []
+    /// Problems whose last notice the newest poll contradicts, for too short a time to send another.
+    private(set) var unsettled: Set<String> = []
     private var debounce: Debounce = Debounce()
 
     /// - Parameter delay: how long a change must last. Findings begin at once, because the daemon has confirmed them.
@@ -51,6 +53,8 @@ struct ProblemTracker: Codable, Sendable {
         let present: Set<String> = Set(problems.present.map(\.id))
         changes += active.values.filter { !present.contains($0.id) }.sorted { $0.id < $1.id }
             .compactMap { end($0, problems, delay: delay, at: now) }
+        unsettled = Set(active.values.filter { !present.contains($0.id) && problems.contradicts($0) }.map(\.id))
+            .union(present.subtracting(active.keys))
         lost = lost.union(problems.lost).intersection(active.keys)
         return changes
     }
@@ -83,6 +87,7 @@ struct ProblemTracker: Codable, Sendable {
         if lost.contains(found.id), !problems.lost.contains(found.id), found.isPlanned != true,
             debounce.settled("starting \(found.id)", for: delay * 10, at: now) == nil
         {
+            active[found.id] = problem
             return nil
         }
         var levels: [String: Int] = problems.levels(of: found.id)
@@ -108,7 +113,8 @@ struct ProblemTracker: Codable, Sendable {
         if problem.severity > known.severity {
             problem.change = .escalated
         } else if risen.contains(where: { $0 != Self.unobserved }) {
-            problem.change = .worse
+            // A crash does not get worse when its cause is found.
+            problem.change = found.kind == .peer ? .progress : .worse
         } else if course.isRebuilding == true, !wasRebuilding {
             problem.change = .progress
         } else if risen.isEmpty, !problems.lost.contains(found.id) || lost.contains(found.id) {
@@ -124,7 +130,8 @@ struct ProblemTracker: Codable, Sendable {
         guard let since: Int64 = debounce.settled("end \(known.id)", for: wait, at: now) else { return nil }
         active[known.id] = nil
         // A peer or daemon that is restarted twice is not flapping.
-        let mayFlap: Bool = outcome == .resolved && [.finding, .alarm].contains(known.kind)
+        let mayFlap: Bool =
+            outcome == .resolved && [.finding, .alarm].contains(known.kind) && !ProtectionProblems.isLoss(known.id)
         courses[known.id] =
             mayFlap ? Course(levels: [:], returns: returns, resolvedAt: now.wall, resolvedAtUptime: now.uptime) : nil
         guard known.state != .event else { return nil }

@@ -21,6 +21,8 @@ struct Problems: Sendable {
     private(set) var dismissed: [String: [Int64?]] = [:]
     private var otherLevels: [String: [String: Int]] = [:]
     private var keepsRecords: Bool = false
+    private var hidesLosses: Bool = false
+    private var isProtected: Bool = false
     private var isHealthUnknown: Bool = false
     /// When the daemon started, if that was a moment ago.
     private var restartedAt: Int64?
@@ -54,7 +56,9 @@ struct Problems: Sendable {
         (lost, settled) = (
             Set(absent.filter(\.isLost).map(\.notice.id)), Set(absent.filter(\.isSettled).map(\.notice.id))
         )
-        afterRepair = status.protectionReturns.map { "\(status.placement) \($0)" }
+        afterRepair = status.protection?.pausedUntil.map {
+            "\(status.placement) The cluster is protected, and evacuation is paused until \($0)."
+        }
         // A silent peer is reported above, with its last known state.
         present += status.alarmDetails.filter { $0.code != .peerSilent && !folded.contains($0) }
             .map { Self.notice($0, status, at: time) }
@@ -84,6 +88,10 @@ struct Problems: Sendable {
         withheld.formUnion(protection.withheld)
         unknownIDs.formUnion(protection.unknown)
         otherLevels = protection.levels
+        for problem in absent where problem.hasCause { otherLevels[problem.notice.id] = ["cause": 1] }
+        (hidesLosses, isProtected) = (
+            protection.hidesLosses, status.protection.map { $0.state != .notProtected } ?? false
+        )
     }
 
     /// Muted problems neither begin, worsen nor end.
@@ -96,10 +104,17 @@ struct Problems: Sendable {
     /// How bad each part of a problem is. A rise is notified.
     func levels(of id: String) -> [String: Int] { records[id]?.levels ?? otherLevels[id] ?? [:] }
 
+    /// Whether this poll speaks against a problem that is not present. An alarm that another obstacle hides has not ended,
+    /// but status does not show it either. A part that cannot be read keeps its last known state.
+    func contradicts(_ problem: Notice) -> Bool {
+        outcome(of: problem) != nil || problem.kind == .alarm && !unknownKinds.contains(.alarm)
+    }
+
     /// How a problem that is not present has ended; nil if this poll does not show that it has.
     func outcome(of problem: Notice) -> ProblemDocument.Outcome? {
         if let recorded: ProblemDocument.Outcome = records[problem.id]?.outcome { return recorded }
         guard !unknownKinds.contains(problem.kind), !unknownIDs.contains(problem.id) else { return nil }
+        if ProtectionProblems.isLoss(problem.id), hidesLosses || isProtected { return isProtected ? .resolved : nil }
         if problem.kind == .alarm {
             // The ID is "alarm/CODE/SUBJECT".
             let code: Alarm.Code = Alarm.Code(

@@ -58,16 +58,17 @@ function healthCard(status) {
 }
 
 /** @type {(overview: any) => Element} */
-function protectionCard({ protection: { state, summary, reasons, crashRecovery, evacuation }, status }) {
+function protectionCard({ protection: { state, summary, reasons, crashRecovery, evacuation, pausedUntil, next }, status }) {
   let [tone, title] = PROTECTION[state];
-  if (reasons.length && reasons.every((reason) => reason.isPlanned || reason.isPending)) tone = "warn";
+  if (reasons.length && reasons.every((reason) => reason.isPlanned || reason.isPending || reason.next?.kind === "repair")) tone = "warn";
   const [first, ...rest] = reasons.map((reason) => reason.message);
   const sentence = first ?? `${summary}.`;
   const startsWithName = [status, ...status.peer, ...status.cluster.resources]
     .some((item) => sentence.startsWith(`${item.node ?? item.id} `));
   return verdict(tone, title, startsWithName ? sentence : sentence[0].toUpperCase() + sentence.slice(1),
-    rest.filter((reason) => !status.alarms.includes(reason)),
-    crashRecovery && `Crash recovery: ${crashRecovery}. Evacuation: ${evacuation}.`.replaceAll("-", " "));
+    [...rest.filter((reason) => !status.alarms.includes(reason)), ...(next && !sentence.endsWith(next.text) ? [next.text] : [])],
+    crashRecovery && `Crash recovery: ${crashRecovery}. Evacuation: ${evacuation}`.replaceAll("-", " ")
+      + (pausedUntil ? ` until ${pausedUntil}.` : "."));
 }
 
 /** @type {(member: any, agent: any) => string} */

@@ -1,9 +1,9 @@
-internal import HealthModel
+package import HealthModel
 
 extension SELStatus {
     /// The log has dropped events, or has no room for one more record of 16 bytes. Some BMCs report no free space even for
     /// a log that holds only the record of its last clearing.
-    var isFull: Bool { overflow || (freeBytes < 16 && entries > 1) }
+    package var isFull: Bool { overflow || (freeBytes < 16 && entries > 1) }
 
     /// Whether the log goes on recording when it is full. IPMI has no request for that, so only a change can show it.
     ///

@@ -1,0 +1,78 @@
+import HealthModel
+import Testing
+
+@testable import Cluster
+
+@Suite struct RejoinTriggerTests {
+    private enum Event: CaseIterable {
+        case fails, isInterrupted, asks, findsNothing, restartsActuator
+    }
+
+    /// Every sequence of six events, on a copy that never comes back.
+    @Test func attemptsAreBoundedAndAQuestionIsAskedOnce() {
+        for number in 0..<15_625 {
+            var trigger = RejoinTrigger()
+            var input = RejoinTrigger.Input(
+                needs: ["pg"], areCopiesRepaired: false, isPermitted: true, isRequested: false, record: nil)
+            var (rest, attempts, questions, restarts, starts) = (number, 0, 0, 0, 0)
+            for _ in 0..<6 {
+                let event = Event.allCases[rest % 5]
+                rest /= 5
+                guard event != .restartsActuator else {
+                    (trigger, restarts) = (RejoinTrigger(), restarts + 1)
+                    continue
+                }
+                input.record = trigger.next(input)
+                guard let record = input.record, record.state == .due else { continue }
+                starts += 1
+                switch event {
+                case .asks: (input.record, questions) = (RejoinRecord(.asks, "Discard?"), questions + 1)
+                case .findsNothing: (input.record, attempts) = (nil, 0)
+                default:
+                    attempts += 1
+                    input.record = RejoinRecord(event == .fails ? .due : .running, attempts: record.attempts + 1)
+                }
+                #expect(attempts <= RejoinRecord.attemptLimit)
+            }
+            #expect(questions <= 1 && starts <= RejoinRecord.attemptLimit * (1 + restarts))
+        }
+    }
+
+    @Test func itWaitsForPermissionButNotWhenAsked() {
+        var trigger = RejoinTrigger()
+        var input = RejoinTrigger.Input(
+            needs: ["pg"], areCopiesRepaired: false, isPermitted: false, isRequested: false, record: nil)
+        #expect(trigger.next(input) == nil)
+        input.record = RejoinRecord(.due, attempts: 1)
+        #expect(trigger.next(input) == nil)
+        input.isRequested = true
+        #expect(trigger.next(input) == RejoinRecord(.due))
+        (input.isRequested, input.isPermitted, input.record) = (false, true, nil)
+        #expect(trigger.next(input) == RejoinRecord(.due))
+        (input.needs, input.areCopiesRepaired, input.record) = ([], true, RejoinRecord(.failed, attempts: 3))
+        #expect(trigger.next(input) == nil)
+    }
+
+    @Test(arguments: ["", "due", "due x", "gone 1", "due -1", "due 99999999999999999999"])
+    func anAttributeThatIsNoRecordIsIgnored(text: String) {
+        #expect(RejoinRecord(attributeValue: text) == nil)
+        let question = RejoinRecord(.asks, "pg: node-a  was not switched over cleanly.")
+        #expect(RejoinRecord(attributeValue: question.attributeValue) == question)
+    }
+
+    @Test(arguments: [
+        (["pacemaker-controld.1"], true), (["stonith_admin.9"], false),
+        (["pacemaker-controld.1", "stonith_admin.9"], false),
+    ])
+    func onlyTheSchedulersFencingIsACrash(clients: [String], isCrash: Bool) {
+        let events = clients.map {
+            XMLTree(
+                "fence_event",
+                [
+                    "action": "off", "target": "a", "status": "success", "delegate": "b", "client": $0,
+                    "completed": "2027-01-15 08:00:00Z",
+                ])
+        }
+        #expect(FenceHistory(XMLTree("history", [:], events)).isOnlyByScheduler("a", since: 1_800_000_000) == isCrash)
+    }
+}
