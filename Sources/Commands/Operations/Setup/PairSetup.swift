@@ -122,6 +122,9 @@ package struct PairSetup {
     private func configure(_ first: CIBReading, checked: PeerChecks, joining: [String] = []) async throws {
         guard try await addQuorumDevice(first) else { return }
         var facts: SetupPlan.Facts = try await survey(first, joining: joining)
+        try await FencingRepair(
+            host: node, local: facts.local, isUnproven: request.isUnproven, console: console, isConfirmed: isConfirmed
+        ).run(first)
         var checks: PeerChecks = checked
         try checks.checkAll(in: first, facts: facts)
         facts.verified = checks.verified
