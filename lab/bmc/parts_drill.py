@@ -22,6 +22,8 @@ def install(site: Site) -> None:
     site.drives += [Drive(f"sd{name}", f"ZC1B000{n}", array=f"md{n // 2 + 1}") for n, name in enumerate("cdefgh")]
     site.says(f"setup --standalone {CONFIG} --apply", "Applied")
     site.restart("forewarnd")
+    # Here both have their sockets in one directory, so they must not start at the same moment.
+    site.says(f"doctor {CONFIG}", "NOT READY", "forewarn-monitor", code=1)
     site.restart("forewarn-monitor")
     site.says(f"doctor {CONFIG} --strict", "READY")
     # The mails name the server only once its inventory has been read.

@@ -212,6 +212,8 @@ def run(
             for step in steps:
                 step(site, page)
         except CheckError as error:
-            print(f"FAILED: {error}\n{Path(directory, 'log').read_text()[-2000:]}")
+            # The drive reports connect every second, and would push a program's last words out.
+            lines = [line for line in Path(directory, "log").read_text().splitlines() if "probe connected" not in line]
+            print(f"FAILED: {error}", *lines[-40:], sep="\n")
             return False
     return True
