@@ -39,7 +39,7 @@ class Terminal:
     def answer(self, is_yes: Callable[[str], bool]) -> int:
         """Answers every question until the command ends. Returns the exit code."""
         while self._read():
-            if self._output.endswith(b"[y/N]: "):
+            if self._output.endswith((b"[y/N]: ", b"[y/N]\r\n")):
                 os.write(self._descriptor, b"y\n" if is_yes(self.text.splitlines()[-1]) else b"n\n")
         return self.finish()
 
