@@ -76,6 +76,12 @@ def allow_replication(node: str, allowed: bool) -> None:
     rules.write_text(ACCESS + (REPLICATION_ACCESS if allowed else ""))
 
 
+def commit_alone(primary: str) -> None:
+    """Leaves a commit that the standby never gets. The primary has to crash next."""
+    nodes.enter(primary, ["kill", "-STOP", *sql(primary, "SELECT pid FROM pg_stat_replication").split()])
+    sql(primary, "SET synchronous_commit = local; CREATE TABLE stranded ()")
+
+
 def wait_synchronous(standby: str) -> None:
     def is_synchronous() -> bool:
         states = [cluster.attribute(standby, f"{NAME}-{name}") for name in ("status", "lag-status")]

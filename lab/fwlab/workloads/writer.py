@@ -5,6 +5,7 @@ import contextlib
 import ctypes
 import itertools
 import threading
+import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
@@ -50,6 +51,7 @@ class Writer(abc.ABC):
 
     def __init__(self) -> None:
         self.acknowledged: list[Acknowledgement] = []
+        self.is_paused: bool = False
 
     @abc.abstractmethod
     def connect(self, done: threading.Event) -> contextlib.AbstractContextManager[Callable[[int], str]]:
@@ -60,8 +62,22 @@ class Writer(abc.ABC):
         while not done.wait(RECONNECT_SECONDS):
             connection += 1
             with contextlib.suppress(OSError), self.connect(done) as write:
-                while not done.wait(PAUSE_SECONDS) and (answer := write(number := next(numbers))):
+                while not done.wait(PAUSE_SECONDS):
+                    if self.is_paused:
+                        continue
+                    if not (answer := write(number := next(numbers))):
+                        break
                     self.acknowledged.append(Acknowledgement(boottime(), number, connection, answer))
+
+    @contextlib.contextmanager
+    def paused(self) -> Iterator[None]:
+        """Enters once the last write has had time to replicate."""
+        self.is_paused = True
+        try:
+            time.sleep(2)
+            yield
+        finally:
+            self.is_paused = False
 
     def wait_served(self) -> None:
         """Waits for some more acknowledgements."""

@@ -93,6 +93,7 @@ def test_pg_rejoin(drill: Drill) -> None:
             promoted(drill, client, profile.other(node))
             rejoined(drill, client, node, "directly")
 
+        postgresql.commit_alone(first)
         crash_and_fence(drill, first, second)
         promoted(drill, client, second)
         expect(drill, second, f"recover {first} --timeout {PATIENCE}s", 1, "pg_rewind", "--discard-data")

@@ -8,7 +8,7 @@ import pytest
 from fwlab import agent, bmc, cluster, network, profile, settings, topology
 from fwlab import node as nodes
 from fwlab.drill import Drill
-from fwlab.workloads import mariadb, resources
+from fwlab.workloads import mariadb, postgresql, resources
 from fwlab.workloads.database import Database
 from fwlab.workloads.mariadb import Galera, MariaDB
 from fwlab.workloads.postgresql_agents import PAF, InitdbLayout, PostgreSQL
@@ -168,6 +168,7 @@ def test_db_rejoin(drill: Drill, kind: Callable[[], PAF | InitdbLayout]) -> None
     with database.running() as old:
         new = profile.other(old)
         before = database.own_files(old)
+        postgresql.commit_alone(old)
         crash_and_fence(drill, old, new)
         drill.until(f"the database on {new}", lambda: database.holder() == new, PATIENCE, 0.5)
         database.client.wait_served()

@@ -92,11 +92,18 @@ struct DatabaseRejoin {
         let absence: Succession.Absence? = SuccessionRecord(of: instance.id, in: try await cluster.read())?.succession
             .absences[local]
         let data: ControlData? = await instance.controlData()
-        let isRedundant: Bool = !rebuilds && absence?.role != .overridden && data.map(primary.hasEverything) == true
+        var isRedundant: Bool = !rebuilds && absence?.role != .overridden && data.map(primary.hasEverything) == true
+        if !isRedundant, !rebuilds, method != .direct, let data {
+            isRedundant = await instance.hasNoTransaction(of: data, beyond: primary)
+        }
         switch method {
         case .direct:
             console.say(
                 "\(instance.id): the primary on \(peer) has everything that \(local) wrote, so it rejoins directly.")
+        case .rewind where isRedundant:
+            console.say(
+                "\(instance.id): the primary on \(peer) has every commit of \(local), so pg_rewind discards none.")
+            try await instance.rewind()
         case .rewind:
             try await confirm(
                 "\(instance.id): \(local) was not switched over cleanly. pg_rewind discards every transaction that the primary on \(peer) lacks. "

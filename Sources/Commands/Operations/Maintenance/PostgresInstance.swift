@@ -68,6 +68,20 @@ struct PostgresInstance {
         return primary
     }
 
+    /// Whether this copy's WAL ends without a transaction after the point where the primary's history leaves it. False if
+    /// that cannot be shown.
+    func hasNoTransaction(of data: ControlData, beyond primary: PrimaryHistory) async -> Bool {
+        guard data.systemID == primary.systemID, data.replayedTimeline == data.timeline,
+            let fork: UInt64 = primary.end(of: data.timeline)
+        else { return false }
+        let start: String = [fork >> 32, fork & 0xFFFF_FFFF].map { String($0, radix: 16) }.joined(separator: "/")
+        let dump: CommandResult = await user.result([
+            layout.tool("pg_waldump"), "--path=\(dataDirectory)/pg_wal", "--timeline=\(data.timeline)",
+            "--start=\(start)", "--rmgr=Transaction", "--limit=1",
+        ])
+        return dump.output.isEmpty && data.isEndOfLog(dump.firstErrorLine ?? "", readFrom: fork)
+    }
+
     /// Before version 16, pg_rewind takes the primary's timeline from its last checkpoint.
     func checkpointPrimary() async throws { _ = try await query("CHECKPOINT", deadline: DatabaseUser.copyDeadline) }
 

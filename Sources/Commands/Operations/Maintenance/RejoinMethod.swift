@@ -42,6 +42,14 @@ struct ControlData {
         canBeRewound = field("wal_log_hints setting") == "on" || field("Data page checksum version") ?? "0" != "0"
     }
 
+    /// pg_waldump always ends with an error. Whether this one is for the end of the WAL, and not for a missing file or for
+    /// damage before the last checkpoint.
+    func isEndOfLog(_ error: String, readFrom start: UInt64) -> Bool {
+        if error.contains("could not find a valid record after") { return checkpoint < start }
+        return error.firstMatch(of: #/error in WAL record at ([0-9A-F]+\/[0-9A-F]+)/#).flatMap { Self.position($0.1) }
+            .map { $0 >= checkpoint } == true
+    }
+
     /// "16/B374D848".
     static func position(_ text: Substring) -> UInt64? {
         let halves: [UInt32] = text.split(separator: "/").compactMap { UInt32($0, radix: 16) }
