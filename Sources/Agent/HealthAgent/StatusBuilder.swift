@@ -48,21 +48,27 @@ struct StatusBuilder {
         return nodes.isEmpty ? nil : Set(nodes).sorted()
     }
 
-    /// Only the repaired node knows the length of its dwell.
     private func pacingEnd(_ status: StatusDocument) -> Int64? {
         let closed: [GateDocument] = (status.readiness?[localNode] ?? []).filter { $0.verdict != .yes }
-        guard (status.recovering ?? []).allSatisfy({ $0 == localNode }) else { return nil }
         let periods: [GateQuestion: Duration] = [
             .moveInterval: machine.settings.decision.moveInterval, .budget: .seconds(86_400),
         ]
         var waits: [Duration] = closed.compactMap { answer in
             answer.question.flatMap { periods[$0] }.map { $0 - .milliseconds(answer.ageMilliseconds ?? 0) }
         }
-        if status.recovering != nil {
-            guard let dwell: Duration = engine.remainingDwell(machine.input(at: moment)) else { return nil }
+        for node in status.recovering ?? [] {
+            guard let dwell: Duration = remainingDwell(of: node, status) else { return nil }
             waits.append(dwell)
         }
         return waits.max().map { Int64(moment.wall) + $0.components.seconds }
+    }
+
+    private func remainingDwell(of node: String, _ status: StatusDocument) -> Duration? {
+        guard node != localNode else { return engine.remainingDwell(machine.input(at: moment)) }
+        guard case .statement(let said)? = machine.cluster.statements.all.first(where: { $0.node == node })?.reading
+        else { return nil }
+        let age: Int64 = status.peer.first { $0.node == node }?.ageMilliseconds ?? 0
+        return said.dwell.map { .seconds($0) - .milliseconds(age) }
     }
 
     private func describeTargets(in view: ClusterView, _ status: inout StatusDocument) {

@@ -528,7 +528,9 @@ package struct AgentStateMachine {
 
     private mutating func send(_ statement: PeerStatement, for action: Action? = nil) -> RequestID {
         commands.statementSent()
-        return channel.send(statement, why: StatementReason.words(decision, assessment), for: action, at: now, &out)
+        let dwell: Duration? = statement.rung.isEvacuation ? engine.remainingDwell(input(at: moment)) : nil
+        return channel.send(
+            statement, why: StatementReason.words(decision, assessment), dwell: dwell, for: action, at: now, &out)
     }
 
     // MARK: - Operator commands

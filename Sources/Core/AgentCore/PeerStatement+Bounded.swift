@@ -28,6 +28,7 @@ extension PeerStatement {
                 stopsGuests == nil
                 ? why.map { StatementReason.plain($0, limit: PeerStatement.longestWhyBesideReason) } : nil
         }
+        if powerOff != nil || why?.count ?? 0 > PeerStatement.longestWhyBesideReason / 2 { word.dwell = nil }
         if word.scoreWithoutBMC != nil {
             word.why = why.map { StatementReason.plain($0, limit: PeerStatement.longestWhyBesideReason) }
         }

@@ -11,7 +11,7 @@ struct StatementChannel: Sendable {
         case checkingRevision(RequestID, since: MonotonicInstant)
     }
 
-    /// What was last read back, without sequence number and reason; nil after a failure.
+    /// What was last read back, without sequence number, reason and dwell; nil after a failure.
     private(set) var confirmed: PeerStatement?
     private(set) var alarm: Alarm?
     private var pending: (id: RequestID, statement: PeerStatement, since: MonotonicInstant)?
@@ -45,13 +45,15 @@ struct StatementChannel: Sendable {
 
     /// Any statement also serves as the heartbeat that is due.
     mutating func send(
-        _ statement: PeerStatement, why: String?, for action: Action?, at now: MonotonicInstant, _ out: inout Outbox
+        _ statement: PeerStatement, why: String?, dwell: Duration?, for action: Action?, at now: MonotonicInstant,
+        _ out: inout Outbox
     ) -> RequestID {
         if heartbeat == .due { heartbeat = .stating }
         // Based on the clock, so that it grows across restarts within a boot.
         sequence = max(sequence + 1, UInt64(max(0, now.nanoseconds / 1_000_000)))
         var numbered: PeerStatement = statement
         (numbered.seq, numbered.why) = (sequence, why)
+        numbered.dwell = dwell.map { UInt32(clamping: $0.components.seconds) }
         let id: RequestID = out.request(.state(numbered.bounded, action))
         pending = (id, statement, now)
         return id

@@ -68,6 +68,8 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var scoreWithoutBMC: Int?
     /// Whether it runs the NUT server that it reads. Only with `consolidates` and a UPS.
     package var hostsUPS: Bool?
+    /// The seconds that are left of its recovery dwell, for people only; nil outside one.
+    package var dwell: UInt32?
     /// The node's own IP addresses, as many as fit, which the actuator adds.
     package var addresses: [String]?
 
