@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Measures `forewarn protect`, `leave`, `rejoin` and `recover` on a lab, against virsh migrate and pg_basebackup."""
+"""Measures `forewarn protect`, `leave`, `rejoin` and `recover` on a lab, against virsh migrate and a script."""
 
 import argparse
 import heapq
@@ -16,7 +16,6 @@ from fwlab import agent, cluster, health, lab, profile, topology, workload_numbe
 from fwlab import node as nodes  # noqa: E402
 from fwlab.shell import LabError, boottime, say, wait_for  # noqa: E402
 from fwlab.workloads import postgresql, resources, vm  # noqa: E402
-from fwlab.workloads.database import ADDRESS  # noqa: E402
 from fwlab.workloads.resources import PATIENCE  # noqa: E402
 
 
@@ -79,33 +78,34 @@ def fill(node: str) -> None:
         postgresql.sql(server, "CHECKPOINT")
 
 
-def base_backup(node: str) -> float:
-    copy, began = "/var/lib/postgresql/copy", time.monotonic()
-    postgresql.as_postgres(node, "pg_basebackup", "--host", ADDRESS, "--pgdata", copy, "--checkpoint=fast")
-    seconds = time.monotonic() - began
-    nodes.enter(node, ["sh", "-c", f"rm -r {copy} /var/lib/postgresql/*/main.old-*"])
-    return seconds
-
-
-def drain_and_rejoin(node: str, *options: str) -> float:
+def until_in_sync(node: str, is_scripted: bool) -> float:
+    """Drains the primary, and returns the seconds from the end of its standby until it is a synchronous standby."""
     wait_drainable(node)
-    timed(node, "drain", "--require-safe")
-    return timed(node, "rejoin", *options)
+    agent.command(node, "drain", "--require-safe", timeout=PATIENCE, check=True)
+    began = time.monotonic()
+    if is_scripted:
+        # The least that the pgsql agent needs. It checks nothing, and suits only a clean switchover.
+        nodes.enter(node, ["rm", "/var/lib/postgresql/tmp/PGSQL.lock"])
+    resources.command("crm_standby", "--node", node, "--update", "off")
+    wait_for("the standby", lambda: cluster.attribute(node, "pg-status") == "HS:sync", PATIENCE, 0.2)
+    seconds = time.monotonic() - began
+    postgresql.wait_synchronous(node)
+    return seconds
 
 
 def database(rounds: int) -> None:
     node = cluster.active()
-    times: list[tuple[float, float, float]] = []
     with postgresql.running(node) as client:
-        fill(node)
-        for _ in range(rounds):
-            clean = drain_and_rejoin(node)
-            times.append((clean, drain_and_rejoin(node, "--rebuild", "--discard-data"), base_backup(node)))
-            node = profile.other(node)
-            client.check_rows(node)
-    clean, rebuilt, bare = map(statistics.median, zip(*times, strict=True))
-    say(f"1 GB: clean rejoin {clean:.1f} s, rejoin --rebuild {rebuilt:.1f} s, pg_basebackup alone {bare:.1f} s")
-    say(f"clean / rebuild: {clean / rebuilt:.2f}; clean / pg_basebackup: {clean / bare:.2f} (target: at most 0.2)")
+        for size in ("an empty database", "1 GB"):
+            if size == "1 GB":
+                fill(node)
+            times: dict[bool, list[float]] = {False: [], True: []}
+            for _, is_scripted in itertools.product(range(rounds), times):
+                times[is_scripted].append(until_in_sync(node, is_scripted))
+                node = profile.other(node)
+                client.check_rows(node)
+            ours, bare = map(statistics.median, times.values())
+            say(f"{size}: automatic rejoin / script: {ours / bare:.2f} ({ours:.1f} and {bare:.1f} s; target: 2)")
 
 
 def recovery(rounds: int) -> None:

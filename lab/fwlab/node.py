@@ -158,7 +158,8 @@ def prepare(node, build, binaries, cib, schedules="lab"):
     hosts = "".join(f"10.61.0.{index} {name}\n" for name, index in topology.node_ids().items())
     (layer / "etc/hosts").write_text(f"127.0.0.1 localhost\n{hosts}")
     install(profile.LAB / "node/fence_rack", layer / "usr/sbin/fence_rack")
-    install(profile.LAB / "node/systemctl", layer / "usr/bin/systemctl")
+    for name in ("systemctl", "scp"):
+        install(profile.LAB / "node" / name, layer / "usr/bin" / name)
     install(profile.LAB / "node/shutdown", layer / "usr/sbin/shutdown")
     database_agents(layer / "usr/lib/ocf/resource.d")
     product.configure(node, disk, schedules=schedules)

@@ -48,7 +48,7 @@ class History:
     def run(self) -> None:
         self.record.note(str(self.plan))
         for node in topology.nodes():
-            settings.change(node, {"policy": PACING})
+            settings.change(node, {"policy": PACING | {"restart_after_crash": self.plan.restarts}})
         stickiness = ["--name", "resource-stickiness", "--update", str(self.plan.stickiness)]
         resources.command("crm_attribute", "--type", "rsc_defaults", *stickiness)
         with contextlib.ExitStack() as workload:
@@ -60,8 +60,6 @@ class History:
                 self.checker.check()
             counts = ", ".join(map(str, self.command_counts))
             self.record.note(f"{len(self.subject.client.acknowledged)} writes; commands for each repair: {counts}")
-            for gap in self.operator.gaps:
-                self.record.note(f"the advice failed: {gap}")
             # The lab ends here, so its resources need not be stopped one by one.
             for node in running_nodes():
                 nodes.power(node, "off")
@@ -87,6 +85,9 @@ class History:
             say(f"  {node} is off")
         elif step.kind is Kind.CRASH:
             self.crash(node)
+        elif step.kind is Kind.IDLE_CRASH:
+            with self.subject.client.paused():
+                self.crash(node, boottime())
         elif step.kind is Kind.HEAT:
             bmc.set_sensor(node, "CPU Temp", profile.CRITICAL)
             within(40, lambda: agent.status(node).rung == "evacuate" and cluster.active() != node)

@@ -1,4 +1,4 @@
-"""An operator who takes each step from `forewarn status -o json`, and opens the guide only when that leads nowhere."""
+"""An operator who takes each step from `forewarn status -o json`."""
 
 import re
 import shlex
@@ -14,7 +14,7 @@ PATIENCE_SECONDS: float = 600
 ABSENT_SECONDS: float = 200
 # The status has to give the same step for so long before the operator takes it.
 READING_SECONDS: float = 8
-# The same for a step that says "if that lasts", or was taken already. After twice as long, the guide is opened.
+# The same for a step that says "if that lasts", or was taken already. After twice as long, the advice has failed.
 STUCK_SECONDS: float = 60
 WAITING: tuple[str, ...] = ("recover", "rejoin")
 # Commands that change nothing.
@@ -32,8 +32,6 @@ class Operator:
     def __init__(self, checker: Checker) -> None:
         self.checker = checker
         self.commands: list[str] = []
-        # Where the advice failed: what status said, and the guide's section that was followed instead.
-        self.gaps: list[str] = []
         # The answer when a command offers to move resources back.
         self.moves_back: bool = False
 
@@ -57,13 +55,11 @@ class Operator:
                 self.press_power_buttons()
             elif due:
                 tried.add(due[0])
-                self.run(due[0].node, shlex.split(due[0].command))
+                self.run(due[0].node, due[0].command)
                 since = time.monotonic()
                 self.checker.check()
             elif waited > 2 * STUCK_SECONDS:
-                self.gaps.append(f"{summary} -> {self.checker.subject.follow_guide()}")
-                say(f"    GUIDE {self.gaps[-1]}")
-                since = time.monotonic()
+                raise LabError(f"the advice leads nowhere: {summary}")
             time.sleep(1)
         self.checker.check()
         return len(self.commands) - before
@@ -91,16 +87,17 @@ class Operator:
             bmc.set_power(node, "off")
             bmc.set_power(node, "on")
 
-    def run(self, node: str, words: list[str]) -> None:
-        say(f"  {node}# {' '.join(words)}")
-        self.commands.append(" ".join(words))
+    def run(self, node: str, command: str) -> None:
+        say(f"  {node}# {command}")
+        self.commands.append(command)
+        words = shlex.split(command)
         if words[0] == "forewarn":
             options = ["--timeout=150s"] if words[1] in WAITING else []
             with terminal.run(node, *words[1:], *options, timeout=PATIENCE_SECONDS) as session:
                 session.answer(lambda question: self.moves_back or not question.startswith("Move "))
                 text = session.text
         else:
-            done = nodes.enter(node, words, timeout=PATIENCE_SECONDS, check=False)
+            done = nodes.enter(node, ["sh", "-c", command], timeout=PATIENCE_SECONDS, check=False)
             text = done.stdout + done.stderr
         for line in text.splitlines():
             say(f"    {line}")

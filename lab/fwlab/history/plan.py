@@ -11,6 +11,8 @@ class Kind(enum.Enum):
     DRAIN = "drain"
     UNDRAIN = "undrain"
     CRASH = "crash"
+    # Between two writes, so that the primary has none of its own.
+    IDLE_CRASH = "idle crash"
     # Of every node. The step's node boots first.
     POWER_CUT = "power cut"
     # Replication loses its packets and its connection, and the step lasts until Forewarn shows that.
@@ -47,6 +49,8 @@ class Step:
 class Plan:
     stickiness: int
     steps: tuple[Step, ...]
+    # The setting restart_after_crash.
+    restarts: bool = False
 
     def __str__(self) -> str:
         return f"stickiness {self.stickiness}: {', '.join(map(str, self.steps))}"
@@ -75,6 +79,7 @@ INCIDENTS: dict[str, Plan] = {
             )
         ),
     ),
+    "restart": Plan(1000, (Step(Kind.IDLE_CRASH), Step(Kind.SELF_REPAIR)), restarts=True),
     "pivot": Plan(1000, (Step(Kind.PIVOT), Step(Kind.CRASH))),
 }
 

@@ -1,12 +1,11 @@
-"""The workloads of a history: how to read each copy, what its mode promises, and what the guide says to repair."""
+"""The workloads of a history: how to read each copy, and what its mode promises."""
 
 import abc
 import contextlib
-import shutil
 import threading
 from collections.abc import Callable, Iterator
 
-from .. import agent, cluster, profile, topology
+from .. import cluster, profile, topology
 from .. import node as nodes
 from ..shell import LabError, Violation, run
 from ..workloads import hypervisor, mariadb, postgresql, redis, resources, shared_disk, vm
@@ -55,11 +54,6 @@ class Subject(abc.ABC):
 
     def pivot(self, node: str) -> None:
         raise LabError("only a guest can change its disk")
-
-    def follow_guide(self) -> str:
-        """Takes the guide's steps for the present state, and returns the name of their section."""
-        cluster.cleanup()
-        return "crm_resource --cleanup"
 
 
 class Replicated(Subject):
@@ -232,14 +226,6 @@ class Guest(Subject):
 
     def is_writable(self, node: str) -> bool:
         return vm.NAME in hypervisor.virsh(node, "list", "--state-running", "--name").split()
-
-    def follow_guide(self) -> str:
-        source = self.holder()
-        if source is None or not cluster.preferences("forewarn-outdated-"):
-            return super().follow_guide()
-        shutil.copy(hypervisor.definition(source, vm.NAME), hypervisor.definition(profile.other(source), vm.NAME))
-        agent.command(profile.other(source), "check-host", timeout=PATIENCE)
-        return "When its disks change"
 
     def pivot(self, node: str) -> None:
         image = self.disks.enter_context(shared_disk.exported("second-disk", 10811))

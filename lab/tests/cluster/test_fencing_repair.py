@@ -9,7 +9,7 @@ from fwlab.workloads import resources
 from fwlab.workloads.resources import PATIENCE
 
 from .steps import expect, wait_protected
-from .stock import WITH_UUID
+from .stock import WITH_UUID, forewarn
 
 PASSWORD_FILE = "/etc/forewarn/fence.password"
 OLD_BOARD = "000102030405060708090a0b0c0d0e0f/4753/3842/0"
@@ -38,6 +38,8 @@ def test_setup_password(drill):
     device_fails(drill, node, peer)
     file = f"/etc/forewarn/bmc-{node}.password"
     expect(drill, peer, "setup --apply", 1, "rejects the password", file)
+    typed = forewarn(peer, "setup", typed=f"{profile.FENCE_PASSWORD}\nn\n").stdout
+    drill.check(f"BMC password of {node}" in typed and "store the new BMC password" in typed, typed)
     nodes.enter(peer, ["install", "-m", "600", PASSWORD_FILE, file])
     expect(drill, peer, "setup", 0, "store the new BMC password", "not applied")
     drill.check("old-secret" in resources.command("cibadmin", "--query"), "a plan changed the password")
@@ -51,11 +53,17 @@ def test_setup_password(drill):
 @pytest.mark.spoils_lab
 @pytest.mark.slow
 def test_setup_mainboard(drill):
+    """It takes leave, rejoin and setup."""
     peer = drill.active()
     node = profile.other(peer)
+    expect(drill, node, "leave", 0)
+    nodes.power(node, "off")
     drill.inject(f"{node} has a new mainboard")
     set_parameter(node, "--set-parameter", "bmc_identity", "--parameter-value", OLD_BOARD)
     device_fails(drill, node, peer)
+    nodes.power(node, "on")
+    drill.until(f"{node} to boot", lambda: agent.status(node), PATIENCE, 1)
+    expect(drill, node, "rejoin", 0)
     expect(drill, peer, "setup --apply", 1, f"run forewarn setup on {node}")
     for machine, code in ((peer, 1), (node, 0)):
         guid = uuid.UUID(bmc.identity(machine).partition("/")[0])

@@ -14,12 +14,12 @@ from fwtest import results, selection
 
 SEEDS = range(1, int(os.environ.get("FOREWARN_HISTORY_SEEDS") or 5) + 1)
 INCIDENTS = {
-    "pgsql": ["unattended", "drained", "cut-off"],
-    "paf": ["unattended", "drained", "cut-off", "diverged", "hasty"],
-    "mariadb": ["unattended", "drained", "stale-first", "cut-off", "diverged", "hasty"],
-    "galera": ["unattended", "drained"],
+    "pgsql": ["unattended", "restart", "drained", "cut-off"],
+    "paf": ["unattended", "restart", "drained", "cut-off", "diverged", "hasty"],
+    "mariadb": ["unattended", "restart", "drained", "stale-first", "cut-off", "diverged", "hasty"],
+    "galera": ["unattended", "restart", "drained"],
     "redis": ["unattended", "drained", "cut-off", "diverged"],
-    "guest": ["pivot"],
+    "guest": ["unattended", "pivot"],
 }
 
 

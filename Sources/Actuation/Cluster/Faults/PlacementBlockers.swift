@@ -92,21 +92,7 @@ package struct PlacementBlockers {
                 text: "DRBD has banned the outdated copy on \(node) (\(ban.id)); let it resynchronise",
                 commands: ["drbdadm status"])
         }
-        if ban.id.hasPrefix(GuestChecks.outdatedPrefix) {
-            let isProtected: Bool = ban.resources.contains { cib.options["forewarn-protect-\($0)"] != nil }
-            let runs: Bool = ManagedGuest.all(in: cib).contains { guest in
-                ban.resources.contains(guest.id) && cib.memberNames.contains { guest.isActive(on: $0) == true }
-            }
-            let repair: String =
-                !runs
-                ? "bring back the node that ran it last. To start it on the old disks instead, and lose everything "
-                    + "that it has written since its disks changed, run \(removal)"
-                : isProtected
-                    ? "let a running backup finish, or run forewarn protect vm with the guest's name on its node and then there"
-                    : "let a running backup finish, or copy the file from the guest's node and run forewarn check-host there"
-            return Blocker(
-                kind: .temporaryBan, text: "its definition on \(node) names old disks; \(repair)", commands: [])
-        }
+        if ban.id.hasPrefix(GuestChecks.outdatedPrefix) { return oldDisks(ban, on: node, removal: removal) }
         if ban.id.hasPrefix("cli-"), !isObserver(node) {
             return Blocker(
                 kind: .temporaryBan, text: "\(ban.id) was left from a manual move or ban", commands: [removal])
@@ -132,6 +118,25 @@ package struct PlacementBlockers {
                 commands: ["attrd_updater --query --all --name \(name.shellWord)"])
         }
         return Blocker(kind: .intended, text: "the constraint \(ban.id) bans it from \(node)", commands: [])
+    }
+
+    private func oldDisks(_ ban: ConstraintView, on node: String, removal: String) -> Blocker {
+        let text: String = "its definition on \(node) names old disks; "
+        guard let guest: ManagedGuest = ManagedGuest.all(in: cib).first(where: { ban.resources.contains($0.id) }),
+            let host: String = cib.memberNames.first(where: { guest.isActive(on: $0) == true })
+        else {
+            return Blocker(
+                kind: .temporaryBan,
+                text: text + "bring back the node that ran it last. To start it on the old disks instead, and lose "
+                    + "everything that it has written since its disks changed, run \(removal)", commands: [])
+        }
+        let (there, file): (String, String) = ("   # on \(node.shellWord)", guest.definitionFile)
+        let update: String = "forewarn protect vm \(guest.domainNames[0].shellWord)"
+        return Blocker(
+            kind: .temporaryBan, text: text + "let a running backup finish, or update it from \(host)",
+            commands: cib.options["forewarn-protect-\(guest.id)"] != nil
+                ? [update + "   # on \(host.shellWord)", update + there]
+                : ["scp \("\(host):\(file)".shellWord) \(file.shellWord) && forewarn check-host" + there])
     }
 
     /// Every service is banned from it, so it is there only for its vote. Some tools set such bans with `crm_resource --ban`.

@@ -6,10 +6,13 @@ struct NextSteps {
 
     let status: StatusDocument
 
-    /// The step to show first: a command that repairs, then a running repair, then anything else that needs a person.
+    /// The step to show first: one of Forewarn's commands, then a running repair, then anything else that needs a person.
     static func first(of steps: [NextStep]) -> NextStep? {
-        steps.first { $0.kind == .person && $0.command != nil && $0.command != doctor }
-            ?? steps.first { $0.kind == .repair } ?? steps.first { $0.kind == .person } ?? steps.first
+        steps.first { $0.kind == .person && $0.command?.hasPrefix("forewarn ") == true && $0.command != doctor }
+            ?? steps.first { $0.kind == .repair }
+            ?? steps.first { $0.kind == .person && $0.command != nil && $0.command != doctor } ?? steps.first {
+                $0.kind == .person
+            } ?? steps.first
     }
 
     /// The check with its step, which also replaces its remedy and commands where they differ.
@@ -54,14 +57,27 @@ struct NextSteps {
         if check.remedy.isEmpty, let alarm = status.alarmDetails.first(where: { $0.message == check.cause }) {
             return NextStep(kind, alarm.remedy.map { "Run \($0)" } ?? alarm.facts.advice, command: alarm.remedy)
         }
-        guard !check.refersToDoctor, !check.remedy.isEmpty else {
+        if status.cluster.transition == .active, !check.isPlanned, check.commands.isEmpty,
+            [.crash, .resource].contains(check.code) || check.code == .readiness && check.refersToDoctor
+        {
+            return NextStep(.wait, "Pacemaker is at work. If this lasts, run \(Self.doctor).", command: Self.doctor)
+        }
+        let commands: [(command: String, node: String?)] = check.commands.map(placed)
+        guard check.refersToDoctor || check.remedy.isEmpty else {
+            return NextStep(kind, check.remedy, command: commands.first?.command, on: commands.first?.node)
+        }
+        guard let first = commands.first, commands.count <= 2 else {
             return NextStep(kind, ReadinessCheck.seeDoctor, command: Self.doctor)
         }
-        let words: [Substring] = check.commands.first?.split(separator: "   # ") ?? []
-        let place: String? = words.dropFirst().first.flatMap { comment in
-            status.cluster.nodes.map(\.name).first { comment == "on \($0.shellWord)" }
-        }
-        return NextStep(kind, check.remedy, command: words.first.map(String.init), on: place)
+        let words: [String] = commands.map { "`\($0.command)`" + ($0.node.map { " on \($0)" } ?? "") }
+        let text: String = "Run \(words.joined(separator: ", then ")). For details, run \(Self.doctor)."
+        return NextStep(kind, text, command: first.command, on: first.node)
+    }
+
+    /// Splits "COMMAND   # on NODE".
+    private func placed(_ line: String) -> (command: String, node: String?) {
+        let words: [String] = line.split(separator: "   # ").map(String.init)
+        return (words.first ?? "", status.cluster.nodes.map(\.name).first { words.last == "on \($0.shellWord)" })
     }
 
     /// The first thing that keeps the node, or its copy of a database, from serving. nil leaves it to the check.
