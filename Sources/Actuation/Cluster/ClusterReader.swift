@@ -175,6 +175,7 @@ extension ClusterView {
             revision: CIBReading.revision(of: cib.tree), hasQuorumDevice: hasQuorumDevice)
         let renamed = FencingOption.renamed(in: cib.options)
         renamedFencingOptions = renamed.isEmpty ? nil : renamed
+        mayWithdrawFencing = fencing.mayWithdraw ? true : nil
         usesNodeHealth = NodeHealthScores.areUsed(in: cib) ? true : nil
         let written: [PreferenceView] = PreferenceConstraints(cib).views
         preferences = written.isEmpty ? nil : written

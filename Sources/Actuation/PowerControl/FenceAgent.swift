@@ -136,19 +136,22 @@ package struct FenceAgent {
         let password = try password(login, timeout: request.timing.loginTimeout, deadline)
         let target = login.target(password: password)
         let device = request.plug.map { "\(target.address) (plug \($0))" } ?? target.address
-        if let headStart = request.headStart, [.off, .reboot].contains(request.action) {
-            try TurnWait(
-                headStart: headStart, delay: request.delay, timing: request.timing, target: target, device: device,
-                isDisproved: request.bmc.isDisproved, report: report
-            ).run()
-        } else {
-            try waitForDelay(request, target, device)
+        let turns: TurnWait? = request.schedule.map {
+            TurnWait(
+                schedule: $0, timing: request.timing, target: target, device: device,
+                isDisproved: request.bmc.isDisproved, report: report)
+        }
+        switch (turns, request.action) {
+        case (let turns?, .off), (let turns?, .reboot): try turns.run()
+        case (let turns?, .monitor): guard try turns.awaitContact() else { return .success }
+        default: try waitForDelay(request, target, device)
         }
         var controller = PowerController(
             device: device, transport: transport(request, target, login.pin, device), clock: clock,
             timing: request.timing,
             note: { report.step($0) })
         controller.crossCheck = BMCCrossCheck(request.bmc)
+        if turns != nil { controller.didPowerOff = TurnFiles.finish }
         return try act(request, controller, device)
     }
 
@@ -241,9 +244,7 @@ package struct FenceAgent {
     private func hardDeadline(_ request: FenceRequest, _ login: FenceRequest.Login) -> HardDeadline {
         let hasScript: Bool = if case .script = login.password { true } else { false }
         let limit: ActionTimeLimit = ActionTimeLimit(request.action, request.timing, hasPasswordScript: hasScript)
-        let turn: Duration? = request.headStart.flatMap {
-            [.off, .reboot].contains(request.action) ? request.timing.longestTurn($0, request.delay) : nil
-        }
+        let turn: Duration? = [.off, .reboot].contains(request.action) ? request.schedule?.longestRun : nil
         return HardDeadline(
             at: clock.now().advanced(by: (turn ?? Self.delay(request)) + limit.hardDeadline),
             HardDeadline.Step(

@@ -58,7 +58,7 @@ package struct FenceDevice {
 
     /// With `head_start`: the longest that one run can take before the power-off begins.
     package static func longestTurn(_ headStart: HeadStart, delay: Duration, options: [String: String]) -> Duration {
-        timing(of: options).longestTurn(headStart, delay)
+        TurnSchedule(headStart, delay: delay, timing: timing(of: options)).longestRun
     }
 
     private static func timing(of options: [String: String]) -> PowerTiming {

@@ -119,8 +119,8 @@ extension FenceOption {
             name: "head_start", kind: .select(["off"] + HeadStart.allCases.map(\.rawValue)), placeholder: "mode",
             defaultValue: "off",
             summary:
-                "For a pair; set by forewarn setup. never: count delay from contact with the BMC; auto: also skip it"
-                + " if this node should survive"),
+                "For a pair; set by forewarn setup. The nodes then take turns, whose length delay sets. auto: may also"
+                + " take the first turn; never: does not"),
         FenceOption(
             name: "power_timeout", kind: .second, placeholder: "seconds", defaultValue: "20",
             summary: "Time limit for off or on, including confirmation; for Redfish 45 by default, and extended"

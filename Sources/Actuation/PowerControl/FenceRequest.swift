@@ -36,7 +36,8 @@ struct FenceRequest {
     private(set) var timing = PowerTiming()
     /// Pause before off and reboot.
     private(set) var delay: Duration = .zero
-    private(set) var headStart: HeadStart?
+    /// nil without `head_start`.
+    private(set) var schedule: TurnSchedule?
     /// The node's name, if it was given.
     private(set) var plug: String?
     private(set) var isVerbose = false
@@ -92,6 +93,7 @@ struct FenceRequest {
         try values.refuseWhatIsRefused()
         plug = values.text("plug")
         delay = try values.seconds("delay", 0...3600) ?? .zero
+        var headStart: HeadStart?
         if let word = values.text("head_start") {
             headStart = HeadStart(rawValue: word.lowercased())
             guard headStart != nil || word.lowercased() == "off" else {
@@ -101,6 +103,7 @@ struct FenceRequest {
         }
         let kind: TransportKind = try values.transport()
         timing = try values.timing(kind)
+        if let headStart { schedule = TurnSchedule(headStart, delay: delay, timing: timing) }
         login = try values.login(kind)
         // Also monitor: a device that can only look would be found to be well until the day on which it has to fence.
         let needsPower: Set<FenceAction> = [.on, .off, .reboot, .monitor, .validateAll]

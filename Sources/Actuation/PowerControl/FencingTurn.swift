@@ -2,81 +2,142 @@ package import HealthModel
 
 /// The fence agent's option `head_start`.
 package enum HeadStart: String, CaseIterable, Sendable {
-    /// Always waits for `delay`.
+    /// Has the odd turns. Its `delay` is the margin.
     case never
-    /// Skips `delay` if this node should survive.
+    /// The chooser: has the even turns, and the very first if this node should survive. Its `delay` is twice the margin.
     case auto
 }
 
 /// When one node of a pair may power off the other. It has no clock and does no I/O, so the timing model runs it too.
 ///
-/// Both nodes count only the time in which they have contact with the other's BMC, so a network that returns starts both counts
-/// together. One node waits for a margin M. The other waits for 0 or 2M, and either is M away from its peer.
+/// Both nodes count turns from the last change of Corosync's membership. A power-off starts only at the beginning of the
+/// node's own turn, and so has ended before the next begins. These rules delay or fail a request, and never confirm one.
 package struct FencingTurn: Sendable {
-    package static let pollInterval: Duration = .milliseconds(500)
-    /// A silence of this length is not counted.
-    package static let silence: Duration = .seconds(3)
-    /// One of this length restarts the count, because the peer's agent may have been run anew by then. A BMC that only
-    /// stalls now and then is still fenced.
-    private static let longSilence: Duration = .seconds(10)
+    package enum Step: Equatable, Sendable {
+        case powerOff
+        /// Ask the BMC again then.
+        case wait(until: MonotonicInstant)
+        /// Fail, so that Pacemaker tries its next level or repeats the request.
+        case giveUp
+        /// Fail, because the network was at fault and the peer is back.
+        case withdraw
+    }
 
-    /// The wait if the BMC answers from the start.
-    package private(set) var wait: Duration
-    /// After an outage the peer's silence proves nothing: its switch port may only be slower.
-    private let waitAfterSilence: Duration
-    /// Unless a count is running.
-    private var givesUpAt: MonotonicInstant
-    /// No count is continued that could not end by then.
-    private let limit: MonotonicInstant
-    private var counted: Duration = .zero
-    /// nil unless a count is running.
-    private var answeredAt: MonotonicInstant?
-    private var isPaused: Bool = false
+    /// What costs time, and is therefore asked only when the answer matters.
+    package struct Questions {
+        package var isPeerSilent: ([String]) -> Bool
+        /// An operator or a program other than Pacemaker's scheduler wants the power-off.
+        package var isWantedByOthers: () -> Bool
+        package var now: () -> MonotonicInstant
+
+        package init(
+            isPeerSilent: @escaping ([String]) -> Bool, isWantedByOthers: @escaping () -> Bool,
+            now: @escaping () -> MonotonicInstant
+        ) {
+            (self.isPeerSilent, self.isWantedByOthers, self.now) = (isPeerSilent, isWantedByOthers, now)
+        }
+    }
+
+    package static let pollInterval: Duration = .milliseconds(500)
+    /// For so long after the peer's return, a request may date from the split.
+    package static let returnTime: Duration = .seconds(10)
+    /// A member for so long is in no split: it has failed to stop something, or somebody wants it off.
+    private static let settledTime: Duration = .seconds(120)
+    /// No BMC is silent for so long only because its server has crashed.
+    private static let outageSilence: Duration = .seconds(30)
+
+    package private(set) var memory: TurnMemory
+    private let schedule: TurnSchedule
+    private let hint: FencingHint?
+    private let startedAt: MonotonicInstant
+    private var answeredAt: MonotonicInstant
+    private var mayWithdraw: Bool
 
     /// - Parameters:
-    ///   - patience: how long a silent BMC is tried, besides the wait.
-    ///   - isPeerSilent: probes these addresses; it is called only if the result matters.
+    ///   - membership: nil if Corosync does not say. The turns then count from `now`.
+    ///   - earlier: what the agent's last run left.
     package init(
-        _ headStart: HeadStart, delay: Duration, patience: Duration, hint: FencingHint?,
-        isPeerSilent: ([String]) -> Bool, now: () -> MonotonicInstant
+        _ schedule: TurnSchedule, hint: FencingHint?, membership: PeerMembership?, earlier: TurnMemory?,
+        at now: MonotonicInstant
     ) {
-        let mayLead: Bool = headStart == .auto
-        waitAfterSilence =
-            mayLead && hint?.standing == .active ? .zero : delay
-        let skips: Bool =
-            hint?.isPlanned == true || mayLead && hint?.standing == .standby && isPeerSilent(hint?.peerAddresses ?? [])
-        wait = skips ? .zero : waitAfterSilence
-        // The next fencing level starts after this, so it keeps the order of the two nodes.
-        givesUpAt = now().advanced(by: patience + wait)
-        limit = now().advanced(by: patience + Self.longestWait(headStart, delay) * 2)
+        (self.schedule, self.hint, startedAt, answeredAt) = (schedule, hint, now, now)
+        mayWithdraw = hint?.mayWithdraw == true
+        memory = TurnMemory(membership, continuing: earlier, at: now)
     }
 
-    /// Twice this bounds a count that stalls. The timeouts that setup has given Pacemaker are derived from it.
-    static func longestWait(_ headStart: HeadStart, _ delay: Duration) -> Duration {
-        headStart == .never ? delay * 3 : delay
+    /// How long the next question may wait for the BMC. A slow BMC's allowance must not cover a whole turn.
+    package func timeout(at now: MonotonicInstant) -> Duration {
+        min(schedule.answerTime, max(TurnSchedule.answerTime, now.age(at: nextTurn(after: now))))
     }
 
-    /// The BMC has answered.
-    /// - Returns: when the power-off may be sent, if the BMC still answers then.
-    package mutating func answered(at now: MonotonicInstant) -> MonotonicInstant {
-        if let answeredAt, !isPaused { counted += answeredAt.age(at: now) }
-        (answeredAt, isPaused) = (now, false)
-        return now.advanced(by: max(.zero, wait - counted))
-    }
-
-    /// How long the next question may wait for its answer. A running count is not cut short, because Pacemaker's next
-    /// attempt would start another one out of step with the peer's.
-    package func timeout(at now: MonotonicInstant, silence: Duration = silence) -> Duration {
-        answeredAt == nil ? min(silence, now.age(at: givesUpAt)) : silence
-    }
-
-    /// The BMC has not answered within `timeout`.
-    /// - Returns: whether to ask again.
-    package mutating func missed(at now: MonotonicInstant) -> Bool {
-        (isPaused, wait) = (true, waitAfterSilence)
-        if let last = answeredAt, last.age(at: now) >= Self.longSilence {
-            (answeredAt, counted, givesUpAt) = (nil, .zero, max(givesUpAt, now.advanced(by: wait)))
+    /// - Parameter membership: as read after the BMC has answered, or the question has timed out.
+    package mutating func step(
+        askedAt: MonotonicInstant, isAnswered: Bool, membership: PeerMembership?, _ questions: Questions
+    ) -> Step {
+        let now: MonotonicInstant = questions.now()
+        if let membership { memory.note(membership) }
+        memory.note(askedAt: askedAt, isAnswered: isAnswered, at: now)
+        if isAnswered { answeredAt = now }
+        if mayWithdraw, isFromSplit {
+            guard questions.isWantedByOthers() else { return .withdraw }
+            mayWithdraw = false
         }
-        return (answeredAt != nil || now < givesUpAt) && now.advanced(by: wait - counted) <= limit
+        let isSettled: Bool = !memory.countsFromLoss && memory.origin.age(at: now) >= Self.settledTime
+        if isAnswered, isSettled || mayPowerOff(questions) { return .powerOff }
+        if !isAnswered, answeredAt.age(at: now) >= schedule.patience, isSettled || mayPassOver(questions) {
+            return .giveUp
+        }
+        let later: MonotonicInstant = questions.now()
+        guard startedAt.age(at: later) < schedule.longestWait else { return .giveUp }
+        return .wait(until: min(nextTurn(after: later), (isAnswered ? later : askedAt).advanced(by: Self.pollInterval)))
+    }
+
+    /// The peer is back, and the request is older than that or queued behind one that is.
+    private var isFromSplit: Bool {
+        guard memory.peer.isMember else { return false }
+        let returnedAt: MonotonicInstant = memory.peer.changedAt
+        return memory.countsFromLoss && memory.silence > .zero
+            || returnedAt <= startedAt && returnedAt.age(at: startedAt) < Self.returnTime
+    }
+
+    private mutating func mayPowerOff(_ questions: Questions) -> Bool {
+        guard let turn: Int = ownTurn(at: questions.now()) else { return false }
+        if memory.silence > .zero, !memory.isOutage {
+            // A silent peer behind a briefly silent BMC has crashed, and shares its port with that BMC.
+            memory.isOutage =
+                memory.silence >= Self.outageSilence || !questions.isPeerSilent(hint?.peerAddresses ?? [])
+        }
+        if memory.isOutage, memory.contact < schedule.waitAfterOutage(isActive: hint?.standing == .active) {
+            return false
+        }
+        return (turn > 0 || takesHeadStart(questions)) && ownTurn(at: questions.now()) == turn
+    }
+
+    /// The next level can be silent for longer than a turn, so after the first round it starts only in every third.
+    private mutating func mayPassOver(_ questions: Questions) -> Bool {
+        // The margin includes the time that a silent BMC is tried.
+        let grace: Duration = schedule.hasNextLevel ? min(schedule.patience, TurnSchedule.answerTime) : .zero
+        guard let turn: Int = ownTurn(at: questions.now(), grace: grace),
+            !schedule.hasNextLevel || turn < 3 || turn.isMultiple(of: 3), turn > 0 || takesHeadStart(questions)
+        else { return false }
+        memory.spentTurn = turn
+        return true
+    }
+
+    private mutating func takesHeadStart(_ questions: Questions) -> Bool {
+        if let hint, hint.standing == .active || hint.standing == .standby && questions.isPeerSilent(hint.peerAddresses)
+        {
+            return true
+        }
+        memory.spentTurn = 0
+        return false
+    }
+
+    private func ownTurn(at now: MonotonicInstant, grace: Duration = .zero) -> Int? {
+        schedule.ownTurn(after: memory.origin.age(at: now), grace: grace).flatMap { $0 > memory.spentTurn ? $0 : nil }
+    }
+
+    private func nextTurn(after now: MonotonicInstant) -> MonotonicInstant {
+        memory.origin.advanced(by: schedule.nextOwnTurn(after: memory.origin.age(at: now)))
     }
 }

@@ -1,5 +1,3 @@
-internal import Glibc
-internal import HealthModel
 internal import LinuxAccess
 
 /// Asks the local Pacemaker about the server behind a BMC. Pacemaker tells a monitor neither its device nor its node, so both
@@ -7,8 +5,6 @@ internal import LinuxAccess
 ///
 /// The fence agent is installed without the rest of Forewarn, and does not load libxml2, so it cannot use `Cluster`.
 struct PacemakerWitness: ClusterWitness {
-    private static let patience: Duration = .seconds(5)
-
     let bmc: BMCOptions
     /// nil to take it from the fence device.
     let node: String?
@@ -45,22 +41,7 @@ struct PacemakerWitness: ClusterWitness {
         run("cibadmin", ["--query", "--no-children", "--xpath", CIBOutline.query]).map(CIBOutline.init)
     }
 
-    /// - Returns: standard output; nil unless the command succeeds in time.
     private func run(_ tool: String, _ arguments: [String]) -> String? {
-        guard let output: MemoryFile = try? MemoryFile(content: []),
-            let errors: MemoryFile = try? MemoryFile(content: []),
-            let process: Int32 = try? Spawn.start(
-                "/usr/sbin/\(tool)", arguments, environment: environment, output: output.raw, errors: errors.raw)
-        else { return nil }
-        defer { withExtendedLifetime((output, errors)) {} }
-        let deadline: MonotonicInstant = MonotonicClock.now().advanced(by: Self.patience)
-        var status: Int32 = -1
-        while waitpid(process, &status, WNOHANG) == 0 {
-            if MonotonicClock.now() >= deadline || Interruption.isRequested { _ = kill(process, SIGKILL) }
-            usleep(2000)
-        }
-        guard status == 0, let bytes: [UInt8] = try? TextFile.read("/proc/self/fd/\(output.raw)", limit: 16 << 20)
-        else { return nil }
-        return String(decoding: bytes, as: UTF8.self)
+        ClusterTool(environment: environment).run(tool, arguments)
     }
 }

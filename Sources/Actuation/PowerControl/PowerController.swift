@@ -35,6 +35,8 @@ package struct PowerController {
     private let note: (String) -> Void
     /// nil for a caller that does not rely on an "off".
     var crossCheck: BMCCrossCheck?
+    /// Is told of each confirmed power-off, also that of a reboot.
+    var didPowerOff: (MeasuredOff) -> Void = { _ in }
 
     /// - Parameters:
     ///   - device: the BMC's name, for sentences.
@@ -106,7 +108,9 @@ package struct PowerController {
         let result: MeasuredOff = try link(deadline).run(&machine)
         // A change from "on" needs no witness, so the usual fencing never waits for the cluster.
         let state: ChassisPowerState = try crossChecked(machine.hasReadOn ? .on : .off, isToBeBelieved: true)
-        return machine.hasReadOn || state == .off ? result : try off(by: deadline, isToBeCut: true)
+        guard machine.hasReadOn || state == .off else { return try off(by: deadline, isToBeCut: true) }
+        didPowerOff(result)
+        return result
     }
 
     /// Switches the power on and reads it back once.

@@ -56,6 +56,8 @@ package struct PowerError: Error, Hashable, Sendable {
         package static let system = Code(rawValue: "system")
         /// The process was told to end.
         package static let interrupted = Code(rawValue: "interrupted")
+        /// The peer has returned after a network outage, so it is not powered off.
+        package static let withdrawn: Code = Code(rawValue: "withdrawn")
         /// The BMC answered until the deadline, but the power never was as asked.
         package static let notConfirmed = Code(rawValue: "not-confirmed")
     }
@@ -168,6 +170,9 @@ extension PowerError: CustomStringConvertible {
             "\(bmc) could not be contacted\(said); check this computer's memory and network."
         case .interrupted:
             "The agent was interrupted\(said); the power state at the BMC \(device) is not confirmed."
+        case .withdrawn:
+            "\(bmc) was given no command: its node has just returned to the cluster, so the fencing is withdrawn."
+                + " Pacemaker repeats it if it is still needed."
         case .notConfirmed:
             "\(bmc) answered, but did not reach the requested power state\(said);"
                 + " the power state is not confirmed: inspect the machine."

@@ -12,7 +12,7 @@ package struct PowerTiming: Hashable, Sendable {
     /// How often an accepted power-up that shows no effect is given again.
     package var powerUpRetries = 1
     /// Off, reboot and monitor fail if the BMC shows no sign of life for this long, so that the next fencing level starts sooner.
-    var contactTimeout: Duration?
+    package var contactTimeout: Duration?
 
     /// How long the BMC may report an outdated power state; nil if it never does.
     package var cacheTime: Duration?
@@ -29,17 +29,6 @@ package struct PowerTiming: Hashable, Sendable {
     /// failed request restarts the first, and for the requests around both.
     var longestOff: Duration {
         max(powerTimeout, cacheTime.map { $0 * 2 + loginTimeout * 6 } ?? .zero) + powerWait
-    }
-
-    /// With `head_start`: how long a silent BMC is tried, besides the wait.
-    var patience: Duration { contactTimeout ?? powerTimeout }
-
-    /// With `head_start`: the silence that is not counted. A longer `login_timeout` says that an IPMI BMC is slow.
-    var silence: Duration { max(FencingTurn.silence, cacheTime == nil ? loginTimeout - .seconds(2) : .zero) }
-
-    /// With `head_start`: the longest time before the power-off begins. Contact can start just before the agent would give up.
-    func longestTurn(_ headStart: HeadStart, _ delay: Duration) -> Duration {
-        .seconds(1) + patience + FencingTurn.longestWait(headStart, delay) * 2 + silence
     }
 
     /// The longest that a status reading can take.

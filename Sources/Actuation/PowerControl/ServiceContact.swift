@@ -13,8 +13,9 @@ package enum ServiceContact {
     ]
     private static let interval: Duration = .milliseconds(500)
 
+    /// - Parameter givesUp: is asked before each repetition.
     /// - Returns: nil if the name cannot be looked up, or the wait was interrupted.
-    package func answers(host: String, port: UInt16, within limit: Duration) -> Bool? {
+    package func answers(host: String, port: UInt16, within limit: Duration, givesUp: () -> Bool = { false }) -> Bool? {
         var hints: addrinfo = addrinfo()
         hints.ai_socktype = Int32((self == .tcp ? SOCK_STREAM : SOCK_DGRAM).rawValue)
         var list: UnsafeMutablePointer<addrinfo>?
@@ -26,10 +27,13 @@ package enum ServiceContact {
         var attempts: [pollfd] = []
         defer { for attempt in attempts { close(attempt.fd) } }
         var next: MonotonicInstant = MonotonicClock.now()
+        var isFirst: Bool = true
         let end: MonotonicInstant = next.advanced(by: limit)
         while MonotonicClock.now() < end {
             guard !Interruption.isRequested else { return nil }
             if MonotonicClock.now() >= next {
+                guard isFirst || !givesUp() else { return false }
+                isFirst = false
                 attempts += sequence(first: list) { $0.pointee.ai_next }.compactMap { attempt($0.pointee) }
                 next = MonotonicClock.now().advanced(by: Self.interval)
             }

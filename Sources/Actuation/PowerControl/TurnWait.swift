@@ -6,8 +6,7 @@ internal import Synchronization
 struct TurnWait {
     private static let hintPath: String = "/run/forewarn/" + FencingHint.fileName
 
-    let headStart: HeadStart
-    let delay: Duration
+    let schedule: TurnSchedule
     let timing: PowerTiming
     let target: BMCTarget
     let device: String
@@ -17,58 +16,79 @@ struct TurnWait {
     private let clock: SystemPowerClock = SystemPowerClock()
 
     /// Returns when the power-off may be sent.
-    /// - Throws: if the BMC stays silent, or the agent is interrupted.
+    /// - Throws: if the BMC stays silent, the request is withdrawn, or the agent is interrupted.
     func run() throws(PowerError) {
         let hint: FencingHint? = (try? PrivateFile.read(Self.hintPath, limit: 4096)).flatMap {
             FencingHint(line: String(decoding: $0, as: UTF8.self), at: clock.now())
         }
+        let first: PeerMembership? = PeerMembership.read()
+        let started: MonotonicInstant = clock.now()
         var turn: FencingTurn = FencingTurn(
-            headStart, delay: delay, patience: timing.patience, hint: hint,
-            isPeerSilent: { NeighbourProbe.isSilent($0, note: report.step) }, now: clock.now)
-        let standing: String =
-            hint.map {
-                $0.isPlanned
-                    ? "planned power-off"
-                    : $0.standing == .behind
-                        ? "this node is not ready to take over" : "this node is \($0.standing.rawValue)"
-            }
-            ?? "no hint from forewarnd"
-        let words: String =
-            "Waiting \(turn.wait.wholeMilliseconds) ms from contact with the BMC \(device) (\(standing))"
-        report.step(words)
-        report.log(words)
+            schedule, hint: hint, membership: first, earlier: TurnFiles.memory(), at: started)
+        tell("Waiting for this node's turn at the BMC \(device) (\(Self.standing(hint)))")
+        let questions: FencingTurn.Questions = FencingTurn.Questions(
+            isPeerSilent: { NeighbourProbe.isSilent($0, note: report.step) },
+            isWantedByOthers: { ClusterTool().hasForeignRequest }, now: clock.now)
         let watch: PowerWatch = PowerWatch(target: target, timing: timing)
         defer { watch.stop() }
-        let started: MonotonicInstant = clock.now()
-        let silence: Duration = timing.silence
         while true {
             let askedAt: MonotonicInstant = clock.now()
-            let timeout: Duration = turn.timeout(at: askedAt, silence: silence)
-            if target.contact.answers(host: target.host, port: target.port, within: timeout) == true {
-                let due: MonotonicInstant = turn.answered(at: clock.now())
-                guard clock.now() < due else { return }
-                if !isDisproved { watch.start() }
-                let next: MonotonicInstant = min(due, clock.now().advanced(by: FencingTurn.pollInterval))
-                while clock.now() < next, !clock.isInterrupted {
+            let isAnswered: Bool =
+                target.contact.answers(host: target.host, port: target.port, within: turn.timeout(at: askedAt)) == true
+            try clock.endIfInterrupted(device)
+            let step: FencingTurn.Step = turn.step(
+                askedAt: askedAt, isAnswered: isAnswered, membership: PeerMembership.read(), questions)
+            if first != nil {
+                TurnFiles.store(step == .withdraw ? turn.memory.withdrawn(at: clock.now()) : turn.memory)
+            }
+            let waited: Int64 = started.age(at: clock.now()).wholeMilliseconds
+            switch step {
+            case .powerOff:
+                return tell("The turn has come after \(waited) ms")
+            case .giveUp:
+                throw target.silence(device, "no lasting contact within \(waited) ms")
+            case .withdraw:
+                TurnFiles.recordOutage(lasting: turn.memory.cutAt.age(at: clock.now()))
+                throw PowerError(.withdrawn, device: device)
+            case .wait(let next):
+                if !isAnswered { report.step("the BMC is silent") } else if !isDisproved { watch.start() }
+                repeat {
                     guard !watch.isOff else { return report.step("the power is off already, so the wait ends") }
                     clock.sleep(until: min(next, clock.now().advanced(by: .milliseconds(50))))
-                }
-            } else {
-                // A name that cannot be looked up fails at once.
-                clock.sleep(until: askedAt.advanced(by: min(timeout, FencingTurn.pollInterval)))
-                try clock.endIfInterrupted(device)
-                report.step("the BMC is silent, so the count pauses")
-                guard turn.missed(at: clock.now()) else {
-                    throw target.silence(
-                        device, "no lasting contact within \(started.age(at: clock.now()).wholeMilliseconds) ms")
-                }
+                } while clock.now() < next && !clock.isInterrupted
             }
-            try clock.endIfInterrupted(device)
         }
+    }
+
+    /// For a monitor. Fencing requests queue behind it, so it gives way once the membership changes.
+    /// - Returns: whether the BMC answers; false if the monitor has given way.
+    func awaitContact() throws(PowerError) -> Bool {
+        let limit: Duration = timing.contactTimeout ?? timing.loginTimeout
+        var hasChanged: Bool = false
+        let isAnswered: Bool? = target.contact.answers(host: target.host, port: target.port, within: limit) {
+            hasChanged =
+                PeerMembership.read().map { $0.changedAt.age(at: clock.now()) < FencingTurn.returnTime } == true
+            return hasChanged
+        }
+        guard isAnswered == false else { return true }
+        guard hasChanged else { throw target.silence(device, "silent for \(limit.wholeMilliseconds) ms") }
+        tell("The BMC \(device) is silent, and was not tested further: the cluster's membership has just changed")
+        return false
+    }
+
+    private static func standing(_ hint: FencingHint?) -> String {
+        guard let hint else { return "no hint from forewarnd" }
+        return hint.standing == .behind
+            ? "this node is not ready to take over" : "this node is \(hint.standing.rawValue)"
+    }
+
+    private func tell(_ words: String) {
+        report.step(words)
+        report.log(words)
     }
 }
 
-/// Reads the power on a thread of its own, because a slow login must not delay the count. It switches nothing, and its "off"
+/// Reads the power on a thread of its own, because a slow login must not delay the turn. It switches nothing, and its "off"
 /// only ends the wait: `PowerController.off` still has to confirm it.
 private final class PowerWatch: Sendable {
     private enum State {

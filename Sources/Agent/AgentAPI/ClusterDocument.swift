@@ -25,6 +25,8 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
     package var preferences: [PreferenceView]?
     /// What Pacemaker is doing; nil for nothing.
     package var actions: [ResourceAction]?
+    /// Those of the last hour that both nodes of a pair survived; nil for none.
+    package var networkOutages: [NetworkOutage]?
 
     package static var unread: ClusterDocument {
         var document: ClusterDocument = ClusterDocument(unreachable: "The cluster has not been read yet")
@@ -62,7 +64,7 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
             return document
         }
         resources = view.resources.map(ResourceDocument.init)
-        faults = view.faults
+        (faults, networkOutages) = (view.faults, view.networkOutages)
         (placement, preferences) = (view.usesNodeHealth == true ? "node-health" : "preferences", view.preferences)
         let running: [ResourceAction] = view.runningActions(at: now)
         actions = running.isEmpty ? nil : running

@@ -311,19 +311,11 @@ package actor AgentRuntime {
                 guard let verb = ActuatorVerb(action) else {
                     throw RequestFailure(code: "bad-request", message: "\(action.kind.word) is not an actuator request")
                 }
-                let isPowerOff: Bool = if case .fencePeer = action.kind { true } else { false }
-                if isPowerOff { announcePowerOff(true) }
-                defer { if isPowerOff { announcePowerOff(false) } }
                 return .outcome(try await (action.kind.takesLong ? actuators.fencer : actuators.hand).perform(verb))
             }
         } catch {
             return .failed(error)
         }
-    }
-
-    private func announcePowerOff(_ isPlanned: Bool) {
-        hints?.isPlanned = isPlanned
-        hints?.update(agent.machine, at: time.now())
     }
 
     private func wait(until isOver: @escaping () -> Bool) async {

@@ -2,15 +2,13 @@ internal import AgentCore
 internal import HealthModel
 internal import LinuxAccess
 
-/// Keeps the fence agent's hint current. Every failure leaves a hint that expires, and the agent then takes its full delay.
+/// Keeps the fence agent's hint current. Every failure leaves a hint that expires, and the agent then takes no head start.
 package struct FencingHintFile: Sendable {
     private static let renewal: Duration = .seconds(10)
 
     private let path: String
     private var advisor: FencingAdvisor = FencingAdvisor()
     private var written: (hint: FencingHint, at: MonotonicInstant)?
-    /// Set while the daemon has its peer powered off.
-    var isPlanned: Bool = false
 
     package init(besideSocket socket: String) {
         path =
@@ -18,13 +16,10 @@ package struct FencingHintFile: Sendable {
     }
 
     mutating func update(_ machine: AgentStateMachine, at now: MonotonicInstant) {
-        var hint: FencingHint? = machine.cluster.view.flatMap {
+        let hint: FencingHint? = machine.cluster.view.flatMap {
             advisor.hint(
                 view: $0, statements: machine.cluster.statements.all, replicas: machine.assessment.replicas, at: now)
         }
-        // The end of a planned power-off is written even while the cluster cannot be read.
-        if hint == nil, written?.hint.isPlanned == true { hint = written?.hint }
-        hint?.isPlanned = isPlanned
         guard let hint, written.map({ $0.hint != hint || $0.at.age(at: now) >= Self.renewal }) ?? true else { return }
         let expiry: MonotonicInstant = now.advanced(by: machine.settings.heartbeatInterval + .seconds(30))
         guard (try? PrivateFile.replace(path, with: Array(hint.line(until: expiry).utf8))) != nil else { return }

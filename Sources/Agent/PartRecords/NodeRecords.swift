@@ -100,6 +100,14 @@ package struct NodeRecords: Codable, Sendable {
 
     /// Pacemaker forgets its fencings when the cluster restarts.
     package mutating func read(_ view: ClusterView) {
+        for outage in view.networkOutages ?? []
+        where !(fencings ?? []).contains(where: { $0.isWithdrawn && outage.covers($0.time) }) {
+            var record: EventsDocument.Fencing = EventsDocument.Fencing(
+                node: view.peers.first?.name ?? "", action: EventsDocument.Fencing.withdrawn, time: outage.endedAt)
+            record.cause = outage.sentence
+            fencings = (fencings ?? []).suffix(99) + [record]
+            revision += 1
+        }
         for node in view.nodes {
             guard let record: FencingRecord = node.lastFencing, record.succeeded,
                 !(fencings ?? []).contains(where: { $0.node == node.name && $0.time == record.completed })

@@ -44,6 +44,7 @@ package struct FencingAdvisor: Sendable {
         }
         hint = FencingHint(
             isActive ? .active : wasCurrent && Self.couldServe(view) ? .standby : .behind, peerAddresses: addresses)
+        hint?.mayWithdraw = view.mayWithdrawFencing == true
         return hint
     }
 

@@ -51,6 +51,7 @@ extension Alarm.Code {
     package static let probeReportInvalid: Alarm.Code = Alarm.Code(rawValue: "probe-report-invalid")
     package static let problemsUnreadable: Alarm.Code = Alarm.Code(rawValue: "problems-unreadable")
     package static let problemsUnwritable: Alarm.Code = Alarm.Code(rawValue: "problems-unwritable")
+    package static let peerVanishing: Alarm.Code = Alarm.Code(rawValue: "peer-vanishing")
     package static let quorumDeviceDown: Alarm.Code = Alarm.Code(rawValue: "quorum-device-down")
     package static let recoveryBlocked: Alarm.Code = Alarm.Code(rawValue: "recovery-blocked")
     package static let restartedWithFault: Alarm.Code = Alarm.Code(rawValue: "restarted-with-fault")

@@ -109,6 +109,8 @@ package struct AlarmFacts: Sendable {
         .peerShed: AlarmFacts("a peer was powered off for heat or a mains failure", "Restore cooling or power."),
         .peerSilent: AlarmFacts(
             "a peer's agent is silent", "Run systemctl status forewarnd forewarn-actuator on the peer."),
+        .peerVanishing: AlarmFacts(
+            "the nodes keep losing each other", "Check the switch, its ports and the cables.", [.shared]),
         .powerOffBlocked: AlarmFacts(
             "the node is not powered off yet", "Remove the obstacle. The node is then powered off.",
             [.needsHealth, .consequence]),

@@ -41,6 +41,10 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var preferences: [PreferenceView]?
     /// nil for none.
     package var actions: [ResourceAction]?
+    /// The fence agents of this pair may fail a request once the peer is back, because nothing else acts on that. nil is no.
+    package var mayWithdrawFencing: Bool?
+    /// Those of the last hour, oldest first. For reports only; nil for none.
+    package var networkOutages: [NetworkOutage]?
 
     package init(
         observedAt: MonotonicInstant, localNode: String, dc: String?, quorate: Bool, maintenanceMode: Bool,

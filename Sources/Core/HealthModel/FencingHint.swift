@@ -1,5 +1,5 @@
-/// What the daemon of a pair tells the fence agent on its own node, in a file. It selects among waits that are all safe, so
-/// a wrong or missing hint can pick the wrong survivor of a split, but cannot power off both nodes.
+/// What the daemon of a pair tells the fence agent on its own node, in a file. It selects among turns that are all safe, so
+/// a wrong or missing hint can cost a node or pick the wrong survivor of a split, but cannot power off both nodes.
 package struct FencingHint: Equatable, Sendable {
     package enum Standing: String, Sendable {
         /// This node runs more services than its peer.
@@ -14,16 +14,16 @@ package struct FencingHint: Equatable, Sendable {
     package var standing: Standing
     /// Empty if nothing is known.
     package var peerAddresses: [String]
-    /// The daemon is powering off a peer that asked for it.
-    package var isPlanned: Bool = false
+    /// `ClusterView.mayWithdrawFencing`.
+    package var mayWithdraw: Bool = false
 
     package init(_ standing: Standing, peerAddresses: [String]) {
         (self.standing, self.peerAddresses) = (standing, peerAddresses)
     }
 
-    /// One line: the expiry, the standing, "planned" or "-", and then the addresses.
+    /// One line: the expiry, the standing, "withdraw" or "-", and then the addresses.
     package func line(until expiry: MonotonicInstant) -> String {
-        ([String(expiry.nanoseconds), standing.rawValue, isPlanned ? "planned" : "-"] + peerAddresses)
+        ([String(expiry.nanoseconds), standing.rawValue, mayWithdraw ? "withdraw" : "-"] + peerAddresses)
             .joined(separator: " ") + "\n"
     }
 
@@ -34,6 +34,6 @@ package struct FencingHint: Equatable, Sendable {
             let standing = Standing(rawValue: words[1])
         else { return nil }
         self.init(standing, peerAddresses: Array(words.dropFirst(3)))
-        isPlanned = words[2] == "planned"
+        mayWithdraw = words[2] == "withdraw"
     }
 }

@@ -1,6 +1,7 @@
 /// The cluster options that Pacemaker 3.0.2 renamed from `stonith-*` to `fencing-*`.
 package enum FencingOption: String, CaseIterable, Sendable {
     case action, enabled, timeout
+    case maxAttempts = "max-attempts"
     case watchdogTimeout = "watchdog-timeout"
 
     private var newName: String { "fencing-\(rawValue)" }

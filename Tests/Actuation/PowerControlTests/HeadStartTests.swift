@@ -13,7 +13,7 @@ import Testing
         return (try await AgentProcess(AgentProcess.agent, input: input).wait(), start.age(at: MonotonicClock.now()))
     }
 
-    @Test(arguments: ["never", "auto"]) func withoutADaemonItTakesTheWholeDelay(mode: String) async throws {
+    @Test(arguments: ["never", "auto"]) func withoutADaemonItTakesNoHeadStart(mode: String) async throws {
         try await WireBMC.with { bmc in
             let (result, time) = try await off(bmc.address, "head_start=\(mode)\ndelay=2")
             #expect(result.code == 0 && result.output == "Success: Powered OFF\n" && !bmc.isOn)
@@ -30,27 +30,39 @@ import Testing
         }
     }
 
-    @Test func aSilentBMCFailsOnlyAfterTheDelay() async throws {
+    @Test func aSilentBMCFailsOnlyInTheNodesTurn() async throws {
         let address = try await WireBMC.with { $0.address }
-        let (result, time) = try await off(address, "head_start=never\ndelay=2\ncontact_timeout=1")
-        #expect(result.code == 1 && result.errors.contains("no lasting contact") && time >= .seconds(3))
+        let (result, time) = try await off(address, "head_start=never\ndelay=4\ncontact_timeout=1")
+        #expect(result.code == 1 && result.errors.contains("no lasting contact") && time >= .seconds(5))
     }
 
-    @Test(arguments: [(HeadStart.never, 10), (.auto, 20)]) func aBMCThatStallsIsStillFenced(mode: HeadStart, delay: Int)
-    {
-        var now = MonotonicInstant(nanoseconds: 0)
-        var turn = FencingTurn(
-            mode, delay: .seconds(delay), patience: .seconds(20), hint: nil, isPeerSilent: { _ in false }, now: { now })
-        // Six seconds of answers, then four of silence.
-        for _ in 0..<4 {
-            for _ in 0..<12 {
-                if turn.answered(at: now) <= now { return }
-                now = now.advanced(by: FencingTurn.pollInterval)
-            }
-            #expect(turn.missed(at: now.advanced(by: .seconds(3))) == true)
-            now = now.advanced(by: .seconds(4))
+    @Test func membershipIsReadFromCmapAndDatedByTheRing() throws {
+        let cmap = """
+            nodelist.node.0.nodeid (u32) = 7
+            nodelist.node.1.nodeid (u32) = 9
+            runtime.config.totem.consensus (u32) = 3600
+            runtime.config.totem.token (u32) = 3000
+            runtime.members.7.join_count (u32) = 3
+            runtime.members.7.status (str) = left
+            runtime.members.9.status (str) = joined
+            runtime.votequorum.this_node_id (u32) = 9
+            system.state_dir (str) = /srv/coro sync
+
+            """
+        let now = MonotonicInstant(nanoseconds: 100_000_000_000)
+        func read(_ text: String, age: Duration?) -> PeerMembership? {
+            PeerMembership(cmap: text, at: now) { $0 == "/srv/coro sync/ringid_9" ? age : nil }
         }
-        Issue.record("its turn never came")
+        let lost = PeerMembership(
+            isMember: false, joins: 3, changedAt: now.advanced(by: .seconds(-2)), detectionTime: .milliseconds(6600))
+        #expect(read(cmap, age: .seconds(2)) == lost)
+        #expect([nil, .seconds(-30)].allSatisfy { read(cmap, age: $0)?.changedAt == now })
+        #expect(read(cmap + "nodelist.node.2.nodeid (u32) = 11", age: .zero) == nil && read("", age: .zero) == nil)
+
+        var memory = TurnMemory(lost, continuing: nil, at: now)
+        memory.note(askedAt: now, isAnswered: false, at: now.advanced(by: .seconds(3)))
+        #expect(TurnMemory(line: memory.line) == memory && memory.silence == .milliseconds(11_600))
+        #expect(TurnMemory(line: String(memory.line.dropFirst(2))) == nil)
     }
 
     @Test func anUnknownModeIsRefused() async throws {
@@ -58,17 +70,11 @@ import Testing
         #expect(result.code == 1 && result.errors.contains("head_start must be off, never or auto"))
     }
 
-    @Test(arguments: HeadStart.allCases) func aPlannedPowerOffDoesNotWait(mode: HeadStart) {
+    @Test func aHintExpires() {
         var hint = FencingHint(.behind, peerAddresses: [])
-        hint.isPlanned = true
+        hint.mayWithdraw = true
         let line = hint.line(until: MonotonicInstant(nanoseconds: 2))
-        #expect(FencingHint(line: line, at: MonotonicInstant(nanoseconds: 2)) == nil)
-        var turn = FencingTurn(
-            mode, delay: .seconds(10), patience: .seconds(20), hint: FencingHint(line: line, at: .init(nanoseconds: 1)),
-            isPeerSilent: { _ in false }, now: MonotonicClock.now)
-        #expect(turn.wait == .zero)
-        // After an outage the peer may be fencing this node.
-        #expect(turn.missed(at: MonotonicClock.now()) == true && turn.wait >= .seconds(10))
+        #expect([1, 2].map { FencingHint(line: line, at: MonotonicInstant(nanoseconds: $0)) } == [hint, nil])
     }
 
     @Test(arguments: [("10.99.0.", "24"), ("fd00:99::", "64")]) func theProbeAsksTheNetwork(

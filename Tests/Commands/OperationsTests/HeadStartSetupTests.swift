@@ -30,7 +30,7 @@ import Testing
         #expect(try await pair.doctor().results.problems.contains("warn switch-restart "))
 
         try await pair.setUp(on: "a")
-        #expect(try waits(pair) == ["auto 20", "never 10", "priority 0"])
+        #expect(try waits(pair) == ["auto 28", "never 14", "priority 0"])
         #expect(try await pair.doctor().results.problems == ["warn second-level node-a", "warn second-level node-b"])
         // A move does not change it again.
         try await pair.shell(
@@ -41,6 +41,13 @@ import Testing
             "for n in a b; do crm_resource -r fence-node-$n --meta -p forewarn-power-off-ms -v 130; done")
         try await pair.setUp(on: "a")
         #expect(try waits(pair) == ["auto 10", "never 5", "priority 0"])
+
+        #expect(try MarginUpkeep.draft(for: pair.read(), after: .seconds(1), of: "node-b") == nil)
+        let widened = try #require(try MarginUpkeep.draft(for: pair.read(), after: .seconds(24), of: "node-b"))
+        try await ClusterAccess(runner: pair).change(from: pair.read(), to: widened.tree)
+        try await pair.shell("settle")
+        #expect(try waits(pair) == ["auto 56", "never 28", "priority 0"])
+        #expect(try await pair.setUp(on: "a").draft.steps == [])
 
         var draft = CIBDraft(try pair.read())
         #expect(try draft.undo() == [])
@@ -55,15 +62,29 @@ import Testing
         #expect(try waits(pair) == ["off 0", "off 0", "priority 0"])
     }
 
-    @Test func theMeasurementIsOfferedOnlyWithoutServices() async throws {
+    @Test func aPeerWithServicesIsDrainedForItsMeasurement() async throws {
         let pair = try await SavedPair(SavedPair.service)
         for node in ["a", "b"] { try await pair.setUp(on: node) }
-        #expect(MeasurementOffer(try pair.read(), local: "node-a") == nil)
+        #expect(MeasurementOffer(try pair.read(), local: "node-a")?.hasServices == true)
         try await pair.shell(
             "cibadmin -D --force --xpath \"//rsc_location[@rsc='svc']\" || :; cibadmin -D --xpath \"//resources/*[@id='svc']\""
         )
-        #expect(MeasurementOffer(try pair.read(), local: "node-a") != nil)
+        #expect(MeasurementOffer(try pair.read(), local: "node-a")?.hasServices == false)
         try await pair.shell("cibadmin -C -o resources -X '<bundle id=\"web\"><podman image=\"web\"/></bundle>'")
-        #expect(MeasurementOffer(try pair.read(), local: "node-a") == nil)
+        #expect(MeasurementOffer(try pair.read(), local: "node-a")?.hasServices == true)
+    }
+
+    @Test(arguments: [
+        "cibadmin -C -o resources -X '<primitive id=\"dlm\" class=\"ocf\" provider=\"pacemaker\" type=\"controld\"/>'",
+        "cibadmin -C -o resources -X '<primitive id=\"r0\" class=\"ocf\" provider=\"linbit\" type=\"drbd\"/>'",
+        "cibadmin -C -o resources -X '<primitive id=\"strip\" class=\"stonith\" type=\"fence_apc_snmp\"/>'",
+        "crm_attribute --name have-watchdog --update true", "crm_resource -r fence-node-a -p head_start -v off",
+    ])
+    func noRequestIsWithdrawnIfSomethingElseWouldAct(change: String) async throws {
+        let pair = try await SavedPair(SavedPair.service)
+        for node in ["a", "b"] { try await pair.setUp(on: node) }
+        #expect(try FencingConfiguration(pair.read()).mayWithdraw)
+        try await pair.shell(change)
+        #expect(try !FencingConfiguration(pair.read()).mayWithdraw)
     }
 }

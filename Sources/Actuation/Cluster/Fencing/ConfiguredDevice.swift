@@ -214,7 +214,7 @@ package struct ConfiguredDevice: Sendable {
 
     package var agentDelay: Duration { seconds("delay") ?? .zero }
 
-    /// "never" or "auto" where our agent counts `delay` from contact with the BMC.
+    /// "never" or "auto" where our agent takes turns with its peer.
     package var headStart: String? {
         text("head_start").map { $0.lowercased() }.flatMap {
             type == "fence_forewarn" && ["never", "auto"].contains($0) ? $0 : nil

@@ -2,10 +2,10 @@ internal import HealthModel
 
 /// The race of a pair whose fence agents do the waiting, with their option `head_start`.
 ///
-/// One node always waits for the margin. The other, the *chooser*, waits for twice the margin or not at all.
+/// They take turns of the margin plus 1 s, and the *chooser* may take the very first (`FencingTurn`).
 package struct HeadStartRace {
-    /// For the chooser's look at the network.
-    private static let decisionTime: Duration = .seconds(1)
+    /// Where nothing was measured: a slow login, and a BMC that then holds the power button.
+    package static let assumedPowerOffTime: Duration = .seconds(10)
 
     private let fencing: FencingConfiguration
     private let race: SplitRace
@@ -21,9 +21,15 @@ package struct HeadStartRace {
         devices = Dictionary(zip(fencing.nodes, first.joined()), uniquingKeysWith: { $1 })
     }
 
-    /// The smallest safe margin, in whole seconds.
+    /// The smallest safe margin, in whole seconds. A power-off may start 5 s into a turn.
     package static func margin(powerOffTime: Duration) -> Duration {
-        .seconds(((powerOffTime + FencingDelays.skew + decisionTime).wholeMilliseconds + 999) / 1000)
+        .seconds(((powerOffTime + .seconds(4)).wholeMilliseconds + 999) / 1000)
+    }
+
+    /// For the slower BMC, or the level behind it.
+    package var neededMargin: Duration {
+        let times: [Duration] = race.nodes.map { race.slowestPowerOff(of: $0, assuming: Self.assumedPowerOffTime) }
+        return Self.margin(powerOffTime: times.max() ?? .zero)
     }
 
     /// nil unless one device has `head_start=auto` and the other `never`.

@@ -53,8 +53,10 @@ package struct SplitRace {
     }
 
     /// What a margin has to cover.
-    package func slowestPowerOff(of node: String) -> Duration {
-        max(powerOffTime(of: node) ?? FencingDelays.assumedPowerOffTime, fallbackTime(of: node) ?? .zero)
+    package func slowestPowerOff(of node: String, assuming assumed: Duration = FencingDelays.assumedPowerOffTime)
+        -> Duration
+    {
+        max(powerOffTime(of: node) ?? assumed, fallbackTime(of: node) ?? .zero)
     }
 
     /// The devices that Pacemaker tries first: all of the lowest level in turn, or without levels any one.

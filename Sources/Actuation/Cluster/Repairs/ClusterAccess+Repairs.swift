@@ -9,6 +9,11 @@ extension ClusterAccess {
         return FenceHistory(history).isOnlyByScheduler(node, since: time)
     }
 
+    /// On every node. Pending requests stay.
+    func clearFencingHistory() async throws(ClusterError) {
+        try await runner.succeed(PacemakerCommand(.stonithAdmin, ["--history", "*", "--cleanup", "--broadcast"]))
+    }
+
     /// - Returns: whether the node is in standby with this mark.
     package func enterStandby(_ node: String, mark: StandbyMark) async throws(ClusterError) -> Bool {
         try await StandbyKeeper(runner: runner, clock: .system).enter(node, mark: mark).succeeded

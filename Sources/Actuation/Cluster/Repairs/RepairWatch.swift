@@ -2,7 +2,7 @@ internal import HealthModel
 internal import Logging
 
 /// The actuator's part in the way back after an incident. It starts root's services, which rejoin this node's databases and
-/// read a fenced node's event log, and it notes where resources have come from.
+/// read a fenced node's event log, and it notes where resources have come from and when the network has failed.
 package actor RepairWatch {
     /// systemd starts a service within this time.
     private static let startLimit: Duration = .seconds(30)
@@ -16,6 +16,7 @@ package actor RepairWatch {
     private let rejoin: ServiceSignal
     private let examination: ServiceSignal
     private var trigger: RejoinTrigger = RejoinTrigger()
+    private let outages: OutageWatch
     private var origins: ResourceOrigins = ResourceOrigins()
     private var publishedOrigins: String?
     private var requestedAt: MonotonicInstant?
@@ -28,6 +29,7 @@ package actor RepairWatch {
 
     init(runner: any CommandRunner, clock: ActuatorClock, socket: String, logger: Logger) {
         (cluster, self.clock) = (ClusterAccess(runner: runner), clock)
+        outages = OutageWatch(cluster: cluster, clock: clock)
         rejoin = ServiceSignal("rejoin", besideSocket: socket, logger: logger)
         examination = ServiceSignal("check-fenced", besideSocket: socket, logger: logger)
     }
@@ -38,7 +40,7 @@ package actor RepairWatch {
             (hasNeeds && isAgentWilling, " willing"), (rejoin.isActive, " rejoining"), (isOverdue, " overdue"),
             (examination.isActive, " examining"),
         ]
-        return states.filter(\.isSet).map(\.word).joined()
+        return states.filter(\.isSet).map(\.word).joined() + outages.revisionSuffix
     }
 
     private var isOverdue: Bool {
@@ -54,7 +56,7 @@ package actor RepairWatch {
     /// A write that fails is repeated at the next observation.
     /// - Returns: the view with what was just published.
     func observe(_ observed: ClusterView, _ cib: CIBReading) async -> ClusterView {
-        var view: ClusterView = observed
+        var view: ClusterView = outages.describing(observed, cib)
         guard !isBusy, view.quorate, let own = view.nodes.firstIndex(where: { $0.name == view.localNode }),
             view.nodes[own].online, !view.nodes[own].pending
         else { return view }
@@ -68,6 +70,7 @@ package actor RepairWatch {
         }
         // An attribute that changes during a transition aborts it.
         guard view.transition == .idle else { return view }
+        try? await outages.publish(view, cib)
         view.nodes[own].rejoin = await followRejoin(of: view.nodes[own], view, cib)
         if origins.attributeValue != publishedOrigins ?? "", (try? await origins.publish(in: cluster)) != nil {
             publishedOrigins = origins.attributeValue

@@ -19,13 +19,17 @@ package struct EventsDocument: Codable, Equatable, Sendable {
     }
 
     package struct Fencing: Codable, Equatable, Sendable {
+        package static let withdrawn: String = "withdrawn"
+
         package var node: String
-        /// "off" or "reboot".
+        /// "off", "reboot" or "withdrawn".
         package var action: String
         /// Seconds since 1970.
         package var time: Int64
         /// What the node's BMC had logged; nil without a report.
         package var cause: String?
+
+        package var isWithdrawn: Bool { action == Self.withdrawn }
 
         package init(node: String, action: String, time: Int64) {
             (self.node, self.action, self.time) = (node, action, time)
@@ -75,7 +79,7 @@ package struct EventsDocument: Codable, Equatable, Sendable {
             ? [sel == nil ? "Not read." : "No entries."]
             : TextTable(header: ["ID", "BMC TIME", "SENSOR", "EVENT"], rows: rows).lines()
         let fenced: [String] = (fencings ?? []).flatMap {
-            ["\(CivilDate.text($0.time))  \($0.node) was fenced (\($0.action))"]
+            ["\(CivilDate.text($0.time))  \($0.node) was \($0.isWithdrawn ? "not fenced" : "fenced (\($0.action))")"]
                 + ($0.cause.map { ["    \($0)"] } ?? [])
         }
         let cluster: [String] = fenced.isEmpty ? [] : ["", "Fencings (UTC)"] + fenced

@@ -32,6 +32,9 @@ package struct CrashExamination {
                         report.state = .restarting
                     }
                 }
+                if let widened: String = await MarginUpkeep(node: node, cluster: cluster).widen() {
+                    report.text += " " + widened
+                }
                 try await publish(report, of: node, on: local)
             }
             for (restart, var report) in restarts {

@@ -9,6 +9,7 @@ struct HeadStartCheck {
     /// The margin that the configuration has now. Only a measurement may shorten it: the operator may know a slow device.
     let configuredMargin: Duration
     let hasOutlets: Bool
+    let mayWithdraw: Bool
 
     /// For a pair that could use `head_start` and does not.
     static let switchRestart: Diagnosis = Diagnosis(
@@ -19,7 +20,7 @@ struct HeadStartCheck {
 
     func diagnosis() -> Diagnosis {
         let unmeasured: [String] = race.nodes.sorted().filter { race.powerOffTime(of: $0) == nil }
-        let needed: Duration = HeadStartRace.margin(powerOffTime: race.nodes.map(race.slowestPowerOff).max() ?? .zero)
+        let needed: Duration = headStart.neededMargin
         let kept: Duration = .seconds((configuredMargin.wholeMilliseconds + 999) / 1000)
         let settings: [ClusterSetting] = headStart.settings(
             chooser: chooser, margin: unmeasured.isEmpty ? needed : max(needed, kept))
@@ -27,7 +28,7 @@ struct HeadStartCheck {
             unmeasured.isEmpty
             ? ""
             : " The power-off time of \(unmeasured.joined(separator: " and ")) is not measured, so "
-                + "\(ClusterTime.text(FencingDelays.assumedPowerOffTime)) is assumed (see forewarn test-fence --help)."
+                + "\(ClusterTime.text(HeadStartRace.assumedPowerOffTime)) is assumed; forewarn setup offers to measure it."
         guard headStart.chooser != nil, race.closestWaits >= needed, !race.hasPacemakerDelays else {
             return Diagnosis(
                 race.isCertainlyUnsafe ? .fail : .warn, .fencingDelays, "",
@@ -37,13 +38,16 @@ struct HeadStartCheck {
                         : "their fencing delays are too close together.") + assumption,
                 affects: .crashRecovery, set: settings)
         }
-        let outlets: String =
-            hasOutlets
-            ? " So they could if the outlets are behind a restarting switch that carries all of Corosync's links." : ""
+        let restart: String =
+            mayWithdraw
+            ? "Both nodes survive a switch restart of 35 s or more, and one survives a shorter one or a split."
+            : "One node survives a split or a switch restart"
+                + (hasOutlets ? ", unless the outlets are behind that switch and it is back within a minute." : ".")
         return Diagnosis(
             .ok, .fencingDelays, "",
-            "One node survives a split or a switch restart of an idle cluster. During a move both could be powered off; only a "
-                + "quorum device prevents that." + outlets
+            restart
+                + " A Corosync link over a direct cable keeps both running; only a quorum device rules out that both "
+                + "are powered off."
                 + (settings.isEmpty ? "" : " Shorter delays would be safe too.")
                 + assumption,
             affects: .crashRecovery, set: settings)

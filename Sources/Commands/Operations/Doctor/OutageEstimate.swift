@@ -36,9 +36,10 @@ struct OutageEstimate {
         // Pacemaker adds the priority delay only where the survivors are no majority.
         let priority: Duration = fencing.nodes.count == 2 && !devices.isEmpty ? fencing.priorityDelay : .zero
         let skipped: Duration = devices.first { $0.headStart == "auto" }?.agentDelay ?? .zero
-        // Probing the peer takes less than a second.
+        // Probing the peer takes less than a second, and a turn is a second longer than the margin.
         let fixed: Duration =
-            devices.map { $0.delay(for: node) }.reduce(priority, +) + (skipped > .zero ? .seconds(1) - skipped : .zero)
+            devices.map { $0.delay(for: node) }.reduce(priority, +)
+            + (devices.contains { $0.headStart != nil } ? .seconds(1) - skipped : .zero)
         let race: SplitRace? = SplitRace(fencing)
         let headStart: HeadStartRace? = race.flatMap { HeadStartRace(fencing, $0) }
         let random: Duration = devices.map { max(.zero, $0.randomDelay - $0.baseDelay(for: node)) }.reduce(.zero, +)
@@ -68,7 +69,7 @@ struct OutageEstimate {
         if fixed > .zero, skipped == .zero, !fencing.cib.isLarge, race?.fallbackTime(of: node) == nil,
             measurable.contains(where: { $0.type == "fence_forewarn" && $0.powerOffTime == nil })
         {
-            advice.append("measure both nodes with forewarn test-fence --power-off and rerun setup")
+            advice.append("run forewarn setup on each node, and let it measure the power-off")
         }
         if fixed + random > .zero, fencing.nodes.count == 2, skipped == .zero || totem.hasQuorumDevice {
             advice.append(
@@ -82,7 +83,7 @@ struct OutageEstimate {
             "crashes while it runs \(fencing.cib.isLarge ? "" : "the ")services, they start elsewhere after \(total.time) ("
                 + phases.map { "\($0.name) \($0.time)" }.joined(separator: ", ") + ")."
                 + (skipped > .zero
-                    ? " That takes \(skipped.components.seconds) s longer if it still answers on a network, or if the standby "
+                    ? " That takes \(skipped.components.seconds + 1) s longer if it still answers on a network, or if the standby "
                         + "is not ready to take over or runs no forewarnd." : "")
                 + (advice.isEmpty ? "" : " To shorten that: \(advice.joined(separator: "; "))."))
     }

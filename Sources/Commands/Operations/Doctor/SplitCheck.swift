@@ -33,7 +33,8 @@ struct SplitCheck {
             return [
                 HeadStartCheck(
                     race: race, headStart: headStart, chooser: headStart.chooser ?? idle, configuredMargin: margin,
-                    hasOutlets: fencing.devices.contains { FenceAgentKind.outletAgents.contains($0.type) }
+                    hasOutlets: fencing.devices.contains { FenceAgentKind.outletAgents.contains($0.type) },
+                    mayWithdraw: fencing.mayWithdraw
                 )
                 .diagnosis()
             ]

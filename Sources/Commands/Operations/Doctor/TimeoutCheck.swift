@@ -15,26 +15,40 @@ struct TimeoutCheck {
     /// Timeouts that cover every device.
     var settings: [ClusterSetting] {
         let tooShort: [FencingTimeLimit] = tooShort
-        return tooShort.flatMap { settings(for: $0, among: tooShort) }.removingDuplicates
+        return tooShort.flatMap { settings(for: $0, among: tooShort) }.removingDuplicates + attempts
+    }
+
+    /// Pacemaker stops after ten failed requests. A network outage uses those up, and so do the seconds after a peer's return.
+    private var attempts: [ClusterSetting] {
+        guard SplitRace(fencing)?.usesHeadStart == true, FencingOption.maxAttempts.value(in: fencing.cib.options) == nil
+        else { return [] }
+        return [ClusterSetting(.option, FencingOption.maxAttempts.name(in: fencing.cib.options), "100")]
     }
 
     func diagnoses() -> [Diagnosis] {
         let tooShort: [FencingTimeLimit] = tooShort
-        return tooShort.map { limit in
-            let (id, node): (String, String) = (limit.device.id, limit.node)
-            let isCertain: Bool = !limit.allows(limit.shortestRun)
-            let text: String =
-                isCertain
-                ? "Fencing of \(node) by \(id) would time out: it needs at least \(limit.describe(limit.shortestRun))."
-                : "Fencing of \(node) by \(id) can time out: a slow device needs up to \(limit.describe(Self.longestRun(limit)))."
-            let remedy: [ClusterSetting] = settings(for: limit, among: tooShort)
-            let restarts: Bool = limit.device.needsUnfencing && remedy.contains { $0.place != .option }
-            return Diagnosis(
-                isCertain && FencingTimeLimit.expired(for: node, in: fencing) != nil ? .fail : .warn, .fenceTimeout,
-                id,
-                text + (restarts ? " Changing this device restarts the services, so choose a quiet time." : ""),
-                affects: .crashRecovery, set: remedy)
+        let retries: [Diagnosis] = attempts.map {
+            Diagnosis(
+                .warn, .fenceTimeout, $0.name,
+                "Pacemaker repeats a failed fencing only ten times, which a network outage can use up.",
+                affects: .crashRecovery, set: [$0])
         }
+        return retries
+            + tooShort.map { limit in
+                let (id, node): (String, String) = (limit.device.id, limit.node)
+                let isCertain: Bool = !limit.allows(limit.shortestRun)
+                let text: String =
+                    isCertain
+                    ? "Fencing of \(node) by \(id) would time out: it needs at least \(limit.describe(limit.shortestRun))."
+                    : "Fencing of \(node) by \(id) can time out: a slow device needs up to \(limit.describe(Self.longestRun(limit)))."
+                let remedy: [ClusterSetting] = settings(for: limit, among: tooShort)
+                let restarts: Bool = limit.device.needsUnfencing && remedy.contains { $0.place != .option }
+                return Diagnosis(
+                    isCertain && FencingTimeLimit.expired(for: node, in: fencing) != nil ? .fail : .warn, .fenceTimeout,
+                    id,
+                    text + (restarts ? " Changing this device restarts the services, so choose a quiet time." : ""),
+                    affects: .crashRecovery, set: remedy)
+            }
     }
 
     /// What `stonith-action=off` needs beside itself: the limits for a reboot no longer apply then.

@@ -147,7 +147,11 @@ package struct PairSetup {
         if steps.isEmpty {
             if !NodeHealthScores.areUsed(in: cib) { console.say("Nothing to change.") }
         } else {
-            console.say("Simulated: no workload moves, stops or restarts, and failover still schedules.")
+            console.say(
+                plan.awaitedFencing.map {
+                    "Not simulated: Pacemaker is waiting to fence \($0), and does so once it can."
+                }
+                    ?? "Simulated: no workload moves, stops or restarts, and failover still schedules.")
             guard isConfirmed() else { return }
             try checks.storePasswords()
             try await fallbacks.apply(cluster: node.cluster)
@@ -168,8 +172,10 @@ package struct PairSetup {
         }
         try await StorageProbeOffer(path: Configuration.defaultPath)?.make(
             on: console, mayAsk: !request.applies)
-        try await MeasurementOffer(node.cluster.read(), local: facts.local)?.make(
-            on: console, node: node, mayAsk: !request.applies)
+        let measurement: MeasurementOffer? = try await MeasurementOffer(node.cluster.read(), local: facts.local)
+        if try await measurement?.make(on: console, node: node, mayAsk: !request.applies) == true {
+            return try await configure(node.cluster.read(), checked: PeerChecks(request, console: console))
+        }
         console.say(
             plan.awaited.isEmpty
                 ? "Next: " + (fallbacks.advice ?? "forewarn doctor. The agents can take a minute to notice changes.")
@@ -190,6 +196,12 @@ package struct PairSetup {
         for cib: CIBReading, facts: SetupPlan.Facts, runner: any CommandRunner
     ) async throws -> SetupPlan {
         let view = try await Rehearsal(.nothing, on: cib, runner: runner).view(from: facts.local)
+        // Pacemaker does nothing else until it can fence that node, so it will never be idle for a simulation.
+        if let blocking = view.nodes.first(where: { $0.unclean && SurvivalCheck(cib).unfenceable.contains($0.name) }) {
+            var plan: SetupPlan = try SetupPlan(cib, view: view, facts: facts)
+            plan.awaitedFencing = blocking.name
+            return plan
+        }
         let needsAll: Bool = facts.peers.count == 1 || !view.quorate
         if let absent = view.nodes.first(where: { !$0.online && needsAll || $0.unclean || $0.pending }) {
             throw OperationsError(

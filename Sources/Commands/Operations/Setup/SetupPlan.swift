@@ -39,6 +39,8 @@ struct SetupPlan {
     private(set) var deferred: [String] = []
     /// The nodes on which setup has yet to run.
     private(set) var awaited: [String] = []
+    /// An unclean node without a fence device, for whose sake the plan is applied without a simulation.
+    var awaitedFencing: String?
     private let facts: Facts
     private let view: ClusterView
 

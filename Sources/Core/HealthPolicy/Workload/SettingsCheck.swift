@@ -5,7 +5,15 @@ package enum SettingsCheck {
     package static func alarms(_ view: ClusterView) -> [Alarm] {
         nodeHealth(view) + options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view)
             + GuestCheck.outsideAlarms(view) + stoppedWorkload(view)
-            + leftoverConstraints(view) + quorumDevice(view)
+            + leftoverConstraints(view) + quorumDevice(view) + vanishingPeer(view)
+    }
+
+    private static func vanishingPeer(_ view: ClusterView) -> [Alarm] {
+        guard let count: Int = view.networkOutages?.count, count >= 3, let peer = view.peers.first else { return [] }
+        let message: String =
+            "\(peer.name) has vanished and returned \(count) times within an hour, and is not fenced for that; "
+            + "check the switch, its ports and the cables"
+        return [Alarm(.peerVanishing, subject: peer.name, .warning, message)]
     }
 
     private static func nodeHealth(_ view: ClusterView) -> [Alarm] {

@@ -27,6 +27,8 @@ struct EventTracker: Codable, Equatable, Sendable {
     private var undecided: [Int: Int64]?
     /// The failed fencing that was last notified, by node.
     private var failures: [String: Failure]?
+    /// The last network outage that was notified.
+    private var outage: NetworkOutage?
     /// Older events are history.
     private var horizon: Int64
 
@@ -52,6 +54,12 @@ struct EventTracker: Codable, Equatable, Sendable {
             let age: Int64 = Clocks(wall: ledger.wall, uptime: uptime).age(of: entry.wall, uptime: seen)
             guard let phase: Phase = Self.phase(of: entry, age: age, in: ledger) else {
                 undecided = (undecided ?? [:]).merging([entry.number: seen]) { $1 }
+                continue
+            }
+            // Nothing has to leave a node that has booted with a fault. A power-off that is held up has its own alarm.
+            if phase == .blocked, !requests.contains(entry), entry.follows == nil, status.cluster.reachable,
+                status.workload(on: status.node).isEmpty
+            {
                 continue
             }
             let mark: String = "\(entry.wall) \(phase.rawValue)"
@@ -103,6 +111,13 @@ struct EventTracker: Codable, Equatable, Sendable {
             if record.succeeded, absence?.severity == .critical { event.change = .progress }
             events.append(event)
         }
+        if let last: NetworkOutage = status.cluster.networkOutages?.last, outage.map(last.overlaps) != true {
+            outage = last
+            // Both nodes know of it, and one message is enough.
+            if status.peer.allSatisfy({ $0.node > status.node || $0.lacksAgent == true }) {
+                events.append(Self.notice(last, status))
+            }
+        }
         return events.filter { $0.startedAt >= horizon }
     }
 
@@ -122,9 +137,14 @@ struct EventTracker: Codable, Equatable, Sendable {
                 as: notice(entry, phase, isRequestOfPeer: ledger.withoutMove.contains(entry), status))
         }
         guard queued.kind == .fencing, key.count == 3,
-            let node = status.cluster.nodes.first(where: { $0.name == queued.node }),
-            let record: FencingRecord = node.lastFencing
+            let node = status.cluster.nodes.first(where: { $0.name == queued.node })
         else { return queued }
+        if queued.summary.hasPrefix("fencing failed"),
+            status.cluster.networkOutages?.contains(where: { $0.covers(queued.startedAt) }) == true
+        {
+            return nil
+        }
+        guard let record: FencingRecord = node.lastFencing else { return queued }
         let now: Notice = notice(record, of: node, status, peers)
         guard queued.summary.hasPrefix("fencing failed") else {
             return now.id == queued.id ? queued.rewritten(as: now) : queued
@@ -181,6 +201,14 @@ struct EventTracker: Codable, Equatable, Sendable {
             action: [action, status.placement].filter { !$0.isEmpty }.joined(separator: " "),
             advice: isRequestOfPeer && phase == .done ? "" : cause?.advice ?? explain,
             at: entry.wall)
+    }
+
+    private static func notice(_ outage: NetworkOutage, _ status: StatusDocument) -> Notice {
+        Notice(
+            .fencing, key: "network/\(outage.endedAt)", .warning, node: status.node,
+            summary: "the network failed, and both nodes kept running", evidence: [outage.sentence],
+            action: "Neither node was powered off. \(status.placement)",
+            advice: "If no switch was restarted on purpose, check the switch and the cables.", at: outage.endedAt)
     }
 
     private static func notice(

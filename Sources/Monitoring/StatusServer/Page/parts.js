@@ -114,8 +114,9 @@ const logEntry = ({ recordID, time, sensor, entity, event, direction }) => html(
 function drawRecords() {
   const past = [
     ...view.past.map((problem) => [problem.endedAt, incident(problem)]),
-    ...view.fencings.map(({ node, action, time }) =>
-      [time, html("div.event", html("time", date(time)), html("div", html("b", node), ` was fenced (${action})`))]),
+    ...view.fencings.map(({ node, action, time, cause }) =>
+      [time, html("div.event", html("time", date(time)), html("div", html("b", node),
+        action === "withdrawn" ? ` was not fenced. ${cause}` : ` was fenced (${action})`))]),
   ].sort(([a], [b]) => b - a).map(([, element]) => element);
   const list = (id, rows, limit) => show(id, rows.length ? rows.slice(0, limit) : html("div.muted", "None recorded."),
     rows.length > limit && html("div.muted", "Run forewarn events for older ones."));
