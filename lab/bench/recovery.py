@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Seconds from a fault until the peer serves, in a pair with Corosync's default timeouts and the shipped forewarn.toml.
 
-Plain setup is compared with fence_ipmilan and priority-fencing-delay=15s.
+Plain setup, with and without its measurement of the BMCs, is compared with fence_ipmilan and priority-fencing-delay=15s.
 A missed target does not change the exit code.
 """
 
@@ -79,11 +79,29 @@ def use_stock_agent() -> None:
     cluster.wait_settled()
 
 
-def measure(build: Path, names: list[str], runs: int, is_stock: bool, quorum: str = "nodes") -> dict[str, float]:
+def set_token(milliseconds: int) -> None:
+    """As the manual's tuning, which needs no restart."""
+    lines = f"token: {milliseconds}\n" + "".join(
+        f"interface {{\nlinknumber: {link}\nknet_ping_interval: {milliseconds // 4}\n"
+        f"knet_ping_timeout: {milliseconds // 2}\n}}\n"
+        for link in (0, 1)
+    )
+    for node in profile.PAIR:
+        path = nodes.directory(node) / "disk/etc-corosync/corosync.conf"
+        path.write_text(path.read_text().replace("totem {\n", "totem {\n" + lines))
+    nodes.enter(ACTIVE, ["corosync-cfgtool", "-R"])
+
+
+def measure(build: Path, names: list[str], runs: int, kind: str, token: int | None) -> dict[str, float]:
     medians: dict[str, float] = {}
+    is_stock, quorum = kind == "stock", "device" if kind == "quorum-device" else "nodes"
     with pair(build, quorum) as drill:
         serve_on(drill, ACTIVE)
         stock.succeed(drill, ACTIVE, "setup", "--apply")
+        if token:
+            set_token(token)
+        for node in profile.PAIR if kind == "measured" else ():
+            test_split.measure(drill, node)
         if not is_stock:
             results = json.loads(agent.command(ACTIVE, "doctor", "-o", "json").stdout)["results"]
             say("\n".join(f"doctor: {each['message']}" for each in results if each["check"] == "outage"))
@@ -101,18 +119,21 @@ def main() -> None:
     parser.add_argument("build", type=Path)
     parser.add_argument("--only", nargs="+", choices=[*FAULTS, "quorum-device"], default=[*FAULTS, "quorum-device"])
     parser.add_argument("--runs", type=int, choices=range(1, 21), default=3, metavar="N", help="for each median")
+    parser.add_argument("--token", type=int, metavar="MS", help="Corosync's token timeout, instead of its default")
     arguments = parser.parse_args()
     build: Path = arguments.build.absolute()
     names: list[str] = [name for name in FAULTS if name in arguments.only]
     lines: list[str] = []
     if names:
-        ours, theirs = (measure(build, names, arguments.runs, is_stock) for is_stock in (False, True))
+        kinds = ("measured", "unmeasured", "stock")
+        ours, slow, theirs = (measure(build, names, arguments.runs, kind, arguments.token) for kind in kinds)
         for name in names:
             ratio, target = ours[name] / theirs[name], FAULTS[name][2]
             verdict: str = f"target {target} {'met' if ratio <= target else 'MISSED'}"
             lines.append(f"{name}: {ratio:.2f} ({ours[name]:.1f} and {theirs[name]:.1f} s); {verdict}")
+            lines.append(f"  unmeasured: {slow[name] / theirs[name]:.2f} ({slow[name]:.1f} s)")
     if "quorum-device" in arguments.only:
-        seconds: float = measure(build, ["crash"], arguments.runs, False, "device")["crash"]
+        seconds: float = measure(build, ["crash"], arguments.runs, "quorum-device", arguments.token)["crash"]
         lines.append(f"crash with a quorum device: {seconds:.1f} s")
     say("\n".join(lines))
 

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """mixed_pair.py OLD NEW: a pair with the programs of OLD, of which node-a is upgraded to NEW, evacuates in both
-directions, and each node powers off the other on request."""
+directions, and each node powers off the other on request and after a crash."""
 
 import pathlib
 import shutil
@@ -44,6 +44,12 @@ def main(old: pathlib.Path, new: pathlib.Path) -> int:
             if sources != set(profile.PAIR):
                 say(f"{name} ran only from {sources}")
                 return 1
+        nodes.enter("node-b", ["forewarn", "setup", "--apply"], timeout=120)
+        for node in profile.PAIR:
+            health.bring_about(True, 120)
+            nodes.power(node, "crash")
+            wait_for(f"{node} to be fenced in its peer's turn", lambda node=node: bmc.power(node) == "off", 60, 0.5)
+            say(f"{node} was fenced after its crash")
     finally:
         lab.down()
     say("The mixed pair evacuated and fenced in both directions.")

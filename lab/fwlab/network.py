@@ -66,9 +66,10 @@ def set_service_links(nodes: tuple[str, ...], state: str) -> None:
     run(["ip", "-n", profile.SWITCH, "-batch", "-"], text_input=commands)
 
 
-def set_ports(setting: str) -> None:
+def set_ports(setting: str, besides: str | None = None) -> None:
     """Applies `ip link set` to the nodes' ports on every network. A node that is off has none."""
-    commands: str = "".join(f"link set v{node[-1]}{k} {setting}\n" for node in topology.nodes() for k in range(3))
+    names: list[str] = [node[-1] for node in topology.nodes() if node != besides]
+    commands: str = "".join(f"link set v{name}{k} {setting}\n" for name in names for k in range(3))
     run(["ip", "-n", profile.SWITCH, "-force", "-batch", "-"], text_input=commands, check=False)
 
 

@@ -1,11 +1,16 @@
 """The DRBD fence handler with real Pacemaker and DRBD's own script. make test-debian13 runs it on Pacemaker 3."""
 
+import time
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
-from fwlab import bmc, profile
+from fwlab import bmc, cluster, profile
 from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.shell import Violation
 from fwlab.workloads import resources
+
+from . import test_split
 
 A, B = profile.PAIR
 CLONE = """<configuration><resources><clone id="r0-clone">
@@ -50,3 +55,23 @@ def test_drbd_handler(drill: Drill) -> None:
             raise Violation("I/O resumed before the peer was fenced")
         drill.inject("a resource without a guest finds its peer fenced")
         bans_peer(drill)
+
+
+@pytest.mark.seconds(130)
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+@pytest.mark.topology(settings="shipped")
+def test_drbd_outage(drill: Drill) -> None:
+    """The idle node's handler yields anew once an outage is over, so the guest's node has time to place its ban."""
+    with test_split.pair(drill) as (active, idle), resources.configured(CLONE), ThreadPoolExecutor() as pool:
+        script = (profile.EXAMPLES / "drbd-fence-peer").read_text().replace("yield_seconds=120", "yield_seconds=25")
+        nodes.enter(idle, ["install", "/dev/stdin", "/var/cache/handler"], text_input=script)
+        test_split.prepare(drill)
+        words = ["unshare", "--mount", profile.LAB / "node/lost-drbd-peer", "/var/cache/handler", "app"]
+        handler = pool.submit(nodes.enter, idle, words, check=False, timeout=200)
+        test_split.restart_switch(drill, (35, 40))
+        drill.until("the merge", lambda: cluster.view(idle).online == {active, idle}, 60, 0.5)
+        time.sleep(12)
+        drill.check(not handler.done() and cluster.query(BAN) is None, "the idle node has raced for the ban")
+        handler.result()
+        nodes.enter(idle, ["cibadmin", "--delete", "--xpath", BAN], check=False)
