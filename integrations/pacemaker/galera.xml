@@ -44,6 +44,14 @@
     </clone>
   </resources>
   <constraints>
+    <!-- The nodes that have a copy. Pacemaker would otherwise start the database on a node that you add later. -->
+    <rsc_location id="galera-nodes" rsc="galera-clone">
+      <rule id="galera-nodes-rule" score="-INFINITY" boolean-op="and">
+        <expression id="galera-nodes-1" attribute="#uname" operation="ne" value="node-a"/>
+        <expression id="galera-nodes-2" attribute="#uname" operation="ne" value="node-b"/>
+        <expression id="galera-nodes-3" attribute="#uname" operation="ne" value="node-c"/>
+      </rule>
+    </rsc_location>
     <rsc_colocation id="galera-address-with-primary" rsc="galera-address" with-rsc="galera-clone" with-rsc-role="Promoted"
                     score="INFINITY"/>
     <rsc_order id="galera-promote-then-address" first="galera-clone" first-action="promote" then="galera-address"

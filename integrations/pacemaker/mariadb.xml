@@ -56,6 +56,13 @@
     </clone>
   </resources>
   <constraints>
+    <!-- The nodes that have a copy. Pacemaker would otherwise start the database on a node that you add later. -->
+    <rsc_location id="mariadb-nodes" rsc="mariadb-clone">
+      <rule id="mariadb-nodes-rule" score="-INFINITY" boolean-op="and">
+        <expression id="mariadb-nodes-1" attribute="#uname" operation="ne" value="node-a"/>
+        <expression id="mariadb-nodes-2" attribute="#uname" operation="ne" value="node-b"/>
+      </rule>
+    </rsc_location>
     <rsc_colocation id="mariadb-address-with-primary" rsc="mariadb-address" with-rsc="mariadb-clone" with-rsc-role="Promoted"
                     score="INFINITY"/>
     <rsc_order id="mariadb-promote-then-address" first="mariadb-clone" first-action="promote" then="mariadb-address"

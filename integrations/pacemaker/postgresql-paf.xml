@@ -44,6 +44,13 @@
     </primitive>
   </resources>
   <constraints>
+    <!-- The nodes that have a copy. Pacemaker would otherwise start the database on a node that you add later. -->
+    <rsc_location id="pg-nodes" rsc="pg-clone">
+      <rule id="pg-nodes-rule" score="-INFINITY" boolean-op="and">
+        <expression id="pg-nodes-1" attribute="#uname" operation="ne" value="node-a"/>
+        <expression id="pg-nodes-2" attribute="#uname" operation="ne" value="node-b"/>
+      </rule>
+    </rsc_location>
     <rsc_colocation id="pg-address-with-primary" rsc="pg-address" with-rsc="pg-clone" with-rsc-role="Promoted"
                     score="INFINITY"/>
     <rsc_order id="pg-promote-then-address" first="pg-clone" first-action="promote" then="pg-address"

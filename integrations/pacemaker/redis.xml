@@ -47,6 +47,13 @@
     </clone>
   </resources>
   <constraints>
+    <!-- The nodes that have a copy. Pacemaker would otherwise start the database on a node that you add later. -->
+    <rsc_location id="redis-nodes" rsc="redis-clone">
+      <rule id="redis-nodes-rule" score="-INFINITY" boolean-op="and">
+        <expression id="redis-nodes-1" attribute="#uname" operation="ne" value="node-a"/>
+        <expression id="redis-nodes-2" attribute="#uname" operation="ne" value="node-b"/>
+      </rule>
+    </rsc_location>
     <rsc_colocation id="redis-address-with-primary" rsc="redis-address" with-rsc="redis-clone" with-rsc-role="Promoted"
                     score="INFINITY"/>
     <rsc_order id="redis-promote-then-address" first="redis-clone" first-action="promote" then="redis-address"

@@ -16,6 +16,7 @@ os.environ["FOREWARN_LAB_TIMEOUTS"] = "default"
 from fwlab import agent, applog, cluster, lab, pcsd, profile, topology  # noqa: E402
 from fwlab import node as nodes  # noqa: E402
 from fwlab.shell import LabError, boottime, say, wait_for  # noqa: E402
+from fwlab.workloads import postgresql  # noqa: E402
 from tests.cluster import stock  # noqa: E402
 
 A, B, C = tuple(profile.INDEX)[:3]
@@ -82,13 +83,22 @@ def create() -> None:
 
 
 def add(new: str, *members: str) -> None:
-    began = boottime()
-    log_in(new)
-    shell(A, f"pcs cluster node add {new} addr={' addr='.join(rings(new))} --start --enable --wait")
-    setup(new, passwords=len(members))
-    for node in members:
-        setup(node, bmcs(new), passwords=1)
-    protected(*members, new)
+    """The members run PostgreSQL, for which the new node has the programs and no data."""
+    began, primary = boottime(), cluster.active()
+    with postgresql.running(primary) as client:
+        log_in(new)
+        shell(A, f"pcs cluster node add {new} addr={' addr='.join(rings(new))} --enable")
+        shell(new, "systemctl set-environment PCMK_node_start_state=standby")
+        shell(new, "pcs cluster start --wait")
+        shell(new, "systemctl unset-environment PCMK_node_start_state")
+        require(cluster.view().standby == {new}, f"{new} has not joined in standby")
+        setup(new, passwords=len(members))
+        for node in members:
+            setup(node, bmcs(new), passwords=1)
+        shell(A, f"pcs node unstandby {new}")
+        protected(*members, new)
+        require(not cluster.view().failures, cluster.text())
+        client.check_rows(primary)
     require(not applog.starts(began), f"adding {new} restarted the service")
     require(not has_delays(), "more than two nodes have fencing delays")
 
