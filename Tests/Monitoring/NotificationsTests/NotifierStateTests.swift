@@ -170,6 +170,19 @@ import Testing
         #expect(stage.headlines() == [])
     }
 
+    @Test func anEmptyNodeDoesNotPageThatItsEvacuationIsBlocked() throws {
+        var stage = try Stage()
+        let app = ResourceView(
+            id: "app", agent: "ocf:x", role: "Started", nodes: ["b"], managed: true, blocked: false, failed: false,
+            clone: nil, group: nil)
+        stage.status.cluster.resources = [ResourceDocument(app)]
+        stage.entries = [stage.entry(outcome: nil)]
+        stage.entries[0].stoppedBy = ["peer-agent-fresh": "b has published no status"]
+        #expect(stage.headlines(20) == [])
+        stage.status.cluster.resources[0].nodes = ["a"]
+        #expect(stage.headlines() == ["CRITICAL a: evacuation is blocked"])
+    }
+
     @Test func anEvacuationIsFollowedThroughItsPhases() throws {
         var stage = try Stage()
         stage.entries = [stage.entry(outcome: nil)]

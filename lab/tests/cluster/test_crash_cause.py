@@ -1,5 +1,6 @@
 """The survivor reads a crashed node's event log, and restarts the node only if that was asked for and is safe."""
 
+import signal
 import time
 
 import pytest
@@ -69,3 +70,40 @@ def test_crash_restart(drill):
     wait_protected(drill)
     crash_and_fence(drill, node, peer)
     stays_off(drill, node, peer, "within the last day")
+
+
+@pytest.mark.seconds(90)
+@pytest.mark.spoils_lab
+@pytest.mark.slow
+def test_crash_twice(drill):
+    """During a restart no drain says SAFE. A second crash ends the restart, and its cause is read."""
+    allow_restarts()
+    node = drill.active()
+    peer = profile.other(node)
+    crash_and_fence(drill, node, peer)
+    drill.until("the restart", lambda: nodes.processes(node, "forewarnd"), PATIENCE, 0.05)
+    nodes.signal_process(node, "forewarnd", signal.SIGSTOP)
+    drill.until(f"{node} to join", lambda: node in cluster.view(peer).online, PATIENCE, 0.5)
+    done = agent.command(peer, "drain", node)
+    drill.check(done.returncode != 0 and "restart_after_crash is returning" in done.stdout + done.stderr, str(done))
+    nodes.power(node, "crash")
+    bmc.add_sel(node, PROCESSOR_ERROR)
+    stays_off(drill, node, peer, "IERR", f"Repair {node}, then run forewarn recover {node}")
+
+
+@pytest.mark.seconds(90)
+@pytest.mark.spoils_lab
+@pytest.mark.slow
+def test_crash_unread(drill):
+    """The log could not be read after the fencing, so recover reads it before it boots the node."""
+    node = drill.active()
+    peer = profile.other(node)
+    nodes.enter(peer, ["pkill", "-STOP", "-f", "path-watcher check-fenced"])
+    crash_and_fence(drill, node, peer)
+    bmc.add_sel(node, PROCESSOR_ERROR)
+    bmc.hang(node)
+    nodes.enter(peer, ["pkill", "-CONT", "-f", "path-watcher check-fenced"])
+    wait_status(drill, peer, "could not be read")
+    bmc.resume(node)
+    expect(drill, peer, f"recover {node}", 1, "IERR", "--repaired")
+    drill.check(bmc.power(node) == "off", "recover booted failed hardware without asking")

@@ -188,6 +188,11 @@ package struct PlacementBlockers {
             kind: .fault,
             text:
                 "\(id) has failed on \(node) (fail count \(count >= HealthOptions.infinity ? "INFINITY" : String(count)))",
-            commands: ["crm_resource --cleanup \(options)   # after repairing the cause"])
+            commands: [
+                ["pgsql", "pgsqlms"].contains(primitive["type"])
+                    && CopyNeeds(cib).on(node).contains { $0.resource == id }
+                    ? "forewarn rejoin   # on \(node.shellWord)"
+                    : "crm_resource --cleanup \(options)   # after repairing the cause"
+            ])
     }
 }

@@ -47,7 +47,8 @@ struct NextSteps {
                 .person, "Run \(command) on \(name), which asks before it discards data.", command: command, on: name)
         case let record?:
             NextStep(
-                .person, "Run \(command) on \(name). The automatic rejoin has failed: \(record.text.asSentence)",
+                .person,
+                "Remove the cause, then run \(command) on \(name). The automatic rejoin has failed: \(record.text.asSentence)",
                 command: command, on: name)
         }
     }
@@ -109,6 +110,9 @@ struct NextSteps {
             return NextStep(.person, text, command: "forewarn undrain \(word)")
         }
         guard !isAboutNode, !node.standby else { return nil }
+        if let lost: NodeDocument = status.cluster.nodes.first(where: \.unclean) {
+            return NextStep(.wait, "Nothing is repaired until Pacemaker has fenced \(lost.name).")
+        }
         if let step: NextStep = step(ofRejoinOn: node) { return step }
         if peer?.health ?? status.health == .red {
             return NextStep(.person, "Repair \(name) first; forewarn status there names the fault.")

@@ -38,7 +38,7 @@ package struct CrashExamination {
                 try await publish(report, of: node, on: local)
             }
             for (restart, var report) in restarts {
-                report.text += " " + (await restart.run())
+                report.text += " " + (await restart.run(afterFencingAt: report.fencedAt))
                 try await publish(report, of: restart.node, on: local)
             }
             return 0

@@ -61,7 +61,7 @@ struct CrashRestart {
     }
 
     /// - Returns: what became of it, as a sentence.
-    func run() async -> String {
+    func run(afterFencingAt fencedAt: Int64) async -> String {
         let now: Int64 = Int64(WallClock.now())
         let mark: StandbyMark = StandbyMark(
             owner: StandbyMark.owner(ofPerson: "restart_after_crash"), reason: "crash", since: now, until: nil,
@@ -76,12 +76,25 @@ struct CrashRestart {
                 _ = try await cluster.liftStandby(node, mark: mark)
                 return "Its restart failed. \(error)"
             }
-            let status: StatusDocument = try await watch.wait(Self.bootTime, remedy: "It stays drained.") { status in
-                status.peer.contains { $0.node == node && $0.freshness == .fresh && $0.health != .unknown }
-                    ? nil : "\(node) has not reported its health"
+            var isFencedAgain: Bool = false
+            let status: StatusDocument? = try? await watch.wait(Self.bootTime, remedy: "") { status in
+                let last: FencingRecord? = status.cluster.nodes.first { $0.name == node }?.lastFencing
+                isFencedAgain = last?.succeeded == true && last?.completed != fencedAt
+                let isJudged: Bool = status.peer.contains {
+                    $0.node == node && $0.freshness == .fresh && $0.health != .unknown
+                }
+                return isJudged || isFencedAgain ? nil : "\(node) has not reported its health"
             }
-            guard !status.peer.contains(where: { $0.node == node && $0.health == .red }) else {
-                return "It was restarted, but is unhealthy, and stays drained."
+            if try await !cluster.read().onlineMembers.contains(node) || isFencedAgain {
+                // It is a fenced node like any other now, for which the next step is recover.
+                _ = try await cluster.liftStandby(node, mark: mark)
+                return "It was powered on, but has not come back."
+            }
+            guard let status, !status.peer.contains(where: { $0.node == node && $0.health == .red }) else {
+                return "It was restarted, but is not known to be healthy, and stays drained."
+            }
+            guard status.hold == nil, !status.peer.contains(where: { $0.held == true }) else {
+                return "It was restarted, but stays drained because of a hold."
             }
             let outcome: ActionOutcome = try await cluster.liftStandby(node, mark: mark)
             return "It was restarted." + (outcome.succeeded ? "" : " \(outcome.message)")

@@ -102,7 +102,7 @@ package struct NodeRecovery {
         console.list("What this node knows of it:", PeerExplainText.lines(known).dropLast().map(\.self))
     }
 
-    /// The log is read here if no survivor has reported on it.
+    /// The log is read here if no survivor has been able to.
     private func crashReport(of member: NodeDocument) async throws -> CrashReport? {
         guard let fencing: FencingRecord = member.lastFencing, fencing.succeeded, !member.online else { return nil }
         var report: CrashReport?
@@ -110,7 +110,7 @@ package struct NodeRecovery {
             report = try await node.cluster.read().crashReport(of: name, fencedAt: fencing.completed)
             return report?.state == .pending ? "the event log of \(name) has not been read" : nil
         }
-        if let report, report.state != .pending { return report }
+        if let report, ![.pending, .unknown].contains(report.state) { return report }
         return await CrashExamination.report(of: name, fencedAt: fencing.completed)
     }
 

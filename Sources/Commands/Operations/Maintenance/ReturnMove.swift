@@ -24,12 +24,14 @@ struct ReturnMove {
                 "\(away.keys.sorted().listed) ran on \(home) before. To move back, run forewarn rejoin --move-back there."
             )
         }
-        for (unit, node) in away.sorted(by: <) {
+        var declined: Set<String> = []
+        for (unit, node) in away.sorted(by: <) where !declined.contains(unit) {
             // An earlier move may have taken it along.
             guard try await self.away(in: cluster.read())[unit] != nil else { continue }
             do {
                 let moving: [String] = try await check(unit, among: Set(away.keys), in: cluster.read())
                 guard isConfirmed || console.confirms("Move \(moving.listed) from \(node) back to \(home)?") else {
+                    declined.formUnion(moving)
                     continue
                 }
                 try await move(unit, among: Set(away.keys))

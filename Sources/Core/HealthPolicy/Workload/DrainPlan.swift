@@ -78,6 +78,12 @@ enum DrainPlanner {
             (plan.gate, plan.verdict) = ([joining], joining.evidence)
             return plan
         }
+        if target.crash?.state == .restarting {
+            plan.verdict =
+                "restart_after_crash is returning \(node) to service. To keep it drained, run forewarn hold and try again "
+                + "once it has booted"
+            return plan
+        }
         if target.standby {
             if let mark = target.standbyMark, mark.owner != StandbyMark.agentOwner {
                 plan.allowed = true

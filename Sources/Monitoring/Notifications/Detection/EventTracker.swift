@@ -57,7 +57,7 @@ struct EventTracker: Codable, Equatable, Sendable {
                 continue
             }
             // Nothing has to leave a node that has booted with a fault. A power-off that is held up has its own alarm.
-            if phase == .blocked, !requests.contains(entry), entry.follows == nil, status.cluster.reachable,
+            if phase == .blocked, !requests.contains(entry), entry.follows == nil, !status.cluster.resources.isEmpty,
                 status.workload(on: status.node).isEmpty
             {
                 continue

@@ -70,9 +70,11 @@ struct PeerProblem {
         let isStopped: Bool = node.standby && node.standbyOwner == StandbyMark.upsOwner
         return Notice(
             .peer, key: node.name, isStopped || shed != nil ? .warning : .critical, node: node.name,
-            summary: node.online
-                ? "its Forewarn agent is silent"
-                : isFenced ? "the node was fenced and is offline" : "the node is offline",
+            summary: node.crash?.state == .restarting
+                ? "the node crashed, was fenced, and is being restarted"
+                : node.online
+                    ? "its Forewarn agent is silent"
+                    : isFenced ? "the node was fenced and is offline" : "the node is offline",
             evidence: evidence,
             action: "\(status.placement) Nothing can be evacuated to \(node.name) until it is back.",
             advice: advice, at: time)

@@ -105,9 +105,11 @@ struct Problems: Sendable {
     func levels(of id: String) -> [String: Int] { records[id]?.levels ?? otherLevels[id] ?? [:] }
 
     /// Whether this poll speaks against a problem that is not present. An alarm that another obstacle hides has not ended,
-    /// but status does not show it either. A part that cannot be read keeps its last known state.
+    /// but status does not show it either. A part that cannot be read keeps its last known state, but an operator may
+    /// have ended a pause while the daemon was away.
     func contradicts(_ problem: Notice) -> Bool {
         outcome(of: problem) != nil || problem.kind == .alarm && !unknownKinds.contains(.alarm)
+            || ProtectionProblems.isPause(problem.id)
     }
 
     /// How a problem that is not present has ended; nil if this poll does not show that it has.

@@ -22,6 +22,8 @@ struct ProtectionProblems {
 
     static func isLoss(_ id: String) -> Bool { id.hasPrefix(Key.lost.id) }
 
+    static func isPause(_ id: String) -> Bool { id == Key.paused.id }
+
     private let status: StatusDocument
     private let time: Int64
 
