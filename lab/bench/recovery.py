@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Seconds from a fault until the peer serves, in a pair with Corosync's default timeouts and the shipped forewarn.toml.
 
-Plain setup, with and without its measurement of the BMCs, is compared with fence_ipmilan and priority-fencing-delay=15s.
+Plain setup, with and without measuring the BMCs, is compared with fence_ipmilan and priority-fencing-delay=15s.
 A missed target does not change the exit code.
 """
 

@@ -25,16 +25,16 @@ package struct FencingTurn: Sendable {
 
     /// What costs time, and is therefore asked only when the answer matters.
     package struct Questions {
-        package var isPeerSilent: ([String]) -> Bool
+        package var presence: ([String]) -> PeerPresence
         /// An operator or a program other than Pacemaker's scheduler wants the power-off.
         package var isWantedByOthers: () -> Bool
         package var now: () -> MonotonicInstant
 
         package init(
-            isPeerSilent: @escaping ([String]) -> Bool, isWantedByOthers: @escaping () -> Bool,
+            presence: @escaping ([String]) -> PeerPresence, isWantedByOthers: @escaping () -> Bool,
             now: @escaping () -> MonotonicInstant
         ) {
-            (self.isPeerSilent, self.isWantedByOthers, self.now) = (isPeerSilent, isWantedByOthers, now)
+            (self.presence, self.isWantedByOthers, self.now) = (presence, isWantedByOthers, now)
         }
     }
 
@@ -51,7 +51,8 @@ package struct FencingTurn: Sendable {
     private let hint: FencingHint?
     private let startedAt: MonotonicInstant
     private var answeredAt: MonotonicInstant
-    private var mayWithdraw: Bool
+    /// nil until it matters.
+    private var isWantedByOthers: Bool?
 
     /// - Parameters:
     ///   - membership: nil if Corosync does not say. The turns then count from `now`.
@@ -61,7 +62,6 @@ package struct FencingTurn: Sendable {
         at now: MonotonicInstant
     ) {
         (self.schedule, self.hint, startedAt, answeredAt) = (schedule, hint, now, now)
-        mayWithdraw = hint?.mayWithdraw == true
         memory = TurnMemory(membership, continuing: earlier, at: now)
     }
 
@@ -78,13 +78,15 @@ package struct FencingTurn: Sendable {
         if let membership { memory.note(membership) }
         memory.note(askedAt: askedAt, isAnswered: isAnswered, at: now)
         if isAnswered { answeredAt = now }
-        if mayWithdraw, isFromSplit {
-            guard questions.isWantedByOthers() else { return .withdraw }
-            mayWithdraw = false
-        }
+        if !isAnswered, !memory.wasPeerUnreachable { memory.wasPeerUnreachable = presence(questions) != .answers }
+        if isFromSplit, isWantedByOthers == nil { isWantedByOthers = questions.isWantedByOthers() }
+        let isStale: Bool = isFromSplit && isWantedByOthers == false
+        if isStale, hint?.mayWithdraw == true { return .withdraw }
+        // Such a request has missed the loss, from which the peer's counts.
+        let yields: Bool = isStale && !memory.countsFromLoss && memory.origin.age(at: now) < schedule.longestRequest
         let isSettled: Bool = !memory.countsFromLoss && memory.origin.age(at: now) >= Self.settledTime
-        if isAnswered, isSettled || mayPowerOff(questions) { return .powerOff }
-        if !isAnswered, answeredAt.age(at: now) >= schedule.patience, isSettled || mayPassOver(questions) {
+        if isAnswered, !yields, isSettled || mayPowerOff(questions) { return .powerOff }
+        if !isAnswered, !yields, answeredAt.age(at: now) >= schedule.patience, isSettled || mayPassOver(questions) {
             return .giveUp
         }
         let later: MonotonicInstant = questions.now()
@@ -103,9 +105,10 @@ package struct FencingTurn: Sendable {
     private mutating func mayPowerOff(_ questions: Questions) -> Bool {
         guard let turn: Int = ownTurn(at: questions.now()) else { return false }
         if memory.silence > .zero, !memory.isOutage {
-            // A silent peer behind a briefly silent BMC has crashed, and shares its port with that BMC.
+            // A silent peer behind a briefly silent BMC has crashed, and shares its port with that BMC. If only the BMC was
+            // silent, the peer has seen no outage and does not wait.
             memory.isOutage =
-                memory.silence >= Self.outageSilence || !questions.isPeerSilent(hint?.peerAddresses ?? [])
+                memory.silence >= Self.outageSilence || memory.wasPeerUnreachable && presence(questions) != .silent
         }
         if memory.isOutage, memory.contact < schedule.waitAfterOutage(isActive: hint?.standing == .active) {
             return false
@@ -125,13 +128,14 @@ package struct FencingTurn: Sendable {
     }
 
     private mutating func takesHeadStart(_ questions: Questions) -> Bool {
-        if let hint, hint.standing == .active || hint.standing == .standby && questions.isPeerSilent(hint.peerAddresses)
-        {
+        if hint?.standing == .active || hint?.standing == .standby && presence(questions) == .silent {
             return true
         }
         memory.spentTurn = 0
         return false
     }
+
+    private func presence(_ questions: Questions) -> PeerPresence { questions.presence(hint?.peerAddresses ?? []) }
 
     private func ownTurn(at now: MonotonicInstant, grace: Duration = .zero) -> Int? {
         schedule.ownTurn(after: memory.origin.age(at: now), grace: grace).flatMap { $0 > memory.spentTurn ? $0 : nil }

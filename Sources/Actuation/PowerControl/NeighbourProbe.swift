@@ -2,15 +2,21 @@ internal import Glibc
 internal import HealthModel
 internal import LinuxAccess
 
+package enum PeerPresence: Sendable {
+    case answers
+    /// It was asked somewhere and answered nowhere, while this node's gateway, if it has one, did answer.
+    case silent
+    /// It could not be asked, or this node may be cut off itself.
+    case unknown
+}
+
 /// Asks directly connected networks whether the peer's kernel still answers, by ARP and IPv6 neighbour discovery. Packet filters
 /// rarely drop those, and the kernel's own neighbour table would remember a dead peer for too long.
 enum NeighbourProbe {
     private static let rounds: Int = 3
     private static let roundTime: Duration = .milliseconds(200)
 
-    /// True only if the peer was asked somewhere and answered nowhere, while this node's gateway, if it has one, did answer.
-    /// Without the gateway, a node that is cut off itself would take its peer for dead.
-    static func isSilent(_ peerAddresses: [String], note: (String) -> Void) -> Bool {
+    static func ask(_ peerAddresses: [String], note: (String) -> Void) -> PeerPresence {
         let links: [NeighbourLink] = NeighbourLink.all()
         let peers: [[UInt8]] = peerAddresses.compactMap(InternetAddress.parse).filter { address in
             !links.contains { $0.address == address }
@@ -24,7 +30,7 @@ enum NeighbourProbe {
             guard let link = links.first(where: { $0.hasCarrier && $0.contains(address) }) else { continue }
             guard let query = NeighbourQuery(for: address, on: link) else {
                 note("the peer cannot be probed: a raw socket was refused")
-                return false
+                return .unknown
             }
             queries.append(query)
         }
@@ -37,8 +43,8 @@ enum NeighbourProbe {
         }
         let text: (Set<[UInt8]>) -> String = { $0.compactMap(InternetAddress.text).sorted().joined(separator: " ") }
         note("neighbours asked: \(text(asked)); answered: \(text(answered))")
-        return !asked.isDisjoint(with: peers) && answered.isDisjoint(with: peers)
-            && gateway.map(answered.contains) ?? true
+        guard answered.isDisjoint(with: peers) else { return .answers }
+        return !asked.isDisjoint(with: peers) && gateway.map(answered.contains) ?? true ? .silent : .unknown
     }
 
     /// Of the first IPv4 default route. The kernel prints the address as a number in host byte order.

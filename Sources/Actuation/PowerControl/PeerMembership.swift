@@ -9,6 +9,8 @@ package struct PeerMembership: Equatable, Sendable {
     package var changedAt: MonotonicInstant
     /// From a cut until Corosync reports the loss.
     package var detectionTime: Duration
+    /// Otherwise `changedAt` is a guess, and a new one at each reading.
+    var isDated: Bool = true
 
     package init(isMember: Bool, joins: Int, changedAt: MonotonicInstant, detectionTime: Duration) {
         (self.isMember, self.joins, self.changedAt, self.detectionTime) = (isMember, joins, changedAt, detectionTime)
@@ -31,8 +33,8 @@ package struct PeerMembership: Equatable, Sendable {
 }
 
 extension PeerMembership {
-    /// cmap has no times, but Corosync rewrites its file `ringid_N` for every new ring. Without a usable date the change
-    /// counts as just made.
+    /// cmap has no times, but Corosync rewrites its file `ringid_N` for every new ring. Without a usable date, as after the
+    /// clock was set back, a loss counts as just noticed and a return as no longer recent.
     ///
     /// - Parameter cmap: lines of "KEY (TYPE) = VALUE".
     init?(cmap: String, at now: MonotonicInstant, ageOfFile: (String) -> Duration?) {
@@ -46,11 +48,14 @@ extension PeerMembership {
             values.keys.count(where: { $0.hasPrefix("nodelist.node.") && $0.hasSuffix(".nodeid") }) == 2,
             let peer: Substring = values.first(where: { $0.key.hasSuffix(".nodeid") && $0.value != own })?.value
         else { return nil }
-        let age: Duration = ageOfFile("\(values["system.state_dir"] ?? "/var/lib/corosync")/ringid_\(own)") ?? .zero
+        let isMember: Bool = values["runtime.members.\(peer).status"] == "joined"
+        let age: Duration? = ageOfFile("\(values["system.state_dir"] ?? "/var/lib/corosync")/ringid_\(own)")
+            .flatMap { $0 >= .zero ? $0 : nil }
         self.init(
-            isMember: values["runtime.members.\(peer).status"] == "joined",
-            joins: number("runtime.members.\(peer).join_count"), changedAt: now.advanced(by: .zero - max(.zero, age)),
+            isMember: isMember, joins: number("runtime.members.\(peer).join_count"),
+            changedAt: now.advanced(by: .zero - (age ?? (isMember ? FencingTurn.returnTime : .zero))),
             detectionTime: .milliseconds(
                 number("runtime.config.totem.token") + number("runtime.config.totem.consensus")))
+        isDated = age != nil
     }
 }

@@ -9,6 +9,11 @@ package struct TurnMemory: Equatable, Sendable {
     /// Corosync counts joins from 0 again when it restarts.
     private static let lifetime: Duration = .seconds(600)
 
+    /// After so many further losses a request keeps its clock, or a flapping peer would never be fenced.
+    private static let restartLimit: Int = 3
+    /// For so long after a return, a command of the peer's older request can be under way.
+    private static let unrestTime: Duration = .seconds(120)
+
     private(set) var peer: PeerMembership
     /// When the first turn began.
     private(set) var origin: MonotonicInstant
@@ -17,10 +22,13 @@ package struct TurnMemory: Equatable, Sendable {
     private(set) var silence: Duration = .zero
     /// For so long in total the BMC has answered, since its first silence.
     private(set) var contact: Duration = .zero
+    /// The peer did not answer either, during a silence.
+    var wasPeerUnreachable: Bool = false
     /// The silence was the network's.
     var isOutage: Bool = false
     /// This turn and all before it are not used again.
     var spentTurn: Int
+    private var restarts: Int = 0
     /// nil until the BMC has been asked.
     private var last: Look?
 
@@ -35,6 +43,7 @@ package struct TurnMemory: Equatable, Sendable {
             idle < (membership.isSame(as: earlier.peer) ? Self.lifetime : Self.rerunTime)
         else {
             self.init(membership ?? PeerMembership(isMember: false, joins: 0, changedAt: now, detectionTime: .zero))
+            if let idle, idle < Self.unrestTime { spentTurn = 0 }
             return
         }
         self = earlier
@@ -57,13 +66,18 @@ package struct TurnMemory: Equatable, Sendable {
         return fresh
     }
 
-    /// A request keeps its clock, or a flapping peer would never be fenced. But after a silence the peer may have withdrawn
-    /// its own, and then counts from the new loss.
+    /// A request keeps its clock when the peer returns. A new loss restarts it, because the peer may not have had a request
+    /// during the earlier one. There is no head start then: a command of the peer's may be under way.
     mutating func note(_ membership: PeerMembership) {
         guard !membership.isSame(as: peer) else { return }
-        guard countsFromLoss else { return self = TurnMemory(membership) }
+        guard countsFromLoss else {
+            self = TurnMemory(membership)
+            spentTurn = 0
+            return
+        }
         peer = membership
-        if !membership.isMember, silence > .zero { (origin, spentTurn) = (membership.changedAt, 0) }
+        guard !membership.isMember, restarts < Self.restartLimit || silence > .zero else { return }
+        (origin, spentTurn, restarts) = (membership.changedAt, 0, restarts + 1)
     }
 
     mutating func note(askedAt: MonotonicInstant, isAnswered: Bool, at now: MonotonicInstant) {
@@ -79,27 +93,31 @@ package struct TurnMemory: Equatable, Sendable {
 extension TurnMemory {
     /// One line of integers.
     var line: String {
-        let flags: [Bool] = [peer.isMember, countsFromLoss, isOutage, last != nil, last?.isAnswered == true]
+        let flags: [Bool] = [
+            peer.isMember, countsFromLoss, isOutage, last != nil, last?.isAnswered == true, wasPeerUnreachable,
+        ]
         let instants: [MonotonicInstant] = [peer.changedAt, origin, last?.at ?? origin]
         let numbers: [[Int64]] = [
             flags.map { $0 ? 1 : 0 }, instants.map(\.nanoseconds),
-            [peer.detectionTime, silence, contact].map(\.wholeMilliseconds), [Int64(peer.joins), Int64(spentTurn)],
+            [peer.detectionTime, silence, contact].map(\.wholeMilliseconds),
+            [peer.joins, spentTurn, restarts].map { Int64($0) },
         ]
         return numbers.joined().map { String($0) }.joined(separator: " ") + "\n"
     }
 
     init?(line: String) {
         let numbers: [Int64] = line.split(whereSeparator: \.isWhitespace).compactMap { Int64($0) }
-        guard numbers.count == 13 else { return nil }
-        let flags: [Bool] = numbers[..<5].map { $0 == 1 }
-        let instants: [MonotonicInstant] = numbers[5..<8].map { MonotonicInstant(nanoseconds: $0) }
-        let times: [Duration] = numbers[8..<11].map { .milliseconds($0) }
+        guard numbers.count == 15 else { return nil }
+        let flags: [Bool] = numbers[..<6].map { $0 == 1 }
+        let instants: [MonotonicInstant] = numbers[6..<9].map { MonotonicInstant(nanoseconds: $0) }
+        let times: [Duration] = numbers[9..<12].map { .milliseconds($0) }
         self.init(
-            PeerMembership(isMember: flags[0], joins: Int(numbers[11]), changedAt: instants[0], detectionTime: times[0])
+            PeerMembership(isMember: flags[0], joins: Int(numbers[12]), changedAt: instants[0], detectionTime: times[0])
         )
         (countsFromLoss, isOutage, last) = (
             flags[1], flags[2], flags[3] ? Look(at: instants[2], isAnswered: flags[4]) : nil
         )
-        (origin, silence, contact, spentTurn) = (instants[1], times[1], times[2], Int(numbers[12]))
+        (origin, silence, contact, spentTurn) = (instants[1], times[1], times[2], Int(numbers[13]))
+        (wasPeerUnreachable, restarts) = (flags[5], Int(numbers[14]))
     }
 }

@@ -35,6 +35,9 @@ package struct TurnSchedule: Sendable {
     /// The active node has a turn first, because it may have acknowledged writes that its standby lacks.
     func waitAfterOutage(isActive: Bool) -> Duration { Self.activeWait + (isActive ? .zero : length + Self.portLag) }
 
+    /// A peer that reaches this node's BMC has used its request by then.
+    var longestRequest: Duration { waitAfterOutage(isActive: false) + length * 2 }
+
     /// The number of the turn, from 0; nil unless one of this node's is open.
     func ownTurn(after elapsed: Duration, grace: Duration) -> Int? {
         let turn: Int = Int(elapsed / length)

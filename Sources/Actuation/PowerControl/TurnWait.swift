@@ -27,7 +27,7 @@ struct TurnWait {
             schedule, hint: hint, membership: first, earlier: TurnFiles.memory(), at: started)
         tell("Waiting for this node's turn at the BMC \(device) (\(Self.standing(hint)))")
         let questions: FencingTurn.Questions = FencingTurn.Questions(
-            isPeerSilent: { NeighbourProbe.isSilent($0, note: report.step) },
+            presence: { NeighbourProbe.ask($0, note: report.step) },
             isWantedByOthers: { ClusterTool().hasForeignRequest }, now: clock.now)
         let watch: PowerWatch = PowerWatch(target: target, timing: timing)
         defer { watch.stop() }
@@ -67,7 +67,8 @@ struct TurnWait {
         var hasChanged: Bool = false
         let isAnswered: Bool? = target.contact.answers(host: target.host, port: target.port, within: limit) {
             hasChanged =
-                PeerMembership.read().map { $0.changedAt.age(at: clock.now()) < FencingTurn.returnTime } == true
+                PeerMembership.read().map { $0.isDated && $0.changedAt.age(at: clock.now()) < FencingTurn.returnTime }
+                == true
             return hasChanged
         }
         guard isAnswered == false else { return true }

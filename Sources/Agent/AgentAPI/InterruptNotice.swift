@@ -6,6 +6,8 @@ enum InterruptNotice {
     /// The address of a C string that is never freed: a signal handler may neither lock nor allocate.
     private static let message: Atomic<Int> = Atomic(0)
 
+    static func clear() { message.store(0, ordering: .releasing) }
+
     static func set(_ lines: [String]) {
         message.store(Int(bitPattern: strdup("\n" + lines.joined(separator: "\n") + "\n")), ordering: .releasing)
         let previous: sig_t? = signal(SIGINT) { number in

@@ -79,6 +79,7 @@ package final class OperatorSession {
                 "Interrupted. The drain continues in the background\(rollsBack ? ", without rollback" : ""). "
                     + "Run forewarn drain \(node) to follow it, or "
                     + "forewarn undrain \(node) to cancel it.") + verdict(risk: "the drain is not confirmed"))
+        defer { InterruptNotice.clear() }
         var done: ProgressLine
         do {
             done = try await send("/v1/drain")

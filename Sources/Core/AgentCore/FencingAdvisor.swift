@@ -6,18 +6,32 @@ package struct FencingAdvisor: Sendable {
     /// A crash also disconnects the replicas, and they can notice it before Corosync does.
     private static let disconnectionGrace: Duration = .seconds(10)
 
+    /// A peer that has just returned has not had time to report.
+    private static let reportingGrace: Duration = .seconds(60)
+
     private var hint: FencingHint?
+    private var hasPeerDaemon: Bool = false
+    private var peerLostAt: MonotonicInstant?
     private var doubtedSince: MonotonicInstant?
     private var wasCurrent: Bool = false
 
     package init() {}
 
-    /// - Parameter replicas: what this node's probes report.
+    /// - Parameters:
+    ///   - replicas: what this node's probes report.
+    ///   - isPeerReporting: without its daemon the peer withdraws nothing, and would win if this node did.
     package mutating func hint(
-        view: ClusterView, statements: [NodeStatement], replicas: [ReplicaState], at now: MonotonicInstant
+        view: ClusterView, statements: [NodeStatement], replicas: [ReplicaState], isPeerReporting: Bool = true,
+        at now: MonotonicInstant
     ) -> FencingHint? {
         guard view.peers.count == 1, let peer = view.peers.first else { return nil }
-        guard peer.online, !peer.unclean else { return hint }
+        guard peer.online, !peer.unclean else {
+            peerLostAt = now
+            return hint
+        }
+        if isPeerReporting || peerLostAt.map({ $0.age(at: now) >= Self.reportingGrace }) ?? true {
+            hasPeerDaemon = isPeerReporting
+        }
         func verdict(_ replicas: [ReplicaState]) -> GateAnswer.Verdict {
             let local: GateKeeper.Target = GateKeeper.Target(
                 node: view.localNode, health: .unknown, score: nil, evacuated: false, silence: nil, ageMilliseconds: nil
@@ -44,7 +58,7 @@ package struct FencingAdvisor: Sendable {
         }
         hint = FencingHint(
             isActive ? .active : wasCurrent && Self.couldServe(view) ? .standby : .behind, peerAddresses: addresses)
-        hint?.mayWithdraw = view.mayWithdrawFencing == true
+        hint?.mayWithdraw = view.mayWithdrawFencing == true && hasPeerDaemon
         return hint
     }
 

@@ -56,7 +56,11 @@ import Testing
         let lost = PeerMembership(
             isMember: false, joins: 3, changedAt: now.advanced(by: .seconds(-2)), detectionTime: .milliseconds(6600))
         #expect(read(cmap, age: .seconds(2)) == lost)
-        #expect([nil, .seconds(-30)].allSatisfy { read(cmap, age: $0)?.changedAt == now })
+        for age in [nil, Duration.seconds(-30)] {
+            let undated = try #require(read(cmap, age: age))
+            let member = try #require(read(cmap.replacing("left", with: "joined"), age: age))
+            #expect(undated.changedAt == now && !undated.isDated && member.changedAt.age(at: now) == .seconds(10))
+        }
         #expect(read(cmap + "nodelist.node.2.nodeid (u32) = 11", age: .zero) == nil && read("", age: .zero) == nil)
 
         var memory = TurnMemory(lost, continuing: nil, at: now)
@@ -91,7 +95,7 @@ import Testing
             try await space.command(["ip"] + words.split(separator: " ").map(String.init) + more)
         }
         func isSilent(_ addresses: String...) async -> Bool {
-            await own.run { NeighbourProbe.isSilent(addresses) { _ in } }
+            await own.run { NeighbourProbe.ask(addresses) { _ in } == .silent }
         }
         try await ip(own, "link add fw0 up type veth peer name fw1 netns \(try #require(thread))")
         try await ip(peer, "link set fw1 up")

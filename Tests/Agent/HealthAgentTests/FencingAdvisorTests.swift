@@ -37,6 +37,28 @@ import Testing
         #expect(b.hint(at: 100, .outOfSync)?.standing == .standby)
     }
 
+    @Test(arguments: [true, false]) func aRequestIsWithdrawnOnlyIfThePeersWouldBe(isReporting: Bool) {
+        var b = Standby()
+        let now = MonotonicInstant(nanoseconds: 0)
+        var view = b.model.view(of: "b", at: now)
+        view.mayWithdrawFencing = true
+        let hint = b.advisor.hint(view: view, statements: [], replicas: [], isPeerReporting: isReporting, at: now)
+        #expect(hint?.mayWithdraw == isReporting)
+    }
+
+    @Test func aPeerThatHasJustReturnedNeedNotHaveReported() {
+        var b = Standby()
+        func mayWithdraw(at seconds: Int64, isOnline: Bool = true, isReporting: Bool = false) -> Bool? {
+            let now = MonotonicInstant(nanoseconds: seconds * 1_000_000_000)
+            var view = b.model.view(of: "b", at: now)
+            (view.mayWithdrawFencing, view.nodes[0].online) = (true, isOnline)
+            return b.advisor.hint(view: view, statements: [], replicas: [], isPeerReporting: isReporting, at: now)?
+                .mayWithdraw
+        }
+        #expect(mayWithdraw(at: 0, isReporting: true) == true && mayWithdraw(at: 70, isOnline: false) == true)
+        #expect(mayWithdraw(at: 72) == true && mayWithdraw(at: 130) == false)
+    }
+
     @Test func aReplicaThatIsBehindHasNone() {
         var b = Standby()
         #expect(b.hint(at: 0, .outOfSync)?.standing == .behind)

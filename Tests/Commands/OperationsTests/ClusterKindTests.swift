@@ -120,7 +120,7 @@ import Testing
         Kind("Pacemaker's delays", "pacemaker_delays", warns: "switch-restart "),
         Kind("two choosers", "param fence-node-b head_start auto", fails: ["fail fencing-delays "]),
         Kind(
-            "a priority delay beside the agents' waits", "crm_attribute -n priority-fencing-delay -v 10s",
+            "a priority delay beside the agents' waits", "crm_attribute -n priority-fencing-delay -v 14s",
             fails: ["fail fencing-delays "]),
         Kind(
             "a timeout in minutes",
@@ -322,12 +322,12 @@ import Testing
             try await cluster(script).doctor().results.filter { $0.check == "outage" }.map(\.text)
         }
         let plain = try await outage("true")
-        #expect(plain[0].contains("after 8 to 16 s") && plain[0].contains("20 s longer"))
-        #expect(plain[1].contains("after 17 to 25 s") && plain[1].contains("run the services on node-a"))
+        #expect(plain[0].contains("after 8 to 16 s") && plain[0].contains("29 s longer"))
+        #expect(plain[1].contains("after 22 to 30 s") && plain[1].contains("run the services on node-a"))
         let usual = try await outage("pacemaker_delays")
         #expect(
             usual[0].contains("after 25 to 33 s") && usual[1].contains("after 34 to 42 s")
-                && usual[0].contains("test-fence"))
+                && usual[0].contains("measure the power-off"))
         let dump = try await outage(
             """
             new kdump stonith:fence_kdump timeout=30; cibadmin -M -X "<fencing-level id='l1a' devices='kdump'/>"

@@ -47,6 +47,11 @@ struct FencingRaceModel {
     var isHidden = false
     /// One node's request comes up to so much later, behind a running action.
     var requestLag = 0.0
+    /// Only Corosync's packets are lost, this often and for 8 to 25 s, before `isSplit` or the end. One node, drawn by the
+    /// seed, may be frozen meanwhile, and then makes its request late or not at all.
+    var flaps = 0
+    /// The active node's peer's BMC alone is silent for so long, around the loss.
+    var hiccup = 0.0
     /// The active node has crashed. `restart` then silences only its BMC.
     var isCrash = false
     var powerOffTime = 2.0
@@ -126,14 +131,22 @@ struct FencingRaceModel {
                 changes.append(max(second.upperBound + random.draw(1...4), changes[changes.count - 1] + 0.1))
             }
         }
+        var thaw = 0.0
+        if flaps > 0 {
+            changes = (0..<flaps * 2 - (isSplit ? 0 : 1)).reduce(into: [Self.detection]) { times, index in
+                times.append(times[index] + (index.isMultiple(of: 2) ? random.draw(1.5...18) : random.draw(8...25)))
+            }
+            thaw = Bool.random(using: &random) ? changes[1] - changes[0] : 0
+        }
         let commands: [Command?] = zip(Node.allCases, hosts).map { node, host in
             guard !isCrash || node != active else { return nil }
             let skew = random.draw(-0.1...0.1)
             let world = World(
-                bmc: path(max(host, end + random.draw(0...portLag))),
+                bmc: hiccup > 0 && node == active
+                    ? Path(gaps: [6..<6 + hiccup]) : path(max(host, end + random.draw(0...portLag))),
                 strip: outlets == .reachable ? Path(gaps: []) : path(max(host, end + random.draw(0...portLag))),
                 peer: peer, changes: changes.map { $0 + skew })
-            return command(of: node, in: world, delayed: node == late ? random.draw(0...requestLag) : 0, &random)
+            return command(of: node, in: world, delayed: node == late ? thaw + random.draw(0...requestLag) : 0, &random)
         }
         let effective = [0, 1].map { own in commands[own].flatMap { $0.sent < commands[1 - own]?.cut ?? 1e9 ? $0 : nil }
         }
@@ -146,8 +159,9 @@ struct FencingRaceModel {
     /// follows.
     private func command(of node: Node, in world: World, delayed: Double, _ random: inout Generator) -> Command? {
         var (now, memory): (Double, TurnMemory?) = (world.changes[0] + delayed, nil)
-        for _ in 0..<100 {
-            if world.membership(at: now).isMember {
+        for attempt in 0..<100 {
+            // A node that thaws may still act on the loss.
+            if world.membership(at: now).isMember, attempt > 0 || flaps == 0 || Bool.random(using: &random) {
                 guard let loss = world.changes.first(where: { $0 > now }) else { return nil }
                 now = loss
             }
@@ -198,15 +212,15 @@ struct FencingRaceModel {
         }
         var hint = FencingHint(
             node == active ? .active : isReplicaBehind ? .behind : .standby, peerAddresses: ["192.0.2.1"])
-        hint.mayWithdraw = mayWithdraw && outlets == nil
+        hint.mayWithdraw = mayWithdraw && outlets == nil && withoutDaemon.isEmpty
         var turn = FencingTurn(
             schedule(of: node), hint: withoutDaemon.contains(node) ? nil : hint, membership: membership(),
             earlier: [.ownClock, .secondAttempt, .noWait].contains(bug) ? nil : memory, at: Self.instant(now))
         let questions = FencingTurn.Questions(
-            isPeerSilent: { addresses in
+            presence: { addresses in
                 let isSilent = world.peer.works(from: now) > now + 0.4
                 now += isSilent ? 0.6 : 0.2
-                return isSilent && !addresses.isEmpty
+                return addresses.isEmpty ? .unknown : isSilent ? .silent : .answers
             }, isWantedByOthers: { false }, now: { Self.instant(now) })
         while true {
             let (askedAt, timeout) = (now, turn.timeout(at: Self.instant(now)) / .seconds(1))

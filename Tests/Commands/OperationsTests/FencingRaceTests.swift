@@ -57,6 +57,21 @@ import Testing
         #expect(off { ($0.isSplit, $0.requestLag) = (true, 120) }.one == 100)
     }
 
+    @Test func aBMCThatIsBrieflySilentDoesNotCostTheActiveNode() {
+        #expect(off(Self.usual) { ($0.isSplit, $0.hiccup) = (true, 4) } == (0, 100, 0))
+    }
+
+    /// What remains is a chooser that has missed the earlier loss, and takes its head start while a command is under way.
+    @Test(arguments: [true, false], [1, 2, 3]) func aFlapLeavesBothNodesOnOneClock(mayWithdraw: Bool, flaps: Int) {
+        #expect(off(Self.usual) { ($0.flaps, $0.mayWithdraw) = (flaps, mayWithdraw) }.both < 1)
+        let split = off(Self.usual) { ($0.flaps, $0.isSplit, $0.mayWithdraw) = (flaps, true, mayWithdraw) }
+        #expect(split.both < 1 && split.both + split.one == 100)
+    }
+
+    @Test func aPeerThatKeepsFlappingIsFenced() {
+        #expect(off(Self.usual) { $0.flaps = 20 }.one > 98)
+    }
+
     @Test func afterAnOutageTheStandbyGoes() {
         #expect(off { ($0.restart, $0.portLag, $0.isHidden) = (35...120, 12, true) } == (0, 100, 0))
         // Unless the active node's request has failed just before the merge, and is not repeated.

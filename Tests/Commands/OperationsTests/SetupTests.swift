@@ -56,7 +56,7 @@ import Testing
     @Test func aMeasurementShortensTheDelaysAndUndoKeepsTheOperatorsChanges() async throws {
         let pair = try await SavedPair(stock())
         for node in ["a", "b"] { try await pair.setUp(on: node) }
-        #expect(try FencingConfiguration(pair.read()).devices.map(\.agentDelay) == [.seconds(20), .seconds(10)])
+        #expect(try FencingConfiguration(pair.read()).devices.map(\.agentDelay) == [.seconds(28), .seconds(14)])
         try await pair.shell(
             "for n in a b; do crm_resource -r ipmi-$n --meta -p forewarn-power-off-ms -v 130; done; "
                 + "crm_attribute -n stonith-action -v reboot")

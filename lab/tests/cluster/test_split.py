@@ -2,6 +2,7 @@
 
 import contextlib
 import random
+import signal
 import time
 from collections.abc import Iterator
 
@@ -104,7 +105,7 @@ def recover(drill: Drill, survivor: str) -> None:
 @pytest.mark.seconds(130)
 @pytest.mark.parametrize("late", [pytest.param(0, id="active-late"), pytest.param(1, id="standby-late", marks=SLOW)])
 def test_switch_restart(drill: Drill, late: int) -> None:
-    """One switch carries Corosync, the clients and the BMCs, and restarts. No node is powered off, and nothing stops."""
+    """One switch carries Corosync, the clients and the BMCs, and restarts. No node is powered off, nothing stops."""
     with pair(drill) as roles:
         restart_switch(drill, (35, 70), roles[late])
         both_survive(drill)
@@ -246,6 +247,21 @@ def test_split(drill: Drill, placement: int) -> None:
             drill.stays("a node runs", 12, powered)
 
 
+@SLOW
+@pytest.mark.seconds(120)
+def test_split_after_freeze(drill: Drill) -> None:
+    """Only the standby has seen a first loss. Both count from the second, which the old clock's turns would overlap."""
+    with pair(drill, 0) as (active, _):
+        drill.inject(f"Corosync on {active} is frozen for 9 s, and its packets are lost 6 s later")
+        nodes.signal_process(active, "corosync", signal.SIGSTOP)
+        time.sleep(9)
+        nodes.signal_process(active, "corosync", signal.SIGCONT)
+        time.sleep(6)
+        with network.without_corosync():
+            drill.check(outcome(drill) == [active], "the active node was fenced")
+        recover(drill, active)
+
+
 def delays() -> list[str]:
     return sorted((pair.get("value") for pair in cluster.query("//nvpair[@name='delay']").iter("nvpair")), key=int)
 
@@ -261,7 +277,7 @@ def measure(drill: Drill, node: str) -> None:
 @SLOW
 @pytest.mark.seconds(240)
 def test_setup_measures(drill: Drill) -> None:
-    """Setup measures each node of a pair in service, and shortens the turns. A slower power-off lengthens them again."""
+    """Setup measures each node of a pair in service, and shortens the turns. A slower power-off lengthens them."""
     with pair(drill, 0) as (active, standby):
         drill.check(delays() == ["14", "28"], f"the delays are {delays()}")
         for node in (active, standby):

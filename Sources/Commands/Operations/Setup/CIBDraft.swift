@@ -175,11 +175,12 @@ struct CIBDraft {
     /// The devices that setup created and the operator has changed since. Each stays whole, with its constraints.
     private var editedDevices: [XMLTree] {
         func isEdited(_ element: XMLTree) -> Bool {
+            // A measurement is stored in the device, and a secret has no record.
+            guard ![PowerOffTime.attributeName, "community"].contains(element["name"]) else { return false }
             if let record = records.first(where: { $0.id == element["id"] }) {
                 if record.old != nil || element.setting != record.new || SetupElements.isEdited(element) { return true }
             } else if !element.name.hasSuffix("_attributes"), element.name != "operations" {
-                // `forewarn test-fence` stores its measurement in the device, and a secret has no record.
-                return !["forewarn-power-off-ms", "community"].contains(element["name"])
+                return true
             }
             return element.children.contains(where: isEdited)
         }

@@ -281,6 +281,8 @@ package struct DecisionEngine: Equatable, Sendable {
         gateFacts.keeper(input, view, source: source)
     }
 
+    package func isReporting(_ node: String, at now: MonotonicInstant) -> Bool { peers.isFresh(node, at: now) }
+
     package func lacksAgent(_ node: NodeView, in view: ClusterView) -> Bool { peers.lacksAgent(node, in: view) }
 
     /// The peers whose fencing this node tests. After a restart it gives the others time to send a heartbeat.

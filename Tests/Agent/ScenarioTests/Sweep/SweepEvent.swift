@@ -118,11 +118,12 @@ enum SweepLimit: String, CaseIterable, Sendable {
     /// A wrong rule must not move the workload back and forth.
     case paced = "A fault that is not urgent comes within 30 minutes of an automatic move, or after two in a day"
     case urgentBudget = "An urgent fault comes after three urgent moves in a day"
-    /// Neither node has the advantage in the fencing race.
-    case splitDuringMove = "The network splits during a move"
-    /// `FencingRaceTests` measures these two.
-    case slowPort = "A switch restarts, and one node reaches its peer's BMC 5 to 15 s later than the other"
-    case outletsBehindSwitch = "A switch restarts that carries the power strips as well as the BMCs"
+    /// `FencingRaceTests` has the rest.
+    case switchRestart = "A switch that carries Corosync and the BMCs restarts for 35 s or more"
+    case slowPort = "A switch restart is shorter than 35 s, or one host's port returns much later"
+    case outletsBehindSwitch = "A switch that also carries the power strips is back within a minute"
+    case unevenSplit = "The nodes notice a split seconds apart, it follows a flap, or a BMC is slower than assumed"
+    case standbyWins = "The standby wins a split"
 }
 
 extension World {

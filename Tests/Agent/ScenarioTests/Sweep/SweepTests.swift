@@ -127,8 +127,10 @@ import Testing
     @Test func theGuideHasTheSameRows() throws {
         let root = #filePath.split(separator: "/").dropLast(5).joined(separator: "/")
         let guide = try #require(ScenarioTests.text("/\(root)/docs/guide/failures.md"))
-        let rows = guide.split(separator: "\n").filter { $0.hasPrefix("| ") && !$0.hasPrefix("| Failure |") }
-            .map { String($0.split(separator: "|")[0].dropFirst().dropLast()) }
+        let rows = guide.split(separator: "\n").drop { $0 != "## Survived" }.filter {
+            $0.hasPrefix("| ") && !$0.hasPrefix("| Failure |")
+        }
+        .map { String($0.split(separator: "|")[0].dropFirst().dropLast()) }
         let known = Set(SweepEvent.allCases.compactMap(\.row) + SweepLimit.allCases.map(\.rawValue))
         #expect(rows.sorted() == known.sorted())
     }
