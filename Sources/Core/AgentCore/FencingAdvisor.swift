@@ -6,12 +6,12 @@ package struct FencingAdvisor: Sendable {
     /// A crash also disconnects the replicas, and they can notice it before Corosync does.
     private static let disconnectionGrace: Duration = .seconds(10)
 
-    /// A peer that has just returned has not had time to report.
-    private static let reportingGrace: Duration = .seconds(60)
+    /// A peer's statement is missing just before the view shows its loss, and for a heartbeat after its return.
+    private static let reportingGrace: Duration = .seconds(30)
 
     private var hint: FencingHint?
     private var hasPeerDaemon: Bool = false
-    private var peerLostAt: MonotonicInstant?
+    private var unreportedSince: MonotonicInstant?
     private var doubtedSince: MonotonicInstant?
     private var wasCurrent: Bool = false
 
@@ -26,12 +26,11 @@ package struct FencingAdvisor: Sendable {
     ) -> FencingHint? {
         guard view.peers.count == 1, let peer = view.peers.first else { return nil }
         guard peer.online, !peer.unclean else {
-            peerLostAt = now
+            unreportedSince = nil
             return hint
         }
-        if isPeerReporting || peerLostAt.map({ $0.age(at: now) >= Self.reportingGrace }) ?? true {
-            hasPeerDaemon = isPeerReporting
-        }
+        unreportedSince = isPeerReporting ? nil : unreportedSince ?? now
+        hasPeerDaemon = unreportedSince.map { hasPeerDaemon && $0.age(at: now) < Self.reportingGrace } ?? true
         func verdict(_ replicas: [ReplicaState]) -> GateAnswer.Verdict {
             let local: GateKeeper.Target = GateKeeper.Target(
                 node: view.localNode, health: .unknown, score: nil, evacuated: false, silence: nil, ageMilliseconds: nil

@@ -46,7 +46,7 @@ import Testing
         #expect(hint?.mayWithdraw == isReporting)
     }
 
-    @Test func aPeerThatHasJustReturnedNeedNotHaveReported() {
+    @Test func aPeerNeedNotReportAroundItsLossAndItsReturn() {
         var b = Standby()
         func mayWithdraw(at seconds: Int64, isOnline: Bool = true, isReporting: Bool = false) -> Bool? {
             let now = MonotonicInstant(nanoseconds: seconds * 1_000_000_000)
@@ -55,8 +55,9 @@ import Testing
             return b.advisor.hint(view: view, statements: [], replicas: [], isPeerReporting: isReporting, at: now)?
                 .mayWithdraw
         }
-        #expect(mayWithdraw(at: 0, isReporting: true) == true && mayWithdraw(at: 70, isOnline: false) == true)
-        #expect(mayWithdraw(at: 72) == true && mayWithdraw(at: 130) == false)
+        #expect(mayWithdraw(at: 0, isReporting: true) == true && mayWithdraw(at: 7) == true)
+        #expect(mayWithdraw(at: 70, isOnline: false) == true)
+        #expect(mayWithdraw(at: 72) == true && mayWithdraw(at: 102) == false)
     }
 
     @Test func aReplicaThatIsBehindHasNone() {
