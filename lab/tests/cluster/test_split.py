@@ -199,6 +199,8 @@ def test_fence_after_merge(drill: Drill, cause: str) -> None:
         drill.until("the merge", lambda: nodes.enter(standby, members).stdout.count("joined") == 2, 60)
         drill.inject(f"{cause} on {active}")
         if cause == "operator":
+            # Pacemaker would merge it with the request that is being withdrawn, and fail both.
+            time.sleep(random.uniform(2, 7))
             nodes.enter(standby, ["stonith_admin", "--fence", active], timeout=PATIENCE)
         else:
             nodes.enter(active, ["touch", "/run/lab/stop-fails"])
