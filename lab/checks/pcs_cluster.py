@@ -6,6 +6,7 @@ Setup creates a cluster of three nodes. The third is removed, added again, and f
 
 import os
 import sys
+import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -92,6 +93,9 @@ def add(new: str, *members: str) -> None:
         shell(new, "pcs cluster start --wait")
         shell(new, "systemctl unset-environment PCMK_node_start_state")
         require(cluster.view().standby == {new}, f"{new} has not joined in standby")
+        # The lag resource records the new node, and setup refuses a plan that a change has overtaken.
+        wait_for("the lag resource", lambda: cluster.attribute(new, "pg-lag-status"), 60, 1)
+        time.sleep(10)
         setup(new, passwords=len(members))
         for node in members:
             setup(node, bmcs(new), passwords=1)

@@ -11,7 +11,6 @@ from ..shell import LabError, Violation, run
 from ..workloads import hypervisor, mariadb, postgresql, redis, resources, shared_disk, vm
 from ..workloads.database import Database
 from ..workloads.postgresql_agents import PAF, PostgreSQL
-from ..workloads.resources import PATIENCE
 from ..workloads.writer import Acknowledgement, Writer, in_background
 
 # Each write also updates one of these rows. An update that is skipped or repeated leaves a wrong count.
