@@ -13,6 +13,8 @@ package actor RepairWatch {
 
     private let cluster: ClusterAccess
     private let clock: ActuatorClock
+    /// Seconds since 1970. An earlier fencing of a node that is back is not examined again after a reboot.
+    private let startedAt: Int64
     private let rejoin: ServiceSignal
     private let examination: ServiceSignal
     private var trigger: RejoinTrigger = RejoinTrigger()
@@ -28,7 +30,7 @@ package actor RepairWatch {
     private var isBusy: Bool = false
 
     init(runner: any CommandRunner, clock: ActuatorClock, socket: String, logger: Logger) {
-        (cluster, self.clock) = (ClusterAccess(runner: runner), clock)
+        (cluster, self.clock, startedAt) = (ClusterAccess(runner: runner), clock, clock.wallSeconds())
         outages = OutageWatch(cluster: cluster, clock: clock)
         rejoin = ServiceSignal("rejoin", besideSocket: socket, logger: logger)
         examination = ServiceSignal("check-fenced", besideSocket: socket, logger: logger)
@@ -119,6 +121,7 @@ package actor RepairWatch {
             report.state = .clean
         } else {
             guard report.state == .pending, examined[node.name] != fencing.completed, age < Self.fencingAge,
+                !node.online || fencing.completed >= startedAt,
                 view.transition == .idle || age > Self.recoveryTime,
                 Self.examiner(of: node.name, view) == view.localNode
             else { return nil }
