@@ -66,8 +66,6 @@ package actor ClusterReader {
         var view = ClusterView(
             cib: cib, monitor: monitor, statements: statements, local: local, observedAt: observedAt, wallTime: wall(),
             hasQuorumDevice: hasDevice)
-        // DRBD can also be used without a resource in the cluster.
-        if FileName.exists("/sys/module/drbd") { view.mayWithdrawFencing = nil }
         view.transition = await transition(of: monitor.dc, since: observedAt)
         if view.transition != .idle {
             view.actions = ActionReading.actions(in: cib, now: Int64(wall().timeIntervalSince1970))

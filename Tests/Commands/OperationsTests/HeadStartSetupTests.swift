@@ -76,7 +76,6 @@ import Testing
 
     @Test(arguments: [
         "cibadmin -C -o resources -X '<primitive id=\"dlm\" class=\"ocf\" provider=\"pacemaker\" type=\"controld\"/>'",
-        "cibadmin -C -o resources -X '<primitive id=\"r0\" class=\"ocf\" provider=\"linbit\" type=\"drbd\"/>'",
         "cibadmin -C -o resources -X '<primitive id=\"strip\" class=\"stonith\" type=\"fence_apc_snmp\"/>'",
         "crm_attribute --name have-watchdog --update true", "crm_resource -r fence-node-a -p head_start -v off",
     ])

@@ -55,12 +55,11 @@ package struct FencingConfiguration: Sendable {
         return runsSBD && (text.hasPrefix("-") || ClusterTime.duration(text) ?? .zero > .zero)
     }
 
-    /// A failed fencing must start no other level, device or watchdog. DLM needs a fencing after every split, and DRBD's
-    /// handlers would race at the merge.
+    /// A failed fencing must start no other level, device or watchdog. DLM needs a fencing after every split.
     package var mayWithdraw: Bool {
         nodes.count == 2 && !runsSBD
             && nodes.allSatisfy { attempts(on: $0).map { $0.device?.headStart != nil } == [true] }
-            && !cib.primitives.contains { ["controld", "drbd"].contains($0["type"]) }
+            && !cib.primitives.contains { $0["type"] == "controld" }
     }
 
     // MARK: - Ways
