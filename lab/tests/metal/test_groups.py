@@ -143,7 +143,9 @@ def test_power(perform: Perform, work: Work) -> None:
 @drills(
     vm_drbd.protect,
     vm_drbd.live_migration,
+    vm_drbd.switch_restart,
     vm_drbd.host_crash,
+    vm_drbd.switch_restart_migrating,
     vm_drbd.active_notices_first,
     vm_drbd.idle_notices_first,
     vm_drbd.stale_copy,

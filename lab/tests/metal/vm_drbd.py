@@ -20,6 +20,7 @@ MONITOR: str = '<op id="vm1-monitor-interval-30s" interval="120s" timeout="300s"
 # Its SSH login keeps both emulated processors busy for up to a minute.
 TIMER: str = "forewarn-check-host.timer"
 LATE_PING: str = "ping-timeout 300; ping-int 45;"
+SWITCH_SECONDS: int = 150
 CHECKS: set[str] = {"guest-definition", "drbd-protocol", "drbd-fencing", "migration-login"}
 
 
@@ -102,10 +103,32 @@ def live_migration(drill: Drill) -> None:
     steps.intact(drill, idle)
 
 
+def switch_restart(drill: Drill) -> None:
+    """For longer than the idle node's fence handler yields. The guest continues where it is."""
+    active, _ = steps.roles(drill)
+    steps.restart_switch(drill, SWITCH_SECONDS)
+    steps.intact(drill, active)
+
+
+def switch_restart_migrating(drill: Drill) -> None:
+    """The same during a live migration, which fails. The guest leaves the hot node afterwards."""
+    active, idle = steps.roles(drill)
+    with steps.migration_throttled(active):
+        active.sensor(1, 93)
+        drill.wait("the migration", lambda: "vm1" in idle.run("virsh list --name"), steps.MOVE_SECONDS)
+        steps.restart_switch(drill, SWITCH_SECONDS)
+    steps.writes_on(drill, idle)
+    active.sensor(1, 45)
+    drill.rack.protected("act")
+    steps.intact(drill, idle)
+
+
 def host_crash(drill: Drill) -> None:
     active, idle = steps.roles(drill)
     steps.crash(drill, active)
     steps.writes_on(drill, idle)
+    drill.wait("the check of its event log", lambda: "no hardware" in idle.attempt("forewarn events")[1])
+    drill.check(idle.unit("forewarn-check-fenced", "Result") == "success", "the check's service failed")
     vm_guide.follow(drill.rack, "When a node crashes", active)
     drill.mark("recovered")
     drill.check(idle.run("drbdadm dstate vm1") == "UpToDate/UpToDate", "recover returned before the resynchronisation")

@@ -3,11 +3,13 @@
 import base64
 import contextlib
 import struct
+import time
 from collections.abc import Iterator
 
+from fwlab.shell import Violation
 from fwmetal import nested, secrets
 from fwmetal.drill import Drill
-from fwmetal.server import REPLICATION, Server
+from fwmetal.server import NETWORKS, REPLICATION, Server
 
 DISK: str = "/dev/nvme0n1"
 # DRBD's backing device in the guide.
@@ -70,6 +72,23 @@ def link_cut(drill: Drill, active: Server) -> Iterator[None]:
         yield
     finally:
         drill.rack.connect(active, REPLICATION, True)
+
+
+def restart_switch(drill: Drill, seconds: int) -> None:
+    """One switch carries Corosync, the replication and the BMCs. Both servers must be on once they have merged."""
+    rack = drill.rack
+    drill.inject(f"the switch restarts for {seconds} s")
+    for carries, pause in ((False, seconds), (True, 0)):
+        for server in rack.servers:
+            for network in NETWORKS:
+                rack.connect(server, network, carries)
+        time.sleep(pause)
+    # The standby's wait after an outage, and its next turn.
+    time.sleep(80)
+    if off := [server.name for server in rack.servers if not server.is_on()]:
+        raise Violation(f"{off} lost power")
+    rack.online()
+    drill.mark("merged")
 
 
 @contextlib.contextmanager
