@@ -14,6 +14,7 @@ from fwlab.shell import Violation, boottime, say
 from fwlab.workloads import postgresql
 from fwlab.workloads.resources import PATIENCE
 
+from .browser import LISTEN, status_page
 from .steps import expect, wait_alarm, wait_protected
 from .stock import plain_setup, succeed
 from .test_partition import bring_service_to
@@ -168,10 +169,12 @@ def test_switch_outlets(drill: Drill) -> None:
 def test_switch_reports(drill: Drill) -> None:
     """An outage is mailed once, as what it is. The third within an hour raises an alarm."""
     with pair(drill) as (active, standby), receivers.running():
-        with monitor.running(active, receivers.CHANNELS), monitor.running(standby, receivers.CHANNELS):
+        with monitor.running(active, LISTEN + receivers.CHANNELS), monitor.running(standby, receivers.CHANNELS):
             restart_switch(drill, (35, 40))
             both_survive(drill)
             say(drill.until("the mail", lambda: receivers.mailed("both nodes kept running"), 2 * PATIENCE, 1)[0])
+            with status_page(drill, active) as page:
+                page.shows(".event", "was not fenced", "lost contact")
             time.sleep(45)
             say("\n\n".join(receivers.mailed()))
             drill.check(len(receivers.mailed("both nodes kept running")) == 1, "the outage was mailed twice")

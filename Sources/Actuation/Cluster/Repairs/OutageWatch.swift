@@ -33,7 +33,11 @@ struct OutageWatch {
         guard view.nodes.allSatisfy({ $0.online && !$0.unclean && !$0.pending }) else { return }
         let outages: [NetworkOutage] = own
         let known: [NetworkOutage] = recent(cib.transientAttributes(of: view.localNode)[Self.attribute] ?? "")
-        if let last: NetworkOutage = outages.last, !known.contains(last) { try await cluster.clearFencingHistory() }
+        if let last: NetworkOutage = outages.last, !known.contains(last) {
+            try await cluster.clearFencingHistory()
+            // A device that could not start without its BMC would wait for its failure-timeout.
+            for device in view.resources where device.isFenceDevice { try? await cluster.cleanUp(device.id) }
+        }
         try await cluster.publish(Self.attribute, as: NetworkOutage.text(outages), of: view.localNode, in: cib)
     }
 
