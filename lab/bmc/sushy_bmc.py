@@ -4,6 +4,7 @@
 
 Serves fence/fencepass on port 443, and writes the pin of its key to DIRECTORY/pin once it listens.
 DIRECTORY/behaviour.json, which may be replaced at any time, makes it slow or busy (see `Misbehaviour`).
+DIRECTORY/log has the entries of the system's event log, one JSON object per line.
 """
 
 import io
@@ -13,7 +14,9 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterable
+from datetime import UTC, datetime
 from importlib import import_module
+from typing import Any
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
 from redfish_server import make_certificate, tls_context
@@ -62,6 +65,29 @@ class Misbehaviour:
         return []
 
 
+def add_event_log(app: Any, system: str, file: pathlib.Path) -> None:
+    """sushy-tools has no LogService."""
+    services = f"{system}/LogServices"
+
+    def service() -> dict[str, object]:
+        now = datetime.now(UTC).isoformat(timespec="seconds")
+        return {"Id": "SEL", "DateTime": now, "Entries": {"@odata.id": f"{services}/SEL/Entries"}}
+
+    def entries() -> dict[str, object]:
+        return {"Members": [json.loads(line) for line in file.read_text().splitlines()]}
+
+    def link(response: Any) -> Any:
+        if (body := response.get_json(silent=True)) and body.get("@odata.id") == system:
+            response.set_data(json.dumps(body | {"LogServices": {"@odata.id": services}}))
+        return response
+
+    file.touch()
+    app.add_url_rule(services, "services", lambda: {"Members": [{"@odata.id": f"{services}/SEL"}]})
+    app.add_url_rule(f"{services}/SEL", "service", service)
+    app.add_url_rule(f"{services}/SEL/Entries", "entries", entries)
+    app.after_request(link)
+
+
 def main() -> None:
     directory = pathlib.Path(sys.argv[1])
     address, uuid, script, node = sys.argv[2:]
@@ -85,6 +111,7 @@ def main() -> None:
             "SUSHY_EMULATOR_AUTH_FILE": str(directory / "users"),
         }
     )
+    add_event_log(app, f"/redfish/v1/Systems/{uuid}", directory / "log")
     pin = make_certificate(directory, address)
     service = Misbehaviour(app, directory, lambda: chassis("get", "power") == "power:0")
     server = import_module("werkzeug.serving").make_server(address, 443, service, threaded=True)

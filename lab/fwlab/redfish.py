@@ -6,6 +6,7 @@ import os
 import pathlib
 import subprocess
 import uuid
+from datetime import UTC, datetime
 
 from . import bmc, profile
 from .shell import Recorded, run, wait_for
@@ -62,6 +63,12 @@ def misbehave(name: str, latency: float, busy_after: float | None) -> None:
     """From now on the service is slow and rejects a needless ForceOff; see `Misbehaviour` in bmc/sushy_bmc.py."""
     (directory(name) / "errors").write_text("")
     bmc.write(directory(name) / "behaviour.json", json.dumps({"latency": latency, "busy_after": busy_after}))
+
+
+def log_critical(name: str, message: str) -> None:
+    created = datetime.now(UTC).isoformat(timespec="seconds")
+    with (directory(name) / "log").open("a") as log:
+        print(json.dumps({"Id": created, "Severity": "Critical", "Message": message, "Created": created}), file=log)
 
 
 def errors(name: str) -> list[int]:

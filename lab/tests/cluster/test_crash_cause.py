@@ -4,7 +4,7 @@ import signal
 import time
 
 import pytest
-from fwlab import agent, bmc, cluster, health, profile, settings
+from fwlab import agent, bmc, cluster, health, profile, redfish, settings, topology
 from fwlab import node as nodes
 from fwlab.workloads.resources import PATIENCE
 
@@ -28,19 +28,26 @@ def stays_off(drill, node, peer, *texts):
 @pytest.mark.seconds(60)
 @pytest.mark.spoils_lab
 @pytest.mark.slow
+@pytest.mark.variants("redfish")
 def test_crash_cause(drill):
     """The processor's error is logged only as the node dies, so its own agent never sees it."""
     allow_restarts()
     node = drill.active()
     peer = profile.other(node)
     nodes.power(node, "crash")
-    bmc.add_sel(node, PROCESSOR_ERROR)
+    if topology.current().transport == "redfish":
+        redfish.log_critical(node, "CPU 1 has an internal error (IERR).")
+        # The node's own agent reads the IPMI log, which lacks this entry.
+        ending = (0, "PROTECTED")
+    else:
+        bmc.add_sel(node, PROCESSOR_ERROR)
+        ending = (1, "forewarn clear")
     stays_off(drill, node, peer, "hardware fault", "IERR", f"Repair {node}, then run forewarn recover {node}")
     drill.served_by(peer)
     expect(drill, peer, "events", 0, "was fenced", "IERR")
     expect(drill, peer, f"recover {node}", 1, "IERR", "--repaired")
     drill.check(bmc.power(node) == "off", "recover booted failed hardware without asking")
-    expect(drill, peer, f"recover {node} --repaired --timeout {PATIENCE}s", 1, "powered on", "forewarn clear")
+    expect(drill, peer, f"recover {node} --repaired --timeout {PATIENCE}s", *ending, "powered on")
 
 
 @pytest.mark.seconds(120)

@@ -58,7 +58,7 @@ def healthy(page, node, peer):
 
 def drained(drill, page, node, peer):
     agent.command(node, "drain", peer, "--reason", "firmware", check=True)
-    page.shows("#verdict", "Not protected", f"{peer} is drained", "firmware")
+    page.shows("#verdict", "Not protected", f"{peer} is drained", "firmware", "forewarn rejoin")
     page.shows(".node", peer, "drained by root", "firmware")
     page.capture("drained")
     agent.command(node, "hold", "--reason", REASON, check=True)
@@ -111,7 +111,7 @@ def peer_lost(drill, page, node, peer):
     page.shows("#verdict", "Protected")
     drill.until("the cluster at rest", cluster.idle, TIMEOUT)
     crash_and_fence(drill, peer, node)
-    page.shows("#verdict", "Not protected", f"{peer} is offline")
+    page.shows("#verdict", "Not protected", f"{peer} is offline", f"forewarn recover {peer}")
     page.shows(".node", peer, "Unknown", "Offline")
     page.shows(".node", node, "Healthy", "app")
     page.capture("peer-lost")

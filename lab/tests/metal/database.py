@@ -1,4 +1,4 @@
-"""PostgreSQL under PAF, with the packaged units."""
+"""PostgreSQL with the packaged units."""
 
 from fwmetal import extras
 from fwmetal.drill import Drill
@@ -7,6 +7,10 @@ from fwmetal.server import Server
 UNIT: str = "forewarn-crash-recovery.service"
 EXAMPLE: str = "/usr/share/forewarn/pacemaker/postgresql-paf.xml"
 ROWS: int = 1000
+SETTINGS: str = "listen_addresses = '*'\nssl = off\nwal_keep_size = 256MB\nwal_log_hints = on\n"
+ACCESS: str = "host all postgres 10.0.0.0/24 trust\nhost replication postgres 10.0.0.0/24 trust\n"
+# Each monitor costs the emulated processor seconds.
+SLOWER: str = r's/interval="([345])s"/interval="3\1s"/; s/interval="10s" timeout="20s"/interval="120s" timeout="120s"/'
 
 
 def sql(server: Server, statement: str) -> str:
@@ -17,13 +21,17 @@ def wait_primary(drill: Drill, server: Server) -> None:
     drill.wait("a primary", lambda: sql(server, "SELECT pg_is_in_recovery()") == "f")
 
 
-def install(drill: Drill, server: Server) -> None:
-    """The shipped example, on the one-node cluster that Debian's packages start."""
-    server.install("corosync pacemaker pacemaker-cli-utils resource-agents")
+def create_cluster(server: Server) -> None:
     extras.unpack(server, extras.PAF)
     server.run("useradd --system --user-group --create-home --home-dir /var/lib/postgresql postgres")
     server.run("systemd-tmpfiles --create postgresql-common.conf")
     server.run("pg_createcluster --locale=C --start-conf=manual 15 main -- --no-sync", 300)
+
+
+def install(drill: Drill, server: Server) -> None:
+    """The shipped example, on the one-node cluster that Debian's packages start."""
+    server.install("corosync pacemaker pacemaker-cli-utils resource-agents")
+    create_cluster(server)
     server.write(
         "/etc/postgresql/15/main/postgresql.conf",
         "primary_conninfo = 'host=10.0.0.2 application_name=node1'\n",
@@ -60,3 +68,50 @@ def crash_recovery(drill: Drill) -> None:
     started = sql(server, "SELECT pg_postmaster_start_time()")
     server.run(f"systemctl start {UNIT}")
     drill.check(sql(server, "SELECT pg_postmaster_start_time()") == started, "the unit disturbed a running primary")
+
+
+def wait_synchronous(drill: Drill, primary: Server) -> None:
+    state = "SELECT sync_state FROM pg_stat_replication"
+    drill.wait(f"a synchronous standby of {primary.name}", lambda: sql(primary, state) == "sync", 600)
+
+
+def replicate(drill: Drill) -> None:
+    """The example for the pgsql agent instead of the pair's service, with node-a as the primary."""
+    rack = drill.rack
+    rack.a.run("crm_resource --resource service --meta --set-parameter target-role --parameter-value Stopped")
+
+    def prepare(server: Server) -> None:
+        create_cluster(server)
+        server.write("/etc/postgresql/15/main/postgresql.conf", SETTINGS, append=True)
+        server.write("/etc/postgresql/15/main/pg_hba.conf", ACCESS, append=True)
+        server.run("sed -i '/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/' /usr/lib/ocf/resource.d/heartbeat/pgsql")
+
+    rack.both(prepare)
+    rack.a.run("pg_ctlcluster 15 main start", 300)
+    copy = "runuser -u postgres -- pg_basebackup -h 10.0.0.1 -D /var/lib/postgresql/15/main --no-sync -c fast"
+    rack.b.run(f"rm -r /var/lib/postgresql/15/main && env -C / {copy}", 300)
+    rack.a.run("pg_ctlcluster 15 main stop", 300)
+    for server, status in ((rack.a, "LATEST"), (rack.b, "DISCONNECT")):
+        rack.a.run(f"crm_attribute --node {server.name} --name pg-data-status --update {status}")
+    example = f"sed -E 's/192.0.2.50/10.0.0.50/; {SLOWER}' /usr/share/forewarn/pacemaker/postgresql.xml"
+    rack.a.run(f"{example} | cibadmin --modify --allow-create --scope configuration --xml-pipe")
+    wait_synchronous(drill, rack.a)
+
+
+def automatic_rejoin(drill: Drill) -> None:
+    """After heat that passes, the confined service makes the old primary a standby, with no command."""
+    rack = drill.rack
+    replicate(drill)
+    sql(rack.a, f"CREATE TABLE numbers AS SELECT generate_series(1, {ROWS})")
+    rack.protected("act")
+    drill.inject("the BMC of node-a reports a hot processor")
+    rack.a.sensor(1, 93)
+    wait_primary(drill, rack.b)
+    rack.a.sensor(1, 45)
+    wait_synchronous(drill, rack.b)
+    drill.mark("node-a is the standby")
+    drill.wait("the service to end", lambda: rack.a.unit("forewarn-rejoin", "ActiveState") != "activating")
+    log = rack.a.run("journalctl -o cat -u forewarn-rejoin.service")
+    drill.check("Finished" in log and rack.a.unit("forewarn-rejoin", "Result") == "success", log)
+    drill.note(log)
+    drill.check(sql(rack.a, "SELECT count(*) FROM numbers") == str(ROWS), "committed rows are missing")

@@ -139,6 +139,12 @@ def test_power(perform: Perform, work: Work) -> None:
     perform(work)
 
 
+@pytest.mark.stage(Stage.PAIR)
+@drills(spoiling(database.automatic_rejoin))
+def test_rejoin(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
 @pytest.mark.stage(Stage.GUEST)
 @drills(
     vm_drbd.protect,
