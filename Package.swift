@@ -202,8 +202,9 @@ let package = Package(
         // Executables: no logic.
         .executableTarget(name: "forewarn-kubernetes", dependencies: ["KubernetesAdapter", argumentParser]),
         .executableTarget(
-            name: "forewarn-monitor", dependencies: ["CServiceMemory", "MonitorService", argumentParser]),
-        .executableTarget(name: "forewarnd", dependencies: ["CServiceMemory", "HealthAgent", argumentParser]),
+            name: "forewarn-monitor", dependencies: ["CServiceMemory", "LinuxAccess", "MonitorService", argumentParser]),
+        .executableTarget(
+            name: "forewarnd", dependencies: ["CServiceMemory", "HealthAgent", "LinuxAccess", argumentParser]),
         .executableTarget(
             name: "forewarn",
             dependencies: [
@@ -221,7 +222,7 @@ let package = Package(
         .executableTarget(name: "forewarn-measure", dependencies: ["Measuring", "Simulation", argumentParser]),
         .executableTarget(
             name: "forewarn-actuator",
-            dependencies: ["CServiceMemory", "Cluster", "AgentConfiguration", argumentParser]),
+            dependencies: ["CServiceMemory", "Cluster", "AgentConfiguration", "LinuxAccess", argumentParser]),
         .executableTarget(name: "fence_forewarn", dependencies: ["PowerControl"]),
 
         // Test doubles and tests.
@@ -351,11 +352,17 @@ for target in package.targets where target.type == .test && target.name != "Scen
     target.swiftSettings = strict + [.unsafeFlags(["-Onone"])]
 }
 
+// These read long files or run simulations. In the others, the size of the code matters more than its speed.
+let optimisedForSpeed: Set<String> = ["Assessing", "ClusterModel", "HealthStore", "ReportFormats", "Simulation"]
+
 // One optimised build serves tests, drills and packages. `--static-swift-stdlib` cannot build tests, so only the programs
 // link the runtime statically. Equal functions are folded and no symbol is exported: every page counts as memory.
 for target in swiftTargets {
     let release: BuildSettingCondition = .when(configuration: .release)
     if target.type == .regular { target.swiftSettings? += [.unsafeFlags(["-enable-testing"], release)] }
+    if !optimisedForSpeed.contains(target.name), target.type != .test {
+        target.swiftSettings? += [.unsafeFlags(["-Osize"], release)]
+    }
     guard target.type == .executable else { continue }
     let linker: [String] = ["-zrelro", "-znow", "--icf=safe", "--no-export-dynamic"].flatMap { ["-Xlinker", $0] }
     target.linkerSettings =

@@ -1,6 +1,7 @@
 internal import AgentConfiguration
 internal import ArgumentParser
 internal import Cluster
+internal import LinuxAccess
 
 @main
 struct ActuatorCommand: AsyncParsableCommand {
@@ -39,6 +40,11 @@ struct ActuatorCommand: AsyncParsableCommand {
 
     /// More in one day are no fencing of a sick peer but a loop.
     private static let mostPowerOffs = 24
+
+    static func main() async {
+        ServiceRuntime.start()
+        await main(nil)
+    }
 
     func run() async throws {
         do {

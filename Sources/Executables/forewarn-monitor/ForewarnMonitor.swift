@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import LinuxAccess
 internal import MonitorService
 
 @main
@@ -10,6 +11,11 @@ struct ForewarnMonitor: AsyncParsableCommand {
 
     @Option(help: "The configuration file.", completion: .file())
     var config: String = MonitorService.defaultConfiguration
+
+    static func main() async {
+        ServiceRuntime.start()
+        await main(nil)
+    }
 
     func run() async throws {
         throw ExitCode(await MonitorService.run(configurationPath: config))

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import DiskProbe
+internal import LinuxAccess
 internal import MemoryProbe
 internal import NICProbe
 internal import ProbeRuntime
@@ -17,7 +18,10 @@ struct ForewarnProbe: AsyncParsableCommand {
 
     static func main() async {
         let arguments = CommandLine.arguments.dropFirst()
-        guard arguments.first == DeviceIsolation.command else { return await main(nil) }
+        guard arguments.first == DeviceIsolation.command else {
+            ServiceRuntime.start()
+            return await main(nil)
+        }
         // Past the parser, which costs more than the read.
         let kinds = SensorSense.reads + NICSense.reads + SystemSense.reads + MemorySense.reads + DiskSense.reads
         exit(withError: ExitCode(DeviceIsolation.serve(Array(arguments.dropFirst()), kinds: kinds)))

@@ -1,5 +1,6 @@
 import ArgumentParser
 import HealthAgent
+import LinuxAccess
 import Logging
 
 /// The daemon's command line: options, logging, exit codes. What it does is in `HealthAgent`.
@@ -8,6 +9,11 @@ struct Forewarnd: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "forewarnd", abstract: "Watches this node's hardware, and moves its workload before it fails.",
         version: DaemonFacts.version, subcommands: [Run.self, CheckConfig.self], defaultSubcommand: Run.self)
+
+    static func main() async {
+        ServiceRuntime.start()
+        await main(nil)
+    }
 
     struct Run: AsyncParsableCommand {
         static let configuration = CommandConfiguration(

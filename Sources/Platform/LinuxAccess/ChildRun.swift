@@ -23,8 +23,6 @@ struct ChildRun: Sendable {
 
     /// What is kept of standard error, its end, in bytes.
     private static let complaintLimit = 512
-    /// Each start may block for as long as the disk with the program on it does not answer.
-    private static let starters = DispatchQueue(label: "forewarn.start", attributes: .concurrent)
 
     func end() async -> (end: ChildEnd, complaint: String) {
         switch await started() {
@@ -41,7 +39,8 @@ struct ChildRun: Sendable {
         let start = Start()
         let program = program
         let ended = whenStuckEnds
-        Self.starters.async {
+        // Each start may block for as long as the disk with the program on it does not answer.
+        DispatchQueue(label: "forewarn.start").async {
             let result: Result<RunningChild, SystemCallError>
             do throws(SystemCallError) {
                 result = .success(try program.start())

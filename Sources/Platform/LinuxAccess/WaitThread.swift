@@ -92,39 +92,9 @@ final class WaitThread: Sendable {
         let raw = clinux_bell()
         guard raw >= 0 else { return false }
         let bell = Descriptor(adopting: raw)
-        // A signal is for the threads that the program knows of (pthread_sigmask(3): a new thread inherits the mask).
-        var every = sigset_t()
-        var before = sigset_t()
-        sigfillset(&every)
-        pthread_sigmask(SIG_SETMASK, &every, &before)
-        defer { pthread_sigmask(SIG_SETMASK, &before, nil) }
-        var thread = pthread_t()
-        let context = Unmanaged.passRetained(Start(owner: self, bell: bell))
-        let failure = pthread_create(&thread, nil, WaitThread.main, context.toOpaque())
-        guard failure == 0 else {
-            context.release()
-            return false
-        }
-        pthread_detach(thread)
+        guard BackgroundThread.start("forewarn-wait", { while true { self.round(bell) } }) else { return false }
         state.bell = bell
         return true
-    }
-
-    private final class Start: Sendable {
-        let owner: WaitThread
-        let bell: Descriptor
-
-        init(owner: WaitThread, bell: Descriptor) {
-            self.owner = owner
-            self.bell = bell
-        }
-    }
-
-    private static let main: @convention(c) (UnsafeMutableRawPointer?) -> UnsafeMutableRawPointer? = { context in
-        guard let context else { return nil }
-        let start = Unmanaged<Start>.fromOpaque(context).takeRetainedValue()
-        clinux_name_thread("forewarn-wait")
-        while true { start.owner.round(start.bell) }
     }
 
     /// Waits once, and passes on what has happened.

@@ -24,7 +24,7 @@ package final class WakeSignal: Sendable {
     }
 
     /// Returns when it was fired, when `duration` is over, or when the task is cancelled. One waiter at a time.
-    func wait(atMost duration: Duration) async {
+    package func wait(atMost duration: Duration) async {
         await withTaskGroup { group in
             group.addTask { await self.fired() }
             // Only a cancelled sleep throws, and that is an end of the wait like any other.
