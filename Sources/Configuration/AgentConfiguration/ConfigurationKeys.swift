@@ -74,8 +74,8 @@ enum BMCKeys {
         "bmc", "k_g_file", absent: "none", .absolutePath,
         "Holds the BMC key K_g.")
     static let pollInterval = Key<Duration>.duration(
-        "bmc", "poll_interval", .seconds(10), .seconds(1)...(.seconds(600)),
-        "Maximum time between the starts of two polls.")
+        "bmc", "poll_interval", .seconds(60), .seconds(1)...(.seconds(600)),
+        "Maximum time between two readings of any sensor. The default is 10s if `reading_time_to_live` is below 45s.")
     static let requestsPerMinute = Key<Int>.integer(
         "bmc", "requests_per_minute", 6000, 60...60_000,
         "Request budget; excess requests wait."

@@ -58,7 +58,7 @@ extension Configuration {
         let overrides = document.removeValue(forKey: OverrideReader.section)
         let channels = document.removeValue(forKey: ChannelKeys.section)
         var reader = ConfigurationReader(document: document, sources: sources)
-        let configuration = Configuration(
+        var configuration = Configuration(
             node: Node(name: reader.value(NodeKeys.name), isStandalone: reader.value(NodeKeys.standalone)),
             bmc: BMC(&reader), senses: Senses(&reader),
             policy: Policy(&reader),
@@ -66,6 +66,9 @@ extension Configuration {
             overrides: OverrideReader.read(overrides, reportingTo: &reader),
             monitor: Monitor(&reader), notify: Notify(&reader), channels: Channel.read(channels, reportingTo: &reader),
             retirements: retirements)
+        if configuration.policy.readingTimeToLive < .seconds(45), !reader.isSet(BMCKeys.pollInterval) {
+            configuration.bmc.pollInterval = .seconds(10)
+        }
         configuration.checkAcrossSections(&reader)
         guard reader.problems.isEmpty else { throw ConfigurationError(file: file, problems: reader.problems) }
         return configuration

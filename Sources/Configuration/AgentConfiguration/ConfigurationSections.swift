@@ -214,7 +214,8 @@ extension Configuration {
                     + " or set acknowledge = [\"long-silence\"] in [policy].")
         }
         reader.require(
-            policy.readingTimeToLive > bmc.pollInterval,
+            policy.readingTimeToLive > bmc.pollInterval
+                || policy.readingTimeToLive >= .seconds(45) && bmc.pollInterval <= .seconds(60),
             [PolicyKeys.readingTimeToLive.path, BMCKeys.pollInterval.path],
             "`reading_time_to_live` in [policy] must be longer than `poll_interval` in [bmc], or every reading is stale"
                 + " before the next one comes.")

@@ -142,3 +142,11 @@ extension Reading: Codable {
         }
     }
 }
+
+/// The one line that the daemon sends, and only to Forewarn's own probes: these devices should be read now.
+package struct ProbeWake: Codable, Equatable, Sendable {
+    package let probe: String
+    package let devices: Set<String>
+
+    package init(probe: String, devices: Set<String>) { (self.probe, self.devices) = (probe, devices) }
+}

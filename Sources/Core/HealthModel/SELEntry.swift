@@ -84,7 +84,7 @@ package struct SELStatus: Codable, Hashable, Sendable {
     package var lastErase: Int64
     /// Only with `first`: ids of records that stood in the log and could not be read. They are old, should they come later.
     package var unreadable: [Int]?
-    /// True if a slow BMC's reference sensors were read again after these new entries, and had not changed.
+    /// True if the BMC's reference sensors were read again after these new entries, and had not changed.
     package var sensorsSteady: Bool?
     /// True if the log has entries that a later report will carry.
     package var hasMore: Bool?

@@ -31,6 +31,7 @@ extension ProbeCommand {
         self.init(
             target: target, deadline: bmc.deadline, interval: bmc.pollInterval,
             requestsPerMinute: bmc.requestsPerMinute, socketPath: configuration.paths.probeSocket)
+        settlingSweeps = max(settlingSweeps, configuration.policy.confirmReadings + 1)
         if case .openipmi = bmc.connection { events = { ProbeCommand.deviceEvents() } }
     }
 

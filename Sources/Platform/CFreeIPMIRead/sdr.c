@@ -81,7 +81,17 @@ static int decode(ipmi_sdr_ctx_t ctx, const void *bytes, unsigned int length, fw
     if (record->record_type == IPMI_SDR_FORMAT_FULL_SENSOR_RECORD &&
         record->event_type_code == IPMI_EVENT_READING_TYPE_CODE_THRESHOLD)
         decode_thresholds(ctx, bytes, length, record);
+    fwbr_factors *factors = &record->factors;
+    record->has_factors = record->record_type == IPMI_SDR_FORMAT_FULL_SENSOR_RECORD &&
+                          ipmi_sdr_parse_sensor_decoding_data(ctx, bytes, length, &factors->r_exponent,
+                                                              &factors->b_exponent, &factors->m, &factors->b,
+                                                              &factors->linearization, &factors->format) == 0;
     return 0;
+}
+
+int fwbr_sensor_value(fwbr_factors factors, uint8_t counts, double *value) {
+    return ipmi_sensor_decode_value(factors.r_exponent, factors.b_exponent, factors.m, factors.b, factors.linearization,
+                                    factors.format, counts, value);
 }
 
 int fwbr_sdr_read(fwbr_sdr *sdr, unsigned int index, fwbr_sdr_record *record) {

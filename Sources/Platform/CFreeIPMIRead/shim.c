@@ -207,7 +207,7 @@ int fwbr_get_sensor_reading(fwbr_session *session, uint8_t sensor_number, fwbr_r
     if (answer == NULL) return IPMI_ERR_OUT_OF_MEMORY;
     int result = IPMI_ERR_SUCCESS;
     if (ipmi_cmd_get_sensor_reading(session->ctx, sensor_number, answer) < 0) {
-        result = ipmi_ctx_errnum(session->ctx);
+        result = field(answer, "comp_code") != 0 ? FWBR_NOT_PRESENT : ipmi_ctx_errnum(session->ctx);
     } else {
         reading->raw = (uint8_t)field(answer, "sensor_reading");
         reading->flags = (uint8_t)(field(answer, "reading_state") | field(answer, "sensor_scanning") << 1 |

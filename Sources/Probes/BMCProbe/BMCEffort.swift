@@ -10,12 +10,18 @@ struct BMCEffort: Equatable, Sendable {
     var isFetchBroken = false
     /// Requests in further sessions: for the size of the SDR, and after a sensor that ended one.
     var other = 0
+    /// Requests for the SEL's state since the pass before.
+    var idle: Int = 0
     /// What the pass would have cost, where it left the sensors out for that.
     var wanted: Int?
     /// The pass continued a sweep that an earlier one began.
     var isResumed: Bool = false
     /// The sweep goes on in the next pass.
     var isUnfinished: Bool = false
+    /// What the reference sensors showed; nil if they were not read.
+    var isSteady: Bool?
+    /// Nothing that was asked for is missing.
+    var isComplete: Bool = true
 }
 
 /// What passes cost in requests, never less than they do: sessions as counted against ipmi_sim, each request of IPMI 2.0
@@ -55,6 +61,6 @@ struct BMCCost: Equatable, Sendable {
     /// What was asked beyond a pass that found its cache and an unchanged log.
     func beyond(_ effort: BMCEffort, entries: Int) -> Int {
         max(entries * BMCCost.perEntry, effort.log - BMCCost.log) + effort.records * BMCCost.perSDRRecord
-            + (effort.isFetchBroken ? BMCCost.longestFetch : 0) + effort.other
+            + (effort.isFetchBroken ? BMCCost.longestFetch : 0) + effort.other + effort.idle
     }
 }

@@ -1,11 +1,10 @@
 internal import HealthModel
 
-/// When a BMC is asked for what. Pure.
+/// When a BMC is asked for which sensors. Pure. `BMCReader` watches the SEL in between, and a new entry causes a pass.
 ///
-/// A sweep over everything comes at the configured interval. In between the SEL's state (fill and time of the last
-/// addition: one request) tells whether anything happened, and the sensors that are near a limit, not nominal or on the
-/// move are read again, until they have been quiet for a while. What the budget does not allow waits. Where fetching the
-/// SDR breaks off, which costs hundreds of requests each time, the SEL alone is read for a while, ever longer.
+/// A sensor whose state has changed is read a second time before anything else. Sweeps then come as often as the heat
+/// sensors, until nothing changes. What the budget does not allow waits. Where fetching the SDR breaks off, which costs
+/// hundreds of requests each time, the SEL alone is read for a while, ever longer.
 struct BMCPlan: Sendable {
     enum Pass: Equatable, Sendable {
         case sweep
@@ -13,46 +12,73 @@ struct BMCPlan: Sendable {
         case look([Int])
     }
 
-    /// From the beginning of one sweep to the beginning of the next.
-    let interval: Duration
-    /// Between two looks in between.
-    let briskInterval: Duration
+    let pace: BMCPace
+    /// So many sweeps come early after a change: the daemon needs several to call a sensor missing, or a BMC well.
+    var settlingSweeps: Int = 3 { didSet { earlySweeps = settlingSweeps } }
     private let cost: BMCCost
     private var budget: RequestBudget
     private var lastSweep: MonotonicInstant?
+    private var heatDue: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
+    private var watchDue: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
+    /// When the second reading of a change is due.
+    private var confirmation: MonotonicInstant?
+    /// Since when changes have kept a sweep from going on.
+    private var heldSince: MonotonicInstant?
+    private var earlySweeps: Int = 3
     private var sensorCount = 0
     /// What the last sweep would have cost, if it was left out for that.
     private var wanted: Int?
     /// `BMCEffort.other` of the last sweep.
     private var other = 0
     private var watched = SensorWatch()
-    private var isAlarmed = false
+    /// The BMC may be malfunctioning, so no reading is reported before a whole sweep.
+    private var isDoubtful: Bool = false
     private var isSweepUnfinished: Bool = false
+    /// The last pass could not read the SEL.
+    private var hasFailed: Bool = false
     /// Fetches of the SDR in a row that broke off, and until when none is begun again.
     private var brokenFetches = 0
     private var restsUntil: MonotonicInstant?
     /// The first retry comes soon, because one failure is usually a BMC that restarted.
     private static let rests: [Duration] = [5, 60, 120, 240, 480, 600].map { .seconds($0) }
 
-    /// - Parameter isLAN: a session costs requests, so that looks are rarer.
+    /// - Parameter isLAN: a session costs requests.
     init(interval: Duration, requestsPerMinute: Int, isLAN: Bool) {
-        self.interval = interval
-        briskInterval = min(interval, max(.seconds(1), interval / (isLAN ? 2 : 5)))
+        pace = BMCPace(interval: interval, requestsPerMinute: requestsPerMinute, isLAN: isLAN)
         budget = RequestBudget(perMinute: requestsPerMinute)
         cost = BMCCost(isLAN: isLAN)
     }
 
-    /// Read in every pass, also during a slow sweep.
-    var watchedRecords: [Int] { watched.records }
+    /// The sensors that are due before the others, also during a sweep.
+    func urgentRecords(at now: MonotonicInstant) -> [Int] {
+        // Without an SDR a look at sensors would begin to fetch it.
+        guard brokenFetches == 0, !isDoubtful, !isResting(at: now) else { return [] }
+        if let confirmation { return now >= confirmation ? watched.records : [] }
+        let close: [Int] = isSweepUnfinished || isDue(watchDue, at: now) ? watched.records : []
+        return close + (isDue(heatDue, at: now) ? watched.heatRecords.filter { !close.contains($0) } : [])
+    }
+
+    /// Whether the pass takes the second reading of a change.
+    func confirms(at now: MonotonicInstant) -> Bool { confirmation.map { now >= $0 } ?? false }
 
     /// What is due by schedule.
     func due(at now: MonotonicInstant) -> Pass {
-        if isResting(at: now) { return .look([]) }
-        guard let lastSweep, !isAlarmed, !isSweepUnfinished else { return .sweep }
-        // A sweep that would be due before the next look is made now: passes keep to one beat.
-        if lastSweep.age(at: now) + briskInterval / 2 >= interval { return .sweep }
-        // Without an SDR a look at sensors would begin to fetch it.
-        return .look(brokenFetches > 0 ? [] : watched.records)
+        !isResting(at: now) && confirmation == nil && isDue(sweepDue, at: now) ? .sweep : .look(urgentRecords(at: now))
+    }
+
+    /// The reports go to a new reader, who needs several sweeps before it judges.
+    mutating func beganAnew() { earlySweeps = settlingSweeps }
+
+    private var sweepDue: MonotonicInstant {
+        guard let lastSweep, !isDoubtful || hasFailed, !isSweepUnfinished else {
+            return MonotonicInstant(nanoseconds: 0)
+        }
+        return lastSweep.advanced(by: earlySweeps > 0 ? pace.heat : pace.sweep)
+    }
+
+    /// What is nearly due goes with this pass.
+    private func isDue(_ instant: MonotonicInstant, at now: MonotonicInstant) -> Bool {
+        now.advanced(by: pace.watch / 10) >= instant
     }
 
     /// Whether no sensor is asked for now, because that would begin to fetch the SDR again.
@@ -77,20 +103,39 @@ struct BMCPlan: Sendable {
         _ pass: Pass, began: MonotonicInstant, at now: MonotonicInstant, sensors: [SensorReading],
         entries: Int, change: SELStatus.Change?, beyond requests: Int, effort: BMCEffort = BMCEffort()
     ) {
+        let (wasDue, hasNews): (Bool, Bool) = (
+            confirms(at: began) || confirmation == nil, change == .appended || change == .cleared
+        )
+        if wasDue, isDue(heatDue, at: began), confirmation == nil { heatDue = began.advanced(by: pace.heat) }
+        if wasDue, pass == .sweep || confirmation != nil || isDue(watchDue, at: began) {
+            watchDue = began.advanced(by: pace.watch)
+        }
+        if wasDue || pass == .sweep { confirmation = nil }
+        hasFailed = change == nil
         if pass == .sweep {
             if !effort.isResumed { lastSweep = began }
-            isSweepUnfinished = effort.isUnfinished
-            isAlarmed = false
-            (wanted, other) = (effort.wanted, effort.other)
+            (isSweepUnfinished, wanted, other) = (effort.isUnfinished, effort.wanted, effort.other)
             sensorCount = max(sensorCount, sensors.count, effort.sensors)
+            if !effort.isUnfinished { (isDoubtful, heldSince, earlySweeps) = (false, nil, max(0, earlySweeps - 1)) }
         }
-        watched.saw(sensors)
-        // Something happened: what it did to the sensors is looked at without waiting for their turn.
-        if pass != .sweep, change == .appended || change == .cleared { isAlarmed = true }
+        // The pass has read the sensors of new entries, unless it was short of time or budget.
+        if effort.isSteady == false || hasNews && effort.isSteady == nil { (isDoubtful, confirmation) = (true, nil) }
+        if hasNews || !effort.isComplete { earlySweeps = max(earlySweeps, 1) }
+        if watched.saw(sensors) { changed(isLogged: hasNews, began: began, at: now) }
+        if hasFailed { earlySweeps = max(earlySweeps, settlingSweeps) }
         fetched(effort, isRead: !sensors.isEmpty, at: now)
         let isPart: Bool = effort.isResumed || effort.isUnfinished
         let made = !isPart && (effort.wanted == nil || effort.sensors > 0) ? pass : .look([])
         budget.charge(plain(made, asked: effort.sensors) + cost.beyond(effort, entries: entries) + requests, at: now)
+    }
+
+    private mutating func changed(isLogged: Bool, began: MonotonicInstant, at now: MonotonicInstant) {
+        earlySweeps = settlingSweeps
+        // A sensor that flaps must not stop the sweeps.
+        guard !isDoubtful, heldSince.map({ $0.age(at: now) < pace.watch * 2 }) ?? true else { return }
+        let soonest: MonotonicInstant = now.advanced(by: min(pace.watch, BMCPace.loggedConfirmation))
+        confirmation = isLogged ? soonest : max(soonest, began.advanced(by: pace.watch))
+        if isDue(sweepDue, at: now) { heldSince = heldSince ?? now }
     }
 
     /// A pass has ended that was charged while it was still under way, as if it had gone well.
@@ -111,9 +156,11 @@ struct BMCPlan: Sendable {
 
     /// When the next pass is wanted, from now: by schedule, and as the budget allows.
     func next(after began: MonotonicInstant, at now: MonotonicInstant) -> Duration {
-        let isUrgent = (isAlarmed || isSweepUnfinished) && !isResting(at: now)
-        let schedule = isUrgent ? .zero : max(.zero, briskInterval - began.age(at: now))
-        return max(schedule, wait(for: due(at: now.advanced(by: schedule)), at: now))
+        var due: MonotonicInstant = confirmation ?? min(sweepDue, heatDue)
+        if confirmation == nil, watched.isRestless { due = min(due, watchDue) }
+        if isResting(at: now) || hasFailed { due = began.advanced(by: pace.retry) }
+        let schedule: Duration = due > now ? now.age(at: due) : .zero
+        return max(schedule, wait(for: self.due(at: now.advanced(by: schedule)), at: now))
     }
 
     /// What a pass may cost. After a fetch of the SDR that broke off the next sweep begins with another.

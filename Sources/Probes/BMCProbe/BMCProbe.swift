@@ -16,7 +16,8 @@ package actor BMCProbe {
     private nonisolated let reader: BMCReader
     private let mapping: BMCErrorMapping
     private let deadline: Duration
-    private let readsInventory: Bool
+    private nonisolated let isService: Bool
+    package nonisolated let pace: (longest: Duration, log: Duration)
     private nonisolated let events: @Sendable () -> AsyncStream<SenseWake>
     private var plan: BMCPlan
     private var sequence: UInt64 = 0
@@ -37,19 +38,24 @@ package actor BMCProbe {
     ///   - deadline: how long a whole pass may take.
     ///   - interval: from the beginning of one pass over everything to the beginning of the next, at most.
     ///   - requestsPerMinute: what the BMC is asked within a minute, at most.
+    ///   - settlingSweeps: how many sweeps the daemon needs to confirm what it sees.
+    ///   - isService: the session stays open, and the SEL is watched between passes.
     ///   - events: of the BMC's device, in band.
     /// - Throws: `BMCError` with code `configuration` for options that cannot be used.
     package init(
         _ target: BMCTarget, deadline: Duration, interval: Duration = .seconds(10), requestsPerMinute: Int = 6000,
-        readsInventory: Bool = false,
+        settlingSweeps: Int = 3, isService: Bool = false,
         events: @escaping @Sendable () -> AsyncStream<SenseWake> = { AsyncStream { $0.finish() } }
     ) throws(BMCError) {
         self.events = events
-        self.readsInventory = readsInventory
+        self.isService = isService
         self.target = target
         self.deadline = deadline
-        plan = BMCPlan(interval: interval, requestsPerMinute: requestsPerMinute, isLAN: target.isLAN)
-        reader = try BMCReader(target)
+        var plan: BMCPlan = BMCPlan(interval: interval, requestsPerMinute: requestsPerMinute, isLAN: target.isLAN)
+        plan.settlingSweeps = settlingSweeps
+        self.plan = plan
+        pace = (plan.pace.heat, plan.pace.log)
+        reader = try BMCReader(target, logInterval: isService ? plan.pace.log : nil)
         mapping = BMCErrorMapping(target: target)
     }
 
@@ -112,6 +118,7 @@ package actor BMCProbe {
     package func beginAnew() async {
         isHeard = true
         beginningsAsked += 1
+        plan.beganAnew()
     }
 
     /// To be called before the process ends, on every path: no pass begins any more, and one that is under way closes its session.
@@ -162,6 +169,7 @@ package actor BMCProbe {
         let asked = beginningsAsked
         let restarts = asked != beginningsRead
         let reader = reader
+        reader.callers.announce()
         let timer = Task {
             try await Task.sleep(for: deadline)
             gaveUp(began)
@@ -240,36 +248,37 @@ extension BMCProbe: Sense {
 
     package func read(_ request: SenseRequest) async -> SenseResult {
         let asked = MonotonicClock.now()
-        let pass = request == .due || plan.isResting(at: asked) ? plan.due(at: asked) : .sweep
+        let pass: BMCPlan.Pass =
+            switch request {
+            case .sweep where !plan.isResting(at: asked): .sweep
+            // The SEL has news, which must not wait for a part of a sweep.
+            case .devices: .look(plan.urgentRecords(at: asked))
+            default: plan.due(at: asked)
+            }
         guard await isAffordable(pass, at: asked) else { return exhausted(pass) }
         let began = MonotonicClock.now()
         let wasHeard = isHeard
         isHeard = false
         var scope = BMCScope(entryLimit: plan.entryLimit(for: pass, at: began), allowance: plan.left(at: began))
         if case .look(let records) = pass { scope.records = records }
-        (scope.watched, scope.readsInventory) = (plan.watchedRecords, readsInventory)
-        // The rest of the interval is for the SEL and, after a new entry, the reference sensors.
-        scope.slice = plan.briskInterval / 2
+        (scope.watched, scope.confirms) = (plan.urgentRecords(at: asked), plan.confirms(at: asked))
+        (scope.slice, scope.readsInventory) = (plan.pace.slice, isService)
         let isResting = plan.isResting(at: began)
         let (made, readings) = await makePass(began, scope: scope)
         let outcome = isResting && made.status == .complete ? resting : made
         let isSweep: Bool = pass == .sweep && lastPass?.effort.isUnfinished != true
         let parts: [Part]? = lastPass?.parts
-        settle(pass, began: began)
+        lastPass?.effort.isComplete = outcome.status == .complete
+        settle(pass, began: asked)
         // What is left of the log follows at once, but only to somebody who listens.
         let now = MonotonicClock.now()
         var next = outbox.holdsMore && wasHeard ? .zero : plan.next(after: began, at: now)
         // A BMC that does not answer has to come to rest, however long the pass took: every attempt is a session that it
         // may keep.
-        if outcome.status == .failed { next = max(next, plan.briskInterval) }
+        if outcome.status == .failed { next = max(next, plan.pace.retry) }
         var result = SenseResult(
             outcome: outcome, readings: readings, sweep: isSweep, next: next, nextWithin: .zero)
         result.parts = parts
-        if wasHeard, pass == .look([]), outcome == .complete, readings.count == 1,
-            case .selStatus(let status) = readings[0], status.change == .unchanged
-        {
-            (result.isNews, isHeard) = (false, true)
-        }
         return result
     }
 
@@ -322,5 +331,20 @@ extension BMCProbe: Sense {
             change: sel?.status.change, beyond: again, effort: landed?.effort ?? BMCEffort())
     }
 
-    package nonisolated func wakes() -> AsyncStream<SenseWake> { events() }
+    package nonisolated func wakes() -> AsyncStream<SenseWake> {
+        let devices: AsyncStream<SenseWake> = events()
+        guard isService else { return devices }
+        return AsyncStream { continuation in
+            let tasks: [Task<Void, Never>] = [
+                Task { for await wake in devices { continuation.yield(wake) } },
+                Task {
+                    while !Task.isCancelled {
+                        await reader.logChanges(every: pace.log)
+                        continuation.yield(.devices([]))
+                    }
+                },
+            ]
+            continuation.onTermination = { _ in for task in tasks { task.cancel() } }
+        }
+    }
 }

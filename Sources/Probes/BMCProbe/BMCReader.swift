@@ -34,6 +34,8 @@ struct BMCScope: Equatable, Sendable {
     var allowance = Int.max
     /// Records that a sweep reads in each of its passes.
     var watched: [Int] = []
+    /// `records` count only if the reference sensors are steady.
+    var confirms: Bool = false
     /// After this time a sweep pauses for the SEL; at half the deadline at the latest.
     var slice: Duration?
     /// The SEL is read only in the pass that finishes the sweep.
@@ -55,8 +57,8 @@ actor BMCReader {
     private let cost: BMCCost
     /// Most requests of the pass that is under way.
     private var allowance = 0
+    nonisolated let callers: Callers = Callers()
     private nonisolated let end = PassEnd()
-    private var hasRested = false
     private var tracker = SELTracker()
     private var origin: SELOrigin = SELOrigin()
     private var collector: SensorCollector
@@ -65,8 +67,10 @@ actor BMCReader {
     /// A session status of "success" says nothing about a failure and costs the BMC half a session until that times
     /// out: it is not asked again before.
     private var nextDiagnosis = MonotonicInstant(nanoseconds: 0)
-    /// In this pass the BMC of `target.guid` has answered, or any may.
-    private var isProved = false
+    private let link: KeptSession
+    /// Requests that `logChanges` may still make, and has made since the last pass.
+    private var idle: (allowed: Int, made: Int) = (0, 0)
+    private var loggedAt: MonotonicInstant = MonotonicClock.now()
     private static let diagnosisInterval = Duration.seconds(60)
     /// By SDR record id, what the BMC answered when it was asked for the thresholds of a sensor (`SensorSample.contradicts`).
     private var ownThresholds: [UInt16: Thresholds] = [:]
@@ -80,43 +84,105 @@ actor BMCReader {
         var askedAt: MonotonicInstant
     }
 
+    /// - Parameter logInterval: how often `logChanges` will ask; nil closes the session after each pass.
     /// - Throws: `BMCError` with code `configuration`.
-    init(_ target: BMCTarget) throws(BMCError) {
+    init(_ target: BMCTarget, logInterval: Duration? = nil) throws(BMCError) {
         try target.validate()
         self.target = target
         cost = BMCCost(isLAN: target.isLAN)
         mapping = BMCErrorMapping(target: target)
         workaroundFlags = try WorkaroundFlags.mask(of: target)
-        collector = SensorCollector(target, workaroundFlags: workaroundFlags, end: end)
+        link = KeptSession(target, workaroundFlags: workaroundFlags)
+        if let logInterval { link.expectRequests(every: logInterval) }
+        collector = SensorCollector(target, workaroundFlags: workaroundFlags, link: link, end: end)
     }
 
     /// Has the pass that is under way close its session, and lets no other one begin.
-    nonisolated func stop() { end.set() }
+    nonisolated func stop() {
+        end.set()
+        callers.announce()
+    }
 
-    /// Returns when no pass is under way. The compiler leaves out the wait for an actor whose function touches nothing.
-    func rest() { hasRested = true }
+    /// Closes the session, once no pass is under way.
+    func rest() {
+        idle.allowed = 0
+        link.close()
+    }
 
-    /// Reads the sensors of `scope`, or the next part of a slow sweep, and then the SEL.
+    /// Asks for the state of the SEL until a pass is needed: for news, or to report an error.
+    func logChanges(every interval: Duration) async {
+        while !Task.isCancelled {
+            let rest: Duration = interval - min(interval, loggedAt.age(at: MonotonicClock.now()))
+            if callers.areWaiting || end.isSet {
+                try? await Task.sleep(for: interval)
+                continue
+            }
+            guard !callers.arrive(within: rest) else { continue }
+            loggedAt = MonotonicClock.now()
+            guard idle.allowed >= cost.selLook, !end.isSet else {
+                link.close()
+                continue
+            }
+            defer { if !link.lasts { link.close() } }
+            if isLogUnchanged() { continue }
+            idle.allowed = 0
+            return
+        }
+    }
+
+    private func isLogUnchanged() -> Bool {
+        var requests: Int = link.isOpen ? 0 : cost.session + 1
+        defer { idle = (idle.allowed - requests, idle.made + requests) }
+        do throws(BMCError) {
+            let session: BMCSession = try link.open()
+            session.allow(BMCCost.log)
+            defer { requests += session.requests }
+            var trial: SELTracker = tracker
+            let deadline: MonotonicInstant = loggedAt.advanced(by: target.sessionTimeout)
+            let look: SELLook = try SELReader(source: session, mapping: mapping, deadline: deadline, entryLimit: 1)
+                .look(&trial)
+            if look.shortfall?.code == .timeout { link.close() }
+            guard look.status.change == .unchanged, look.shortfall == nil else { return false }
+            tracker = trial
+            return true
+        } catch {
+            link.close()
+            return false
+        }
+    }
+
+    /// Reads the sensors of `scope`, or the next part of a sweep; then the SEL, and the sensors of its new entries.
     ///
     /// - Parameter restartsSEL: report the log from its beginning, as at the first pass.
     func pass(deadline: MonotonicInstant, restartsSEL: Bool, scope: BMCScope = .everything) -> BMCPass {
+        defer { callers.served() }
+        allowance = scope.allowance - idle.made
+        var pass: BMCPass = read(deadline: deadline, restartsSEL: restartsSEL, scope: scope)
+        let isAnswering: Bool = if case .success = pass.sel { true } else { false }
+        if !link.lasts || !isAnswering { link.close() }
+        let made: Int = idle.made
+        (idle, loggedAt) = ((isAnswering ? allowance - cost.total(pass.effort) : 0, 0), MonotonicClock.now())
+        pass.effort.idle = made
+        return pass
+    }
+
+    private func read(deadline: MonotonicInstant, restartsSEL: Bool, scope: BMCScope) -> BMCPass {
         guard !end.isSet else { return BMCPass(sensors: .failure(mapping.error(.timeout)), sel: nil) }
         do throws(BMCError) {
             try IPMIMonitoring.start()
-            try checkDevice()
-            try prepareCache()
+            if !link.isOpen { try checkDevice() }
+            if !link.isOpen || scope.records == nil { try prepareCache() }
         } catch {
             return BMCPass(sensors: .failure(error), sel: nil)
         }
         var effort = BMCEffort()
-        allowance = scope.allowance
         let now: MonotonicInstant = MonotonicClock.now()
         let half: Duration = now.age(at: deadline) / 2
         let limits: SensorCollector.Limits = SensorCollector.Limits(
             pause: now.advanced(by: min(scope.slice ?? half, half)), latestPause: now.advanced(by: half),
             deadline: deadline, allowance: allowance)
         var batch: SensorBatch =
-            scope.records.map { SensorBatch(priority: $0, isSweep: false) }
+            scope.records.map { SensorBatch(priority: progress.reference.accompanying($0), isSweep: false) }
             ?? progress.batch(watching: scope.watched, at: now)
         let backoff: BridgeBackoff = collector.backoff
         let failure: BMCError? = scope.records == [] ? nil : collect(&batch, within: limits, &effort)
@@ -126,25 +192,32 @@ actor BMCReader {
             effort.isUnfinished = !progress.advance(to: batch, isOutdated: false, at: MonotonicClock.now())
             return BMCPass(effort: effort)
         }
-        let cache = SDRCacheFile(path: target.cachePath)
-        let table: SDRTable = tableWithOwnThresholds()
-        var sel = selResult(
-            deadline: deadline, restarts: restartsSEL, limit: scope.entryLimit,
-            batch.samples.compactMap(table.disputed),
-            effort: &effort
-        ) { record in
-            SELEntry(record, table: table, words: cache?.words(for: record) ?? SELWords(record))
-        }
+        var named: [Int] = []
+        var sel: Result<BMCPass.SEL, BMCError> = selResult(
+            deadline: deadline, restarts: restartsSEL, limit: scope.entryLimit, named: &named, effort: &effort)
         if case .failure(let error) = sel {
             // The BMC itself failed, so neither the controllers behind it nor single sensors are to blame.
             if error.code.endsPass { collector.backoff = backoff }
-            // Two sessions, and the second says who it is: what changes hands between them spoils that pass.
-            if !isProved || (error.code.endsPass && progress.isUnderWay) {
+            // The library's session may have been with another BMC.
+            if (target.guid != nil && effort.log == 0) || (error.code.endsPass && progress.isUnderWay) {
                 return BMCPass(sensors: .failure(error), sel: nil, effort: effort)
             }
         }
         if let failure { return BMCPass(sensors: .failure(failure), sel: sel, effort: effort) }
-        let isSteady: Bool? = checkReference(after: &sel, within: limits, &effort)
+        if case .success(var log) = sel {
+            let hasNews: Bool = log.status.change != .first && !log.entries.isEmpty
+            if hasNews || scope.confirms {
+                effort.isSteady = readAgain(named, into: &batch, within: limits, &effort)
+                if hasNews { log.status.sensorsSteady = effort.isSteady }
+                sel = .success(log)
+            }
+            askThresholds(of: batch.samples.compactMap(tableWithOwnThresholds().disputed), &effort)
+        }
+        let isSteady: Bool? = effort.isSteady
+        if scope.confirms, isSteady != true, !batch.isSweep {
+            effort.isSteady = false
+            return BMCPass(sel: sel, effort: effort)
+        }
         if batch.isSweep {
             effort.isResumed = progress.isUnderWay
             effort.isUnfinished = !progress.advance(to: batch, isOutdated: isSteady == false, at: MonotonicClock.now())
@@ -188,19 +261,18 @@ actor BMCReader {
 
     /// The library cannot be stopped while it fetches the SDR, so the price of the sensors is found out before they are asked for.
     private func afford(_ batch: SensorBatch, _ effort: inout BMCEffort) -> Result<Void, BMCError> {
-        let cache = SDRCacheFile(path: target.cachePath)
         let sensors = batch.pending.reduce(0) { $0 + Int($1.shareCount) }
         var price = cost.selLook + cost.sensors(sensors)
-        let worst = max(price, cost.fetching((cache?.recordCount()).map { $0 * 2 } ?? BMCCost.mostRecords))
+        let worst = max(price, cost.fetching(collector.recordCount.map { $0 * 2 } ?? BMCCost.mostRecords))
         guard allowance < worst else { return .success(()) }
         price += cost.inquiry
         if price <= allowance {
             effort.other += cost.inquiry
             do throws(BMCError) {
-                let session = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
-                let missing = try session.missingRecords(cache: target.cachePath)
+                let missing = try link.open().missingRecords(cache: target.cachePath)
                 if missing > 0 { price = cost.inquiry + cost.fetching(missing) }
             } catch {
+                link.close()
                 return .failure(error)
             }
         }
@@ -225,24 +297,23 @@ actor BMCReader {
         }
     }
 
-    /// After new SEL entries on a slow BMC, reads the reference sensors and records the result in the SEL's status.
+    /// Reads the sensors that new SEL entries name, and the reference sensors.
     ///
-    /// - Returns: whether they are steady; nil if they were not read.
-    private func checkReference(
-        after result: inout Result<BMCPass.SEL, BMCError>, within limits: SensorCollector.Limits,
-        _ effort: inout BMCEffort
+    /// - Returns: whether those are steady; nil if time or budget allowed no reading.
+    private func readAgain(
+        _ named: [Int], into batch: inout SensorBatch, within limits: SensorCollector.Limits, _ effort: inout BMCEffort
     ) -> Bool? {
         let reference: ReferenceSensors = progress.reference
-        guard case .success(var sel) = result, sel.status.change != .first, !sel.entries.isEmpty,
-            !reference.records.isEmpty, end.now() < limits.latestPause,
-            cost.total(effort) + cost.sensors(reference.records.count + 1) <= allowance
+        let records: [Int] = named + reference.records.filter { !named.contains($0) }
+        guard named.count <= SensorWatch.limit else { return false }
+        guard !reference.records.isEmpty, end.now() < limits.latestPause,
+            cost.total(effort) + cost.sensors(records.count + 1) <= allowance
         else { return nil }
-        var batch: SensorBatch = SensorBatch(priority: reference.records, isSweep: false)
+        var again: SensorBatch = SensorBatch(priority: records, isSweep: false)
         // Sensors that cannot be read are not steady.
-        try? collector.collect(&batch, within: limits, &effort)
-        sel.status.sensorsSteady = reference.areSteady(in: batch.samples)
-        result = .success(sel)
-        return sel.status.sensorsSteady
+        try? collector.collect(&again, within: limits, &effort)
+        batch.add(newer: again, of: reference.accompanying(named))
+        return again.pending.isEmpty && reference.areSteady(in: again.samples)
     }
 
     /// Both libraries say "internal IPMI error" to a BMC without a free session and to an unknown cipher suite.
@@ -281,17 +352,21 @@ actor BMCReader {
     }
 
     /// Who does not answer is judged by the SDR.
-    private func askThresholds(of sensors: [SDRSensor], _ session: BMCSession) {
+    private func askThresholds(of sensors: [SDRSensor], _ effort: inout BMCEffort) {
         let now = MonotonicClock.now()
         let due = sensors.filter { sensor in
             ownThresholds[sensor.recordID].map { $0.askedAt.age(at: now) >= Self.thresholdPatience } ?? true
         }
-        for sensor in due.prefix(min(Self.thresholdQuestions, session.allowance - BMCCost.log)) {
+        let left: Int = allowance - cost.total(effort) - cost.inquiry
+        guard !due.isEmpty, left > 0, let session: BMCSession = try? link.open() else { return }
+        session.allow(left)
+        defer { effort.other += cost.inquiry + session.requests }
+        for sensor in due.prefix(min(Self.thresholdQuestions, left)) {
             do throws(BMCError) {
                 let answer = try session.thresholds(ofSensor: sensor.sensorNumber)
                 ownThresholds[sensor.recordID] = Thresholds(answer: answer, askedAt: now)
             } catch {
-                if error.code.endsPass { return }
+                if error.code.endsPass { return link.close() }
                 ownThresholds[sensor.recordID, default: Thresholds(askedAt: now)].askedAt = now
             }
         }
@@ -313,28 +388,15 @@ actor BMCReader {
 
     // MARK: - SEL
 
-    private func proveIdentity(_ session: BMCSession) throws(BMCError) {
-        guard let wanted = target.guid else { return }
-        let found = try session.systemGUID()
-        // So answers one that has just restarted.
-        guard found.contains(where: { $0 != "0" }) else {
-            throw mapping.error(.busy, detail: "it does not know its GUID yet")
-        }
-        guard found == wanted else { throw mapping.error(.anotherBMC, detail: "GUID \(found), not \(wanted)") }
-        isProved = true
-    }
-
+    /// - Parameter named: gets the sensors of new entries, by SDR record id.
     private func selResult(
-        deadline: MonotonicInstant, restarts: Bool, limit: Int, _ disputed: [SDRSensor], effort: inout BMCEffort,
-        decode: (SELRecord) -> SELEntry
+        deadline: MonotonicInstant, restarts: Bool, limit: Int, named: inout [Int], effort: inout BMCEffort
     ) -> Result<BMCPass.SEL, BMCError> {
-        isProved = target.guid == nil
         do throws(BMCError) {
-            let session = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
-            session.allowance = BMCCost.log + max(0, allowance - cost.total(effort))
-            defer { effort.log = session.requests }
-            try proveIdentity(session)
-            askThresholds(of: disputed, session)
+            let session: BMCSession = try link.open()
+            session.allow(BMCCost.log - 1 + max(0, allowance - cost.total(effort)))
+            // One is for the GUID.
+            defer { effort.log = session.requests + 1 }
             // A tenth of what is left is for the end of the session: a piece of the log that lands too late is read
             // again from the beginning, and a slow BMC would never come to the end.
             let now = MonotonicClock.now()
@@ -346,11 +408,20 @@ actor BMCReader {
             session.allowance = max(session.allowance, session.requests + SELOrigin.requests)
             origin.stamp(&status, from: session, at: now, wall: WallClock.now)
             if look.status.change == .unchanged { readInventory(session) }
-            return .success(
-                BMCPass.SEL(
-                    news: news?.entries(decode) ?? [], newsChange: news?.status.change, status: status,
-                    entries: look.entries(decode), shortfall: look.shortfall))
+            if session.hasFailed { link.close() }
+            var sel: BMCPass.SEL = BMCPass.SEL(
+                newsChange: news?.status.change, status: status, entries: [], shortfall: look.shortfall)
+            guard !look.records.isEmpty || news?.records.isEmpty == false else { return .success(sel) }
+            let cache = SDRCacheFile(path: target.cachePath)
+            let table: SDRTable = tableWithOwnThresholds()
+            func decode(_ record: SELRecord) -> SELEntry {
+                SELEntry(record, table: table, words: cache?.words(for: record) ?? SELWords(record))
+            }
+            (sel.news, sel.entries) = (news?.entries(decode) ?? [], look.entries(decode))
+            if status.change != .first { named = Set(look.records.compactMap(table.readableRecord)).sorted() }
+            return .success(sel)
         } catch {
+            link.close()
             return .failure(effort.log == 0 ? diagnose(error) : error)
         }
     }

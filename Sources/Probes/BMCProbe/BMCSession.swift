@@ -6,10 +6,14 @@ internal import LinuxAccess
 final class BMCSession: SELSource, SELOriginSource {
     private let handle: OpaquePointer
     private let mapping: BMCErrorMapping
-    /// Made over it, beyond those that opened it.
+    /// Since `allow`.
     private(set) var requests = 0
     /// No more of them are made.
     var allowance = Int.max
+    /// A request got no answer, whether or not its caller needed one.
+    private(set) var hasFailed: Bool = false
+    /// At the earliest.
+    private(set) var answeredAt: MonotonicInstant
 
     /// - Throws: `BMCError`; nothing stays open then.
     init(_ target: BMCTarget, workaroundFlags: UInt32, mapping: BMCErrorMapping) throws(BMCError) {
@@ -21,22 +25,31 @@ final class BMCSession: SELSource, SELOriginSource {
                 session.withOptions(target, workaroundFlags: workaroundFlags) { fwbr_open_lan($0, &number) }
             }
         guard let opened else { throw mapping.freeIPMI(number) }
-        handle = opened
+        (handle, answeredAt) = (opened, MonotonicClock.now())
         self.mapping = mapping
     }
 
     deinit { fwbr_close(handle) }
 
+    private func failure(_ number: Int32) -> BMCError {
+        let error: BMCError = mapping.freeIPMI(number)
+        hasFailed = hasFailed || error.code.endsPass
+        return error
+    }
+
+    /// Starts a new count.
+    func allow(_ count: Int) { (requests, allowance) = (0, count) }
+
     private func spend() throws(BMCError) {
         guard requests < allowance else { throw mapping.error(.budget) }
-        requests += 1
+        (requests, answeredAt) = (requests + 1, MonotonicClock.now())
     }
 
     /// How many records of the SDR the next sweep would fetch; `BMCCost.inquiry` is what that costs.
     func missingRecords(cache: String) throws(BMCError) -> Int {
         var records: UInt16 = 0
         let number = fwbr_sdr_missing(handle, cache, &records)
-        guard number == 0 else { throw mapping.freeIPMI(number) }
+        guard number == 0 else { throw failure(number) }
         return Int(records)
     }
 
@@ -45,7 +58,7 @@ final class BMCSession: SELSource, SELOriginSource {
         try spend()
         var guid = [UInt8](repeating: 0, count: 16)
         let number = fwbr_get_system_guid(handle, &guid)
-        guard number == 0 else { throw mapping.freeIPMI(number) }
+        guard number == 0 else { throw failure(number) }
         return guid.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     }
 
@@ -54,7 +67,7 @@ final class BMCSession: SELSource, SELOriginSource {
         try spend()
         var (bytes, count): ([UInt8], UInt8) = ([UInt8](repeating: 0, count: range.count), UInt8(range.count))
         let number: Int32 = fwbr_read_fru(handle, device, UInt16(range.lowerBound), &bytes, &count)
-        guard number == 0 else { throw mapping.freeIPMI(number) }
+        guard number == 0 else { throw failure(number) }
         return Array(bytes.prefix(Int(count)))
     }
 
@@ -62,7 +75,7 @@ final class BMCSession: SELSource, SELOriginSource {
         try spend()
         var info = fwbr_sel_info()
         let number = fwbr_get_sel_info(handle, &info)
-        guard number == 0 else { throw mapping.freeIPMI(number) }
+        guard number == 0 else { throw failure(number) }
         return SELInfo(
             entries: info.entries, freeBytes: info.free_bytes, lastAddition: info.last_addition,
             lastErase: info.last_erase, overflow: info.overflow != 0)
@@ -72,17 +85,19 @@ final class BMCSession: SELSource, SELOriginSource {
         try spend()
         var seconds: UInt32 = 0
         let number: Int32 = fwbr_get_sel_time(handle, &seconds)
-        guard number == 0 else { throw mapping.freeIPMI(number) }
+        guard number == 0 else { throw failure(number) }
         return seconds
     }
 
-    /// Counts of one sensor as the BMC has them, without the SDR (IPMI 2.0 section 35.14); nil while it has none.
-    func rawReading(ofSensor number: UInt8) throws(BMCError) -> UInt8? {
-        try spend()
-        var reading = fwbr_raw_reading()
-        let error = fwbr_get_sensor_reading(handle, number, &reading)
-        guard error == 0 else { throw mapping.freeIPMI(error) }
-        return reading.flags & 0x01 == 0 && reading.flags & 0x02 != 0 ? reading.raw : nil
+    /// Of one of the BMC's own sensors; nil if it has no reading. The caller counts this request.
+    func rawReading(ofSensor number: UInt8) throws(BMCError) -> RawReading? {
+        var reading: fwbr_raw_reading = fwbr_raw_reading()
+        let error: Int32 = fwbr_get_sensor_reading(handle, number, &reading)
+        if error == FWBR_NOT_PRESENT { return nil }
+        guard error == 0 else { throw failure(error) }
+        answeredAt = MonotonicClock.now()
+        guard reading.flags & 0x01 == 0 else { return nil }
+        return RawReading(counts: reading.raw, states: Int(reading.states), isScanning: reading.flags & 0x02 != 0)
     }
 
     /// Those of one sensor that hold now, as they were sent (IPMI 2.0 section 35.9).
@@ -90,7 +105,7 @@ final class BMCSession: SELSource, SELOriginSource {
         try spend()
         var bytes = [UInt8](repeating: 0, count: Int(FWBR_THRESHOLD_BYTES))
         let error = fwbr_get_sensor_thresholds(handle, number, &bytes)
-        guard error == 0 else { throw mapping.freeIPMI(error) }
+        guard error == 0 else { throw failure(error) }
         return bytes
     }
 
@@ -100,7 +115,7 @@ final class BMCSession: SELSource, SELOriginSource {
         var next: UInt16 = 0xFFFF
         let number = fwbr_get_sel_entry(handle, id, &bytes, &next)
         if number == FWBR_NOT_PRESENT { return nil }
-        guard number == 0, let record = SELRecord(bytes: bytes) else { throw mapping.freeIPMI(number) }
+        guard number == 0, let record = SELRecord(bytes: bytes) else { throw failure(number) }
         return (record, next)
     }
 }

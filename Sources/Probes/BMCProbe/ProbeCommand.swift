@@ -13,6 +13,8 @@ package struct ProbeCommand: Sendable {
     package var requestsPerMinute: Int
     /// The daemon's socket.
     package var socketPath: String
+    /// How many sweeps the daemon needs to confirm what it sees.
+    package var settlingSweeps: Int = 3
     /// Of the BMC's device, in band.
     package var events: @Sendable () -> AsyncStream<SenseWake> = { AsyncStream { $0.finish() } }
 
@@ -91,9 +93,9 @@ package struct ProbeCommand: Sendable {
             ProbeCommand.harden()
             let probe = try BMCProbe(
                 target, deadline: deadline, interval: interval, requestsPerMinute: requestsPerMinute,
-                readsInventory: true, events: events)
+                settlingSweeps: settlingSweeps, isService: true, events: events)
             if let warning = budgetWarning { StandardError.log(warning) }
-            await ProbeCommand.service(probe, interval: interval, deadline: deadline, socketPath: socketPath)
+            await ProbeCommand.service(probe, deadline: deadline, socketPath: socketPath)
                 .serve(farewell: ProbeCommand.farewell)
             await probe.stop(within: ProbeCommand.farewell)
             return ProbeExit.success
@@ -135,10 +137,10 @@ package struct ProbeCommand: Sendable {
     /// The probe keeps its own deadline and says what it was about; the service's is there for a bug. Before a pass the
     /// probe may wait for its budget as long as for the pass itself.
     static func service(
-        _ probe: BMCProbe, interval: Duration, deadline: Duration, socketPath: String,
+        _ probe: BMCProbe, deadline: Duration, socketPath: String,
         log: @escaping @Sendable (String) -> Void = { StandardError.log($0) }
     ) -> SenseService {
-        let limits = SenseLimits(shortest: .zero, longest: interval, deadline: deadline * 2 + .seconds(5))
+        let limits = SenseLimits(shortest: .zero, longest: probe.pace.longest, deadline: deadline * 2 + .seconds(5))
         return SenseService([SenseRunner(probe, limits: limits, log: log)], socketPath: socketPath, log: log)
     }
 }

@@ -2,7 +2,7 @@ internal import HealthModel
 
 /// A few nominal sensors of different types, with their readings from the last sweep. Pure.
 ///
-/// A malfunctioning BMC reports nonsense on most sensors and logs it too. These show that in a fraction of a slow sweep.
+/// A malfunctioning BMC reports nonsense on most sensors and logs it too. These show that in a fraction of a sweep.
 struct ReferenceSensors {
     private static let count: Int = 8
     /// A real fault may change two of them.
@@ -29,6 +29,11 @@ struct ReferenceSensors {
     }
 
     var records: [Int] { samples.map(\.recordID) }
+
+    /// Adds one ordinary sensor: the daemon distrusts a report that has only extreme values.
+    func accompanying(_ wanted: [Int]) -> [Int] {
+        wanted.isEmpty ? [] : wanted + records.filter { !wanted.contains($0) }.prefix(1)
+    }
 
     func areSteady(in current: [SensorSample]) -> Bool {
         samples.count { old in current.contains { Self.isUnchanged(old, $0) } } >= Self.needed

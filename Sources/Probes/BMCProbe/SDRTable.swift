@@ -18,6 +18,7 @@ struct SDRSensor: Hashable {
     var entity: String?
     var name: String
     var thresholds: SensorThresholds?
+    var factors: SensorFactors?
 
     /// nil for a record that is no sensor: locators, associations, OEM.
     init?(_ record: fwbr_sdr_record) {
@@ -33,6 +34,7 @@ struct SDRSensor: Hashable {
         entity = SensorVocabulary.entity(id: record.entity_id, instance: record.entity_instance)
         name = withUnsafeBytes(of: record.name) { Printable.clean($0.prefix { $0 != 0 }) }
         thresholds = SDRSensor.thresholds(record)
+        factors = record.has_factors == 0 ? nil : SensorFactors(record.factors)
     }
 
     /// The bytes of one SDR record; nil for one that is no sensor or cannot be decoded.
@@ -54,6 +56,22 @@ struct SDRSensor: Hashable {
             lowerNonCritical: value(2, values.2), upperNonCritical: value(3, values.3),
             upperCritical: value(4, values.4), upperNonRecoverable: value(5, values.5))
     }
+}
+
+/// Converts the counts of an analog sensor.
+struct SensorFactors: Hashable {
+    private let factors: fwbr_factors
+
+    init(_ factors: fwbr_factors) { self.factors = factors }
+
+    func value(of counts: UInt8) -> Double? {
+        var value: Double = 0
+        return fwbr_sensor_value(factors, counts, &value) == 0 ? value : nil
+    }
+
+    private var bits: UInt64 { unsafeBitCast(factors, to: UInt64.self) }
+    static func == (left: Self, right: Self) -> Bool { left.bits == right.bits }
+    func hash(into hasher: inout Hasher) { hasher.combine(bits) }
 }
 
 /// All sensors of the SDR cache.
@@ -82,6 +100,14 @@ struct SDRTable: Equatable {
     /// The sensor that a SEL entry names by generator and number.
     func sensor(owner: UInt8, lun: UInt8 = 0, number: UInt8) -> SDRSensor? {
         byOwner[SensorOwner(id: owner, lun: lun)]?[number].flatMap { byRecord[$0] }
+    }
+
+    /// The id of the record whose reading goes with a system event.
+    func readableRecord(of event: SELRecord) -> Int? {
+        let bytes: [UInt8] = event.bytes
+        guard bytes[2] == 0x02, let sensor: SDRSensor = sensor(owner: bytes[7], lun: bytes[8], number: bytes[11])
+        else { return nil }
+        return sensor.isReadable ? Int(sensor.recordID) : nil
     }
 
     /// The BMC's own sensor whose thresholds say something else than the BMC does.

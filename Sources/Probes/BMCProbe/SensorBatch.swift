@@ -29,6 +29,19 @@ struct SensorBatch {
         self.priority = priority
     }
 
+    /// Takes newer samples of some records, which are then reported in this pass.
+    mutating func add(newer other: SensorBatch, of records: [Int]) {
+        use(other.table)
+        for record in records where other.collected[record] != nil {
+            collected[record] = other.collected[record]
+            if !priority.contains(record) { priority.append(record) }
+        }
+    }
+
+    mutating func add(_ sample: SensorSample) { collected[sample.recordID] = [sample] }
+
+    func sample(of sensor: SDRSensor) -> SensorSample? { collected[Int(sensor.recordID)]?.first }
+
     /// A changed SDR gives record ids a new meaning, so the batch starts again.
     mutating func use(_ current: SDRTable) {
         if current != table { (table, collected) = (current, [:]) }

@@ -1,7 +1,8 @@
 internal import HealthModel
 internal import LinuxAccess
 
-/// Fills a `SensorBatch` with as few library calls as possible, and goes on past sensors and controllers that fail.
+/// Fills a `SensorBatch`: over the open session where `SensorMemory` suffices, and otherwise with as few library calls as
+/// possible. It goes on past sensors and controllers that fail.
 struct SensorCollector {
     /// What one pass may spend on sensors.
     struct Limits {
@@ -16,7 +17,7 @@ struct SensorCollector {
 
     /// More errors from the BMC's own sensors in one pass are a fault of the BMC.
     private static let mostErrors: Int = 8
-    /// Over LAN the two sessions of a pass take about as long as this many sensors.
+    /// So that a slow BMC's sweep ends although watched sensors and the SEL are read in each of its passes.
     private static let minimumProgress: Int = 16
 
     private let target: BMCTarget
@@ -24,10 +25,15 @@ struct SensorCollector {
     private let mapping: BMCErrorMapping
     private let cost: BMCCost
     private let end: PassEnd
+    private let link: KeptSession
     private var decoded: (file: FileFacts, table: SDRTable)?
+    /// Of every kind, as of `currentTable`.
+    private(set) var recordCount: Int?
+    private var memory: SensorMemory
     var backoff: BridgeBackoff = BridgeBackoff()
 
-    init(_ target: BMCTarget, workaroundFlags: UInt32, end: PassEnd) {
+    init(_ target: BMCTarget, workaroundFlags: UInt32, link: KeptSession, end: PassEnd) {
+        (self.link, memory) = (link, SensorMemory(target))
         self.target = target
         self.workaroundFlags = workaroundFlags
         self.end = end
@@ -39,9 +45,11 @@ struct SensorCollector {
     mutating func currentTable() -> SDRTable {
         let file: FileFacts? = try? FileFacts.read(target.cachePath)
         if let decoded, decoded.file == file { return decoded.table }
-        decoded = nil
-        guard let file, let table: SDRTable = SDRCacheFile(path: target.cachePath)?.table() else { return SDRTable([]) }
-        decoded = (file, table)
+        (decoded, recordCount) = (nil, nil)
+        memory.forget()
+        guard let file, let cache = SDRCacheFile(path: target.cachePath) else { return SDRTable([]) }
+        let table: SDRTable = cache.table()
+        (decoded, recordCount) = ((file, table), cache.recordCount())
         return table
     }
 
@@ -50,6 +58,7 @@ struct SensorCollector {
     {
         var (calls, errors, progress): (Int, Int, Int) = (0, 0, 0)
         batch.use(currentTable())
+        progress = try readKnown(&batch, within: limits, &effort)
         while true {
             let (table, priority): (SDRTable, [Int]) = (batch.table, batch.priority)
             let sensors: [SDRSensor] = nextSensors(of: &batch, onlyPriority: isPauseDue(limits, after: progress))
@@ -57,13 +66,17 @@ struct SensorCollector {
             guard !sensors.isEmpty || (table.readable.isEmpty && calls == 0) else { return }
             if calls > 0 || effort.sensors > 0 { try chargeSession(for: sensors, limits, &effort) }
             calls += 1
+            // The BMC has few sessions, and the fence agent needs one.
+            link.close()
             let sweep: SensorSweep = makeSweep(of: sensors, in: batch, limits, progress: progress)
             let outcome: SensorSweep.Outcome = try run(sweep, &effort)
             progress += outcome.samples.count { !priority.contains($0.recordID) }
             batch.use(currentTable())
             if sensors.isEmpty || batch.table != table {
                 if let error: BMCError = outcome.error, batch.table.readable.isEmpty { throw error }
-                batch.add(outcome.samples, of: batch.pending.filter { isBridged($0) == sweep.isBridged })
+                let asked: [SDRSensor] = batch.pending.filter { isBridged($0) == sweep.isBridged }
+                batch.add(outcome.samples, of: asked)
+                remember(asked, in: batch)
             } else if let error: BMCError = absorb(outcome, of: sensors, into: &batch) {
                 errors += 1
                 // An error before any answer may be the first sensor's. A BMC that refuses everything gets one more try.
@@ -76,6 +89,41 @@ struct SensorCollector {
             guard end.now() < limits.deadline else { throw mapping.error(.timeout) }
             // A timeout has used up this pass's share, however little was read.
             if outcome.error?.code == .timeout { progress += Self.minimumProgress }
+        }
+    }
+
+    /// - Returns: how many it has read besides the batch's priority.
+    private mutating func readKnown(_ batch: inout SensorBatch, within limits: Limits, _ effort: inout BMCEffort)
+        throws(BMCError) -> Int
+    {
+        guard !memory.isEmpty else { return 0 }
+        var progress: Int = 0
+        let session: BMCSession = try link.open()
+        do throws(BMCError) {
+            if batch.isSweep, batch.samples.isEmpty {
+                effort.other += 2
+                if try session.missingRecords(cache: target.cachePath) > 0 { memory.forget() }
+            }
+            for sensor in batch.pending where memory.knows(sensor) {
+                let isPriority: Bool = batch.priority.contains(Int(sensor.recordID))
+                guard end.now() < limits.deadline else { throw mapping.error(.timeout) }
+                if !isPriority, isPauseDue(limits, after: progress) { break }
+                effort.sensors += 1
+                let raw: RawReading? = try session.rawReading(ofSensor: sensor.sensorNumber)
+                if let sample: SensorSample = memory.sample(of: sensor, answering: raw) { batch.add(sample) }
+                if !isPriority { progress += 1 }
+            }
+        } catch {
+            link.close()
+            // The library tells a BMC that fails from a sensor that does.
+            if error.code.endsPass { throw error }
+        }
+        return progress
+    }
+
+    private mutating func remember(_ sensors: [SDRSensor], in batch: SensorBatch) {
+        for sensor in sensors {
+            if let sample: SensorSample = batch.sample(of: sensor) { memory.remember(sample, of: sensor) }
         }
     }
 
@@ -150,8 +198,8 @@ struct SensorCollector {
     /// False if the BMC does not answer: it is then read again as soon as it is back.
     private func isCacheOutdated(_ effort: inout BMCEffort) -> Bool {
         effort.other += cost.inquiry
-        let session: BMCSession? = try? BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
-        return ((try? session?.missingRecords(cache: target.cachePath)) ?? 0) > 0
+        defer { link.close() }
+        return ((try? link.open().missingRecords(cache: target.cachePath)) ?? 0) > 0
     }
 
     /// Stores what a call read, and skips the sensor at which it failed.
@@ -161,6 +209,7 @@ struct SensorCollector {
         _ outcome: SensorSweep.Outcome, of sensors: [SDRSensor], into batch: inout SensorBatch
     ) -> BMCError? {
         batch.add(outcome.samples, of: sensors)
+        defer { remember(sensors, in: batch) }
         let pending: Set<UInt16> = Set(batch.pending.map(\.recordID))
         for sensor in sensors where !pending.contains(sensor.recordID) { backoff.answered(sensor) }
         guard !outcome.wasCut, let failed: SDRSensor = sensors.first(where: { pending.contains($0.recordID) }) else {

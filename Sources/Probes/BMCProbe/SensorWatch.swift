@@ -4,6 +4,7 @@ internal import HealthModel
 struct SensorWatch: Equatable, Sendable {
     /// So many quiet looks end the watch.
     static let calmLooks = 3
+    private static let stillLooks: Int = 5
     /// So many at most: a BMC that is all excitement is looked at as a whole.
     static let limit = 16
     /// A part of a threshold's size, or of the room between the thresholds if that is less: nearer than that a value is near it.
@@ -17,24 +18,50 @@ struct SensorWatch: Equatable, Sendable {
         var state: SensorState
         /// Looks since it was last of interest; nil: it is not watched.
         var calm: Int?
+        /// Looks since it last moved.
+        var still: Int
+
+        var rank: Int { state == .critical ? 0 : state == .warning ? 1 : 2 }
+        /// What a malfunctioning BMC gives.
+        var isZero: Bool { value == 0 && state != .unknown }
     }
 
     private var seen: [Int: Seen] = [:]
 
-    /// SDR record ids, in order.
+    /// SDR record ids. At the limit, those that are not nominal come first.
     var records: [Int] {
-        Array(seen.filter { $0.value.calm != nil }.keys.sorted().prefix(Self.limit))
+        let all: [(key: Int, value: Seen)] = seen.filter { $1.calm != nil }.sorted {
+            ($0.value.rank, $0.key) < ($1.value.rank, $1.key)
+        }
+        return all.prefix(Self.limit).map(\.key).sorted()
     }
 
-    mutating func saw(_ sensors: [SensorReading]) {
+    /// One of them has moved lately. Otherwise they are only near a limit or bad, as they may be for months.
+    var isRestless: Bool { seen.values.contains { $0.calm != nil && $0.still < Self.stillLooks } }
+
+    /// Processor and inlet temperatures, which some BMCs do not log.
+    private(set) var heatRecords: [Int] = []
+
+    /// - Returns: whether the state of one of them has changed.
+    @discardableResult
+    mutating func saw(_ sensors: [SensorReading]) -> Bool {
+        var hasChanged: Bool = false
         for sensor in sensors {
             let before = seen[sensor.recordID]
-            let isInteresting = Self.isNear(sensor) || before.map { Self.moved($0, sensor) } ?? false
+            let hasMoved: Bool = before.map { Self.moved($0, sensor) } ?? false
+            let isInteresting = Self.isNear(sensor) || hasMoved
             var calm = isInteresting ? 0 : before?.calm.map { $0 + 1 }
             if let count = calm, count >= Self.calmLooks { calm = nil }
-            seen[sensor.recordID] = Seen(
-                value: sensor.value, bits: sensor.eventBits, state: sensor.state, calm: calm)
+            let now: Seen = Seen(
+                value: sensor.value, bits: sensor.eventBits, state: sensor.state, calm: calm,
+                still: hasMoved || before?.calm == nil ? 0 : (before?.still ?? 0) + 1)
+            seen[sensor.recordID] = now
+            if before == nil, sensor.isProcessorOrInletTemperature { heatRecords.append(sensor.recordID) }
+            if let before, before.bits != now.bits || before.state != now.state || before.isZero != now.isZero {
+                hasChanged = true
+            }
         }
+        return hasChanged
     }
 
     private static func moved(_ before: Seen, _ sensor: SensorReading) -> Bool {

@@ -26,6 +26,9 @@ package actor DiskSense: Sense {
     private let replicationEvents: ReplicationEvents?
     private let clock: @Sendable () -> MonotonicInstant
     private let devices: @Sendable () -> [DeviceRecord]
+    /// Whether events say when `devices` has to be asked again.
+    private let hearsEvents: Bool
+    private var listed: (records: [DeviceRecord], at: MonotonicInstant)?
     private var schedule: DriveSchedule
     private var lost: LostDrives
     private var controllers: ControllerDrives
@@ -63,14 +66,15 @@ package actor DiskSense: Sense {
         self.init(
             configuration: configuration, reader: reader, smartctl: smartctl, drbdsetup: drbdsetup,
             replicationEvents: replicationEvents,
-            eventPatience: .milliseconds(5), clock: { MonotonicClock.now() },
+            eventPatience: .milliseconds(5), hearsEvents: DeviceMonitor.problem() == nil,
+            clock: { MonotonicClock.now() },
             devices: { DeviceMonitor.devices(subsystems: DiskWake.subsystems) })
     }
 
     init(
         configuration: DiskConfiguration, reader: any IsolatedReader, smartctl: (any IsolatedReader)?,
         drbdsetup: (any IsolatedReader)? = nil, replicationEvents: ReplicationEvents? = nil,
-        tools: any IsolatedReader = StorageStack.systemTools, eventPatience: Duration? = nil,
+        tools: any IsolatedReader = StorageStack.systemTools, eventPatience: Duration? = nil, hearsEvents: Bool = false,
         clock: @escaping @Sendable () -> MonotonicInstant,
         devices: @escaping @Sendable () -> [DeviceRecord]
     ) {
@@ -80,7 +84,7 @@ package actor DiskSense: Sense {
         self.replicationEvents = replicationEvents
         self.eventPatience = eventPatience
         self.clock = clock
-        self.devices = devices
+        (self.devices, self.hearsEvents) = (devices, hearsEvents)
         let (changes, continuation) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         volumeChanges = changes
         stack = StorageStack(configuration, reader: reader, tools: tools) { continuation.yield() }
@@ -113,7 +117,7 @@ package actor DiskSense: Sense {
             await stack.finish()
             storage = stack.snapshot(refreshing: false, at: clock())
         }
-        let records = devices()
+        let records: [DeviceRecord] = records(for: request)
         let found = DriveDiscovery(tree: configuration.tree, records: records, alsoDrives: configuration.alsoDrives)
             .drives().map { storage.markingFailedPaths(of: $0, configuration.tree) }
         let layers = self.layers(records, found, storage.volumes)
@@ -190,6 +194,15 @@ package actor DiskSense: Sense {
             readings: readings,
             sweep: measured.count == drives.count, next: begins && ended != nil ? next() : .seconds(1),
             nextWithin: configuration.slowInterval + configuration.deadline + configuration.useInterval)
+    }
+
+    private func records(for request: SenseRequest) -> [DeviceRecord] {
+        if hearsEvents, request == .due, let listed, listed.at.age(at: clock()) < configuration.slowInterval {
+            return listed.records
+        }
+        let records: [DeviceRecord] = devices()
+        listed = (records, clock())
+        return records
     }
 
     private func begin(_ drives: [FoundDrive], inUse: Set<String>, isSweep: Bool) {

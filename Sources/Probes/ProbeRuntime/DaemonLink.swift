@@ -1,3 +1,4 @@
+internal import FoundationEssentials
 package import HealthModel
 internal import LinuxAccess
 
@@ -29,7 +30,8 @@ package actor DaemonLink {
     /// Connects, stays connected, connects again; until the task is cancelled.
     ///
     /// - Parameter connected: called with the number of each new connection: its reader may know nothing yet.
-    package func run(connected: @Sendable (Int) async -> Void) async {
+    /// - Parameter woken: called with each request of the daemon.
+    package func run(connected: @Sendable (Int) async -> Void, woken: @Sendable (ProbeWake) async -> Void) async {
         var backoff = Self.firstBackoff
         defer { tried() }
         while !Task.isCancelled {
@@ -39,7 +41,11 @@ package actor DaemonLink {
                 number += 1
                 await connected(number)
                 tried()
-                await Self.end(of: connection)
+                while let line: [UInt8] = try? await connection.nextLine(),
+                    let wake: ProbeWake = try? JSONDecoder().decode(ProbeWake.self, from: Data(line))
+                {
+                    await woken(wake)
+                }
                 connection.close()
                 self.connection = nil
                 tell(false, "the daemon closed the connection")
@@ -86,11 +92,6 @@ package actor DaemonLink {
             if !(error is CancellationError) { tell(false, "\(error) Reports wait until then.") }
             return nil
         }
-    }
-
-    /// Returns as soon as the other side closes or says anything (it has nothing to say), or the task is cancelled.
-    private static func end(of connection: UnixConnection) async {
-        _ = try? await connection.nextLine()
     }
 
     private func tell(_ isConnected: Bool, _ message: @autoclosure () -> String) {

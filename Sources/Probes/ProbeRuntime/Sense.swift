@@ -59,8 +59,6 @@ package struct SenseResult: Equatable, Sendable {
     package var next: Duration
     /// When its next reading begins at the latest, from now; readings age by it. Zero: as configured.
     package var nextWithin: Duration
-    /// False for a look that found only what its reader knows, and on which no reading's age depends: it is not reported.
-    package var isNews = true
     /// `ProbeReport.parts`.
     package var parts: [Part]?
 

@@ -114,8 +114,6 @@ package actor SenseRunner {
             await sense.beginAnew()
             return nil
         }
-        // After a failure it is news that the sense reads again.
-        guard result.isNews || toldProblem != .some(nil) else { return nil }
         return report(began: now, result: result)
     }
 

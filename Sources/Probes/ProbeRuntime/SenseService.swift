@@ -24,6 +24,8 @@ package struct SenseService: Sendable {
             group.addTask {
                 await link.run { number in
                     for runner in runners { await runner.beginAnew(reader: number) }
+                } woken: { wake in
+                    await runners.first { $0.sense.name == wake.probe }?.woke(.devices(wake.devices))
                 }
             }
             for runner in runners {

@@ -67,7 +67,8 @@ import Testing
                 steps.append(step)
                 let hadReadableHeat = server.sensors.processors.contains { server.sensors[$0].state == .critical }
                 let isRedAlone = try take(step, on: &server, &random)
-                let (early, late) = (server.run(seconds: 30), Set(server.run(seconds: 30)))
+                // This BMC logs none of these faults, so a sweep has to find them.
+                let (early, late) = (server.run(seconds: 80), Set(server.run(seconds: 30)))
                 let story: Comment =
                     "seed \(seed), \(steps.map(\.rawValue)): \(Set(early)), then \(late); \(server.faults)"
                 try #require(late.count == 1, story)

@@ -30,13 +30,21 @@ struct SimulatedServer {
     private var entriesRead: Int?
     private var othersDue: MonotonicInstant
     private var sequence: UInt64 = 0
+    private var passDue: MonotonicInstant
+    private var logDue: MonotonicInstant
+    /// The record of the sensor that each entry of the log names.
+    private var named: [Int] = []
+    private var reference: [SensorReading] = []
+    private(set) var requests = 0
+    /// By record: the longest time between two readings.
+    private(set) var gaps: [Int: (longest: Duration, last: MonotonicInstant)] = [:]
 
     init(_ sensors: [SensorReading]) throws {
         self.sensors = sensors
         configuration = try Configuration.defaults()
         assessor = Assessor(configuration: AssessorConfiguration(configuration))
         plan = Self.plan(configuration)
-        othersDue = clock.now
+        (othersDue, passDue, logDue) = (clock.now, clock.now, clock.now)
     }
 
     private static func plan(_ configuration: Configuration) -> BMCPlan {
@@ -49,10 +57,13 @@ struct SimulatedServer {
     var openRules: [String] { records.events(node: "a", []).problems.filter { $0.outcome == nil }.map(\.rule) }
     private var wall: Int64 { 1_700_000_000 + clock.now.nanoseconds / 1_000_000_000 }
 
-    /// - Returns: the health after each pass of the BMC probe.
+    /// - Returns: the health after each look at the log.
     @discardableResult
-    mutating func run(seconds: Int) -> [NodeHealth] {
-        let end = clock.now.advanced(by: .seconds(seconds))
+    mutating func run(seconds: Int) -> [NodeHealth] { run(for: .seconds(seconds)) }
+
+    @discardableResult
+    mutating func run(for duration: Duration) -> [NodeHealth] {
+        let end = clock.now.advanced(by: duration)
         var seen: [NodeHealth] = []
         while clock.now < end {
             let now = clock.now
@@ -62,17 +73,25 @@ struct SimulatedServer {
                 }
                 othersDue = now.advanced(by: .seconds(60))
             }
-            readBMC()
-            records.update(from: assessor, at: now, wall: wall)
-            seen.append(assessment.health)
-            clock.advance(by: max(.milliseconds(100), plan.next(after: now, at: now)))
+            let hasNews = now >= logDue && (log.count != entriesRead || !isBMCAnswering)
+            if now >= passDue || hasNews {
+                readBMC(now >= passDue ? plan.due(at: now) : .look(plan.urgentRecords(at: now)))
+                records.update(from: assessor, at: now, wall: wall)
+                passDue = now.advanced(by: max(.milliseconds(100), plan.next(after: now, at: now)))
+                logDue = now
+            }
+            if now >= logDue {
+                (requests, logDue) = (requests + 1, now.advanced(by: plan.pace.log))
+                seen.append(assessment.health)
+            }
+            clock.advance(by: now.age(at: min(passDue, logDue, end)))
         }
         return seen
     }
 
     /// The health once the hardware's last change has been confirmed; nil if it keeps changing.
     mutating func settle(watching seconds: Int = 60) -> NodeHealth? {
-        run(seconds: 35)
+        run(seconds: 85)
         let seen = Set(run(seconds: seconds))
         return seen.count == 1 ? seen.first : nil
     }
@@ -90,7 +109,7 @@ struct SimulatedServer {
         records = try stored(records)
         memory.carried = records.resume(at: clock.now, wall: wall)
         assessor = Assessor(configuration: AssessorConfiguration(configuration), memory: memory)
-        (plan, entriesRead, othersDue) = (Self.plan(configuration), nil, clock.now)
+        (plan, entriesRead, othersDue, passDue) = (Self.plan(configuration), nil, clock.now, clock.now)
     }
 
     mutating func clear() {
@@ -106,6 +125,13 @@ struct SimulatedServer {
             log.count + 1, of: sensor, typeCode: 0x0C, offset: offset, direction, timestamp: wall)
         if let module { entry.eventData = [0x30 | offset, 0xFF, module] }
         log.append(entry)
+        named.append(sensor.recordID)
+    }
+
+    /// The crossing of a temperature's upper critical threshold.
+    mutating func logHeat(of sensor: SensorReading, _ direction: EventDirection) {
+        log.append(.event(log.count + 1, of: sensor, typeCode: 1, eventType: 1, offset: 9, direction, timestamp: wall))
+        named.append(sensor.recordID)
     }
 
     /// An entry of a sensor that cannot be read.
@@ -115,6 +141,7 @@ struct SimulatedServer {
             log.count + 1, of: sensor, typeCode: typeCode, eventType: 0x07, offset: offset, timestamp: wall)
         entry.module = module
         log.append(entry)
+        named.append(-1)
     }
 
     /// What `forewarn assess` says of the same readings and log.
@@ -122,24 +149,44 @@ struct SimulatedServer {
         SnapshotJudge.judge(sensors.map(Reading.sensor) + log.map(Reading.selEntry)).map(\.verdict)
     }
 
-    private mutating func readBMC() {
-        let pass = plan.due(at: clock.now)
+    /// As `BMCReader` does.
+    private mutating func readBMC(_ pass: BMCPlan.Pass) {
         guard isBMCAnswering else {
             deliver([], from: "bmc", sweep: false, outcome: ProbeOutcome(status: .failed, code: "timeout"))
             return plan.ended(pass, began: clock.now, at: clock.now, sensors: [], entries: 0, change: nil, beyond: 0)
         }
-        var read = sensors
-        if case .look(let records) = pass { read = sensors.filter { records.contains($0.recordID) } }
-        if let readSoFar { read = readSoFar.map { sensors[$0] } }
         let entries = log.dropFirst(entriesRead ?? 0)
         let change: SELStatus.Change = entriesRead == nil ? .first : entries.isEmpty ? .unchanged : .appended
-        entriesRead = log.count
-        let status = SELStatus.status(change, entries: log.count, lastAddition: log.last?.timestamp ?? 0)
+        var status = SELStatus.status(change, entries: log.count, lastAddition: log.last?.timestamp ?? 0)
+        var effort = BMCEffort()
+        if change == .appended || plan.confirms(at: clock.now) {
+            effort.isSteady = reference.count { sensors.contains($0) } >= 6
+            requests += reference.count
+            if change == .appended { status.sensorsSteady = effort.isSteady }
+        }
+        var read = sensors
+        if case .look(var records) = pass {
+            records += change == .appended ? named.suffix(entries.count) : []
+            if !records.isEmpty { records += reference.map(\.recordID).filter { !records.contains($0) }.prefix(1) }
+            read = sensors.filter { records.contains($0.recordID) }
+            if plan.confirms(at: clock.now), effort.isSteady == false { read = [] }
+        } else if readSoFar == nil {
+            let nominal = sensors.filter { $0.state == .nominal && $0.value != 0 }
+            let kinds = Dictionary(grouping: nominal, by: \.sensorType).sorted { $0.key > $1.key }.map(\.value)
+            reference = Array((0..<8).flatMap { round in kinds.compactMap { $0.dropFirst(round).first } }.prefix(8))
+        }
+        if let readSoFar { read = readSoFar.map { sensors[$0] } }
+        (entriesRead, requests) = (log.count, requests + read.count + entries.count)
+        for record in read.map(\.recordID) {
+            gaps[record] = (gaps[record].map { max($0.longest, $0.last.age(at: clock.now)) } ?? .zero, clock.now)
+        }
         deliver(
             read.map(Reading.sensor) + entries.map(Reading.selEntry) + [.selStatus(status)], from: "bmc",
             sweep: pass == .sweep && readSoFar == nil)
+        effort.isUnfinished = pass == .sweep && readSoFar != nil
         plan.ended(
-            pass, began: clock.now, at: clock.now, sensors: read, entries: entries.count, change: change, beyond: 0)
+            pass, began: clock.now, at: clock.now, sensors: read, entries: entries.count, change: change, beyond: 0,
+            effort: effort)
     }
 
     private mutating func deliver(

@@ -136,7 +136,7 @@ import Testing
         ),
         ("[bmc]\nsession_timeout = \"20s\"", "2:1: `session_timeout` must be shorter than `deadline`."),
         (
-            "[bmc]\npoll_interval = \"45s\"",
+            "[bmc]\npoll_interval = \"61s\"",
             "2:1: `reading_time_to_live` in [policy] must be longer than `poll_interval`"
         ),
         (

@@ -28,7 +28,7 @@ func problems(_ text: String) -> [String] {
         let configuration = try Configuration.parse("", file: "f")
         #expect(configuration.node.name == nil)
         #expect(configuration.bmc.connection == .openipmi(device: "/dev/ipmi0"))
-        #expect(configuration.bmc.pollInterval == .seconds(10))
+        #expect(configuration.bmc.pollInterval == .seconds(60))
         #expect(configuration.bmc.sessionTimeout == .seconds(5))
         #expect(configuration.bmc.retransmissionTimeout == .milliseconds(500))
         #expect(configuration.bmc.deadline == .seconds(20))

@@ -160,23 +160,6 @@ struct BMCPlanTests {
 
     // MARK: - Schedule
 
-    @Test("sweeps keep their interval; in between the SEL alone is looked at while all is quiet")
-    func quiet() {
-        var plan = BMCPlan(interval: .seconds(10), requestsPerMinute: 3000, isLAN: false)
-        var passes: [BMCPlan.Pass] = []
-        var now = start
-        for _ in 0..<11 {
-            let pass = plan.due(at: now)
-            passes.append(pass)
-            let sensors = pass == .sweep ? [sensor(1, 40), sensor(2, 41)] : []
-            plan.ended(pass, began: now, at: now, sensors: sensors, entries: 0, change: .unchanged, beyond: 0)
-            now = now.advanced(by: plan.next(after: now, at: now))
-        }
-        let round: [BMCPlan.Pass] = [.sweep, .look([]), .look([]), .look([]), .look([])]
-        #expect(passes == round + round + [.sweep])
-        #expect(now == after(22))
-    }
-
     @Test("with an interval of a second every pass is a sweep")
     func shortest() {
         var plan = BMCPlan(interval: .seconds(1), requestsPerMinute: 3000, isLAN: true)
@@ -188,17 +171,33 @@ struct BMCPlanTests {
         }
     }
 
-    @Test("an event in the SEL brings a sweep at once")
+    @Test("a new entry whose sensor could not be read, or whose BMC is not steady, brings a sweep at once")
     func alarmed() {
-        var plan = BMCPlan(interval: .seconds(10), requestsPerMinute: 3000, isLAN: false)
-        plan.ended(.sweep, began: start, at: start, sensors: [sensor(1, 40)], entries: 0, change: .first, beyond: 0)
-        #expect(plan.due(at: after(2)) == .look([]))
-        plan.ended(.look([]), began: after(2), at: after(2), sensors: [], entries: 1, change: .appended, beyond: 0)
-        #expect(plan.next(after: after(2), at: after(2)) == .zero)
-        #expect(plan.due(at: after(2)) == .sweep)
-        plan.ended(
-            .sweep, began: after(2), at: after(2), sensors: [sensor(1, 40)], entries: 0, change: .unchanged, beyond: 0)
-        #expect(plan.due(at: after(4)) == .look([]))
+        for isSteady in [nil, false] as [Bool?] {
+            var plan = BMCPlan(interval: .seconds(60), requestsPerMinute: 3000, isLAN: false)
+            plan.ended(.sweep, began: start, at: start, sensors: [sensor(1, 40)], entries: 0, change: .first, beyond: 0)
+            #expect(plan.due(at: after(2)) == .look([]))
+            plan.ended(
+                .look([]), began: after(2), at: after(2), sensors: [], entries: 1, change: .appended, beyond: 0,
+                effort: BMCEffort(isSteady: isSteady))
+            #expect(plan.next(after: after(2), at: after(2)) == .zero)
+            #expect(plan.due(at: after(2)) == .sweep)
+        }
+    }
+
+    @Test("a sensor that changes at every reading does not stop the sweeps")
+    func flapping() {
+        var plan = BMCPlan(interval: .seconds(60), requestsPerMinute: 6000, isLAN: false)
+        var (now, sweeps) = (start, [start])
+        for number in 0..<200 {
+            let pass = plan.due(at: now)
+            if pass == .sweep { sweeps.append(now) }
+            plan.ended(
+                pass, began: now, at: now, sensors: [sensor(1, 99, state: number % 2 == 0 ? .nominal : .warning)],
+                entries: 1, change: .appended, beyond: 0, effort: BMCEffort(isSteady: true))
+            now = now.advanced(by: max(.milliseconds(10), plan.next(after: now, at: now)))
+        }
+        #expect(zip(sweeps, sweeps.dropFirst() + [now]).allSatisfy { $0.age(at: $1) < .seconds(15) })
     }
 
     // MARK: - Watch
@@ -248,14 +247,31 @@ extension RealBMC {
                     let result = await probe.read(request)
                     #expect(result.outcome == .complete)
                     #expect(result.sweep == (request == .sweep))
-                    #expect(result.isNews == (index != 1), "only the look at a log that is unchanged is none")
                     await probe.delivered()
                     costs.append((relay.requests, left - (await probe.requestsLeft)))
-                    // The change detector sees the new entry with a look, and asks for a sweep at once.
-                    if index == 2 { #expect(result.next == .zero) }
                 }
                 for cost in costs { #expect(cost.asked <= cost.charged, "\(costs)") }
                 #expect(costs[1].asked < costs[3].asked, "\(costs)")
+            }
+        }
+
+        @Test("over the kept session a sweep costs one request a sensor, and reads what the library would")
+        func kept() async throws {
+            try await TestBMC.with { bmc in
+                let relay = try UDPRelay(to: bmc.simulator.address)
+                defer { relay.stop() }
+                let probe = try BMCProbe(bmc.target(address: relay.address), deadline: .seconds(20), isService: true)
+                for raw in [200, 201, 60, 61, 1, 0, 255, 254] {
+                    for sensor in SimulatedSensor.allCases.prefix(7) { try bmc.simulator.setSensor(sensor, raw: raw) }
+                    try await Task.sleep(for: .milliseconds(300))
+                    let ours = try await probe.report { try $0.sensor("CPU Temp").value == Double(raw) }
+                    #expect(try await bmc.probe().report().sensors == ours.sensors)
+                }
+                try await Task.sleep(for: .seconds(2))
+                for _ in 0..<2 { _ = await probe.report() }
+                relay.behave(.forward)
+                #expect(await probe.report().sensors.count == 13 && relay.requests <= 13 + 4)
+                await probe.stop(within: .seconds(3))
             }
         }
 

@@ -25,9 +25,10 @@ extension RealBMC {
             _ body: (BMCProbe) async throws -> Void
         ) async throws {
             let deadline = Duration.seconds(30)
-            let probe = try BMCProbe(bmc.target(), deadline: deadline, interval: interval, requestsPerMinute: 1_000_000)
+            let probe = try BMCProbe(
+                bmc.target(), deadline: deadline, interval: interval, requestsPerMinute: 1_000_000, isService: true)
             let service = ProbeCommand.service(
-                probe, interval: interval, deadline: deadline, socketPath: socket, log: { log.append($0) })
+                probe, deadline: deadline, socketPath: socket, log: { log.append($0) })
             let task = Task { await service.run() }
             do {
                 try await body(probe)
@@ -119,6 +120,27 @@ extension RealBMC {
                 listener.close()
                 #expect(log.lines.filter { $0.contains("does not answer") }.count == 1)
                 #expect(log.lines.filter { $0.contains("is read again") }.count == 1)
+            }
+        }
+
+        @Test("between sweeps, a new entry is reported with a later reading of its sensor, which is then confirmed")
+        func newEntry() async throws {
+            try await TestBMC.with { bmc in
+                let socket = bmc.simulator.directory + "/probe.sock"
+                let listener = try UnixListener.bind(path: socket, mode: 0o600)
+                defer { listener.close() }
+                try await withService(bmc, interval: .seconds(60), socket: socket, log: Log()) { _ in
+                    let connection = try #require(try await listener.accept())
+                    #expect(try await next(connection).isSweep)
+                    // The simulator logs the crossing of the threshold.
+                    try bmc.simulator.setSensor(SimulatedSensor.allCases[2], raw: 80)
+                    var first = try await next(connection)
+                    while first.entries.isEmpty { first = try await next(connection) }
+                    #expect(try first.sensor("DIMM Temp").value == 80 && first.selStatus?.sensorsSteady == true)
+                    let second = try await next(connection)
+                    #expect(try second.sensor("DIMM Temp").value == 80 && !second.isSweep)
+                    #expect(first.observedAt.age(at: second.observedAt) >= BMCPace.loggedConfirmation)
+                }
             }
         }
 

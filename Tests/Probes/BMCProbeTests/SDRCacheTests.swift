@@ -8,12 +8,7 @@ internal import Testing
 extension RealBMC {
     @Suite("SDR cache and requests")
     struct SDRCacheTests {
-        /// Most requests of a pass over thirteen sensors, its session included.
-        private static let sensorRequests = 25
-        /// A session of its own (six requests) and Get SEL Info.
-        private static let selRequests = 7
-
-        @Test("a pass with a warm cache costs at most 25 requests, session included, and 7 for an unchanged SEL")
+        @Test("a pass with a warm cache costs one session, the state of SDR and SEL, and one request a sensor")
         func requestEconomy() async throws {
             try await TestBMC.with { bmc in
                 let relay = try UDPRelay(to: bmc.simulator.address)
@@ -24,8 +19,7 @@ extension RealBMC {
                 for _ in 0..<3 {
                     relay.behave(.forward)
                     #expect(await probe.report().sensors.count == 13)
-                    #expect(relay.requests == 20 + Self.selRequests)
-                    #expect(relay.requests - Self.selRequests <= Self.sensorRequests)
+                    #expect(relay.requests == 6 + 2 + 13)
                 }
             }
         }
@@ -86,7 +80,7 @@ extension RealBMC {
                 #expect(added.value == nil)
                 relay.behave(.forward)
                 #expect(await probe.report().sensors.count == 14)
-                #expect(relay.requests <= Self.sensorRequests + Self.selRequests)
+                #expect(relay.requests == 6 + 2 + 14)
             }
         }
 

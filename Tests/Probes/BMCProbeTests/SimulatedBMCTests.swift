@@ -108,16 +108,15 @@ extension RealBMC {
             }
         }
 
-        @Test("one raw reading agrees with the sensor's value, and a sensor that is not there is an error")
+        @Test("one raw reading agrees with the sensor's value, and a sensor that is not there has none")
         func rawReading() async throws {
             try await TestBMC.with { bmc in
                 let target = bmc.target()
                 let session = try BMCSession(
                     target, workaroundFlags: WorkaroundFlags.mask(of: target), mapping: BMCErrorMapping(target: target))
-                #expect(try session.rawReading(ofSensor: 1) == 45)
-                #expect(try session.rawReading(ofSensor: 4) == 80)
-                let error = #expect(throws: BMCError.self) { try session.rawReading(ofSensor: 200) }
-                #expect(error?.code == .bmcError)
+                #expect(try session.rawReading(ofSensor: 1)?.counts == 45)
+                #expect(try session.rawReading(ofSensor: 4)?.counts == 80)
+                #expect(try session.rawReading(ofSensor: 200) == nil)
             }
         }
 

@@ -96,7 +96,7 @@ extension RealBMC {
                 try bmc.addEntry(type: 0x0C, number: 4, event: 0x6F, data: 0xA1)
                 let second = await sweep(probe)
                 #expect(second[0].entries.count == 1 && second[0].selStatus?.sensorsSteady == true)
-                #expect(second.count == first.count - 1 && second.last?.sensors.count { $0.state == .nominal } == 180)
+                #expect(second.count < first.count && second.last?.sensors.count { $0.state == .nominal } == 180)
             }
         }
 

@@ -60,35 +60,6 @@ import Testing
         }
     }
 
-    @Test func whatIsNoNewsIsNotReportedUnlessItEndsAFailure() async throws {
-        let clock = ManualProbeClock()
-        let (looks, looked) = AsyncStream.makeStream(of: Void.self)
-        let count = Mutex(0)
-        let sense = ScriptedSense("s") { _ in
-            var result = ScriptedSense.well()
-            let number = count.withLock {
-                $0 += 1; return $0
-            }
-            result.isNews = number == 1 || number == 3
-            if number == 2 { looked.finish() }
-            if number == 3 { result.outcome = ProbeOutcome(status: .partial, code: "busy", message: "It is busy.") }
-            return result
-        }
-        try await run(sense, clock: clock) { runner, reports in
-            _ = await reports.next()
-            await runner.woke(.devices(["a"]))
-            clock.advance(by: .seconds(1))
-            for await _ in looks {}
-            await runner.woke(.devices(["b"]))
-            clock.advance(by: .seconds(1))
-            let busy = await reports.next()
-            #expect(busy?.sequence == 2 && busy?.outcome.code == "busy")
-            await runner.woke(.devices(["c"]))
-            clock.advance(by: .seconds(1))
-            #expect(await reports.next()?.outcome == .complete)
-        }
-    }
-
     @Test func anEventIsReadAtOnce() async throws {
         let clock = ManualProbeClock()
         let sense = ScriptedSense("s") { _ in ScriptedSense.well() }

@@ -117,7 +117,7 @@ typedef struct {
     uint16_t states;
 } fwbr_raw_reading;
 
-/// 0, or an error number.
+/// 0, FWBR_NOT_PRESENT if the BMC answered with an error, or an error number.
 int fwbr_get_sensor_reading(fwbr_session *session, uint8_t sensor_number, fwbr_raw_reading *reading);
 
 /// Bytes of `fwbr_get_sensor_thresholds`.
@@ -127,6 +127,16 @@ int fwbr_get_sensor_reading(fwbr_session *session, uint8_t sensor_number, fwbr_r
 /// lower non-critical, critical and non-recoverable, upper non-critical, critical and non-recoverable. The SDR has those
 /// that the manufacturer began with. 0, FWBR_TRUNCATED or an error number.
 int fwbr_get_sensor_thresholds(fwbr_session *session, uint8_t sensor_number, uint8_t *thresholds);
+
+/// What converts the counts of an analog sensor (IPMI 2.0 section 36.3).
+typedef struct {
+    int16_t m, b;
+    int8_t r_exponent, b_exponent;
+    uint8_t linearization, format;
+} fwbr_factors;
+
+/// 0, or -1 if the factors are not those of a linear or linearised sensor.
+int fwbr_sensor_value(fwbr_factors factors, uint8_t counts, double *value);
 
 #define FWBR_NAME_SIZE 129
 
@@ -148,6 +158,8 @@ typedef struct {
     /// 5 upper non-recoverable: which of `thresholds` are there.
     uint8_t threshold_mask;
     double thresholds[6];
+    uint8_t has_factors;
+    fwbr_factors factors;
     char name[FWBR_NAME_SIZE];
 } fwbr_sdr_record;
 

@@ -111,7 +111,7 @@ struct EventLogTracker: Sendable {
     }
 
     /// A malfunctioning BMC logs false events before its sensors give it away. A fatal entry that arrives between sweeps
-    /// therefore waits for the next sweep, which the probe starts at once. On a slow BMC, steady reference sensors suffice.
+    /// therefore needs steady reference sensors, or waits for the next sweep, which the probe starts at once.
     private mutating func due(
         _ entries: [AgedEntry], in pass: ProbePass, isSweep: Bool, _ statuses: [SELStatus], _ sensors: SensorTracker
     ) -> [AgedEntry] {

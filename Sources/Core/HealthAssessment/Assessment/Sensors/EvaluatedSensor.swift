@@ -64,7 +64,14 @@ struct EvaluatedSensor {
         }
         var patience = FindingPatience(configuration)
         // Consecutive passes of a slow BMC have no gap between them.
-        if record.missed == 0, record.suspects == 0 { patience.gap = max(patience.gap, readingLimit) }
+        if record.missed == 0, record.suspects == 0 {
+            patience.gap = max(patience.gap, readingLimit)
+        } else {
+            // Nor has a fault that each sweep has kept while its sensor was unreadable.
+            record.tracks.update {
+                if $0.lastWasBad, $0.lastRead.age(at: instant) <= readingLimit { $0.stands(at: instant) }
+            }
+        }
         record.wasRead(at: instant)
         record.latest = raw
         if verdict.isPresent { record.wasPresent = true }

@@ -25,24 +25,12 @@ enum SensorSubject: Sendable {
         }
         switch component.kind {
         case .temperature where SensorSubject.isDrive(name: name, entity: entity): self = .drive
-        case .temperature: self = SensorSubject.isInlet(name: name, entity: entity) ? .inletTemperature : .temperature
+        case .temperature: self = SensorReading.isInlet(name: name, entity: entity) ? .inletTemperature : .temperature
         case .fan: self = .fan
         case .voltage: self = SensorSubject.isBattery(name: name, entity: entity) ? .battery : .voltage
         case .current: self = .current
         default: return nil
         }
-    }
-
-    /// By the entity (IPMI 2.0 table 43-13: 37h and 40h air inlet, 27h external environment, 0Ch front panel), else by the
-    /// name, unless the entity says that it is the inlet of a part. A sensor on the system board without such a name watches
-    /// the board.
-    private static func isInlet(name: String, entity: String?) -> Bool {
-        let entity = entity?.lowercased() ?? ""
-        if ["air inlet", "external environment", "front panel"].contains(where: entity.hasPrefix) { return true }
-        let parts = ["power supply", "processor", "memory", "disk", "drive"]
-        guard !parts.contains(where: { entity.hasPrefix($0) }) else { return false }
-        let name = name.lowercased()
-        return ["inlet", "ambient", "intake", "front panel"].contains { name.contains(substring: $0) }
     }
 
     /// "PSU1_TEMP", "PS2 Temperature", or by the entity. Some boards file their own rails under their supply's entity, so
