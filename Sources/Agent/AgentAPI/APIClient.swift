@@ -9,7 +9,7 @@ internal import NIOPosix
 package struct APIClient: Sendable {
     /// Nothing heard for this long means that the daemon hangs: it answers a question at once, and says something every
     /// few seconds while it carries out an order.
-    private static func silenceLimit(_ method: HTTPMethod) -> TimeAmount { .seconds(method == .GET ? 10 : 30) }
+    private static func silenceLimit(isCommand: Bool) -> TimeAmount { .seconds(isCommand ? 30 : 10) }
     /// Bytes of one answer or one line of it.
     static let answerLimit = 8 << 20
     /// Makes the read-only socket, like the other one, compare its view with the cluster before it answers.
@@ -81,13 +81,14 @@ package struct APIClient: Sendable {
         let readOnly: String = self.socket + ".ro"
         let mayOnlyRead: Bool = access(self.socket, W_OK) != 0 && access(readOnly, W_OK) == 0
         let socket: String = method == .GET && mayOnlyRead ? readOnly : self.socket
+        let isCommand: Bool = method != .GET && !path.hasPrefix(NotificationsDocument.reportPath)
         let channel: Channel
         do {
-            channel = try await connect(to: socket, silence: APIClient.silenceLimit(method))
+            channel = try await connect(to: socket, silence: APIClient.silenceLimit(isCommand: isCommand))
         } catch {
             throw APIError(.unreachable, UnreachableDaemon.sentence(error, at: socket))
         }
-        let consequence = method == .GET ? "" : UnreachableDaemon.orderMayStand
+        let consequence = isCommand ? UnreachableDaemon.orderMayStand : ""
         do {
             try await channel.executeThenClose { inbound, outbound in
                 var headers = HTTPHeaders([("Host", "forewarnd"), ("Connection", "close")])
@@ -116,8 +117,11 @@ package struct APIClient: Sendable {
         } catch let error as APIError {
             throw error
         } catch {
-            let seconds = APIClient.silenceLimit(method).nanoseconds / 1_000_000_000
-            throw APIError(.unreachable, UnreachableDaemon.brokenOff(error, at: socket, silent: seconds) + consequence)
+            let seconds = APIClient.silenceLimit(isCommand: isCommand).nanoseconds / 1_000_000_000
+            var failure: APIError = APIError(
+                .unreachable, UnreachableDaemon.brokenOff(error, at: socket, silent: seconds) + consequence)
+            failure.isSilence = error is SilenceHandler.Silence
+            throw failure
         }
     }
 

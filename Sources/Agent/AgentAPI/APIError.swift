@@ -9,6 +9,8 @@ package struct APIError: Error, Equatable, Sendable, CustomStringConvertible {
 
     package var code: Code
     package var message: String
+    /// The daemon took the request and then said nothing.
+    package var isSilence: Bool = false
 
     package init(_ code: Code, _ message: String) {
         self.code = code

@@ -61,8 +61,8 @@ package struct NotificationsDocument: Codable, Equatable, Sendable {
     package static let reportPath: String = "/v1/channels"
     /// The query with which it says that it has refused the configuration file.
     package static let refusedQuery: String = "configuration-refused"
-    /// The monitor reports at least this often.
-    package static let reportInterval: Duration = .seconds(10)
+    /// After this silence the monitor counts as not running.
+    package static let reportPatience: Duration = .seconds(30)
 
     /// nil while the daemon still waits for its first report.
     package var monitorRunning: Bool?

@@ -37,7 +37,7 @@ struct APIRoutes: Sendable {
         case (.GET, "/v1/config-summary"): return APIRoutes.answer(await summary().document)
         case (.GET, "/v1/ledger"): return APIRoutes.answer(await loop.ledgerDocument())
         case (.POST, NotificationsDocument.reportPath):
-            return await channels(request, hasRefused: target?.query == NotificationsDocument.refusedQuery)
+            return await channels(request, target?.queryItems ?? [])
         case (.POST, "/v1/mute"), (.POST, "/v1/unmute"):
             return await authorised(request) { wanted, owner in
                 APIRoutes.answer(await loop.setMuted(path == "/v1/mute", wanted, owner: owner))
@@ -92,14 +92,33 @@ struct APIRoutes: Sendable {
     // MARK: - Orders
 
     /// The monitor's report is only displayed. Other readers must not hide a failing channel with one of their own.
-    private func channels(_ request: WebRequest, hasRefused: Bool) async -> WebResponse {
+    private func channels(_ request: WebRequest, _ query: [URLQueryItem]) async -> WebResponse {
         guard let peer = request.peer, peer.uid == monitorUser || rule.permits(peer) else {
             return APIRoutes.refusal(.forbidden, "Only forewarn-monitor reports its channels")
         }
         guard let channels = try? JSONDecoder().decode([NotificationsDocument.Channel].self, from: Data(request.body))
         else { return APIRoutes.refusal(.badRequest, "The body must be a JSON list of channels") }
-        await loop.channelsReported(channels, hasRefusedConfiguration: hasRefused)
-        return WebResponse(type: "application/json", body: [])
+        await loop.channelsReported(
+            channels, hasRefusedConfiguration: query.contains { $0.name == NotificationsDocument.refusedQuery })
+        guard let wait: StatusWait = StatusWait(query) else { return WebResponse(type: "application/json", body: []) }
+        return WebResponse(type: "application/x-ndjson", body: [], stream: revisions(wait))
+    }
+
+    /// The revision of the status, every few seconds as a sign of life, until it is another or the time is over.
+    private func revisions(_ wait: StatusWait) -> AsyncStream<[UInt8]> {
+        AsyncStream { lines in
+            Task {
+                let end: ContinuousClock.Instant = .now + .seconds(wait.seconds)
+                var current: UInt32
+                repeat {
+                    current = await loop.statusRevision(
+                        after: wait.known, until: min(end, .now + StatusWait.signOfLife))
+                    lines.yield(Array("\(current)\n".utf8))
+                    guard await !loop.isStopped else { break }
+                } while current == wait.known && .now < end
+                lines.finish()
+            }
+        }
     }
 
     private func authorised(

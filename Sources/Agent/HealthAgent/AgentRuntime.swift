@@ -32,7 +32,8 @@ package actor AgentRuntime {
     private var waiters: [Int: Waiter] = [:]
     private var lastWaiter: Int = 0
     private var isAskingRevision: Bool = false
-    private var isStopped: Bool = false
+    private(set) var isStopped: Bool = false
+    private var revision: StatusRevision = StatusRevision()
 
     package init(
         settings: AgentSettings, time: AgentTime, actuators: Actuators, store: any AgentStateStore,
@@ -72,8 +73,12 @@ package actor AgentRuntime {
         for (node, reminder) in keeper.drainReminders(agent.machine.cluster.lastView, at: time.moment) {
             setAlarm(.drainReminder, subject: node, reminder)
         }
-        defer { storeRecords() }
-        guard keeper.records.hasOpenProblems || !agent.machine.assessment.findings.isEmpty else { return }
+        defer {
+            storeRecords()
+            revision.update(agent, keeper, at: time.now())
+            resumeWaiters()
+        }
+        guard keeper.takeUpdate(for: agent.machine.assessment, at: time.now()) else { return }
         keeper.update(agent.machine, at: time.moment)
         let replaced: [Component] = keeper.replacedDrives(agent.machine, at: time.now())
         guard !replaced.isEmpty else { return }
@@ -162,6 +167,7 @@ package actor AgentRuntime {
         }
         if result == .ok {
             run { $0.note(.mute, message, ["owner": .string(owner)]) }
+            signal.fire()
             await wait { !self.keeper.isWriting }
             if let error: String = keeper.writeError { (result, message) = (.failed, "\(message). \(error)") }
         }
@@ -175,7 +181,7 @@ package actor AgentRuntime {
         setAlarm(.configurationRefused, subject: "forewarn-monitor", hasRefusedConfiguration ? refusal : nil)
         keeper.channels?.received(channels, at: time.now())
         let state: NotificationsDocument? = keeper.notifications(at: time.moment)
-        let until: MonotonicInstant = time.now().advanced(by: NotificationsDocument.reportInterval * 3)
+        let until: MonotonicInstant = time.now().advanced(by: NotificationsDocument.reportPatience)
         send(.notifierReported(worksUntil: state?.delivers == true ? until : nil))
     }
 
@@ -211,6 +217,19 @@ package actor AgentRuntime {
     var verdict: NodeVerdict { agent.machine.verdict }
 
     func verdictLeaves(_ state: NodeVerdict.State) async { await wait { self.verdict.state != state } }
+
+    /// Waits until the status may have changed since the revision `known`.
+    func statusRevision(after known: UInt32?, until deadline: ContinuousClock.Instant) async -> UInt32 {
+        let timer: Task<Void, any Error> = Task {
+            try await Task.sleep(until: deadline)
+            revision.update(agent, keeper, at: time.now())
+            resumeWaiters()
+        }
+        defer { timer.cancel() }
+        revision.update(agent, keeper, at: time.now())
+        await wait { self.revision.number != known || .now >= deadline }
+        return revision.number
+    }
 
     func inventory() -> InventoryDocument { keeper.records.inventory(node: agent.machine.node, readings) }
 

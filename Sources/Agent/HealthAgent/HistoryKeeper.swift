@@ -1,6 +1,6 @@
 internal import HealthModel
 package import History
-internal import LinuxAccess
+package import LinuxAccess
 internal import ServiceLifecycle
 
 /// Writes what `forewarn replay` needs, beside the decision loop and never in its way: a disk that is slow, full or gone

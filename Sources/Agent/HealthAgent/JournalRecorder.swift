@@ -9,6 +9,7 @@ struct JournalRecorder {
 
     /// When a decision was journalled whose alternatives have not been.
     var unexplainedSince: MonotonicInstant?
+    private(set) var count: Int = 0
 
     private let journal: any JournalPort
     private let logger: Logger
@@ -37,6 +38,7 @@ struct JournalRecorder {
     }
 
     mutating func write(_ notes: [Note], node: String, at now: Moment) {
+        count += notes.count
         for note in notes {
             let level: Logger.Level = [.alarm, .fence, .refused].contains(note.kind) ? .warning : .info
             logger.log(level: level, "\(note.kind.rawValue)", metadata: ["message": "\(note.message)"])

@@ -17,6 +17,7 @@ package struct ProbeIngest: Service {
     private let authorities: [UInt32: Set<ProbeAuthority>]
     private let loop: AgentRuntime
     private let logger: Logger
+    private let relay: IncidentRelay = IncidentRelay()
 
     /// - Parameter authorities: what the reports of a user id may say; any other user is turned away.
     package init(
@@ -85,6 +86,7 @@ package struct ProbeIngest: Service {
                     if garbage > 0 { await loop.setAlarm(.probeReportInvalid, subject: source, nil) }
                     garbage = 0
                     await loop.send(.report(report))
+                    await relay.received(report, over: connection)
                 case .failure(let refusal):
                     garbage += 1
                     if garbage == 1 {

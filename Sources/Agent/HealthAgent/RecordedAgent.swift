@@ -51,6 +51,8 @@ package struct RecordedAgent {
 
     package var alarms: [Alarm] { machine.alarms + serviceAlarms + [journal.alarm].compactMap(\.self) }
 
+    var journalled: Int { journal.count }
+
     package func status() -> StatusDocument {
         StatusBuilder(machine: machine, moment: time.moment).document(alarms: alarms, peerReasons: peerReasons)
     }

@@ -20,6 +20,8 @@ package struct RecordsKeeper: Sendable {
     private var attempt: (revision: Int, at: MonotonicInstant) = (0, MonotonicInstant(nanoseconds: 0))
     private var startedAt: MonotonicInstant?
     private var reminded: Set<String> = []
+    /// The findings of the last update, if all were advisory.
+    private var advisories: (ids: [String], at: MonotonicInstant)?
 
     /// In memory only.
     package init() {}
@@ -41,6 +43,17 @@ package struct RecordsKeeper: Sendable {
     mutating func received(_ report: ProbeReport, _ machine: AgentStateMachine, at now: Moment) {
         records.advance(to: now.instant, wall: Int64(now.wall))
         records.received(report, overrides: machine.settings.overrides, wall: Int64(now.wall))
+    }
+
+    /// Whether an evaluation calls for an update. Advisories can last for months, and need one only now and then.
+    mutating func takeUpdate(for assessment: Assessment, at now: MonotonicInstant) -> Bool {
+        guard records.hasOpenProblems || !assessment.findings.isEmpty else { return false }
+        let ids: [String] = assessment.findings.map(\.id)
+        let isQuiet: Bool =
+            !ids.isEmpty && assessment.findings.allSatisfy { $0.severity == .advisory && $0.confidence == .confirmed }
+        if isQuiet, let advisories, advisories.ids == ids, advisories.at.age(at: now) < .seconds(60) { return false }
+        advisories = isQuiet ? (ids, now) : nil
+        return true
     }
 
     mutating func update(_ machine: AgentStateMachine, after dismissal: Dismissal? = nil, at now: Moment) {

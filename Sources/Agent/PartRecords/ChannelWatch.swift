@@ -3,8 +3,6 @@ package import HealthModel
 
 /// What the daemon knows of `forewarn-monitor` and its channels.
 package struct ChannelWatch: Sendable {
-    private static let patience: Duration = NotificationsDocument.reportInterval * 3
-
     private var channels: [NotificationsDocument.Channel]
     private var heardAt: MonotonicInstant
     private var wasHeard: Bool = false
@@ -22,7 +20,8 @@ package struct ChannelWatch: Sendable {
     /// Without the mutes.
     package func document(at now: MonotonicInstant) -> NotificationsDocument {
         NotificationsDocument(
-            monitorRunning: heardAt.age(at: now) > Self.patience ? false : wasHeard ? true : nil, channels: channels,
+            monitorRunning: heardAt.age(at: now) > NotificationsDocument.reportPatience ? false : wasHeard ? true : nil,
+            channels: channels,
             mute: nil)
     }
 }

@@ -39,9 +39,10 @@ package enum MonitorService {
         }
         defer { listener?.close() }
         let notifier: Notifier = Notifier(configuration, hasRefusedFile: hasRefusedFile, log: log)
+        let changes: WakeSignal = WakeSignal()
         await withDiscardingTaskGroup { [listener] group in
-            group.addTask { await notifier.run() }
-            group.addTask { await Observation.run(observation(configuration), log: log) }
+            group.addTask { await notifier.run(changed: changes.fire) }
+            group.addTask { await Observation.run(observation(configuration), changes: changes, log: log) }
             if let listener {
                 group.addTask {
                     await ChannelTest.serve(listener, notifier: notifier, running: configuration, path: path)

@@ -7,7 +7,7 @@ struct DaemonPoller: Sendable {
     private let daemon: APIClient
     /// The past is long, so it is fetched only when other problems have closed.
     private var endings: (ids: Set<String>, problems: [ProblemDocument]) = ([], [])
-    private var reported: (channels: [NotificationsDocument.Channel], at: MonotonicInstant)?
+    private var revision: UInt32?
 
     init(socket: String) {
         daemon = APIClient(socket: socket)
@@ -30,22 +30,25 @@ struct DaemonPoller: Sendable {
             status.problems? += endings.problems
             return .success((status, ledger))
         } catch {
-            reported = nil
             return .failure(error)
         }
     }
 
-    /// A failure shows in the daemon's status as a monitor that does not run.
-    mutating func report(_ channels: [NotificationsDocument.Channel], hasRefusedFile: Bool) async {
-        let now: MonotonicInstant = MonotonicClock.now()
-        if let reported, reported.channels == channels, reported.at.age(at: now) < NotificationsDocument.reportInterval
-        {
-            return
-        }
-        reported = (channels, now)
-        try? await daemon.order(
-            NotificationsDocument.reportPath + (hasRefusedFile ? "?\(NotificationsDocument.refusedQuery)" : ""),
-            channels
-        ) { _ in }
+    /// Reports the channels, and waits until the status has changed or the time is over. Without a report, the daemon's
+    /// status shows a monitor that does not run.
+    ///
+    /// - Returns: whether the status has changed.
+    mutating func report(_ channels: [NotificationsDocument.Channel], hasRefusedFile: Bool, waiting seconds: Int)
+        async throws(APIError) -> Bool
+    {
+        let known: UInt32? = revision.take()
+        let query: String = StatusWait(known: known, seconds: seconds).query
+        var last: UInt32?
+        try await daemon.order(
+            "\(NotificationsDocument.reportPath)?\(query)"
+                + (hasRefusedFile ? "&\(NotificationsDocument.refusedQuery)" : ""), channels
+        ) { last = UInt32(String(decoding: $0, as: UTF8.self)) }
+        revision = last
+        return last == nil || last != known
     }
 }

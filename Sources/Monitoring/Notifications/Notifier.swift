@@ -4,8 +4,9 @@ internal import HealthModel
 internal import LinuxAccess
 internal import Migrations
 
-/// Polls the daemon, stores the queue and starts deliveries. Delivery is at least once, and no channel waits for another.
+/// Follows the daemon's status, stores the queue and starts deliveries. Delivery is at least once, and no channel waits for another.
 package actor Notifier {
+    /// While something is under way.
     private static let pollInterval: Duration = .seconds(2)
     private static let shutdownTime: Duration = .seconds(5)
 
@@ -40,7 +41,9 @@ package actor Notifier {
     }
 
     /// Runs until cancelled. A delivery that is cut short by the end of the process is repeated at the next start.
-    package func run() async {
+    ///
+    /// - Parameter changed: called when the daemon's status has changed.
+    package func run(changed: @Sendable () -> Void = {}) async {
         if senders.isEmpty { log("No [[channel]] is configured, so nobody is notified.") }
         for (name, outbox) in state.outboxes
         where !senders.isEmpty && !configuration.channels.flatMap(\.outboxNames).contains(name) {
@@ -48,17 +51,36 @@ package actor Notifier {
         }
         var daemon: DaemonPoller = DaemonPoller(
             socket: Configuration.Paths.readOnlySocket(beside: configuration.paths.apiSocket))
+        var polledAt: ContinuousClock.Instant?
         while !Task.isCancelled {
-            if !senders.isEmpty {
-                let poll: NotifierState.Poll = await daemon.poll(for: state)
-                guard !Task.isCancelled else { break }
-                handle(poll, at: .now)
-            }
+            let began: ContinuousClock.Instant = .now
+            let isBusy: Bool = state.isBusy || isUnsaved || !unchecked.isEmpty
             for sender in senders where unchecked.remove(sender.channel.name) != nil {
                 Task { checked(sender.channel.name, fault: await sender.fileFault()) }
             }
-            await daemon.report(configuration.channels.map(state.health), hasRefusedFile: hasRefusedFile)
-            try? await Task.sleep(for: Self.pollInterval)
+            do throws(APIError) {
+                let hasChanged: Bool = try await daemon.report(
+                    configuration.channels.map(state.health), hasRefusedFile: hasRefusedFile,
+                    waiting: isBusy && !senders.isEmpty ? 0 : state.secondsToNextTask(configuration, at: .now))
+                if hasChanged { changed() }
+                if hasChanged || isBusy { polledAt = nil }
+            } catch {
+                polledAt = nil
+                // A poll would wait as long again for a daemon that hangs.
+                if !senders.isEmpty, !Task.isCancelled, error.isSilence {
+                    handle(.failure(error), at: .now)
+                    continue
+                }
+            }
+            if !senders.isEmpty, polledAt.map({ $0 + state.longestPollPause <= .now }) ?? true {
+                let poll: NotifierState.Poll = await daemon.poll(for: state)
+                guard !Task.isCancelled else { break }
+                handle(poll, at: .now)
+                polledAt = .now
+            } else if !Task.isCancelled {
+                _ = deliver(at: .now)
+            }
+            try? await Task.sleep(until: began + Self.pollInterval)
         }
         // In a task that is not cancelled.
         await Task { await flush(within: Self.shutdownTime, at: .now) }.value
@@ -67,7 +89,8 @@ package actor Notifier {
     func reportChannels() async {
         var daemon: DaemonPoller = DaemonPoller(
             socket: Configuration.Paths.readOnlySocket(beside: configuration.paths.apiSocket))
-        await daemon.report(configuration.channels.map(state.health), hasRefusedFile: hasRefusedFile)
+        _ = try? await daemon.report(
+            configuration.channels.map(state.health), hasRefusedFile: hasRefusedFile, waiting: 0)
     }
 
     func checked(_ channel: String, fault: String?) {

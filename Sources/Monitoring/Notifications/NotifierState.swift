@@ -146,6 +146,28 @@ struct NotifierState: Codable, Sendable {
         return named
     }
 
+    // MARK: - When to poll
+
+    /// Time alone may bring a notice or a delivery soon.
+    var isBusy: Bool {
+        !isDaemonUp || problems.isSettling || outboxes.values.contains { !$0.pending.isEmpty || $0.failures > 0 }
+    }
+
+    /// For an unchanged status. Reminders and the end of a mute are due by the clock.
+    var longestPollPause: Duration {
+        problems.active.isEmpty && mutedUntil == nil && mutedParts.isEmpty ? .seconds(60) : .zero
+    }
+
+    /// How long to wait for a change.
+    func secondsToNextTask(_ configuration: Configuration, at now: Moment) -> Int {
+        var waits: [Int] = configuration.channels.filter { $0.kind == .heartbeat }.map {
+            Int(outboxes[$0.name]?.wait(at: now).components.seconds ?? 0) + 1
+        }
+        if let mutedUntil { waits.append(max(1, Int(clamping: mutedUntil &- now.wall))) }
+        if !problems.active.isEmpty { waits.append(Int(configuration.notify.repeatInterval.components.seconds / 4)) }
+        return waits.min() ?? StatusWait.longest
+    }
+
     // MARK: - Delivery
 
     /// The channel for the recipients that keep up, and one copy for each that has a backlog.

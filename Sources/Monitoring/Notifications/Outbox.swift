@@ -87,6 +87,8 @@ struct Outbox: Codable, Sendable {
 
     func isDue(at now: Moment) -> Bool { now.instant >= notBefore ?? now.instant }
 
+    func wait(at now: Moment) -> Duration { notBefore.map(now.instant.age) ?? .zero }
+
     /// The notices whose text fits into `bytes`, and at least one: critical ones first, and each end after its beginning.
     func batch(bytes: Int, except waiting: Set<String> = []) -> [Notice] {
         let pending: [Notice] = pending.filter { !waiting.contains($0.id) }

@@ -47,6 +47,7 @@ package struct HistoryCommand {
         do {
             let file: HistoryFile = try HistoryFile(path: path, writable: false)
             let selected: [Series] = select(from: try file.allSeries(hint: component))
+            try file.expectManySeries()
             for (index, series) in selected.enumerated() {
                 lines(try file.history(of: series, period, until: now), isFirst: index == 0).forEach(print)
             }

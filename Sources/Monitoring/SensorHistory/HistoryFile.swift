@@ -125,6 +125,9 @@ struct HistoryFile {
 
     // MARK: - Reading
 
+    /// Every series is spread over the same pages, which would otherwise be read again for each.
+    func expectManySeries() throws(HistoryError) { try database.execute("PRAGMA cache_size = -65536") }
+
     /// - Parameter hint: skips most series whose description does not contain it, in any case, without decoding them.
     func allSeries(hint: String? = nil) throws(HistoryError) -> [Series] {
         // SQLite folds only ASCII, and JSON escapes some characters.

@@ -1,5 +1,6 @@
 internal import AgentAPI
 internal import Glibc
+package import LinuxAccess
 internal import SensorHistory
 internal import WebServing
 
@@ -26,18 +27,23 @@ package enum Observation {
     private static let interval: Duration = .seconds(10)
 
     /// Runs until cancelled. Failures are logged and retried, because the same process sends the notifications.
-    package static func run(_ settings: ObservationSettings, log: @escaping @Sendable (String) -> Void) async {
+    ///
+    /// - Parameter changes: fired when the daemon's status has changed.
+    package static func run(
+        _ settings: ObservationSettings, changes: WakeSignal, log: @escaping @Sendable (String) -> Void
+    ) async {
         let daemon: DaemonCache = DaemonCache(fetch: APIClient(socket: settings.apiSocket).get)
         let recorder: HistoryRecorder? = settings.historyPath.map { HistoryRecorder(path: $0, log: log) }
         let routes: WebRoutes = WebRoutes(daemon: daemon, recorder: recorder, allowedHosts: settings.allowedHosts)
         let access: PortAccess = PortAccess(groups: [ReadAccess.group, settings.adminGroup])
         await withDiscardingTaskGroup { group in
-            if let recorder { group.addTask { await record(from: daemon, to: recorder) } }
+            if let recorder { group.addTask { await record(from: daemon, to: recorder, changes) } }
             if !settings.listen.isEmpty { group.addTask { await serve(routes, access, on: settings.listen, log: log) } }
         }
     }
 
-    private static func record(from daemon: DaemonCache, to recorder: HistoryRecorder) async {
+    /// Once in each minute, the history's finest step, and after a change.
+    private static func record(from daemon: DaemonCache, to recorder: HistoryRecorder, _ changes: WakeSignal) async {
         while !Task.isCancelled {
             // A daemon that does not answer leaves a gap; the notifier reports it.
             if let status = try? await daemon.document(StatusDocument.self, "/v1/status"),
@@ -47,7 +53,9 @@ package enum Observation {
             } else {
                 await recorder.flush()
             }
+            let nextMinute: ContinuousClock.Instant = .now + .seconds(61 - time(nil) % 60)
             try? await Task.sleep(for: interval)
+            await changes.wait(atMost: nextMinute - .now)
         }
         await recorder.flush()
     }

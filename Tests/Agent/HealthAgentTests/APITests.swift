@@ -55,6 +55,29 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(2))) func theMonitorsReportWaitsForAChangeAndNotForAHeartbeat() async throws {
+        let stage = await protectedPair()
+        try await serve(stage) { client, _ in
+            @Sendable func revision(after known: UInt32?, _ seconds: Int) async throws -> UInt32? {
+                var last: UInt32?
+                let path = "\(NotificationsDocument.reportPath)?\(StatusWait(known: known, seconds: seconds).query)"
+                try await client.order(path, [NotificationsDocument.Channel]()) {
+                    last = UInt32(String(decoding: $0, as: UTF8.self))
+                }
+                return last
+            }
+            let first = try #require(await revision(after: nil, 20))
+            await stage.loop.wake()
+            #expect(try await revision(after: first, 1) == first)
+            let began = ContinuousClock.now
+            async let next = revision(after: first, 20)
+            try await Task.sleep(for: .milliseconds(200))
+            stage.judge.say(.yellow, [Judge.heat()])
+            await stage.loop.wake()
+            #expect(try await next != first && began.duration(to: .now) < StatusWait.signOfLife)
+        }
+    }
+
     private func protectedPair(hand: (SimulatedCluster) -> any ActuatorPort = { $0 }) async -> AgentStage {
         let stage = await AgentStage(hand: hand)
         stage.cluster.change { $0.revision = "0.7.1" }

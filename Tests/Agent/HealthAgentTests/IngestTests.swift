@@ -24,6 +24,30 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(2))) func aNewIncidentWakesTheProbeThatOwnsThePart() async throws {
+        let stage = await AgentStage()
+        func report(_ probe: String, _ counts: [String: Double]) throws -> [UInt8] {
+            var report = ProbeReport.sample()
+            report.probe = probe
+            report.readings = counts.map { name, count in
+                let errors = Quantity(.kernelIOErrors, count, .count, kind: .counter)
+                return .measurement(
+                    Measurement(component: Component(kind: .drive, id: name, name: name), quantities: [errors]))
+            }
+            return Array(try JSONEncoder().encode(report))
+        }
+        try await ingest(stage, users: [ForeignSocket.ownUser: [.disk, .kernel]]) { path in
+            // One connection, so that the reports keep their order.
+            let probe = try await UnixConnection.connect(path: path)
+            try await probe.send(line: report("disk", [:]))
+            for counts in [["sda": 1], ["sda": 1], ["sda": 1, "sdb": 1]] as [[String: Double]] {
+                try await probe.send(line: report(Incidents.probe, counts))
+            }
+            let wake = try JSONDecoder().decode(ProbeWake.self, from: Data(#require(await probe.nextLine())))
+            #expect(wake.probe == "disk" && wake.devices.contains("sdb"))
+        }
+    }
+
     @Test func whoIsNotAProbeIsNotHeard() async throws {
         let stage = await AgentStage()
         try await ingest(stage, users: [:]) { path in

@@ -127,6 +127,20 @@ import Testing
         #expect(await self.health(server) == health)
     }
 
+    @Test(arguments: [
+        ("EDAC MC0: 1 UE memory read error on DIMM_A1 (channel:0 slot:0 page:0x1 offset:0x0)", NodeHealth.red),
+        ("EDAC MC1: 1 UE on mc#1csrow#2channel#0 (csrow:2 channel:0 page:0x0 offset:0x0 grain:8)", .red),
+        ("EDAC MC0: 1 CE memory read error on DIMM_A1 (channel:0 slot:0 page:0x1 offset:0x0)", .green),
+        ("EDAC MC0: Giving out device to module skx_edac controller Skylake: DEV 0000:3a:0a.0 (INTERRUPT)", .green),
+        ("EDAC MC0: 0 UE 0 CE", .green),
+    ])
+    func anUncorrectedErrorOfEDACCountsAtOnce(line: String, health: NodeHealth) async throws {
+        let server = try Server()
+        server.log(line)
+        #expect(await server.findings().count == (health == .red ? 1 : 0))
+        #expect(await self.health(server) == health)
+    }
+
     @Test(.timeLimit(.minutes(2))) func aRecordWithoutANameWakesTheProbe() async throws {
         let server = try Server()
         await server.read()

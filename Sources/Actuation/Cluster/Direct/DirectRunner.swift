@@ -18,7 +18,7 @@ final class DirectRunner: CommandRunner {
 
     init(
         commands: any CommandRunner, patience: Duration = .seconds(2),
-        exchange: @escaping Exchange = PacemakerLibrary.ask
+        exchange: @escaping Exchange = PacemakerLibrary().ask
     ) {
         self.commands = commands
         self.patience = patience

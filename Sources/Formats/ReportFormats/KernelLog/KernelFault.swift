@@ -93,6 +93,8 @@ package struct KernelFaultReader {
     private static func counter(of part: Measurement, in line: KernelLine) -> QuantityName? {
         switch part.component.kind {
         case _ where part[.overheatEvents] != nil: .overheatEvents
+        // The memory probe reads the counts of corrected errors.
+        case .memory where part[.uncorrectedErrors] != nil && line.has("edac mc") && line.has(" ue "): .kernelFailures
         case .gpu: part.quantities.first?.name
         case .drive where part.says(.kernelMediumError): .kernelMediumErrors
         case .drive where part.says(.smartFailed): .kernelFaults

@@ -11,25 +11,42 @@ package enum KernelLog: ForeignFormat {
     }
 
     package static func readings(_ document: ForeignDocument) throws(ForeignFormatError) -> [Reading] {
-        var report = KernelLogReport()
-        var lines = UnwrappedLines(document)
-        while let line = lines.next() {
-            report.lineCount += 1
-            if KernelLine.isNoText(line) { report.unread.add(String(decoding: line.prefix(80), as: UTF8.self)) }
-            guard let message = KernelLine(line) else { continue }
-            if message.has("linux version ") { report.booted() }
-            if report.holdsFirmwareRecord(message) { continue }
-            if KernelPools.read(message, into: &report) { continue }
-            if KernelGPUs.read(message, into: &report) || KernelCardHeat.read(message, into: &report) { continue }
-            if KernelSign.read(message, into: &report) { continue }
-            KernelDrives.read(message, into: &report)
-            KernelArrays.read(message, into: &report)
-            KernelMemory.read(message, into: &report)
-            KernelLinks.read(message, into: &report)
-            KernelSystem.read(message, into: &report)
+        var reader: Reader = Reader()
+        reader.read(document)
+        return reader.finish()
+    }
+
+    /// Takes a log in consecutive pieces.
+    package struct Reader {
+        private var report: KernelLogReport = KernelLogReport()
+        private var doubts: [Reading] = []
+
+        package init() {}
+
+        package mutating func read(_ document: ForeignDocument) {
+            var lines = UnwrappedLines(document)
+            while let line = lines.next() {
+                report.lineCount += 1
+                if KernelLine.isNoText(line) { report.unread.add(String(decoding: line.prefix(80), as: UTF8.self)) }
+                guard let message = KernelLine(line) else { continue }
+                if message.has("linux version ") { report.booted() }
+                if report.holdsFirmwareRecord(message) { continue }
+                if KernelPools.read(message, into: &report) { continue }
+                if KernelGPUs.read(message, into: &report) || KernelCardHeat.read(message, into: &report) { continue }
+                if KernelSign.read(message, into: &report) { continue }
+                KernelDrives.read(message, into: &report)
+                KernelArrays.read(message, into: &report)
+                KernelMemory.read(message, into: &report)
+                KernelLinks.read(message, into: &report)
+                KernelSystem.read(message, into: &report)
+            }
+            if doubts.isEmpty { doubts = Doubts.readings(of: document, isCut: document.unfinishedLine != nil) }
         }
-        report.endFirmwareRecord()
-        return report.readings + Doubts.readings(of: document, isCut: document.unfinishedLine != nil)
+
+        package mutating func finish() -> [Reading] {
+            report.endFirmwareRecord()
+            return report.readings + doubts
+        }
     }
 
     /// "Jun 11 06:51:39 node kernel: [  725.79] ...", "[  725.79] ...", "<4>[ 12.0]", or words that only a kernel says.

@@ -33,6 +33,8 @@ struct ProblemTracker: Codable, Sendable {
     private(set) var unsettled: Set<String> = []
     private var debounce: Debounce = Debounce()
 
+    var isSettling: Bool { debounce.isWaiting || !unsettled.isEmpty }
+
     /// - Parameter delay: how long a change must last. Findings begin at once, because the daemon has confirmed them.
     mutating func update(_ problems: Problems, delay: Duration, at now: Moment) -> [Notice] {
         debounce.nextPoll()
