@@ -218,6 +218,34 @@ import Testing
         }
     }
 
+    @Test(arguments: [["node1"], ["node1", "node2"]])
+    func aLongLogIsJudgedLikeItsTellingLines(hosts: [String]) throws {
+        let telling = [
+            "kernel: e1000e 0000:00:1f.6 eno1: NIC Link is Down",
+            "kernel: blk_update_request: critical medium error, dev sda, sector 8 op 0x0:(READ)",
+            "kernel: e1000e 0000:00:1f.6 eno2: NIC Link is Down",
+            "kernel: e1000e 0000:00:1f.6 eno1: NIC Link is Up 1000 Mbps Full Duplex",
+        ]
+        func log(padding: Int) -> String {
+            telling.enumerated().map { index, line in
+                let prefix = "Jun 11 06:51:39 \(hosts[index == 2 ? hosts.count - 1 : 0]) "
+                return prefix + line + "\n" + String(repeating: prefix + "app[7]: served a request\n", count: padding)
+            }.joined()
+        }
+        try inDirectory(["short": log(padding: 1), "long": log(padding: 30_000)]) { path in
+            func judged(_ name: String) -> [String] {
+                var found: [String] = []
+                var source = DocumentSource()
+                source.forEach(at: "\(path)/\(name)") {
+                    found = $0.assessment.judgements.map { "\($0.component.id) \($0.verdict)" }
+                }
+                return found.sorted()
+            }
+            #expect(judged("long") == judged("short") && judged("long").count >= 4)
+            #expect(run(["\(path)/long"]).outcome == run(["\(path)/short"]).outcome)
+        }
+    }
+
     @Test func aNamedPipeIsNotWaitedFor() throws {
         try inDirectory([:]) { path in
             #expect(mkfifo(path + "/pipe", 0o600) == 0)

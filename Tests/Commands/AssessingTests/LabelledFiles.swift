@@ -32,13 +32,7 @@ enum LabelledFiles {
     static func assess(_ file: String) -> DocumentAssessment {
         var found: [DocumentAssessment] = []
         var source = DocumentSource()
-        source.forEach(at: "\(data)/\(file)") { item in
-            switch item {
-            case .document(let document): found.append(DocumentAssessment(of: document))
-            case .unreadable(let name, let sentence):
-                found.append(DocumentAssessment(name: name, format: nil, judgements: [], message: sentence))
-            }
-        }
+        source.forEach(at: "\(data)/\(file)") { found.append($0.assessment) }
         return found.first ?? DocumentAssessment(name: file, format: nil, judgements: [], message: "nothing found")
     }
 

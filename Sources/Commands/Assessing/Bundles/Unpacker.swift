@@ -35,6 +35,9 @@ final class Unpacker {
         guard try ArchiveReader.packing(of: stream.peek(512)) == nil else {
             return try unpack(stream, name: name, role: role, depth: depth, body)
         }
+        if var log: LongLog = try LongLog(stream) {
+            return body(.found(.log(try DocumentAssessment(name: name, &log)), role))
+        }
         let document = ForeignDocument(name: name, bytes: try stream.peek(DocumentSource.documentLimit + 1))
         let limit = document.looksLikeJSON ? DocumentSource.jsonLimit : DocumentSource.documentLimit
         guard document.bytes.count <= limit else {

@@ -124,6 +124,17 @@ struct LogStreams {
         return streams.sorted { $0.key < $1.key }.map { log.with($0.value, host: $0.key.isEmpty ? nil : $0.key) }
     }
 
+    /// The host of a log that only one has written to.
+    static func host(of log: Bytes) -> String? {
+        for line in log.rawLines {
+            guard let prefix: LogPrefix = LogPrefix(line), prefix.isCertain, !prefix.isKernelStamp,
+                let host: Range<Int> = prefix.host, !line[host].begins("localhost")
+            else { continue }
+            return shortName(line[host])
+        }
+        return nil
+    }
+
     private static func shortName(_ host: Bytes) -> String {
         (host.first?.isDigit == true ? host : host.prefix { $0 != UInt8(ascii: ".") }).string
     }

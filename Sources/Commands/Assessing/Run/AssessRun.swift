@@ -94,7 +94,7 @@ package struct AssessRun {
             if role != .named { tally.isCollection = true }
             if role == .member, case .document(let document) = found, recordings.hold(document) { return }
             if role.isInSosreport, case .document(let document) = found { idleLinks.read(document) }
-            let assessment: DocumentAssessment = Self.assess(found)
+            let assessment: DocumentAssessment = found.assessment
             if role.isInSosreport, assessment.format != KernelLog.name,
                 assessment.judgements.contains(where: Self.lacksOnlyCarrier)
             {
@@ -154,6 +154,7 @@ package struct AssessRun {
     private static func matters(
         _ found: DocumentSource.Found, _ assessment: DocumentAssessment, fileName: String, role: FileRole
     ) -> Bool {
+        if case .log = found, role == .sosOther { return assessment.unread.contains(where: \.isHardware) }
         guard case .document(let document) = found else { return role != .sosIgnored && role != .sosOther }
         switch role {
         case .named: return true
@@ -168,14 +169,6 @@ package struct AssessRun {
         case .sosOther where assessment.format == KernelLog.name: return assessment.unread.contains(where: \.isHardware)
         case .sosOther: return assessment.isHardwareReport || assessment.judgements.contains(where: \.isGarbled)
         case .sosIgnored: return false
-        }
-    }
-
-    private static func assess(_ found: DocumentSource.Found) -> DocumentAssessment {
-        switch found {
-        case .document(let document): DocumentAssessment(of: document)
-        case .unreadable(let name, let sentence):
-            DocumentAssessment(name: name, format: nil, judgements: [], message: sentence)
         }
     }
 

@@ -31,21 +31,65 @@ package struct DocumentAssessment: Equatable, Sendable {
         let input = DocumentParts(document)
         let hasSeveralHosts = Set(input.reports.compactMap(\.host)).count > 1
         let assessed = input.reports.map { DocumentAssessment(of: $0, host: hasSeveralHosts ? $0.host : nil) }
+        let isReport: Bool = input.reports.contains { $0.format != nil }
+        self.init(name: document.name, parts: assessed, unread: input.unread, isReport: isReport)
+    }
+
+    /// What a host's lines mean carries over from piece to piece.
+    init(name: String, _ log: inout LongLog) throws {
+        var readers: [String: KernelLog.Reader] = [:]
+        var reports: [DocumentParts.Report] = []
+        var unread: [UnreadText] = []
+        var (lastHost, reportBytes): (String, Int) = ("", 0)
+        while let bytes: [UInt8] = try log.next() {
+            let piece: DocumentParts = DocumentParts(ForeignDocument(name: name, bytes: bytes))
+            for report in piece.reports {
+                if report.format == KernelLog.self {
+                    lastHost = report.host ?? LogStreams.host(of: report.document.bytes[...]) ?? lastHost
+                    guard readers.count < Section.limit || readers[lastHost] != nil else { continue }
+                    readers[lastHost, default: KernelLog.Reader()].read(report.document)
+                } else if report.format != nil {
+                    reportBytes += report.document.bytes.count
+                    if reports.count < Section.limit, reportBytes <= DocumentSource.documentLimit {
+                        reports.append(report)
+                    } else {
+                        unread = [.beyondLimit] + unread.prefix(12)
+                    }
+                } else if piece.unread.isEmpty, let text: UnreadText = UnreadText(Passage(text: bytes[...])) {
+                    unread.append(text)
+                }
+            }
+            unread += piece.unread
+            unread = Array((unread.filter(\.isHardware) + unread.filter { !$0.isHardware }).prefix(Section.limit))
+        }
+        let hosts: Set<String> = Set(readers.keys).union(reports.compactMap(\.host)).subtracting([""])
+        let logs: [DocumentAssessment] = readers.sorted { $0.key < $1.key }.map { host, unfinished in
+            var reader: KernelLog.Reader = unfinished
+            return DocumentAssessment(
+                name: name, format: KernelLog.name, readings: reader.finish(),
+                host: hosts.count > 1 && !host.isEmpty ? host : nil)
+        }
+        let parts: [DocumentAssessment] =
+            logs + reports.map { DocumentAssessment(of: $0, host: hosts.count > 1 ? $0.host : nil) }
+        self.init(name: name, parts: parts, unread: unread, isReport: !parts.isEmpty)
+    }
+
+    private init(name: String, parts assessed: [DocumentAssessment], unread passages: [UnreadText], isReport: Bool) {
         var formats: [String] = []
         for format in assessed.compactMap(\.format) where !formats.contains(format) { formats.append(format) }
         var messages = assessed.compactMap(\.message)
-        if !formats.isEmpty, let first = input.unread.first(where: \.isHardware) {
+        if !formats.isEmpty, let first = passages.first(where: \.isHardware) {
             messages.append(
                 "Possible hardware information was not read: \(first.description). Check it yourself, or supply it in "
                     + "a format that docs/reference/assess.md lists.")
         }
         self.init(
-            name: document.name, format: formats.isEmpty ? nil : formats.joined(separator: " and "),
+            name: name, format: formats.isEmpty ? nil : formats.joined(separator: " and "),
             judgements: assessed.flatMap(\.judgements),
             message: messages.isEmpty ? nil : messages.joined(separator: " "))
         parts = assessed.map(\.judgements)
-        unread = input.unread
-        isHardwareReport = input.reports.contains { $0.format != nil } || unread.contains(where: \.isHardware)
+        unread = passages
+        isHardwareReport = isReport || unread.contains(where: \.isHardware)
     }
 
     private init(of report: DocumentParts.Report, host: String?) {
@@ -54,19 +98,21 @@ package struct DocumentAssessment: Equatable, Sendable {
         case .unrecognised(let sentence):
             self.init(name: document.name, format: nil, judgements: [], message: sentence)
         case .read(let format, let readings):
-            var judgements = SnapshotJudge.judge(readings)
-            if let host {
-                for index in judgements.indices {
-                    let own = judgements[index].component
-                    judgements[index].component = Component(
-                        own.kind, id: "\(host)/\(own.id)", name: "\(own.name) on \(host)")
-                }
-            }
-            let sentence = "\(document.name) is \(format), but names no component that could be evaluated."
-            self.init(
-                name: document.name, format: format, judgements: judgements,
-                message: judgements.isEmpty ? sentence : nil)
+            self.init(name: document.name, format: format, readings: readings, host: host)
         }
+    }
+
+    private init(name: String, format: String, readings: [Reading], host: String?) {
+        var judgements = SnapshotJudge.judge(readings)
+        if let host {
+            for index in judgements.indices {
+                let own = judgements[index].component
+                judgements[index].component = Component(
+                    own.kind, id: "\(host)/\(own.id)", name: "\(own.name) on \(host)")
+            }
+        }
+        let sentence = "\(name) is \(format), but names no component that could be evaluated."
+        self.init(name: name, format: format, judgements: judgements, message: judgements.isEmpty ? sentence : nil)
     }
 
     /// Leaves out judgements that other files show to be irrelevant.

@@ -15,7 +15,7 @@ enum SourceEntry {
 /// Finds the documents behind a path: a file, an archive, standard input ("-"), a sysfs-like tree, or a directory that
 /// is walked file by file. Everything is bounded; what cannot be read is a sentence.
 package struct DocumentSource {
-    /// Bytes of one document. Above it a document is not read: no report of one machine is as long.
+    /// Bytes of one document. Above it only a log is read: no report of one machine is as long.
     package static let documentLimit = 64 << 20
     /// Bytes of JSON, which takes a multiple of itself in memory.
     package static let jsonLimit = 16 << 20
@@ -26,7 +26,18 @@ package struct DocumentSource {
 
     package enum Found {
         case document(ForeignDocument)
+        /// A long log, which was judged while it was read.
+        case log(DocumentAssessment)
         case unreadable(name: String, sentence: String)
+
+        package var assessment: DocumentAssessment {
+            switch self {
+            case .document(let document): DocumentAssessment(of: document)
+            case .log(let assessment): assessment
+            case .unreadable(let name, let sentence):
+                DocumentAssessment(name: name, format: nil, judgements: [], message: sentence)
+            }
+        }
     }
 
     private var visited: Set<ForeignFile.Identity> = []

@@ -74,15 +74,8 @@ package enum Judging {
         var files = 0
         var source = DocumentSource()
         source.forEach(at: folder) { found in
-            let assessment: DocumentAssessment
-            switch found {
-            case .document(let document):
-                files += max(1, document.tree.count)
-                assessment = DocumentAssessment(of: document)
-            case .unreadable(let name, let sentence):
-                files += 1
-                assessment = DocumentAssessment(name: name, format: nil, judgements: [], message: sentence)
-            }
+            let assessment: DocumentAssessment = found.assessment
+            if case .document(let document) = found { files += max(1, document.tree.count) } else { files += 1 }
             let name = assessment.name
             documents[name.hasPrefix(folder + "/") ? String(name.dropFirst(folder.count + 1)) : name] = assessment
         }
