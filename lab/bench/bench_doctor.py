@@ -18,11 +18,20 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from bench_planning import CIB, GUEST, RESOURCES, SIMULATE, milliseconds
 from fwlab import cib, profile
 
+REPLICA: str = """<clone id="data"><meta_attributes id="data-meta">
+<nvpair id="data-promotable" name="promotable" value="true"/></meta_attributes>
+<primitive id="copy" class="ocf" provider="pacemaker" type="Stateful"/></clone>"""
+PROMOTION: str = "".join(
+    f'<rsc_location id="data-{node}" rsc="data" role="Promoted" node="{node}" score="10"/>' for node in profile.PAIR
+)
+
 
 def prepare(path: Path, count: int = RESOURCES) -> None:
-    """The lab's pair with guests on both nodes, at rest."""
+    """The lab's pair with guests on both nodes and a promoted role, at rest."""
     guests = "".join(GUEST.format(n=n) for n in range(count))
+    guests += REPLICA
     document = cib.document("fence_ipmilan").replace("</resources>", guests + "</resources>")
+    document = document.replace("</constraints>", PROMOTION + "</constraints>")
     document = CIB.partition("<configuration>")[0] + document[document.index("<configuration>") :]
     online = [f"--node-up={node}" for node in profile.PAIR]
     subprocess.run([SIMULATE, "-QSp", *online, "-O", path], input=document, text=True, check=True)

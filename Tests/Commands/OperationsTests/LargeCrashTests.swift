@@ -24,13 +24,19 @@ import Testing
     private func crash(padding: Int, _ change: String) async throws -> (places: [String], executions: Int) {
         let pair = try await SavedPair(
             SavedPair.service + Self.dummy("pinned") + "<clone id='all'>\(Self.dummy("each"))</clone>"
+                + "<clone id='data'><meta_attributes id='m'><nvpair id='p' name='promotable' value='true'/>"
+                + "</meta_attributes><primitive id='copy' class='ocf' provider='pacemaker' type='Stateful'/></clone>"
                 + SavedPair.device("pdu", "fence_apc", ["pcmk_host_list": "node-a node-b"])
                 + (0..<padding).map { Self.dummy("pad\($0)") }.joined(),
-            constraints: "<rsc_location id='pin' rsc='pinned' node='node-b' score='-INFINITY'/>")
+            constraints: "<rsc_location id='pin' rsc='pinned' node='node-b' score='-INFINITY'/>"
+                + "<rsc_location id='first' rsc='data' role='Promoted' node='node-a' score='20'/>"
+                + "<rsc_location id='second' rsc='data' role='Promoted' node='node-b' score='10'/>")
         try await pair.shell("crm_attribute -n stonith-enabled -v true; \(change)")
         let recorder = Recorder(pair)
         let result = try await Rehearsal(.crash(node: "node-a"), on: pair.read(), runner: recorder)
-        let places = result.after.filter { !$0.resource.hasPrefix("pad") }.map { "\($0.resource)@\($0.node ?? "")" }
+        let places = result.after.filter { !$0.resource.hasPrefix("pad") }.map {
+            "\($0.resource) \($0.role)@\($0.node ?? "")"
+        }
         return (places.sorted() + result.fenced, await recorder.executions)
     }
 
@@ -41,6 +47,7 @@ import Testing
     func itAgreesWithTheExecutedPlan(change: String, isPlain: Bool) async throws {
         let large = try await crash(padding: ScheduledActions.smallCluster, change)
         #expect(try await large.places == crash(padding: 0, change).places)
+        if isPlain { #expect(large.places.contains("copy Promoted@node-b")) }
         #expect((large.executions == 0) == isPlain)
     }
 }

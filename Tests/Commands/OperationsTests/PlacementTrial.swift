@@ -70,7 +70,9 @@ struct PlacementTrial {
         let listed = try await PlacementSimulator(runner: pair, now: MonotonicClock.now).simulate(
             PreviewEdit.apply(request, to: cib), executes: false)
         guard let after = ScheduledActions.outcome(of: listed, from: executed.before, in: cib) else { return false }
-        #expect(Set(after).symmetricDifference(executed.after).filter { $0.node != nil } == [], name)
+        // crm_simulate lists the stop of a cloned fence device with a numbered history, and then shows it as started.
+        let differences = Set(after).symmetricDifference(executed.after)
+        #expect(differences.filter { $0.node != nil && !($0.isFenceDevice && $0.isCloneInstance) } == [], name)
         return true
     }
 

@@ -6,22 +6,27 @@ enum ScheduledActions {
     /// Up to this many primitives, executing is quick.
     static let smallCluster: Int = 40
 
-    /// - Returns: nil unless every action is a plain move or stop that can run.
+    /// - Returns: nil unless every action is a plain move, stop, promotion or demotion that can run.
     static func outcome(of result: XMLTree, from before: [Placement], in cib: CIBReading) -> [Placement]? {
         guard !cib.section("resources").contains(where: { $0.name == "bundle" }) else { return nil }
         var after: [Placement] = before
+        let places: [String?: [Int]] = Dictionary(grouping: before.indices) { before[$0].resource }
         for action in result.child("actions")?.children ?? [] {
-            guard action.name == "rsc_action", ["move", "migrate", "stop"].contains(action["action"]),
-                action["blocked"] == nil, action["next-role"] == nil, let id = action["resource"],
-                let source = action["source"] ?? action["node"], (action["dest"] == nil) == (action["action"] == "stop")
+            guard action.name == "rsc_action", action["blocked"] == nil, let id: String = action["resource"],
+                let source: String = action["source"] ?? action["node"]
             else { return nil }
             // The status omits the number of an anonymous clone's instance.
-            let names: [String] = [id, String(id.prefix { $0 != ":" })]
-            guard let index = before.firstIndex(where: { names.contains($0.resource) && $0.node == source }),
-                before[index].role == "Started"
-            else { return nil }
-            after[index].node = action["dest"]
-            if action["dest"] == nil { after[index].role = "Stopped" }
+            let candidates: [Int] = (places[id] ?? []) + (places[String(id.prefix { $0 != ":" })] ?? [])
+            guard let index: Int = candidates.first(where: { before[$0].node == source }) else { return nil }
+            switch (action["action"], before[index].role, action["next-role"], action["dest"]) {
+            case ("move", "Started", nil, let target?), ("migrate", "Started", nil, let target?):
+                after[index].node = target
+            case ("stop", "Started", nil, nil), ("stop", "Promoted", nil, nil), ("stop", "Unpromoted", nil, nil):
+                (after[index].node, after[index].role) = (nil, "Stopped")
+            case ("promote", "Unpromoted", "Promoted", nil): after[index].role = "Promoted"
+            case ("demote", "Promoted", "Unpromoted", nil): after[index].role = "Unpromoted"
+            default: return nil
+            }
         }
         return after
     }
