@@ -42,10 +42,14 @@ def drain(database: Database, node: str) -> None:
 
 
 def manual(database: Database, node: str) -> None:
-    what: list[str] = ["galera-address"] if database.name == "galera" else [f"{database.name}-clone", "--promoted"]
-    nodes.enter(node, ["pcs", "resource", "ban", what[0], node, *what[1:]], timeout=PATIENCE)
+    """Galera has no primary to move, so its member is stopped."""
+    clone: str = f"{database.name}-clone"
+    move, undo = ["resource", "ban", clone, node, "--promoted"], ["resource", "clear", clone]
+    if database.name == "galera":
+        move, undo = ["node", "standby", node, "--wait"], ["node", "unstandby", node]
+    nodes.enter(node, ["pcs", *move], timeout=PATIENCE)
     wait_for("the move", lambda: database.holder() not in (None, node), PATIENCE, 0.5)
-    nodes.enter(node, ["pcs", "resource", "clear", what[0]], timeout=PATIENCE)
+    nodes.enter(node, ["pcs", *undo], timeout=PATIENCE)
 
 
 def cut_link(database: Database, node: str) -> None:

@@ -117,7 +117,14 @@ package struct ActuatorService: Sendable {
             return await preferences.write(for: nil, of: try await reader.localName(), clock: clock)
         case .standby(let node, let mark):
             let steering: ActionOutcome = await preferences.writeBeforeStandby(of: node, clock: clock)
-            return steering.succeeded ? try await standby.enter(node, mark: mark) : steering
+            guard steering.succeeded else { return steering }
+            guard mark.owner != StandbyMark.agentOwner, mark.wellFormed,
+                try await PrimaryHandover(runner: guestBan.runner, clock: clock).begin(on: node)
+            else { return try await standby.enter(node, mark: mark) }
+            let outcome: ActionOutcome = try await standby.enter(node, mark: mark)
+            // A ban that stays is reported as an unfinished drain.
+            _ = try? await guestBan.set([], on: node)
+            return outcome
         case .liftStandby(let node, let markID): return try await standby.lift(node, markID: markID)
         case .fencePeer(let node, let nonce, let reason):
             return try await fencing.powerOff(node, nonce: nonce, reason: reason)

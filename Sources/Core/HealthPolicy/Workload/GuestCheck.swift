@@ -87,7 +87,7 @@ struct GuestCheck: Sendable {
             alarms.append(
                 Alarm(
                     .drainUnfinished, subject: other, .critical,
-                    "\(other) has an unfinished drain, which bans VMs from it; run forewarn drain \(other) or forewarn undrain \(other)",
+                    "\(other) has an unfinished drain, which bans resources from it; run forewarn drain \(other) or forewarn undrain \(other)",
                     affects: .both
                 )
             )
