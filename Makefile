@@ -290,7 +290,6 @@ judge: build ## the rules against the labelled files of DATA=DIR: confusion matr
 bench: build ## the benchmarks of docs/development/benchmarks.md that have no target of their own
 	@lab/tools/install-packages bench
 	lab/bench/bench_monitoring.py .build/release
-	lab/bench/bench_defaults.py .build/release
 	lab/bench/bench_second_fault.py .build/release
 	lab/bench/bench_status.py .build/release
 	lab/bench/bench_doctor.py .build/release
@@ -320,7 +319,7 @@ sweep: packages ## every pair of failures at the shipped settings, in virtual ti
 latency: build ## from a lost carrier, and from a removed disk, to the finding in the daemon
 	@if lab/tools/possible "the latency measurement"; then $(WITH_LAB) lab/lab latency --build .build/release; else [ $$? -eq 2 ]; fi
 
-footprint: installed ## CPU and memory of an idle node at the shipped schedules, beside other people's daemons
+footprint: installed ## CPU, memory and BMC requests of an idle node beside two exporters, and its reaction times
 	@if lab/tools/possible "the footprint measurement"; then $(WITH_LAB) lab/lab footprint --build $(BUILD)/installed; else [ $$? -eq 2 ]; fi
 
 fuzz: packages ## fuzz every decoder, each for SECONDS=60 (the findings: .build-fuzz/artifacts)

@@ -3,7 +3,7 @@
 
 lan.conf (address, users), sim.emu (sensors; each polls a file in sensors/), sdrs.src and its compiled form in state/.
 CHASSIS is the program that is asked about the power, DIR/chassis.sh by default. POLL in the environment is the poll
-period of the sensors in ms.
+period of the sensors in ms, and SENSORS their number, which also adds a system interface.
 """
 
 import os
@@ -217,11 +217,20 @@ def main(directory, name, address, port, console, chassis=None):
             guid=int(port) + int(address.split(".")[-1]),
         )
     )
+    if "SENSORS" in os.environ:
+        text = (place / "lan.conf").read_text()
+        serial = f"  serial kcs {address} 9002 codec VM\n"
+        (place / "lan.conf").write_text(text.replace("  chassis_control", serial + "  chassis_control"))
     generator = Generator(place, name)
     for row in ANALOG:
         generator.analog(*row)
     for row in DISCRETE:
         generator.discrete(*row)
+    # Copies of the DIMM temperature, a fan, a rail and the drive slot; and a second processor.
+    for number in range(len(ANALOG) + len(DISCRETE) + 1, int(os.environ.get("SENSORS", "0")) + 1):
+        row = ANALOG[0] if number == 14 else (ANALOG[2], ANALOG[3], ANALOG[6], DISCRETE[4])[number % 4]
+        add = generator.discrete if row in DISCRETE else generator.analog
+        add(number, "CPU2 Temp" if number == 14 else f"{row[1].split()[0]} {number}", *row[2:])
     generator.write()
 
 

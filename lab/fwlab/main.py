@@ -93,9 +93,10 @@ def parser():
     verb("drill", "run drills by name on the lab that is up, or on a fresh one", (["names"], {"nargs": "+"}), *options)
     verb(
         "footprint",
-        "measure what the agent costs on an idle node at the shipped schedules, beside other people's daemons",
+        "measure an idle node's cost beside two exporters, and its reaction to faults",
         build,
-        (["--seconds"], {"type": int}),
+        (["--seconds"], {"type": int, "default": 300, "help": "of idle time, in whole minutes; 0 skips it"}),
+        (["--rounds"], {"type": int, "default": 5, "help": "of each fault; 0 skips them"}),
     )
     verb("latency", "from a lost carrier, and a removed disk, to the finding in the daemon", build)
     verb(

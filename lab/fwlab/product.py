@@ -113,6 +113,7 @@ def configure(node, disk, mode="act", schedules="lab"):
         state.symlink_to("/var/cache/forewarn-monitor")
 
 
+HAS_EXTENSION = True
 # Somebody else's probe: the humidity of the room that both nodes stand in.
 ROOM = """#!/bin/sh
 # forewarn-probe: interval=5s deadline=2s
@@ -128,6 +129,8 @@ def extensions(etc, schedules):
     place = etc / "probes.d"
     place.mkdir(exist_ok=True)
     place.chmod(0o755)
+    if not HAS_EXTENSION:
+        return
     script = place / "room"
     text = ROOM.replace("\\\n", "")
     script.write_text(text if schedules != "shipped" else text.replace("interval=5s ", ""))

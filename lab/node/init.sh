@@ -108,10 +108,13 @@ if [ -x "$run/layer/usr/sbin/forewarnd" ]; then
     RUNTIME_DIRECTORY=/run/forewarn supervise forewarnd forewarn "--groups forewarn-admin,forewarn-read" "" \
         /usr/sbin/forewarnd --config $config &
     probe=/usr/sbin/forewarn-probe
-    supervise forewarn-probe forewarn-probe "--clear-groups" "" $probe bmc --config $config &
+    supervise forewarn-probe forewarn-probe "--clear-groups" "" /bin/sh -c \
+        '[ ! -e /var/cache/in-band.so ] || export LD_PRELOAD=/var/cache/in-band.so; exec "$@"' \
+        - $probe bmc --config $config &
     supervise forewarn-probe-disk forewarn-disk "--groups disk" "+sys_rawio,+sys_admin" $probe disk --config $config &
     supervise forewarn-probe-host forewarn-host "--clear-groups" "" $probe host --config $config &
-    supervise forewarn-probe-extensions forewarn-extensions "--clear-groups" "" $probe extensions --config $config &
+    [ -z "$(ls /etc/forewarn/probes.d)" ] ||
+        supervise forewarn-probe-extensions forewarn-extensions "--clear-groups" "" $probe extensions --config $config &
     for service in rejoin check-fenced; do
         "${0%/*}/path-watcher" $service >>/var/log/forewarn/$service.log 2>&1 &
     done
