@@ -3,10 +3,11 @@
 import contextlib
 import random
 import statistics
+import threading
 import time
 from collections.abc import Callable
 
-from . import bmc, cluster, health, kernel_log, profile, reference, settings
+from . import agent, bmc, cluster, health, kernel_log, profile, reference, settings
 from . import node as nodes
 from .drill import Drill
 from .profile import CRITICAL
@@ -29,8 +30,24 @@ def heat() -> None:
     bmc.set_sensor(NODE, "CPU Temp", CRITICAL)
 
 
+def rising_heat() -> None:
+    """By a degree with every other sample of the BMC."""
+
+    def rise() -> None:
+        for step in range(1, 5):
+            time.sleep(0.4)
+            bmc.set_sensor(NODE, "CPU Temp", CRITICAL + step)
+
+    heat()
+    threading.Thread(target=rise).start()
+
+
 def memory_error() -> None:
     bmc.add_sel(NODE, bmc.UNCORRECTABLE_MEMORY)
+
+
+def edac_error() -> None:
+    kernel_log.write(NODE, EDAC_LINE)
 
 
 def anytime() -> None:
@@ -53,10 +70,11 @@ def just_read() -> None:
 
 # The moment, the fault, and the target in seconds. The last one leaves the BMC changed.
 FAULTS: dict[str, tuple[Callable[[], None], Callable[[], object], float]] = {
-    "critical temperature": (anytime, heat, 1.5),
-    "the same during a sweep": (sweeping, heat, 2.5),
+    "critical temperature that keeps rising": (anytime, rising_heat, 1.5),
+    "the same during a sweep": (sweeping, rising_heat, 2.5),
+    "critical temperature that stays the same": (anytime, heat, 1.5),
     "uncorrectable memory error in the SEL": (anytime, memory_error, 0.75),
-    "the same, reported by EDAC alone": (anytime, lambda: kernel_log.write(NODE, EDAC_LINE), 0.4),
+    "the same, reported by EDAC alone": (anytime, edac_error, 0.4),
     "critical temperature that the BMC does not log, at worst": (just_read, heat, 12.5),
 }
 
@@ -80,6 +98,8 @@ def once(drill: Drill, moment: Callable[[], None], fault: Callable[[], object], 
         drill.inject("the fault")
     seconds = float(drill.served_by(PEER, 180) - drill.t0) / 1e9
     cluster.clear_move(PEER)
+    if fault is edac_error:
+        agent.command(NODE, "clear", NODE, check=True)
     if fault is memory_error:
         # The peer powers such a node off, within its daily budget.
         with contextlib.suppress(LabError):
@@ -88,15 +108,16 @@ def once(drill: Drill, moment: Callable[[], None], fault: Callable[[], object], 
 
 
 def spikes(drill: Drill, count: int) -> None:
+    """A BMC that samples each second shows a short spike for that long."""
     restore(drill)
-    for _ in range(count):
+    for seconds in (0.3, 1) * count:
         heat()
-        time.sleep(0.3)
+        time.sleep(seconds)
         bmc.nominal(NODE)
         time.sleep(random.uniform(3, 4))
         if drill.active() != NODE:
-            raise LabError("a spike of 0.3 s has moved the service")
-    say(f"  {count} spikes of 0.3 s moved nothing")
+            raise LabError(f"a spike of {seconds} s has moved the service")
+    say(f"  {count} spikes of 0.3 s and as many of 1 s moved nothing")
 
 
 def measure(rounds: int) -> None:
@@ -105,7 +126,7 @@ def measure(rounds: int) -> None:
     drill = Drill("reaction", True)
     drill.client.start()
     try:
-        spikes(drill, 2 * rounds)
+        spikes(drill, rounds)
         bare = statistics.median(once(drill, anytime, lambda: cluster.move_by_hand(NODE), True) for _ in range(rounds))
         lines = [f"  seconds beyond a bare move ({bare:.2f} s), medians of {rounds}:"]
         for name, (moment, fault, target) in FAULTS.items():

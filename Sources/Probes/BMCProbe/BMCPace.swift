@@ -1,6 +1,6 @@
 /// How often each question is asked. All of it follows from `bmc.poll_interval` and the budget.
 struct BMCPace: Equatable, Sendable {
-    /// From a sensor's first changed reading to its second, if the BMC has logged the change. The daemon counts no
+    /// Between the readings of a sensor whose change the BMC has logged, until one is a new sample. The daemon counts no
     /// readings that are closer, and a shorter spike is over by then.
     static let loggedConfirmation: Duration = .milliseconds(500)
 

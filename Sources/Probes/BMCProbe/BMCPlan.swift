@@ -2,9 +2,10 @@ internal import HealthModel
 
 /// When a BMC is asked for which sensors. Pure. `BMCReader` watches the SEL in between, and a new entry causes a pass.
 ///
-/// A sensor whose state has changed is read a second time before anything else. Sweeps then come as often as the heat
-/// sensors, until nothing changes. What the budget does not allow waits. Where fetching the SDR breaks off, which costs
-/// hundreds of requests each time, the SEL alone is read for a while, ever longer.
+/// A sensor whose state has changed is sampled a second time before anything else. Sweeps then come as often as the
+/// heat sensors, until nothing changes, and so they do while the SEL records nothing. What the budget does not allow
+/// waits. Where fetching the SDR breaks off, which costs hundreds of requests each time, the SEL alone is read for a
+/// while, ever longer.
 struct BMCPlan: Sendable {
     enum Pass: Equatable, Sendable {
         case sweep
@@ -34,6 +35,8 @@ struct BMCPlan: Sendable {
     /// The BMC may be malfunctioning, so no reading is reported before a whole sweep.
     private var isDoubtful: Bool = false
     private var isSweepUnfinished: Bool = false
+    private var log: SELStatus?
+    private var doesLogWrap: Bool = false
     /// The last pass could not read the SEL.
     private var hasFailed: Bool = false
     /// Fetches of the SDR in a row that broke off, and until when none is begun again.
@@ -61,6 +64,17 @@ struct BMCPlan: Sendable {
     /// Whether the pass takes the second reading of a change.
     func confirms(at now: MonotonicInstant) -> Bool { confirmation.map { now >= $0 } ?? false }
 
+    /// Until when the reading may be the very sample that showed the sensor's change, which must not count twice.
+    /// A value within its thresholds may.
+    func sampleEnd(of sensor: SensorReading, at now: MonotonicInstant) -> MonotonicInstant? {
+        guard sensor.eventBits != 0 || sensor.value == nil else { return nil }
+        return watched.unchanged(sensor).map { $0.advanced(by: pace.watch) }.flatMap { now < $0 ? $0 : nil }
+    }
+
+    mutating func saw(_ status: SELStatus) {
+        (doesLogWrap, log) = (log.flatMap(status.showsWrapping) ?? doesLogWrap, status)
+    }
+
     /// What is due by schedule.
     func due(at now: MonotonicInstant) -> Pass {
         !isResting(at: now) && confirmation == nil && isDue(sweepDue, at: now) ? .sweep : .look(urgentRecords(at: now))
@@ -73,7 +87,8 @@ struct BMCPlan: Sendable {
         guard let lastSweep, !isDoubtful || hasFailed, !isSweepUnfinished else {
             return MonotonicInstant(nanoseconds: 0)
         }
-        return lastSweep.advanced(by: earlySweeps > 0 ? pace.heat : pace.sweep)
+        let logsNothing: Bool = log?.isFull == true && !doesLogWrap
+        return lastSweep.advanced(by: earlySweeps > 0 || logsNothing ? pace.heat : pace.sweep)
     }
 
     /// What is nearly due goes with this pass.
@@ -106,6 +121,8 @@ struct BMCPlan: Sendable {
         let (wasDue, hasNews): (Bool, Bool) = (
             confirms(at: began) || confirmation == nil, change == .appended || change == .cleared
         )
+        let repeated: MonotonicInstant? =
+            confirms(at: began) ? sensors.compactMap { sampleEnd(of: $0, at: began) }.min() : nil
         if wasDue, isDue(heatDue, at: began), confirmation == nil { heatDue = began.advanced(by: pace.heat) }
         if wasDue, pass == .sweep || confirmation != nil || isDue(watchDue, at: began) {
             watchDue = began.advanced(by: pace.watch)
@@ -121,7 +138,13 @@ struct BMCPlan: Sendable {
         // The pass has read the sensors of new entries, unless it was short of time or budget.
         if effort.isSteady == false || hasNews && effort.isSteady == nil { (isDoubtful, confirmation) = (true, nil) }
         if hasNews || !effort.isComplete { earlySweeps = max(earlySweeps, 1) }
-        if watched.saw(sensors) { changed(isLogged: hasNews, began: began, at: now) }
+        let soonest: MonotonicInstant = now.advanced(by: min(pace.watch, BMCPace.loggedConfirmation))
+        if watched.saw(sensors.filter { sampleEnd(of: $0, at: began) == nil }, at: began) {
+            earlySweeps = settlingSweeps
+            confirm(by: hasNews ? soonest : max(soonest, began.advanced(by: pace.watch)), at: now)
+        } else if let repeated {
+            confirm(by: min(soonest, repeated), at: now)
+        }
         if hasFailed { earlySweeps = max(earlySweeps, settlingSweeps) }
         fetched(effort, isRead: !sensors.isEmpty, at: now)
         let isPart: Bool = effort.isResumed || effort.isUnfinished
@@ -129,12 +152,10 @@ struct BMCPlan: Sendable {
         budget.charge(plain(made, asked: effort.sensors) + cost.beyond(effort, entries: entries) + requests, at: now)
     }
 
-    private mutating func changed(isLogged: Bool, began: MonotonicInstant, at now: MonotonicInstant) {
-        earlySweeps = settlingSweeps
+    private mutating func confirm(by due: MonotonicInstant, at now: MonotonicInstant) {
         // A sensor that flaps must not stop the sweeps.
         guard !isDoubtful, heldSince.map({ $0.age(at: now) < pace.watch * 2 }) ?? true else { return }
-        let soonest: MonotonicInstant = now.advanced(by: min(pace.watch, BMCPace.loggedConfirmation))
-        confirmation = isLogged ? soonest : max(soonest, began.advanced(by: pace.watch))
+        confirmation = due
         if isDue(sweepDue, at: now) { heldSince = heldSince ?? now }
     }
 

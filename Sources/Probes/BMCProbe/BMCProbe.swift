@@ -264,7 +264,11 @@ extension BMCProbe: Sense {
         (scope.watched, scope.confirms) = (plan.urgentRecords(at: asked), plan.confirms(at: asked))
         (scope.slice, scope.readsInventory) = (plan.pace.slice, isService)
         let isResting = plan.isResting(at: began)
-        let (made, readings) = await makePass(began, scope: scope)
+        var (made, readings) = await makePass(began, scope: scope)
+        readings.removeAll {
+            guard pass != .sweep, case .sensor(let sensor) = $0 else { return false }
+            return plan.sampleEnd(of: sensor, at: asked) != nil
+        }
         let outcome = isResting && made.status == .complete ? resting : made
         let isSweep: Bool = pass == .sweep && lastPass?.effort.isUnfinished != true
         let parts: [Part]? = lastPass?.parts
@@ -325,6 +329,7 @@ extension BMCProbe: Sense {
         if case .success(let read)? = landed?.sensors { sensors = read }
         var sel: BMCPass.SEL?
         if case .success(let read)? = landed?.sel { sel = read }
+        if let sel { plan.saw(sel.status) }
         let again = target.isLAN ? Int(began.age(at: now) / target.retransmissionTimeout) : 0
         plan.ended(
             pass, began: began, at: now, sensors: sensors, entries: (sel?.entries.count ?? 0) + (sel?.news.count ?? 0),

@@ -20,10 +20,16 @@ struct SensorWatch: Equatable, Sendable {
         var calm: Int?
         /// Looks since it last moved.
         var still: Int
+        /// When this very reading came with a change of state.
+        var changedAt: MonotonicInstant?
 
         var rank: Int { state == .critical ? 0 : state == .warning ? 1 : 2 }
         /// What a malfunctioning BMC gives.
         var isZero: Bool { value == 0 && state != .unknown }
+
+        func isSame(as sensor: SensorReading) -> Bool {
+            (value, bits, state) == (sensor.value, sensor.eventBits, sensor.state)
+        }
     }
 
     private var seen: [Int: Seen] = [:]
@@ -42,9 +48,14 @@ struct SensorWatch: Equatable, Sendable {
     /// Processor and inlet temperatures, which some BMCs do not log.
     private(set) var heatRecords: [Int] = []
 
+    /// When the sensor changed its state, if it has read exactly the same since.
+    func unchanged(_ sensor: SensorReading) -> MonotonicInstant? {
+        seen[sensor.recordID].flatMap { $0.isSame(as: sensor) ? $0.changedAt : nil }
+    }
+
     /// - Returns: whether the state of one of them has changed.
     @discardableResult
-    mutating func saw(_ sensors: [SensorReading]) -> Bool {
+    mutating func saw(_ sensors: [SensorReading], at instant: MonotonicInstant) -> Bool {
         var hasChanged: Bool = false
         for sensor in sensors {
             let before = seen[sensor.recordID]
@@ -52,14 +63,14 @@ struct SensorWatch: Equatable, Sendable {
             let isInteresting = Self.isNear(sensor) || hasMoved
             var calm = isInteresting ? 0 : before?.calm.map { $0 + 1 }
             if let count = calm, count >= Self.calmLooks { calm = nil }
-            let now: Seen = Seen(
+            var now: Seen = Seen(
                 value: sensor.value, bits: sensor.eventBits, state: sensor.state, calm: calm,
-                still: hasMoved || before?.calm == nil ? 0 : (before?.still ?? 0) + 1)
-            seen[sensor.recordID] = now
+                still: hasMoved || before?.calm == nil ? 0 : (before?.still ?? 0) + 1, changedAt: unchanged(sensor))
             if before == nil, sensor.isProcessorOrInletTemperature { heatRecords.append(sensor.recordID) }
             if let before, before.bits != now.bits || before.state != now.state || before.isZero != now.isZero {
-                hasChanged = true
+                (hasChanged, now.changedAt) = (true, instant)
             }
+            seen[sensor.recordID] = now
         }
         return hasChanged
     }

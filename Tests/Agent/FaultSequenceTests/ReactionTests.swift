@@ -27,19 +27,43 @@ import Testing
         for seed in 1...6 as ClosedRange<UInt64> {
             var server = try server(sensors, seed: seed)
             _ = try heat(&server, isLogged: isLogged)
-            server.run(for: .milliseconds(isLogged ? 490 : 1990))
+            server.run(for: .milliseconds(1990))
             #expect(server.assessment.health != .red, "seed \(seed)")
             server.run(for: .milliseconds(isLogged ? 1100 : 10_100))
             #expect(server.assessment.health == .red, "seed \(seed)")
         }
     }
 
-    @Test(arguments: vendors) func aSpikeIsNoFault(vendor: String) async throws {
+    @Test(arguments: vendors) func risingHeatIsConfirmedByItsNextSample(vendor: String) async throws {
+        let sensors = try await VendorProfile.sensors(of: vendor)
+        for seed in 1...6 as ClosedRange<UInt64> {
+            var server = try server(sensors, seed: seed)
+            let index = try heat(&server, isLogged: true).index
+            for _ in 1...4 {
+                server.run(for: .milliseconds(400))
+                server.sensors.set(index, to: try #require(server.sensors[index].value) + 1)
+            }
+            #expect(server.assessment.health == .red, "seed \(seed)")
+        }
+    }
+
+    @Test(arguments: vendors) func everySensorIsReadOftenWhileTheLogIsFull(vendor: String) async throws {
+        var server = try server(try await VendorProfile.sensors(of: vendor), seed: 4)
+        server.isLogFull = true
+        server.run(seconds: 60)
+        let before = server.requests
+        server.run(seconds: 60)
+        #expect(server.requests - before >= 6 * server.sensors.count)
+    }
+
+    /// A BMC shows a spike until its next sample.
+    @Test(arguments: vendors, [300, 1000, 1990])
+    func aSpikeIsNoFault(vendor: String, milliseconds: Int) async throws {
         var server = try server(try await VendorProfile.sensors(of: vendor), seed: 1)
         var random = Random(seed: 2)
         for _ in 0..<30 {
             let (index, before) = try heat(&server, isLogged: true)
-            server.run(for: .milliseconds(300))
+            try #require(!server.run(for: .milliseconds(milliseconds)).contains(.red))
             server.sensors.set(index, to: before)
             server.logHeat(of: server.sensors[index], .deassertion)
             for _ in 0..<Int.random(in: 60..<90, using: &random) {

@@ -15,6 +15,7 @@ struct SimulatedServer {
     /// What the BMC reads now.
     var sensors: [SensorReading]
     var isBMCAnswering = true
+    var isLogFull = false
     /// While it is set, the probe's sweep is unfinished, and it reports only these sensors.
     var readSoFar: [Int]?
     /// What the other probes read now. They report once a minute.
@@ -158,6 +159,8 @@ struct SimulatedServer {
         let entries = log.dropFirst(entriesRead ?? 0)
         let change: SELStatus.Change = entriesRead == nil ? .first : entries.isEmpty ? .unchanged : .appended
         var status = SELStatus.status(change, entries: log.count, lastAddition: log.last?.timestamp ?? 0)
+        status.overflow = isLogFull
+        plan.saw(status)
         var effort = BMCEffort()
         if change == .appended || plan.confirms(at: clock.now) {
             effort.isSteady = reference.count { sensors.contains($0) } >= 6
@@ -180,8 +183,9 @@ struct SimulatedServer {
         for record in read.map(\.recordID) {
             gaps[record] = (gaps[record].map { max($0.longest, $0.last.age(at: clock.now)) } ?? .zero, clock.now)
         }
+        let samples = read.filter { pass == .sweep || plan.sampleEnd(of: $0, at: clock.now) == nil }
         deliver(
-            read.map(Reading.sensor) + entries.map(Reading.selEntry) + [.selStatus(status)], from: "bmc",
+            samples.map(Reading.sensor) + entries.map(Reading.selEntry) + [.selStatus(status)], from: "bmc",
             sweep: pass == .sweep && readSoFar == nil)
         effort.isUnfinished = pass == .sweep && readSoFar != nil
         plan.ended(

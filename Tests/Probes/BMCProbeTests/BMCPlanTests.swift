@@ -344,3 +344,7 @@ extension RealBMC {
         }
     }
 }
+
+extension SensorWatch {
+    fileprivate mutating func saw(_ sensors: [SensorReading]) { saw(sensors, at: MonotonicInstant(nanoseconds: 0)) }
+}

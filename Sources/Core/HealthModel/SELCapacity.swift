@@ -1,5 +1,3 @@
-package import HealthModel
-
 extension SELStatus {
     /// The log has dropped events, or has no room for one more record of 16 bytes. Some BMCs report no free space even for
     /// a log that holds only the record of its last clearing.
@@ -8,7 +6,7 @@ extension SELStatus {
     /// Whether the log goes on recording when it is full. IPMI has no request for that, so only a change can show it.
     ///
     /// - Returns: nil if this change shows neither.
-    func showsWrapping(after before: SELStatus) -> Bool? {
+    package func showsWrapping(after before: SELStatus) -> Bool? {
         guard change == .appended, lastAddition != before.lastAddition else {
             return overflow && !before.overflow ? false : nil
         }
