@@ -218,7 +218,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [["node1"], ["node1", "node2"]])
+    @Test(arguments: [["node1"], ["node1", "node2"], ["localhost", "node1"]])
     func aLongLogIsJudgedLikeItsTellingLines(hosts: [String]) throws {
         let telling = [
             "kernel: e1000e 0000:00:1f.6 eno1: NIC Link is Down",
@@ -228,7 +228,8 @@ import Testing
         ]
         func log(padding: Int) -> String {
             telling.enumerated().map { index, line in
-                let prefix = "Jun 11 06:51:39 \(hosts[index == 2 ? hosts.count - 1 : 0]) "
+                let isOther = hosts[0] == "localhost" ? index >= 2 : index == 2
+                let prefix = "Jun 11 06:51:39 \(hosts[isOther ? hosts.count - 1 : 0]) "
                 return prefix + line + "\n" + String(repeating: prefix + "app[7]: served a request\n", count: padding)
             }.joined()
         }
@@ -243,6 +244,15 @@ import Testing
             }
             #expect(judged("long") == judged("short") && judged("long").count >= 4)
             #expect(run(["\(path)/long"]).outcome == run(["\(path)/short"]).outcome)
+        }
+    }
+
+    @Test func aLongLogOfTooManyHostsIsNotHealthy() throws {
+        let lines = (0...Section.limit).map {
+            String(repeating: "Jun 11 06:51:39 h\($0) kernel: e1000e 0000:00:1f.6 eno1: NIC Link is Up\n", count: 8)
+        }
+        try inDirectory(["all": lines.joined(), "some": lines[..<3000].joined()]) { path in
+            #expect(run(["\(path)/all"]).outcome != run(["\(path)/some"]).outcome)
         }
     }
 

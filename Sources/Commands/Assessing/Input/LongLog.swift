@@ -11,7 +11,7 @@ struct LongLog {
     init?(_ stream: ByteStream) throws {
         let start: [UInt8] = try stream.peek(Self.pieceSize + 1)
         guard start.count > Self.pieceSize else { return nil }
-        let lines: [Bytes] = Array(start[..<65536].rawLines)
+        let lines: [Bytes] = Array(start[...].rawLines)
         guard lines.count > 4, lines.count(where: { LogPrefix($0) != nil }) * 2 > lines.count else { return nil }
         self.stream = stream
     }

@@ -40,20 +40,27 @@ package struct DocumentAssessment: Equatable, Sendable {
         var readers: [String: KernelLog.Reader] = [:]
         var reports: [DocumentParts.Report] = []
         var unread: [UnreadText] = []
-        var (lastHost, reportBytes): (String, Int) = ("", 0)
+        var (lastHost, reportBytes, isBeyondLimit): (String, Int, Bool) = ("", 0, false)
         while let bytes: [UInt8] = try log.next() {
             let piece: DocumentParts = DocumentParts(ForeignDocument(name: name, bytes: bytes))
             for report in piece.reports {
                 if report.format == KernelLog.self {
                     lastHost = report.host ?? LogStreams.host(of: report.document.bytes[...]) ?? lastHost
-                    guard readers.count < Section.limit || readers[lastHost] != nil else { continue }
+                    // A machine logs as localhost until it has its name.
+                    if readers.count == 1, let early: KernelLog.Reader = readers.removeValue(forKey: "") {
+                        readers[lastHost] = early
+                    }
+                    guard readers.count < Section.limit || readers[lastHost] != nil else {
+                        isBeyondLimit = true
+                        continue
+                    }
                     readers[lastHost, default: KernelLog.Reader()].read(report.document)
                 } else if report.format != nil {
                     reportBytes += report.document.bytes.count
                     if reports.count < Section.limit, reportBytes <= DocumentSource.documentLimit {
                         reports.append(report)
                     } else {
-                        unread = [.beyondLimit] + unread.prefix(12)
+                        isBeyondLimit = true
                     }
                 } else if piece.unread.isEmpty, let text: UnreadText = UnreadText(Passage(text: bytes[...])) {
                     unread.append(text)
@@ -62,6 +69,7 @@ package struct DocumentAssessment: Equatable, Sendable {
             unread += piece.unread
             unread = Array((unread.filter(\.isHardware) + unread.filter { !$0.isHardware }).prefix(Section.limit))
         }
+        if isBeyondLimit { unread = [.beyondLimit] + unread.prefix(12) }
         let hosts: Set<String> = Set(readers.keys).union(reports.compactMap(\.host)).subtracting([""])
         let logs: [DocumentAssessment] = readers.sorted { $0.key < $1.key }.map { host, unfinished in
             var reader: KernelLog.Reader = unfinished
