@@ -121,10 +121,11 @@ package struct ActuatorService: Sendable {
             guard mark.owner != StandbyMark.agentOwner, mark.wellFormed,
                 try await PrimaryHandover(runner: guestBan.runner, clock: clock).begin(on: node)
             else { return try await standby.enter(node, mark: mark) }
-            let outcome: ActionOutcome = try await standby.enter(node, mark: mark)
+            let outcome: Result<ActionOutcome, ClusterError>
+            do { outcome = .success(try await standby.enter(node, mark: mark)) } catch { outcome = .failure(error) }
             // A ban that stays is reported as an unfinished drain.
             _ = try? await guestBan.set([], on: node)
-            return outcome
+            return try outcome.get()
         case .liftStandby(let node, let markID): return try await standby.lift(node, markID: markID)
         case .fencePeer(let node, let nonce, let reason):
             return try await fencing.powerOff(node, nonce: nonce, reason: reason)
