@@ -293,6 +293,7 @@ bench: build ## the benchmarks of docs/development/benchmarks.md that have no ta
 	lab/bench/bench_second_fault.py .build/release
 	lab/bench/bench_status.py .build/release
 	lab/bench/bench_doctor.py .build/release
+	lab/bench/bench_tenfold.py .build/release
 	lab/bench/bench_fence.py .build/release
 	lab/bench/bench_planning.py .build/release
 	lab/bench/bench_scale_moves.py .build/release

@@ -47,9 +47,12 @@ package struct HistoryCommand {
         do {
             let file: HistoryFile = try HistoryFile(path: path, writable: false)
             let selected: [Series] = select(from: try file.allSeries(hint: component))
-            try file.expectManySeries()
-            for (index, series) in selected.enumerated() {
-                lines(try file.history(of: series, period, until: now), isFirst: index == 0).forEach(print)
+            // So many at a time take 6 MB at most.
+            for start in stride(from: 0, to: selected.count, by: 128) {
+                let batch: [Series] = Array(selected[start...].prefix(128))
+                for (index, history) in try file.histories(of: batch, period, until: now).enumerated() {
+                    lines(history, isFirst: start + index == 0).forEach(print)
+                }
             }
             if !selected.isEmpty { return }
         } catch {

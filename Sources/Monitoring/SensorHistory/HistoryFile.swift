@@ -125,9 +125,6 @@ struct HistoryFile {
 
     // MARK: - Reading
 
-    /// Every series is spread over the same pages, which would otherwise be read again for each.
-    func expectManySeries() throws(HistoryError) { try database.execute("PRAGMA cache_size = -65536") }
-
     /// - Parameter hint: skips most series whose description does not contain it, in any case, without decoding them.
     func allSeries(hint: String? = nil) throws(HistoryError) -> [Series] {
         // SQLite folds only ASCII, and JSON escapes some characters.
@@ -152,24 +149,34 @@ struct HistoryFile {
         }
     }
 
-    func history(of series: Series, _ period: Period, until now: Int) throws(HistoryError) -> HistoryDocument {
+    /// One step of all series lies on the same few pages, so reading many at once is much cheaper than one by one.
+    func histories(of all: [Series], _ period: Period, until now: Int) throws(HistoryError) -> [HistoryDocument] {
         let ring: Resolution = period.resolution
         let from: Int = now - period.seconds
-        var points: [HistoryDocument.Point] = []
+        var places: [Int: Int] = [:]
+        for (index, series) in all.enumerated() {
+            let id: Int? = try database.integer("SELECT id FROM series WHERE key = ?", [.text(series.key)])
+            if let id { places[id] = index }
+        }
+        var points: [[HistoryDocument.Point]] = Array(repeating: [], count: all.count)
         try database.run(
             """
             WITH steps (n) AS (SELECT ?1 / ?3 UNION ALL SELECT n + 1 FROM steps WHERE n < ?2 / ?3)
-            SELECT time, min, sum / count, max FROM steps CROSS JOIN sample
-            WHERE step = ?3 AND slot = n % ?4 AND series = (SELECT id FROM series WHERE key = ?5) AND time = n * ?3
-            ORDER BY n
-            """, [.integer(from), .integer(now), .integer(ring.step), .integer(ring.slots), .text(series.key)]
+            SELECT time, min, sum / count, max, series FROM steps CROSS JOIN sample
+            WHERE step = ?3 AND slot = n % ?4 AND time = n * ?3
+            AND series IN (\(places.keys.sorted().map(String.init).joined(separator: ",")))
+            """, [.integer(from), .integer(now), .integer(ring.step), .integer(ring.slots)]
         ) { row in
             let (low, high): (Double, Double) = (row.real(1), row.real(3))
-            guard low.isFinite, high.isFinite, low <= high else { return }
+            guard low.isFinite, high.isFinite, low <= high, let index: Int = places[row.integer(4)] else { return }
             // Rounding in the sum can put the mean of equal readings just outside them.
             let mean: Double = min(max(row.real(2), low), high)
-            points.append(HistoryDocument.Point(time: row.integer(0), min: low, mean: mean, max: high))
+            points[index].append(HistoryDocument.Point(time: row.integer(0), min: low, mean: mean, max: high))
         }
-        return HistoryDocument(series: series, from: from, to: now, stepSeconds: ring.step, points: points)
+        return zip(all, points).map { series, points in
+            HistoryDocument(
+                series: series, from: from, to: now, stepSeconds: ring.step,
+                points: points.sorted { $0.time < $1.time })
+        }
     }
 }

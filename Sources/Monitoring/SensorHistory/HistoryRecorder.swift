@@ -92,6 +92,6 @@ package actor HistoryRecorder {
         guard !Task.isCancelled, access(path, F_OK) == 0 else { return nil }
         let file: HistoryFile = try HistoryFile(path: path, writable: false)
         guard let series: Series = try file.series(key: key) else { return nil }
-        return try file.history(of: series, period, until: now)
+        return try file.histories(of: [series], period, until: now).first
     }
 }

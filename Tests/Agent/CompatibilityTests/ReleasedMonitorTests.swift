@@ -31,7 +31,7 @@ import Testing
         #expect(try file.allSeries() == answers.map(\.series))
         for answer in answers {
             let period = try #require(Period("\((answer.to - answer.from) / 60)m"))
-            #expect(try file.history(of: answer.series, period, until: answer.to) == answer)
+            #expect(try file.histories(of: [answer.series], period, until: answer.to) == [answer])
         }
     }
 }
