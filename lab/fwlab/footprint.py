@@ -29,8 +29,8 @@ def measure(seconds):
         asked = {"forewarn": len(reference.requests("forewarn")), "exporters": len(reference.requests("exporter"))}
         scrape_for(seconds)
         rows = {name: [row(pid, first[pid], seconds) for pid in pids] for name, pids in groups.items()}
-        fencing = {"process": "fence_forewarn", "CPU ms/min": round((sample(fencer)[1] - agents) * 60000 / seconds, 1)}
-        rows["forewarn"].append(dict.fromkeys(rows["forewarn"][0], 0) | fencing)
+        # Outside the ratio: a cluster without Forewarn runs another fence agent's monitor.
+        say(f"fence_forewarn's monitor: {(sample(fencer)[1] - agents) * 60000 / seconds:.0f} CPU ms/min")
         sums = {name: total(members) for name, members in rows.items()}
         for name, client in (("forewarn", "forewarn"), ("exporters", "exporter")):
             sums[name]["BMC requests/min"] = (len(reference.requests(client)) - asked[name]) * 60 / seconds

@@ -58,7 +58,7 @@ def healthy(page, node, peer):
 
 def drained(drill, page, node, peer):
     agent.command(node, "drain", peer, "--reason", "firmware", check=True)
-    page.shows("#verdict", "Not protected", f"{peer} is drained", "firmware", "forewarn rejoin")
+    page.shows("#verdict", "Not protected", f"{peer} is drained", "firmware", f"forewarn undrain {peer}")
     page.shows(".node", peer, "drained by root", "firmware")
     page.capture("drained")
     agent.command(node, "hold", "--reason", REASON, check=True)
