@@ -126,7 +126,7 @@ import Testing
         stage.cluster.change { $0.peerAsks("x2") }
         await stage.pass(.seconds(60))
         #expect(!stage.cluster.verbs.contains { $0.hasPrefix("fence") })
-        #expect(await stage.alarms.contains { $0.contains("cause-not-answered") })
+        #expect(await stage.alarms.contains { $0.contains("less than an hour ago") })
     }
 
     @Test func whatTheActuatorRefusedSpendsNothingAndIsAskedAgain() async throws {
@@ -169,7 +169,7 @@ import Testing
         #expect(decision.gate.contains { $0.question == .noTransition && $0.verdict != .yes })
         #expect(decision.reason.contains("asks to be powered off"))
         await stage.pass(.seconds(20))
-        #expect(await stage.alarms.contains { $0.contains("no-transition") })
+        #expect(await stage.alarms.contains { $0.contains("a transition is running") })
         stage.cluster.change { $0.peer?.powerOff = nil }
         await stage.pass(.seconds(5))
         #expect(await stage.alarms.isEmpty)

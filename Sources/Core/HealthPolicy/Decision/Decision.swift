@@ -88,4 +88,6 @@ extension [GateAnswer] {
     package var closedInWords: String {
         closed.map { "\($0.question.rawValue): \($0.evidence)" }.joined(separator: "; ")
     }
+    /// The same without the checks' names, for an alarm.
+    var obstacles: String { closed.map(\.evidence).joined(separator: "; ") }
 }

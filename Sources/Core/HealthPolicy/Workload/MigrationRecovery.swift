@@ -43,7 +43,7 @@ struct MigrationRecovery: Equatable, Sendable {
                 || !gate.isOpen && Self.isLeaving(context.view)
             {
                 // No command here: while libvirt still migrates, a refresh finds the guest on both nodes and stops it.
-                next = "A retry is blocked by \(gate.closedInWords)"
+                next = "A retry is blocked: \(gate.obstacles)"
             } else if let record = attempts[guest.resource], record.count < Self.pauses.count {
                 next = "In mode act it is retried shortly; to retry manually, run \(command)"
                 let waited: Duration = record.blockedSince?.age(at: context.now) ?? .zero

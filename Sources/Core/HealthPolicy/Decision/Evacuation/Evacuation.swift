@@ -156,7 +156,7 @@ struct Evacuation: Equatable, Sendable {
         // An empty node matters too if its power-off is held up.
         let obstacle: String =
             (names.isEmpty ? "is not marked as evacuated: " : "\(names) cannot be moved away now: ")
-            + gate.closed.map(\.evidence).joined(separator: "; ") + (isOnlyRateLimited ? remedy : "")
+            + gate.obstacles + (isOnlyRateLimited ? remedy : "")
         return Proposal.wait(reason).raising(
             .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
             brief: "\(context.node) is unhealthy and \(obstacle)",
@@ -225,7 +225,7 @@ struct Evacuation: Equatable, Sendable {
         let advice =
             proposal.gate.closed.isEmpty
             ? "look for constraints with crm_simulate -LS, and for unmanaged or failed resources on the peer with crm_mon -rf"
-            : "it is bound here, and a standby is blocked by \(proposal.gate.closedInWords)"
+            : "it is bound here, and a standby is blocked: \(proposal.gate.obstacles)"
         let message =
             "\(node) began its evacuation \(age.inSeconds) ago and still runs \(remaining.commaList); \(advice)"
         return .occupied(proposal.raising(.evacuationOverdue, message))
@@ -258,7 +258,7 @@ struct Evacuation: Equatable, Sendable {
         case .failed: break
         }
         if explained < context.workload.count {
-            causes.append("another move is blocked by \(route.proposal.gate.closedInWords)")
+            causes.append("another move is blocked: \(route.proposal.gate.obstacles)")
         }
         let names: String = context.workload.map(\.id).commaList
         return .occupied(

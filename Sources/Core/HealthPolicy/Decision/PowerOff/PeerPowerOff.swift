@@ -109,7 +109,7 @@ struct PeerPowerOff: Equatable, Sendable {
         let isLasting =
             !checked.gate.closed.allSatisfy(PowerOffGate.isTransient)
             || since.age(at: context.now) > PowerOffGate.gracePeriod
-        let reason = "\(name) asks to be powered off (\(request.reason)); refused: \(checked.gate.closedInWords)"
+        let reason = "\(name) asks to be powered off (\(request.reason)); refused: \(checked.gate.obstacles)"
         return checked.then(.wait(reason)).raising(.peerPowerOffRefused, subject: name, if: isLasting, reason)
     }
 
