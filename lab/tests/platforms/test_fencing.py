@@ -1,5 +1,6 @@
 """`make test-kubernetes`: the fencer at the chart's defaults, on 40 scripted nodes with simulated BMCs."""
 
+import contextlib
 import json
 import signal
 import time
@@ -10,6 +11,7 @@ from fwplatform.control_plane import PORT, ApiError
 from fwplatform.kubernetes import NODES, Cluster
 from fwplatform.processes import Service, run, stays, until, workspace
 from fwplatform.rack import OUT_OF_SERVICE, Rack, start_database, store_secret
+from fwplatform.redfish_bmc import RedfishBMC
 
 NAMES = [f"n{number}" for number in range(1, 41)]
 # Only the first three run the daemon.
@@ -42,10 +44,15 @@ def started():
 @pytest.fixture
 def shadow(started):
     """Every test ends with all nodes back, and without a second writer on any volume."""
-    machines = started.kubelets.machines
     yield started
     assert not [start for start in started.kubelets.starts if start[2]]
-    for machine in machines.values():
+    bring_back(started)
+    started.kubectl("delete", "statefulsets", "--all", "--wait=false")
+    until("no pod", lambda: not started.plane.items("/api/v1/namespaces/default/pods"))
+
+
+def bring_back(started):
+    for machine in started.kubelets.machines.values():
         if not machine.has_power:
             machine.boot()
         elif machine.name in started.kubelets.silent:
@@ -58,8 +65,6 @@ def shadow(started):
         )
 
     until("every node", is_back)
-    started.kubectl("delete", "statefulsets", "--all", "--wait=false")
-    until("no pod", lambda: not started.plane.items("/api/v1/namespaces/default/pods"))
 
 
 @pytest.fixture(scope="module")
@@ -145,6 +150,56 @@ def test_a_dead_and_a_hung_server_are_fenced_and_return(cluster):
     print(cluster.kubectl("describe", "node", "n10", "n11"))
     until("the metric", lambda: 'crash_cause{node="n10",cause="fault"} 1' in fencer(cluster).get("/metrics"))
     assert OUT_OF_SERVICE in cluster.taints("n10") and not dead.bmc.reads_on
+
+
+def has_ca(container):
+    return any(container.account.parent.glob(f"{container.account.name}-*/_ca.pem"))
+
+
+@pytest.fixture
+def redfish(cluster):
+    """Five nodes get a Redfish BMC. The first is verified by a CA file, and the others by their key."""
+    machines = [cluster.kubelets.machines[f"n{number}"] for number in range(35, 40)]
+    originals, keys = [machine.bmc for machine in machines], addresses(cluster)
+    with contextlib.ExitStack() as cleanup:
+        for machine in machines:
+            machine.bmc = RedfishBMC(cluster.plane.directory / f"redfish-{machine.name}", machine.bmc.uuid, cleanup)
+        changed = {machine.name: f"{machine.bmc.options}tls_pin={machine.bmc.pin}" for machine in machines}
+        changed["n35"] = f"{machines[0].bmc.options}ssl_ca_file=/etc/forewarn/bmcs/_ca.pem"
+        changed["_ca.pem"] = (machines[0].bmc.directory / "cert.pem").read_text()
+        store_secret(cluster, keys | changed)
+        until("the Secret", lambda: all(map(has_ca, cluster.kubelets.named("forewarn-fence"))))
+        # A new leader tests every BMC at once.
+        fencer(cluster).signal(signal.SIGKILL)
+        until("the tests", lambda: all((machine.bmc.directory / "requests").read_text() for machine in machines))
+        until("their results", lambda: fencer(cluster).get("/metrics").count('"} 1') >= len(NAMES))
+        yield [machine.name for machine in machines]
+        bring_back(cluster)
+        for machine, original in zip(machines, originals, strict=True):
+            machine.bmc = original
+        store_secret(cluster, keys)
+
+
+def test_over_redfish_only_a_confirmed_power_off_releases_a_volume(cluster, redfish):
+    (dead, first), (hung, second), (cached, third), (deaf, _), (other, _) = databases(cluster, *redfish)
+    dead.bmc.set_log("Uncorrectable ECC error on DIMM A1")
+    hung.bmc.script.cut_takes = 3
+    # It reports a stale "Off" for a server that still writes, and rejects the command meanwhile.
+    cached.bmc.machine.began = time.monotonic()
+    cached.bmc.script.cached, cached.bmc.script.cached_for = "Off", 28
+    deaf.bmc.script.reset = 204
+    other.bmc.script.uuid = hung.bmc.uuid
+    dead.switch_off()
+    for machine in (hung, cached, deaf, other):
+        machine.cut_off()
+    print("seconds:", [round(wait_until_recovered(cluster, app)) for app in (first, second, third)])
+    assert not (hung.bmc.reads_on or cached.bmc.reads_on)
+    cluster.wait_for_event("n35", "DIMM A1")
+    cluster.wait_for_event("n38", "A step of the fencing failed")
+    cluster.wait_for_event("n39", "is not fenced", "UUID")
+    print(*(cluster.events(node) for node in redfish), sep="\n")
+    assert deaf.bmc.power_offs > 0 and OUT_OF_SERVICE not in cluster.taints("n38")
+    assert is_untouched(cluster, [other])
 
 
 def test_a_volume_without_its_pod_is_released_and_no_pod_returns_to_the_dead_node(cluster):
