@@ -128,7 +128,8 @@ def main() -> None:
         cluster = Cluster(directory, cleanup)
         # On n1 the controller would move too, in one kind of drain only.
         cluster.install("mode=act", "controller.nodeSelector.kubernetes\\.io/hostname=n3")
-        cluster.plane.request("POST", "/api/v1/nodes", node_object("far"))
+        # It has no kubelet, so a replacement there would never start or end.
+        cluster.plane.request("POST", "/api/v1/nodes", node_object("far") | {"spec": {"unschedulable": True}})
         compare(cluster, "10 pods", 10)
         compare(cluster, "100 pods", 100)
         compare(cluster, "10 pods as two workloads without a disruption budget", 2, 5)

@@ -16,15 +16,23 @@ from fwlab.shell import say, wait_for  # noqa: E402
 from fwlab.topology import Topology  # noqa: E402
 
 
-def replace_programs(node: str, build: pathlib.Path) -> None:
-    bmc.set_power(node, "off")
-    wait_for(f"the cluster to fence {node}", lambda: cluster.fenced(node, profile.other(node)), 60, 0.5)
-    for program in nodes.directory(node).glob("layer/usr/*bin/*forewarn*"):
+def copy_programs(node: str, build: pathlib.Path) -> list[pathlib.Path]:
+    """Into the node's layer. Returns the programs there."""
+    copied: list[pathlib.Path] = []
+    for program in list(nodes.directory(node).glob("layer/usr/*bin/*forewarn*")):
         program.unlink()
         if (build / program.name).exists():
             shutil.copy(build / program.name, program)
+            copied.append(program)
     for library in build.glob("libforewarn-*.so"):
         shutil.copy(library, nodes.directory(node) / "layer/usr/lib/forewarn")
+    return copied
+
+
+def replace_programs(node: str, build: pathlib.Path) -> None:
+    bmc.set_power(node, "off")
+    wait_for(f"the cluster to fence {node}", lambda: cluster.fenced(node, profile.other(node)), 60, 0.5)
+    copy_programs(node, build)
     health.revive(node)
     health.bring_about(True, 120)
 

@@ -38,6 +38,11 @@ def mixed_pair(version: str) -> str:
     return f"{fetch} && lab/checks/mixed_pair.py deb/released/{version}/bin .build/installed"
 
 
+def rolling_upgrade(version: str) -> str:
+    fetch = f"lab/tools/released-packages deb/released {version}"
+    return f"{fetch} && lab/checks/rolling_upgrade.py deb/released/{version} .build/installed"
+
+
 def metal(group: str) -> str:
     fetch = "lab/tools/released-packages deb/released && " if group == "release" else ""
     return f"{fetch}lab/metal deb {group}"
@@ -67,8 +72,9 @@ PARTS: list[Part] = [
     with_programs("pcs", f"lab/checks/pcs_cluster.py {BUILD}"),
     with_programs("redfish-fencing", f"lab/checks/redfish_fencing.py {BUILD}"),
     *(with_packages(name, f"make --old-file=deb test-{name}") for name in ("rpm", "el9", "debian13", "unstable")),
-    # This and metal-release are `make test-upgrade`.
+    # These and metal-release are `make test-upgrade`.
     with_packages(f"mixed-{PREVIOUS_RELEASE}", mixed_pair(PREVIOUS_RELEASE)),
+    with_packages(f"rolling-{PREVIOUS_RELEASE}", rolling_upgrade(PREVIOUS_RELEASE)),
     *(with_packages(f"metal-{group}", metal(group)) for group in metal_groups()),
     # `make test-deb`. It comes last, because it replaces the packages with those of `make release`.
     Part("deb", "lab/tools/deb-check deb tests", "make release"),

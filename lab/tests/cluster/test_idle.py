@@ -11,7 +11,10 @@ FALLBACK_NS = 32 * 10**9
 
 @pytest.mark.seconds(65)
 def test_idle(drill):
-    """An idle pair causes no transition and no change of the CIB, and its heartbeat starts no command."""
+    """An idle pair causes no transition and no change of the CIB, and its heartbeat starts no command.
+
+    From Pacemaker 3.0.1 on it has to start commands, and this drill does not apply.
+    """
     seconds = 600 if drill.long else 60
     drill.until("the cluster at rest", cluster.idle, 20)
     before = cluster.counters()
