@@ -40,9 +40,13 @@ package struct FencingWatch: Service {
     }
 
     private static func dueNodes(_ machine: AgentStateMachine, at now: MonotonicInstant) -> [String] {
-        (machine.cluster.view.map { machine.engine.fencingTargets(in: $0, at: now) } ?? []).filter {
-            machine.fencing.due($0, at: now) <= now
-        }
+        targets(machine, at: now).filter { machine.fencing.due($0, at: now) <= now }
+    }
+
+    /// The view itself shows a missing device. A failed test would outlast the setup that adds one.
+    private static func targets(_ machine: AgentStateMachine, at now: MonotonicInstant) -> [String] {
+        guard let view: ClusterView = machine.cluster.view else { return [] }
+        return machine.engine.fencingTargets(in: view, at: now).filter(view.fencePaths.map(\.target).contains)
     }
 
     /// At most an interval: a node may join meanwhile.
@@ -51,7 +55,7 @@ package struct FencingWatch: Service {
             return .seconds(5)
         }
         let next =
-            machine.engine.fencingTargets(in: view, at: now).map { now.age(at: machine.fencing.due($0, at: now)) }.min()
+            targets(machine, at: now).map { now.age(at: machine.fencing.due($0, at: now)) }.min()
             ?? .seconds(5)
         return min(max(next, .seconds(1)), FencingBook.closeInterval)
     }

@@ -80,6 +80,9 @@ def test_setup_bad_input(drill: Drill) -> None:
         drill.check("stonith" not in configuration()["resources"], "a device for the wrong BMC was created")
         succeed(drill, A, *words())
         succeed(drill, B, "setup", typed=answers)
+        for node in profile.PAIR:
+            shown = forewarn(node, "status").stdout
+            drill.check("no fence device" not in shown and "fencing lost" not in shown, f"after setup: {shown}")
         # As on a node that has been reinstalled.
         nodes.enter(A, ["rm", f"/etc/forewarn/bmc-{B}.password"])
         drill.refuses(forewarn(A, "setup", "--apply"), "password of node-b is missing")
