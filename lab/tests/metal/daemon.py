@@ -16,6 +16,7 @@ def reload(drill):
     server.run(f"sed -i 's/^version = 1/version = 2/' {profile.FILE}")
     drill.check(server.attempt("systemctl reload forewarnd")[0] != 0, "a reload of a wrong file succeeds")
     drill.check((server.unit("forewarnd", "MainPID"), server.status()["mode"]) == (pid, "act"), "it did not stand")
+    drill.wait("the alarm", lambda: "configuration-refused" in str(server.status()["alarmDetails"]))
 
     drill.inject("every service starts with a file of a newer version")
     server.run(f"systemctl restart {' '.join(SERVICES)}")
