@@ -59,7 +59,7 @@ package struct StatementWriter: Sendable {
             if seen { return statements }
         }
         throw ClusterError(
-            .timeout, "This node's status message was written but did not appear in attrd, so its order is unknown.")
+            .timeout, "Pacemaker has not confirmed it. That is usual for some seconds after another node has died.")
     }
 
     /// A move waits for an announced intent, and most of a command's time is its start: the reading command is started while

@@ -34,13 +34,13 @@ package enum ReportText {
         lines += entries.flatMap { entry in
             let evacuated =
                 entry.unfinished == true
-                ? "evacuation unfinished" : entry.wasEmpty == true ? "marked while empty" : "evacuated"
+                ? "evacuation unfinished" : entry.wasEmpty == true ? "already empty" : "evacuated"
             return Self.lines(entry, done: entry.follows == nil ? evacuated : "power-off requested", isVerbose)
         }
         let withoutMove = ledger.withoutMove.filter { ledger.wall - $0.wall <= seconds }
         if !withoutMove.isEmpty { lines.append("Decisions without a move") }
         lines += withoutMove.flatMap {
-            Self.lines($0, done: $0.rung == "avoid" ? "avoided" : "power-off of the peer", isVerbose)
+            Self.lines($0, done: $0.rung == "avoid" ? "marked as a poor target" : "power-off of the peer", isVerbose)
         }
         lines += ledger.timeline?.lines ?? []
         guard !ledger.rules.isEmpty else { return lines }

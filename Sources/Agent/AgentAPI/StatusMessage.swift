@@ -159,7 +159,11 @@ package struct StatusMessage: Encodable {
             "Notifications\(mute.part.map { " about \($0)" } ?? "") are muted until \(CivilDate.text(mute.until)) UTC (\(mute.reason), by \(mute.owner)). Run forewarn unmute to end that."
         }
         notes += (status.acknowledgements ?? []).map(\.note)
-        if protection.state == .monitoringOnly {
+        if protection.state == .monitoringOnly, AgentMode(rawValue: status.mode) == .act {
+            notes.append(
+                "Pacemaker still fails over after a crash. On the node that is not in mode act, forewarn status says why."
+            )
+        } else if protection.state == .monitoringOnly {
             notes.append(
                 "Pacemaker still fails over after a crash. To move services before one, set policy.mode = \"act\" on \(status.peer.count > 1 ? "every node" : "both nodes")."
             )

@@ -56,8 +56,10 @@ struct OrderWait: Sendable {
                 ?? name
         }
         // What has not left cannot have arrived: it is named once.
-        let away: [String] = missing.filter { !remaining.contains($0.resource) }.map { "\($0.resource) (\($0.role))" }
-        let parts: [String] = [("still there", here), ("not running on another node", away)]
+        let away: [String] = missing.filter { !remaining.contains($0.resource) }.map {
+            $0.resource + ($0.role == "Started" ? "" : " (\($0.role))")
+        }
+        let parts: [String] = [("still there", here), ("not yet running elsewhere", away)]
             .filter { !$0.1.isEmpty }.map { "\($0.0): \($0.1.joined(separator: ", "))" }
         return parts.isEmpty ? "the cluster is still busy" : parts.joined(separator: "; ")
     }

@@ -99,7 +99,7 @@ import Testing
         #expect(lines.map(\.event) == [.plan, .outcome, .progress, .done])
         let last = try #require(lines.last)
         #expect(last.result == .failed)
-        #expect(last.message.contains("not running on another node: svc (Started)"), "\(last.message)")
+        #expect(last.message.contains("not yet running elsewhere: svc"), "\(last.message)")
         #expect(last.message.contains("forewarn undrain a"), "\(last.message)")
         #expect(stage.cluster.marks["a"] != nil)
     }

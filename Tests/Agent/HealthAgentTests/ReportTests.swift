@@ -59,7 +59,8 @@ import Testing
         #expect(report.withoutMove.count == 1 && report.entries.isEmpty)
         let entry = try #require(report.withoutMove.first)
         #expect(entry.evidence == [warm.evidence[0]] && entry.gate?.contains("quorate") == true)
-        let words = "\(mode == .act ? "avoided (confirmed)" : "only recorded"), no verdict yet: \(warm.id)"
+        let words =
+            "\(mode == .act ? "marked as a poor target (confirmed)" : "only recorded"), no verdict yet: \(warm.id)"
         #expect(ReportText.lines(report, since: 3600).contains { $0.hasSuffix(words) })
         #expect(ReportText.lines(report, since: 60).count == 1)
     }

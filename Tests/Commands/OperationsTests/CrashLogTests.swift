@@ -41,6 +41,17 @@ import Testing
         #expect([ipmi([nil]), ipmi([], unread: 1), ipmi([], isFull: true)].allSatisfy { $0.state == .unknown })
     }
 
+    @Test(arguments: [false, true]) func undatedHeatIsSaidToHaveEnded(hasEnded: Bool) {
+        let entries = [EventDirection.assertion, .deassertion].prefix(hasEnded ? 2 : 1).enumerated().map {
+            SELEntry(
+                recordID: $0 + 1, recordType: 2, timestamp: nil,
+                component: Component(kind: .temperature, id: "CPU Temp#1", name: "CPU Temp"), sensorTypeCode: 1,
+                sensorType: "Temperature", sensorNumber: 1, direction: $1, eventTypeCode: 1, eventOffset: 9,
+                event: "Upper Critical - going high", state: .critical, eventData: [9, 255, 255])
+        }
+        #expect(report(entries).state == .unknown && report(entries).text.contains("has ended") == hasEnded)
+    }
+
     @Test(arguments: [(Int64(200), CrashReport.State.clean), (20, .fault)])
     func heatThatEndedWhileTheNodeRanIsNoCause(endedBefore: Int64, state: CrashReport.State) {
         let entries = [(Int64(300), EventDirection.assertion), (endedBefore, .deassertion)].map { age, direction in

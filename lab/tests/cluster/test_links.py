@@ -106,6 +106,7 @@ def test_link_closed_by_driver(drill):
         drill.health(source, "yellow", 20)
         time.sleep(8)
         drill.check(agent.status(source).health == "yellow", "an operator's command made the node red")
+        wait_status(drill, source, "administratively down", "ip link set", timeout=20)
         drill.inject("its driver logs an error")
         kernel_log.write(source, "xyz_en 0000:21:00.0 eth0: ring alloc failure rc: fffffff0")
         drill.move_times(source, target, drill.served_by(target, 20))

@@ -134,7 +134,10 @@ package struct AgentReadiness {
         case .red where status.rehearsal == name:
             return obstacle(
                 name, "\(name) has the test fault of a rehearsal", "The rehearsal ends by itself.", awaits: name)
-        case .red: return obstacle(name, "\(name) is unhealthy", remedy, awaits: name)
+        case .red:
+            let repair: String = "Repair \(name). forewarn status\(isLocal ? "" : " there") names the fault."
+            return obstacle(
+                name, "\(name) is unhealthy", status.workload(on: name).isEmpty ? repair : remedy, awaits: name)
         case .unknown: return obstacle(name, "the health of \(name) is unknown", detail: peer?.reason, remedy)
         case .green, .yellow:
             if status.recovering?.contains(name) == true, status.isRecoveryLatched == true {

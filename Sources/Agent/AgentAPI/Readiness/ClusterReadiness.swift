@@ -68,7 +68,7 @@ package struct ClusterReadiness {
             return obstacle(
                 node.online
                     ? "about to be fenced, after a failed stop or a lost connection" : "lost and not fenced yet",
-                "See stonith_admin --history \(name). If fencing keeps failing: \(ManualFencing.steps(for: name)).",
+                "Wait for Pacemaker to fence it; see stonith_admin --history \(name). If fencing keeps failing: \(ManualFencing.steps(for: name)).",
                 "stonith_admin --history \(word)")
         }
         if !node.online, alarms.contains(where: { $0.code == .peerShed && $0.subject == name }) {

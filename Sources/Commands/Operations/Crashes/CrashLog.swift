@@ -18,6 +18,8 @@ struct CrashLog {
     private var recent: [Reading] = []
     /// Entries that cannot be placed in time.
     private var undated: [Reading] = []
+    /// The same with the entries that end them, which may have come only with the node's death.
+    private var undatedWithEnds: [Reading] = []
     /// Why an entry may be missing, as a predicate for "the event log".
     private var gap: String?
 
@@ -30,6 +32,7 @@ struct CrashLog {
             let isEnd: Bool = entry.direction == .deassertion
             guard let time: Int64 = entry.timestamp, let offset: Int64 = status?.clockOffset else {
                 if !isEnd { undated.append(.selEntry(entry)) }
+                undatedWithEnds.append(.selEntry(entry))
                 continue
             }
             if isRecent(time - offset), !isEnd || isEarly(time - offset) { recent.append(.selEntry(entry)) }
@@ -76,11 +79,17 @@ struct CrashLog {
     var report: CrashReport {
         let (failing, warnings): ([String], [String]) = (Self.events(recent, .failing), Self.events(recent, .warning))
         let old: [String] = Self.events(undated, .failing)
+        let hasEnded: Bool = !undatedWithEnds.isEmpty && Self.events(undatedWithEnds, .failing).isEmpty
         let (state, text): (CrashReport.State, String) =
             if !failing.isEmpty {
                 (.fault, "Its BMC logged a hardware fault just before the fencing: \(failing.joined(separator: "; ")).")
             } else if !warnings.isEmpty {
                 (.unknown, "Its BMC logged a warning just before the fencing: \(warnings.joined(separator: "; ")).")
+            } else if !old.isEmpty, hasEnded {
+                (
+                    .unknown,
+                    "Its BMC's event log has no dates, and shows only a fault that has ended: \(old.joined(separator: "; "))."
+                )
             } else if !old.isEmpty {
                 (.unknown, "Its BMC has logged a fault at an unknown time: \(old.joined(separator: "; ")).")
             } else if let gap {

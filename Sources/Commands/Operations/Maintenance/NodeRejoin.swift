@@ -53,7 +53,7 @@ package struct NodeRejoin {
             try await watch.wait(limit, remedy: "See forewarn status.") { status in
                 guard status.health != .red else {
                     throw OperationsError(
-                        "\(name) is in the cluster, but unhealthy, so it was not undrained. See forewarn status; after the repair, run forewarn clear and forewarn rejoin."
+                        "\(name) is in the cluster, but unhealthy, so it gets no services. See forewarn status; after the repair, run forewarn clear and forewarn rejoin."
                     )
                 }
                 return status.health == .unknown ? "the health of \(name) is unknown" : nil

@@ -32,11 +32,11 @@ struct Proposal {
 
     func raising(
         _ code: Alarm.Code, subject: String = "", severity: Alarm.Severity = .critical, if condition: Bool = true,
-        brief: String? = nil, _ message: @autoclosure () -> String
+        brief: String? = nil, remedy: String? = nil, _ message: @autoclosure () -> String
     ) -> Proposal {
         var result = self
         guard condition else { return result }
-        result.alarms.append(Alarm(code, subject: subject, severity, message()))
+        result.alarms.append(Alarm(code, subject: subject, severity, message(), remedy: remedy))
         result.alarms[result.alarms.count - 1].brief = brief
         return result
     }

@@ -15,9 +15,11 @@ struct MovePacing {
     var interval: GateAnswer {
         let ages: [(move: Stamp, age: Duration)] = moves.map { ($0, $0.age(at: now, boot: boot)) }
         guard let (last, age) = ages.min(by: { $0.age < $1.age }) else {
-            return GateAnswer(.moveInterval, .yes, "no planned move is on record")
+            return GateAnswer(.moveInterval, .yes, "no evacuation is on record")
         }
-        let evidence: String = "the last planned move was from \(last.node), \(age.wholeMilliseconds / 1000) s ago"
+        let ago: String =
+            "\(last.boot == boot ? "" : "before a reboot and at least ")\(age.wholeMilliseconds / 1000) s ago"
+        let evidence: String = "the last evacuation was from \(last.node), \(ago)"
         return withUrgentBudget(
             GateAnswer(
                 .moveInterval, age >= configuration.moveInterval ? .yes : .no,

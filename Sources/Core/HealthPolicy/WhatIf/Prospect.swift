@@ -80,8 +80,8 @@ extension Prospect {
         case .publishes: return "would be a target for resources again (\(colour))"
         case .records(let level):
             return level == .unmarked
-                ? "would remove the mark of a dangerous finding"
-                : "would mark the dangerous finding for after a reboot\(end)"
+                ? "would remove its flag for a fault that can corrupt data"
+                : "would flag itself for a fault that can corrupt data\(end)"
         case .standby:
             return moves.isEmpty
                 ? "would go into standby\(end)"

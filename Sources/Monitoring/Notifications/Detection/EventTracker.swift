@@ -195,7 +195,7 @@ struct EventTracker: Codable, Equatable, Sendable {
             case .failed: ("is not confirmed", "Attempted the \(subject); result: \(entry.outcome ?? "unknown").")
             case .started: ("has started", "Asked Pacemaker to move the workload.")
             case .done where entry.wasEmpty == true && isEvacuation:
-                ("is not needed", "The node ran no services, and gets none until it is repaired.")
+                ("is not needed", "The node is empty, and gets no services until it is repaired.")
             case .done: ("is complete", isEvacuation ? "" : "Carried out the \(subject).")
             }
         let cause: FindingDocument? = status.assessment.findings.first { entry.causes.contains($0.id) }

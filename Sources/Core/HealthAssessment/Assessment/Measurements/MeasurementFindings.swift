@@ -28,11 +28,17 @@ enum MeasurementFindings {
     private static func closedByDriver(_ entry: JudgedFinding, _ measurements: MeasurementTracker) -> JudgedFinding {
         let link: Component = entry.finding.component
         guard link.kind == .nic, entry.finding.rule == "reported.warning",
-            let since: MonotonicInstant = measurements["nic"].record(of: ComponentKey(link))?.shutSince,
-            let error: MonotonicInstant = measurements[Incidents.probe].record(of: ComponentKey(link))?.lastIncident,
-            error.advanced(by: .seconds(60)) >= since
+            let since: MonotonicInstant = measurements["nic"].record(of: ComponentKey(link))?.shutSince
         else { return entry }
         var result: JudgedFinding = entry
+        guard let error: MonotonicInstant = measurements[Incidents.probe].record(of: ComponentKey(link))?.lastIncident,
+            error.advanced(by: .seconds(60)) >= since
+        else {
+            result.finding.evidence = ["\(link.name) is in use, but administratively down"]
+            result.finding.advice = Advice(
+                "Set it up again with ip link set. A link that somebody has set down moves nothing.")
+            return result
+        }
         result.finding = Finding(
             rule: LinkRules.closedByDriver, component: link, confidence: entry.finding.confidence, firstSeen: since,
             lastSeen: entry.finding.lastSeen, evidence: ["\(link.name) is down, and its driver has logged errors"])

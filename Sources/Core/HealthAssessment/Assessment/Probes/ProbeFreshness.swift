@@ -77,7 +77,8 @@ struct ProbeFreshness {
             }
             let isSilent = status.freshness == .never || status.freshness == .stale
             if isSilent, isMissed(ledger.probe), !configuration.requiredProbes.contains(ledger.probe) {
-                status.message?.append(" If it was removed on purpose, run forewarn clear on this node.")
+                status.message?.append(
+                    " If that lasts because it was removed on purpose, run forewarn clear on this node.")
             }
             return status
         }

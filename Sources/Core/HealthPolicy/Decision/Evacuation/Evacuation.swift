@@ -152,14 +152,14 @@ struct Evacuation: Equatable, Sendable {
         }
         // A drain is refused too if a service has nowhere to go.
         let isPinned: Bool = context.view.faults?.contains { $0.code == .crash && $0.subject == context.node } == true
-        let remedy = isPinned ? "" : "; forewarn drain \(context.node) does not wait"
+        let drain: String? = isOnlyRateLimited && !isPinned && !names.isEmpty ? "forewarn drain \(context.node)" : nil
         // An empty node matters too if its power-off is held up.
         let obstacle: String =
             (names.isEmpty ? "is not marked as evacuated: " : "\(names) cannot be moved away now: ")
-            + gate.obstacles + (isOnlyRateLimited ? remedy : "")
+            + gate.obstacles + (drain == nil ? "" : "; a drain moves them now")
         return Proposal.wait(reason).raising(
             .evacuationBlocked, if: (!names.isEmpty || isDangerous) && choice.rung.isEvacuation && !gate.isReceding,
-            brief: "\(context.node) is unhealthy and \(obstacle)",
+            brief: "\(context.node) is unhealthy and \(obstacle)" + (drain.map { "; run \($0)" } ?? ""), remedy: drain,
             "\(context.node) is unhealthy (\(choice.causes.map(\.label).commaList)) and \(obstacle)")
     }
 
