@@ -48,7 +48,7 @@ def upgrade(node: str, build: Path) -> None:
         nodes.enter(node, ["mount", "--bind", path, Path("/") / path.relative_to(layer)])
     for name in SERVICES:
         nodes.signal_process(node, name, signal.SIGTERM)
-    version: str = run([build / "forewarn", "--version"]).stdout.strip()
+    version: str = nodes.enter(node, ["forewarn", "--version"]).stdout.strip()
     wait_for(
         f"release {version} on {node}",
         lambda: agent.status(profile.other(node)).raw["peer"][0].get("release") == version,
