@@ -30,7 +30,9 @@ package struct FencingWatch: Service {
         await loop.send(.fencingTestsDue)
         for node in await loop.read(Self.dueNodes) {
             do {
-                await loop.send(.fencingTested(try await port.testFencing(of: node)))
+                let test: FencingTest = try await port.testFencing(of: node)
+                // Its last device may have gone since the view was read.
+                if !test.ways.isEmpty { await loop.send(.fencingTested(test)) }
             } catch {
                 // The cluster or the actuator cannot be asked, and that is the loop's own alarm. Nothing is known by it.
                 return FencingBook.closeInterval

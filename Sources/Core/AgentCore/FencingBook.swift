@@ -94,12 +94,8 @@ package struct FencingBook: Sendable {
             return
                 "\(local) cannot verify that it can fence \(node), so \(node) is evacuated only for an urgent fault: \(failures)"
         }
-        let why =
-            entry.test.ways.isEmpty
-            ? "the cluster has no fence device for it; see docs/guide/install.md"
-            : failures
         return
-            "\(local) cannot fence \(node), so its services would not fail over if it crashed: \(why)\(why.hasSuffix(".") ? "" : ".") "
+            "\(local) cannot fence \(node), so its services would not fail over if it crashed: \(failures)\(failures.hasSuffix(".") ? "" : ".") "
             + "After a crash: \(ManualFencing.steps(for: node))"
     }
 }

@@ -59,12 +59,13 @@ import Testing
         #expect(took(120, nil) == nil)
     }
 
-    @Test func aNodeWithoutAFenceDeviceIsAnAlarm() throws {
+    @Test func aRemovedNodeIsForgotten() throws {
         var book = FencingBook()
+        let ways = [FencingTest.Way(device: "fence-b", level: nil, failure: "no answer")]
         for seconds in [0, 60] {
-            book.took(FencingTest(target: "node-b", testedAt: Self.start.advanced(by: .seconds(seconds)), ways: []))
+            book.took(FencingTest(target: "node-b", testedAt: Self.start.advanced(by: .seconds(seconds)), ways: ways))
         }
-        #expect(try #require(book.alarm(for: "node-b", of: "node-a")).contains("no fence device"))
+        #expect(try #require(book.alarm(for: "node-b", of: "node-a")).contains("no answer"))
         book.keep(["node-c"])
         #expect(book.tests.isEmpty)
         #expect(book.alarm(for: "node-b", of: "node-a") == nil)

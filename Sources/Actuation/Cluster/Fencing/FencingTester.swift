@@ -49,7 +49,7 @@ package actor FencingTester {
         }
         // A device that lists other nodes only is no fault beside one that works.
         if !test.works { test.ways += unlisted }
-        recent[node] = test
+        recent[node] = test.ways.isEmpty ? nil : test
         return test
     }
 
