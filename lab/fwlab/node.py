@@ -134,6 +134,7 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         (disk / name).mkdir(parents=True, exist_ok=True)
     for name in (
         "etc/forewarn",
+        "var/lib/corosync",
         "usr/bin",
         "usr/sbin",
         "usr/lib/ocf/resource.d/lab",
