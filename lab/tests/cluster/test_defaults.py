@@ -22,7 +22,7 @@ def move_and_repair(drill: Drill) -> tuple[str, str]:
     overheat(drill, first)
     drill.served_by(second, 60)
     bmc.nominal(first)
-    wait_status(drill, second, f"{first} {IN_DWELL}", "Crash recovery: ready. Evacuation: paused.")
+    wait_status(drill, second, f"{first} {IN_DWELL}", "Crash recovery: ready. Evacuation: paused until")
     return first, second
 
 

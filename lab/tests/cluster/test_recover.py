@@ -1,7 +1,7 @@
 """`forewarn recover` powers a fenced node on, and leaves its faults to the operator."""
 
 import pytest
-from fwlab import agent, bmc, cluster, health, profile, supplies
+from fwlab import agent, bmc, cluster, health, profile, redfish, supplies, topology
 from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.workloads.resources import PATIENCE
@@ -68,6 +68,9 @@ def test_recover(drill: Drill) -> None:
     forgotten_rejoin(drill, peer)
     health.wait_for_agents(PATIENCE)
 
+    if topology.current().transport == "redfish":
+        # The lab's Redfish service has a log of its own.
+        redfish.log_critical(node, "Uncorrectable ECC error on DIMM A1.")
     memory_error(drill, node)
     drill.power_confirmed(node, PATIENCE)
     standby_lifted(drill, node, peer)
