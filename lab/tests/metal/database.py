@@ -41,7 +41,7 @@ def install(drill: Drill, server: Server) -> None:
     drill.wait("the cluster", lambda: "Online:" in server.run("crm_mon -1"))
     server.run("crm_attribute --name stonith-enabled --update false")
     load = "cibadmin --modify --allow-create --scope configuration --xml-pipe"
-    server.run(f"sed s/192.0.2.50/10.0.0.50/ {EXAMPLE} | {load}")
+    server.run(f"sed 's/192.0.2.50/10.0.0.50/; s/node-a/node1/' {EXAMPLE} | {load}")
     wait_primary(drill, server)
 
 
