@@ -126,14 +126,13 @@ struct LedgerUpdate {
         let all = assessment.findings.filter { decision.causes.contains($0.id) }
         let grave = all.filter { $0.severity > .advisory }
         let causes = grave.isEmpty ? all : grave
-        guard !causes.isEmpty else { return }
+        // Of a red node the evacuation has its entry, whatever has stopped it.
+        guard !causes.isEmpty, assessment.health != .red else { return }
         var grounds = DecisionLedger.Grounds(decision, causes: causes)
         grounds.rung = .avoid
         var stands = false
         switch decision.step {
-        case .act(let action) where action.avoids:
-            // Of a red node the evacuation has its entry, which tells all that was only recorded.
-            guard assessment.health != .red || mode.allows(action) else { return }
+        case .act(let action) where action.avoids: break
         case .wait where decision.wanted == .avoid && !decision.held.isEvacuation:
             stands = decision.held == .avoid
             if !stands { grounds.stoppedBy = [Rung.avoid.rawValue: String(decision.reason.prefix(120))] }
@@ -142,10 +141,7 @@ struct LedgerUpdate {
         let news = causes.filter { !ledger.isAvoided(for: $0.id) }
         if !news.isEmpty {
             grounds.evidence = DecisionLedger.Grounds(decision, causes: news).evidence
-            // In place of an evacuation, whose entry takes the verdict for the rules.
-            let rules = assessment.health == .red ? [] : news.map(\.rule)
-            ledger.avoids(
-                causes: news.map(\.id), rules: rules, wall: input.wall, grounds: grounds)
+            ledger.avoids(causes: news.map(\.id), rules: news.map(\.rule), wall: input.wall, grounds: grounds)
         }
         if grounds.stoppedBy == nil { ledger.avoidPassed(grounds.gate) }
         if stands { ledger.avoided(.already) }
