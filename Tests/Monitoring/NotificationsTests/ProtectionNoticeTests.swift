@@ -54,6 +54,42 @@ import Testing
         #expect(headlines(&stage) == ["RESOLVED a: 2 services are down: app, vip"])
     }
 
+    /// Also after a restart of the daemon or the monitor, and however often the same has happened before.
+    @Test(arguments: UInt64(1)...100) func nothingAboutProtectionStaysOpenOnceItIsBack(seed: UInt64) throws {
+        var (random, stage) = (SeededGenerator(state: seed), try protectedPair())
+        var (open, steps) = (Set<String>(), [String]())
+        func pass(_ seconds: Int64) {
+            stage.status.protection = Protection(stage.status)
+            for notice in stage.run(seconds).flatMap(\.notifications) {
+                if notice.state == .resolved { open.remove(notice.id) } else { open.insert(notice.id) }
+            }
+            stage.status.uptimeMilliseconds? += seconds * 1000
+        }
+        for _ in 0..<4 {
+            for _ in 0..<3 {
+                let step = try #require(["ban", "hold", "outage", "daemon", "monitor"].randomElement(using: &random))
+                switch step {
+                case "ban": stage.status.cluster.faults = [ban]
+                case "hold":
+                    stage.status.hold = HoldDocument(
+                        owner: "root", reason: "repair", ageMilliseconds: 0, remainingMilliseconds: nil)
+                // A service that fails again and again is flapping.
+                case "outage" where !steps.contains(step): run(["app"], in: &stage)
+                case "daemon": stage.status.uptimeMilliseconds = 0
+                default: try stage.restart()
+                }
+                steps.append(step)
+                pass(try #require([4, 34, 100].randomElement(using: &random)))
+            }
+            (stage.status.cluster.faults, stage.status.hold) = (nil, nil)
+            run(["app", "vip"], in: &stage)
+            // alarm_delay, min_interval and group_wait.
+            pass(100)
+            try #require(open.isEmpty, "\(steps)")
+            steps.append("repair")
+        }
+    }
+
     @Test func aLossIsNotResolvedWhileAnotherObstacleHidesIt() throws {
         var stage = try protectedPair()
         stage.status.cluster.faults = [ban]

@@ -132,10 +132,10 @@ struct ProblemTracker: Codable, Sendable {
         let wait: Duration = known.isRehearsal == true ? .zero : returns == 0 ? delay : delay * (10 << min(returns, 5))
         guard let since: Int64 = debounce.settled("end \(known.id)", for: wait, at: now) else { return nil }
         active[known.id] = nil
-        // A peer or daemon that is restarted twice is not flapping.
+        // A peer or daemon that is restarted twice is not flapping, and neither is a second hold.
         let mayFlap: Bool =
             outcome == .resolved && [.finding, .alarm].contains(known.kind) && !ProtectionProblems.isLoss(known.id)
-            && known.isRehearsal != true
+            && !ProtectionProblems.isPause(known.id) && known.isRehearsal != true
         courses[known.id] =
             mayFlap ? Course(levels: [:], returns: returns, resolvedAt: now.wall, resolvedAtUptime: now.uptime) : nil
         guard known.state != .event else { return nil }

@@ -120,6 +120,8 @@ struct Problems: Sendable {
         if let recorded: ProblemDocument.Outcome = records[problem.id]?.outcome { return recorded }
         guard !unknownKinds.contains(problem.kind), !unknownIDs.contains(problem.id) else { return nil }
         if ProtectionProblems.isLoss(problem.id), hidesLosses || isProtected { return isProtected ? .resolved : nil }
+        // These are read from the cluster, so a restarted daemon need not raise them again.
+        if ProtectionProblems.isPause(problem.id) || ProtectionProblems.isOutage(problem.id) { return .resolved }
         if problem.kind == .alarm {
             // The ID is "alarm/CODE/SUBJECT".
             let code: Alarm.Code = Alarm.Code(

@@ -24,6 +24,8 @@ struct ProtectionProblems {
 
     static func isPause(_ id: String) -> Bool { id == Key.paused.id }
 
+    static func isOutage(_ id: String) -> Bool { id == Key.outage.id }
+
     private let status: StatusDocument
     private let time: Int64
 
