@@ -235,7 +235,7 @@ def test_a_new_leader_knows_that_a_bmc_has_lied(cluster):
     cluster.wait_for_event("n34", "its kernel answers")
     machine.connect()
     cluster.wait_for_event("n34", "read off while the node was running")
-    time.sleep(2)
+    until("the record", lambda: "forewarn/bmc-disproved" in cluster.node("n34")["metadata"]["annotations"])
     fencer(cluster).signal(signal.SIGKILL)
     machine.cut_off()
     stays("the running node", lambda: is_untouched(cluster, [machine]), 45)
