@@ -126,6 +126,8 @@ def never_started(drill):
     drill.check("disk probe has not reported" in server.attempt("forewarn status")[1], "it does not say why")
     server.run("systemctl start forewarn-probe@disk")
     drill.wait("a green node", lambda: server.status()["health"] == "green", 60)
+    drill.says(server, "decision.state is missing")
+    drill.acts_again(server)
 
 
 def newer_file(drill):
