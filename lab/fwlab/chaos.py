@@ -212,19 +212,18 @@ def was_fenced(name):
     return not nodes.running(peer) or not cluster.fencing_pending(peer)
 
 
-def has_given_up(log):
-    """Whether pacemakerd's last word on attrd, in the text of its log, is that it does not start it again."""
-    words = re.findall(r"Starting Pacemaker \d|Not respawning pacemaker-attrd|for process pacemaker-attrd", log)
+def has_given_up(log: str, daemon: str) -> bool:
+    """Whether pacemakerd's last word on that daemon, in the text of its log, is that it does not start it again."""
+    words = re.findall(rf"Starting Pacemaker \d|Not respawning {daemon}|for process {daemon}", log)
     return bool(words) and words[-1].startswith("Not respawning")
 
 
-def lacks_attrd(name):
+def abandoned_daemons(name: str) -> list[str]:
     """Pacemaker 2.1.5 may take Corosync for gone when the CIB manager dies, and wait for its return for ever."""
-    if not nodes.running(name) or nodes.processes(name, "pacemaker-attrd"):
-        return False
-    if not nodes.processes(name, "corosync") or not nodes.processes(name, "pacemakerd"):
-        return False
-    return has_given_up(cluster.log_path(name).read_text(errors="replace"))
+    if not nodes.running(name) or not nodes.processes(name, "corosync") or not nodes.processes(name, "pacemakerd"):
+        return []
+    missing = [daemon for daemon in faults.PACEMAKER if not nodes.processes(name, daemon)]
+    return [daemon for daemon in missing if has_given_up(cluster.log_path(name).read_text(errors="replace"), daemon)]
 
 
 def press(name):
@@ -251,8 +250,8 @@ def at_rest():
     for name in topology.nodes():
         if owes_nothing(name) or was_fenced(name):
             press(name)
-        elif lacks_attrd(name):
-            say(f"       Pacemaker on {name} does not start its attrd again; the node is restarted, as a person would")
+        elif lacking := abandoned_daemons(name):
+            say(f"       {lacking[0]} on {name} is not started again; the node is restarted, as a person would")
             press(name)
     return all(
         # A node that comes back while its fencing is delayed looks online and idle, and is switched off all the same.
