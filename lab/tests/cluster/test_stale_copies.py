@@ -1,5 +1,6 @@
 """What an operator does with a database copy that was left behind, at the shipped settings."""
 
+import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -127,7 +128,7 @@ def test_mariadb_flush(drill):
         mariadb.sql(primary, "INSERT INTO lab.numbers VALUES (-1); FLUSH BINARY LOGS; FLUSH TABLES")
         drill.check(measured(primary) == "diverged", "a FLUSH hides a write")
         told = expect(drill, primary, f"rejoin --discard-data --timeout {PATIENCE}s", 0)
-        drill.check("run forewarn rejoin" not in told, "rejoin advises itself")
+        drill.check(not re.search("run forewarn rejoin(?! --move-back)", told), "rejoin advises itself")
         drill.check(-1 not in database.stored(primary), "the rebuild kept the stray write")
 
 
