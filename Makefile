@@ -203,7 +203,7 @@ program-checks: process-tests
 	@if lab/tools/possible "the profile check"; then \
 		$(if $(FULL),lab/bmc/repair_drill.py $(BUILT) && lab/bmc/parts_drill.py $(BUILT),true) & repair=$$!; \
 		lab/bmc/check_recorded.py $(BUILT) & recorded=$$!; failed=0; lab/bmc/check_profiles.py $(BUILT) || failed=1; \
-		lab/bmc/check_doubtful.py $(BUILT) || failed=1; \
+		lab/bmc/check_doubtful.py $(BUILT) || failed=1; lab/bmc/check_clock_step.py $(BUILT) || failed=1; \
 		wait $$recorded || failed=1; wait $$repair && [ $$failed = 0 ]; else [ $$? -eq 2 ]; fi
 
 # Guests and databases need more of the processor than the short drills.

@@ -48,6 +48,7 @@ let package = Package(
         .target(name: "CLinuxHardware", cSettings: strictC),
         .target(name: "CPacemaker", cSettings: strictC),
         .target(name: "CServiceMemory", cSettings: strictC),
+        .target(name: "CSteadyTime", cSettings: strictC),
         .target(name: "CSensors", cSettings: strictC),
         .target(name: "CTOML", cxxSettings: [.treatAllWarnings(as: .error)]),
 
@@ -221,7 +222,7 @@ let package = Package(
             name: "forewarn-probe",
             dependencies: [
                 "AgentConfiguration", "BMCProbe", "DeviceEvents", "DiskProbe", "KernelProbe", "LinuxAccess",
-                "CServiceMemory", "MemoryProbe",
+                "CServiceMemory", "CSteadyTime", "MemoryProbe",
                 "NICProbe", "ProbeRuntime", "RAIDProbe", "RedfishProbe", "SensorProbe", "SystemProbe", "UPSProbe",
                 argumentParser,
             ]),

@@ -105,11 +105,14 @@ class Server:
 
     def update_firmware(self, commands: str) -> None:
         """Restarts the BMC with another command file, and so with a new sensor repository."""
+        (self.directory / "sim.emu").write_text(commands)
+        (self.directory / "state/ipmi_sim/bmc/sdr.20.main").unlink(missing_ok=True)
+        self.restart_bmc()
+
+    def restart_bmc(self) -> None:
         simulator = self.processes.pop(0)
         simulator.kill()
         simulator.wait()
-        (self.directory / "sim.emu").write_text(commands)
-        (self.directory / "state/ipmi_sim/bmc/sdr.20.main").unlink(missing_ok=True)
         self.must_be_fresh = False
         self.spawn("ipmi_sim", "-c", "lan.conf", "-f", "sim.emu", "-s", "state", "-n")
 
