@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""The wall clock is set back while a BMC is silent, and FreeIPMI's timeouts still end.
+"""The wall clock is set back, and the probe and the fence agent still end their waits.
 
 Needs root. Runs in network and mount namespaces of its own, with the wall clock of lab/node/wall-clock.c.
 """
@@ -30,7 +30,19 @@ def set_clock(offset: int) -> None:
         file.write(struct.pack("q", offset))
 
 
-def probe(server: Server, binaries: Path) -> None:
+def busy_probe(server: Server, binaries: Path) -> None:
+    """The kernel's clock does not move, so a deadline that is taken while the clock is ahead lies an hour away."""
+    profile = board()
+    server.start(binaries, profile)
+    set_clock(HOUR)
+    set_value(server.directory, profile.sensor("CPU Temp"), 87)
+    becomes(server, "temperature.upper-non-critical")
+    set_clock(0)
+    set_value(server.directory, profile.sensor("CPU Temp"), 97)
+    becomes(server, "temperature.upper-critical")
+
+
+def silent_bmc(server: Server, binaries: Path) -> None:
     """The BMC restarts, so it never answers in the probe's session again."""
     profile = board()
     server.start(binaries, profile)
@@ -72,7 +84,7 @@ def main() -> int:
     subprocess.check_call(["gcc", "-O2", "-shared", "-fPIC", "-o", library, source])
     os.environ["LD_PRELOAD"] = str(library)
     has_failed = False
-    for case in (probe, fence_agent):
+    for case in (busy_probe, silent_bmc, fence_agent):
         set_clock(0)
         with tempfile.TemporaryDirectory(prefix="forewarn-clock-") as directory, contextlib.ExitStack() as cleanup:
             server = Server(Path(directory), "127.0.1", cleanup)

@@ -97,9 +97,9 @@ package final class Journal: Sendable {
 
     /// For a process that is about to end: blocks until what was noted is written, a second at most.
     package func finish() {
-        let written = DispatchSemaphore(value: 0)
+        let written: Wakeup = Wakeup()
         queue.async { written.signal() }
-        _ = written.wait(timeout: .now() + 1)
+        written.wait(.seconds(1))
     }
 
     /// Puts a record into the tail; false if too many wait for the disk already.

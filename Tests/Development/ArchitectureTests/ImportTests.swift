@@ -92,6 +92,14 @@ import Testing
         }
     }
 
+    /// On Linux these timeouts are on the wall clock. `Wakeup` has one that is not.
+    @Test func nothingWaitsWithATimeoutOfDispatch() throws {
+        let waiting = try SourceTree.read("Sources").files.filter {
+            $0.lines.contains { $0.contains(".wait(timeout:") }
+        }
+        #expect(waiting.map(\.path) == [])
+    }
+
     /// The C shim for reading must not be able to spell a power change.
     @Test func theReadingShimHasNoNameForPower() throws {
         for path in ["Sources/Platform/CFreeIPMIRead/shim.c", "Sources/Platform/CFreeIPMIRead/include/CFreeIPMIRead.h"]

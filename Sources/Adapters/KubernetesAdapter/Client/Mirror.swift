@@ -1,4 +1,5 @@
 internal import HealthModel
+internal import LinuxAccess
 internal import Synchronization
 
 protocol KubeObject: Sendable {

@@ -1,5 +1,6 @@
 internal import Dispatch
 internal import HealthModel
+internal import LinuxAccess
 internal import Synchronization
 
 /// Lists a collection and then follows its changes on a thread of its own, until it is released.

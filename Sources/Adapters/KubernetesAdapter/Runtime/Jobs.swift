@@ -1,4 +1,5 @@
 internal import Dispatch
+internal import LinuxAccess
 internal import Synchronization
 
 /// Runs requests side by side, so that one that hangs delays no other.
