@@ -126,3 +126,5 @@ def undo(drill: Drill) -> None:
     drill.check(steps.REPLICA in active.run("virsh domblklist vm1 --inactive"), "the guest would restart on old data")
     drill.rack.both(lambda server: server.run("test ! -e /etc/libvirt/vm1.xml"))
     steps.intact(drill, active)
+    drill.wait("the warning", lambda: "guests outside the cluster: vm1" in str(active.status().get("alarms")))
+    active.run("virsh destroy vm1")
