@@ -1,3 +1,4 @@
+internal import CLinuxHardware
 internal import Glibc
 
 /// Lets other threads end one thread's wait. The timeout of a `DispatchSemaphore` is on the wall clock (sem_timedwait(3)),
