@@ -210,8 +210,8 @@ AGENT = (
     clock_offset(86400),
 )
 CLUSTER = (
-    # execd ends all monitors with it and controld leaves the cluster with it: a reason for Pacemaker to fence.
-    *(killed(name, name in PACEMAKER[:3]) for name in PACEMAKER),
+    # execd ends all monitors with it, and the DC's controller exits with its scheduler: reasons for Pacemaker to fence.
+    *(killed(name, name in ("pacemaker-attrd", "pacemaker-fenced")) for name in PACEMAKER),
     *(stopped(name, False) for name in PACEMAKER),
     # Without pacemakerd a daemon that ends is not started again.
     killed("pacemakerd", False),
