@@ -9,6 +9,8 @@ EXAMPLE: str = "/usr/share/forewarn/pacemaker/postgresql-paf.xml"
 ROWS: int = 1000
 SETTINGS: str = "listen_addresses = '*'\nssl = off\nwal_keep_size = 256MB\nwal_log_hints = on\n"
 ACCESS: str = "host all postgres 10.0.0.0/24 trust\nhost replication postgres 10.0.0.0/24 trust\n"
+# Above what the units start with. Debian's pam_limits only logs a limit that it cannot raise, where others refuse.
+LIMITS: str = "postgres - memlock unlimited\npostgres - core unlimited\npostgres - priority -1\n"
 # Each monitor costs the emulated processor seconds.
 SLOWER: str = r's/interval="([345])s"/interval="3\1s"/; s/interval="10s" timeout="20s"/interval="120s" timeout="120s"/'
 
@@ -24,8 +26,15 @@ def wait_primary(drill: Drill, server: Server) -> None:
 def create_cluster(server: Server) -> None:
     extras.unpack(server, extras.PAF)
     server.run("useradd --system --user-group --create-home --home-dir /var/lib/postgresql postgres")
+    server.write("/etc/security/limits.conf", LIMITS, append=True)
     server.run("systemd-tmpfiles --create postgresql-common.conf")
     server.run("pg_createcluster --locale=C --start-conf=manual 15 main -- --no-sync", 300)
+
+
+def check_unit(drill: Drill, server: Server, unit: str, words: str) -> None:
+    """It has succeeded and logged those words, with the limits of the database's user."""
+    log = server.run(f"journalctl -o cat -u {unit}")
+    drill.check(words in log and "pam_limits" not in log and server.unit(unit, "Result") == "success", log)
 
 
 def install(drill: Drill, server: Server) -> None:
@@ -54,8 +63,7 @@ def crash_recovery(drill: Drill) -> None:
     drill.inject("the primary's server loses power")
     server.power(False)
     drill.switch_on(server)
-    log = server.run(f"journalctl -o cat -u {UNIT}")
-    drill.check("Running crash recovery" in log and server.unit(UNIT, "Result") == "success", log)
+    check_unit(drill, server, UNIT, "Running crash recovery")
     ended = int(server.unit(UNIT, "ExecMainExitTimestampMonotonic"))
     drill.check(ended < int(server.unit("pacemaker", "ExecMainStartTimestampMonotonic")), "Pacemaker did not wait")
     wait_primary(drill, server)
@@ -111,7 +119,5 @@ def automatic_rejoin(drill: Drill) -> None:
     wait_synchronous(drill, rack.b)
     drill.mark("node-a is the standby")
     drill.wait("the service to end", lambda: rack.a.unit("forewarn-rejoin", "ActiveState") != "activating")
-    log = rack.a.run("journalctl -o cat -u forewarn-rejoin.service")
-    drill.check("Finished" in log and rack.a.unit("forewarn-rejoin", "Result") == "success", log)
-    drill.note(log)
+    check_unit(drill, rack.a, "forewarn-rejoin.service", "Finished")
     drill.check(sql(rack.a, "SELECT count(*) FROM numbers") == str(ROWS), "committed rows are missing")
