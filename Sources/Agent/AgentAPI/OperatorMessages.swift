@@ -72,11 +72,12 @@ extension OperatorRequest {
         if (reason?.count ?? 0) > Self.longestReason {
             return "The reason is longer than \(Self.longestReason) characters; shorten it"
         }
-        for case (let flag, let text?) in [("--for", duration), ("--timeout", timeout)]
-        where (DurationText.parse(text) ?? .zero) <= .zero {
-            return "\(flag) takes a duration above zero, such as 30m, 1h30m or 1d, not " + Self.quoted(text)
-        }
-        return nil
+        return Self.defect(ofDuration: duration, flag: "--for") ?? Self.defect(ofDuration: timeout, flag: "--timeout")
+    }
+
+    private static func defect(ofDuration text: String?, flag: String) -> String? {
+        guard let text, (DurationText.parse(text) ?? .zero) <= .zero else { return nil }
+        return "\(flag) takes a duration above zero, such as 30m, 1h30m or 1d, not " + quoted(text)
     }
 
     private static func quoted(_ text: String) -> String {
