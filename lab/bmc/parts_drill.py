@@ -52,18 +52,18 @@ def replace_drive(site: Site, page: Any) -> None:
     site.mirror = Mirror()
     site.until("both ends", lambda: site.says("check", "FOREWARN OK", "findings=0"))
     ends = site.until("the last mails", lambda: last_mails(site, "REPLACED server: sdb", "RESOLVED server: md0"))
+    site.check("WARNING" not in ends and "CRITICAL" not in ends, "a correct repair was reported as a fault")
     site.check("pending sectors 24" in ends, "the record lost the worst count")
 
 
 def last_mails(site: Site, *words: str) -> str:
-    """One mail or two, which say these words and nothing of a new fault."""
+    """One mail or two, which say these words."""
     mails = site.received("subject")[site.mails_read :]
     text = "\n".join(mail["body"] for mail in mails)
     if not all(word in text for word in words):
         return ""
     site.mark(text)
     site.mails_read += len(mails)
-    site.check("WARNING" not in text and "CRITICAL" not in text, "a correct repair was reported as a fault")
     return text
 
 

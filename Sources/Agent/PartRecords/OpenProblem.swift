@@ -43,7 +43,7 @@ struct OpenProblem: Codable, Sendable {
     var signature: Set<String> {
         Set(
             faults.map { "\($0) \($1.isConfirmed) \($1.finding.severity.order)" } + [
-                document.part?.serial ?? "", "\(growth.doublings)",
+                document.part?.serial ?? "", "\(growth.doublings)", "\(document.isMissing == true)",
             ] + (faulty.arrays ?? []))
     }
 
@@ -204,9 +204,12 @@ struct OpenProblem: Codable, Sendable {
         var advice: Advice = worst.advice
         let needsClear: Bool = worst.latched || (!isConfirmed || isAbsent) && next.severity > .advisory
         if needsClear, advice.clear == nil { advice.clear = .afterRepair }
-        if RuleFacts.missing.contains(where: {
+        let isFoundMissing: Bool = RuleFacts.missing.contains {
             look.findings["\($0)/\(next.id)"] != nil || faults["\($0)/\(next.id)"] != nil
-        }) {
+        }
+        // After a restart, the assessor does not miss a drive that carried nothing when it went.
+        let isStillMissing: Bool = document.isMissing == true && !next.observed && !look.evidence.lists(worst.component)
+        if isFoundMissing || isStillMissing {
             advice = describeMissing(&next)
         } else if worst.component.kind == .array, next.severity == .degraded,
             look.evidence.says(.arrayRebuilding, worst.component)

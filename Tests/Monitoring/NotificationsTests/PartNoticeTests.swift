@@ -131,6 +131,38 @@ import Testing
             server.records.replacedDrives(server.assessor, at: server.now) == [], "its finding could not be cleared")
     }
 
+    /// A rebuild takes hours, and the daemon may start again at any moment of it.
+    @Test(arguments: [true, false], [nil, 30, 90, 600] as [Int64?])
+    func aPulledDriveIsNoNewsWhileItsArrayIsRebuilt(leftItsArrayFirst: Bool, restartAfter: Int64?) throws {
+        var server = try Server()
+        func use(_ name: String, working: Int?) -> DeviceUse {
+            let array = working.map {
+                Carried(kind: .array, name: "md0", redundancy: Redundancy(members: 2, working: $0, needed: 1))
+            }
+            return DeviceUse(
+                component: Server.part(.drive, name).component,
+                carries: array.map { [$0, Carried(kind: .mount, name: "/")] } ?? [])
+        }
+        func fit(_ uses: DeviceUse...) {
+            server.uses = uses
+            server.measurements["disk"] = uses.map { String($0.component.id.suffix(3)) }.map {
+                Server.part(.drive, $0, [.pendingSectors: $0 == "sda" ? 3 : 0], serial: $0)
+            }
+        }
+        fit(use("sda", working: 2), use("sdb", working: 2))
+        #expect(server.run().count == 1)
+        if leftItsArrayFirst {
+            fit(use("sda", working: nil), use("sdb", working: 1))
+            server.run()
+        }
+        fit(use("sdb", working: 1), use("sdc", working: 1))
+        var sent = server.headlines(restartAfter ?? 0)
+        if restartAfter != nil { try server.restartDaemon() }
+        sent += server.headlines(2000)
+        #expect(sent == [])
+        #expect(server.stage.status.faults.map { $0.advice.contains("when md0 has been rebuilt") } == [true])
+    }
+
     @Test func aMutedPartThatBecomesCriticalIsSentOnce() throws {
         var server = try twoFaultyDrives()
         var mute = NotificationsDocument.Mute(until: .max, owner: "root", reason: "ordered")

@@ -94,9 +94,11 @@ struct ProblemTracker: Codable, Sendable {
             return nil
         }
         var levels: [String: Int] = problems.levels(of: found.id)
-        // Longer than a restart of the daemon or a probe takes.
         let isObserved: Bool = problems.records[found.id]?.observed != false
-        if !isObserved, debounce.settled("hidden \(found.id)", for: delay * 4, at: now) != nil {
+        // A faulty part that has been pulled is being repaired.
+        let isHidden: Bool = !isObserved && problems.records[found.id]?.isMissing != true
+        // Longer than a restart of the daemon or a probe takes.
+        if isHidden, debounce.settled("hidden \(found.id)", for: delay * 4, at: now) != nil {
             (levels[Self.unobserved], problem.change) = (1, .unobserved)
         }
         active[found.id] = problem

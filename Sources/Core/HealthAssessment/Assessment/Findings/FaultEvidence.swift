@@ -91,6 +91,11 @@ package struct FaultEvidence {
         }
     }
 
+    /// Whether a probe's newest sweep had it, readable or not.
+    package func lists(_ component: Component) -> Bool {
+        measurements.records(of: ComponentKey(component)).contains { $0.missed == 0 }
+    }
+
     package func says(_ state: StateName, _ component: Component) -> Bool {
         measurements.records(of: ComponentKey(component)).contains { $0.missed == 0 && $0.states.contains(state) }
     }
