@@ -4,6 +4,8 @@ import Testing
 @testable import Cluster
 
 @Suite struct RejoinTriggerTests {
+    private let start = MonotonicInstant(nanoseconds: 0)
+
     private enum Event: CaseIterable {
         case fails, isInterrupted, asks, findsNothing, restartsActuator
     }
@@ -22,7 +24,7 @@ import Testing
                     (trigger, restarts) = (RejoinTrigger(), restarts + 1)
                     continue
                 }
-                input.record = trigger.next(input)
+                input.record = trigger.next(input, at: start)
                 guard let record = input.record, record.state == .due else { continue }
                 starts += 1
                 switch event {
@@ -38,19 +40,41 @@ import Testing
         }
     }
 
+    /// The program cannot be run, or dies before it reaches the cluster. `attempts` have failed in the ordinary way.
+    @Test(arguments: [false, true], 0...2)
+    func aServiceThatEndsWithoutAWordIsRepeatedOnlyForAWhile(isRequested: Bool, attempts: Int) {
+        var trigger = RejoinTrigger()
+        var input = RejoinTrigger.Input(
+            needs: ["pg"], areCopiesRepaired: false, isPermitted: true, isRequested: isRequested, record: nil)
+        for attempt in 0..<attempts {
+            _ = trigger.next(input, at: start.advanced(by: .seconds(100 * attempt)))
+            input.record = RejoinRecord(.due, attempts: attempt + 1, "No space left.")
+        }
+        var states: [RejoinRecord.State?] = []
+        for second in stride(from: 300, to: 360, by: 10) {
+            input.record = trigger.next(input, at: start.advanced(by: .seconds(second)))
+            states.append(input.record?.state)
+            if input.record?.state == .failed { input.isRequested = false }
+        }
+        #expect(states == [.due, .due, .due, .due, .failed, .failed])
+        #expect(input.record?.text.contains("journalctl -u forewarn-rejoin") == true)
+        input.isRequested = true
+        #expect(trigger.next(input, at: start.advanced(by: .seconds(400))) == RejoinRecord(.due))
+    }
+
     @Test func itWaitsForPermissionButNotWhenAsked() {
         var trigger = RejoinTrigger()
         var input = RejoinTrigger.Input(
             needs: ["pg"], areCopiesRepaired: false, isPermitted: false, isRequested: false, record: nil)
-        #expect(trigger.next(input) == nil)
+        #expect(trigger.next(input, at: start) == nil)
         input.record = RejoinRecord(.due, attempts: 1)
-        #expect(trigger.next(input) == nil)
+        #expect(trigger.next(input, at: start) == nil)
         input.isRequested = true
-        #expect(trigger.next(input) == RejoinRecord(.due))
+        #expect(trigger.next(input, at: start) == RejoinRecord(.due))
         (input.isRequested, input.isPermitted, input.record) = (false, true, nil)
-        #expect(trigger.next(input) == RejoinRecord(.due))
+        #expect(trigger.next(input, at: start) == RejoinRecord(.due))
         (input.needs, input.areCopiesRepaired, input.record) = ([], true, RejoinRecord(.failed, attempts: 3))
-        #expect(trigger.next(input) == nil)
+        #expect(trigger.next(input, at: start) == nil)
     }
 
     @Test(arguments: ["", "due", "due x", "gone 1", "due -1", "due 99999999999999999999"])

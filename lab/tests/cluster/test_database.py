@@ -61,6 +61,31 @@ def test_pg_heat(drill: Drill) -> None:
         promoted(drill, client, source)
 
 
+@pytest.mark.seconds(90)
+@pytest.mark.xdist_group("heavy")
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+def test_pg_broken_service(drill: Drill) -> None:
+    """The rejoin service dies at every start. `status` says so, and its advice brings the standby back."""
+    source = drill.active()
+    target = profile.other(source)
+    with postgresql.running(source) as client:
+        # The lab's stand-in for systemd starts the service through it.
+        nodes.enter(source, ["mount", "--bind", "/bin/false", "/usr/bin/setpriv"])
+        overheat(drill, source)
+        promoted(drill, client, target)
+        bmc.nominal(source)
+        drill.until(
+            "status to name the service",
+            lambda: "fails at its start" in " ".join(agent.command(source, "status").stdout.split()),
+            PATIENCE,
+            2,
+        )
+        nodes.enter(source, ["umount", "/usr/bin/setpriv"])
+        rejoined(drill, client, source, "rejoins directly")
+        drill.until("PROTECTED", lambda: agent.command(source, "status").stdout.startswith("PROTECTED"), PATIENCE, 1)
+
+
 @pytest.mark.seconds(70)
 @pytest.mark.xdist_group("heavy")
 @pytest.mark.slow

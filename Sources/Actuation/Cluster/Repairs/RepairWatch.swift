@@ -4,8 +4,6 @@ internal import Logging
 /// The actuator's part in the way back after an incident. It starts root's services, which rejoin this node's databases and
 /// read a fenced node's event log, and it notes where resources have come from and when the network has failed.
 package actor RepairWatch {
-    /// systemd starts a service within this time.
-    private static let startLimit: Duration = .seconds(30)
     /// Seconds after which a fencing is no longer examined.
     private static let fencingAge: Int64 = 86_400
     /// Seconds for which an examination waits for Pacemaker's recovery to end.
@@ -46,7 +44,7 @@ package actor RepairWatch {
     }
 
     private var isOverdue: Bool {
-        rejoin.isRequested && requestedAt.map { $0.age(at: clock.now()) > Self.startLimit } == true
+        rejoin.isRequested && requestedAt.map { $0.age(at: clock.now()) > RejoinTrigger.startLimit } == true
     }
 
     func follow(_ statement: PeerStatement) {
@@ -88,7 +86,6 @@ package actor RepairWatch {
         if isOverdue, !rejoin.isRunning {
             rejoin.withdraw()
             record = RejoinRecord(.failed, "forewarn-rejoin.service did not start. Start forewarn-rejoin.path.")
-            try? await cluster.publish(RejoinRecord.requestAttribute, as: "", of: node.name, in: cib)
         } else if rejoin.isActive {
             return record
         } else {
@@ -99,7 +96,11 @@ package actor RepairWatch {
                     isPermitted: isAgentWilling && isManaged && !view.maintenanceMode && !node.maintenance
                         && !node.standby && !node.shutdown && !cib.isMarked(node.name),
                     isRequested: cib.transientAttributes(of: node.name)[RejoinRecord.requestAttribute] != nil,
-                    record: record))
+                    record: record),
+                at: clock.now())
+        }
+        if record?.state == .failed {
+            try? await cluster.publish(RejoinRecord.requestAttribute, as: "", of: node.name, in: cib)
         }
         try? await cluster.publish(RejoinRecord.attribute, as: record?.attributeValue ?? "", of: node.name, in: cib)
         if record?.state == .due {
