@@ -139,6 +139,9 @@ def evidence(drill, node):
     document = json.loads(agent.command(node, "events", "DIMM ECC", "-o", "json").stdout)
     drill.check(len(document["sel"][-1]["raw"].split()) == 16 and document["bmcVersion"], f"{document}")
     drill.refuses(agent.command(node, "events", "nothing"), "No part is named nothing")
+    # Otherwise the peer powers this node off as soon as it is back.
+    drill.until("the fault to be cleared", lambda: agent.command(node, "clear", node).returncode == 0, TIMEOUT, 1)
+    drill.health(node, "green")
 
 
 @pytest.mark.seconds(60)
