@@ -14,11 +14,22 @@ import Testing
         let cib = try CIBReading(XMLTree(parsing: Array(files.data("protected.xml"))))
         let record = try #require(GuestRecord.all(in: cib).first)
         let definition = try DomainText(String(decoding: files.data("guest.xml"), as: UTF8.self))
-        let today: DomainMerge.Baseline = DomainMerge.baseline(of: [definition])
-        for baseline in [record.baseline, record.editorBaseline] {
-            #expect(baseline?.count == 4 && baseline?.allSatisfy { today[$0] == $1 } == true)
-        }
+        let (merged, offered) = (DomainMerge.baseline(of: [definition]), DomainMerge.baseline(offering: definition))
+        // 0.5.0 added the devices.
+        let counts: [Int?] = release == "0.4.0" ? [4, 4] : [5, 12]
+        #expect([record.baseline?.count, record.editorBaseline?.count] == counts)
+        #expect(record.baseline?.allSatisfy { merged[$0] == $1 } == true)
+        #expect(record.editorBaseline?.allSatisfy { offered[$0] == $1 } == true)
         #expect(try !DomainMerge.changesDisks(definition, since: #require(record.baseline)))
+    }
+
+    @Test(arguments: ReleasedFiles.since("0.5.0")) func anUnchangedGuestHasItsDisks(release: String) throws {
+        let files = try ReleasedFiles(release)
+        let cib: CIBReading = try files.cib("protected.xml")
+        let guest: ManagedGuest = try #require(ManagedGuest.all(in: cib).first)
+        let record: DiskRecord = DiskRecord(of: guest, in: cib)
+        let definition = try DomainText(String(decoding: files.data("guest.xml"), as: UTF8.self))
+        #expect(record.domain == "vm1" && record.disks?.count == 1 && record.isCovered(by: definition))
     }
 
     @Test(arguments: ReleasedFiles.since("0.4.0")) func aPeersGuestChecks(release: String) throws {

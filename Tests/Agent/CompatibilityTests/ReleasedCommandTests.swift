@@ -10,16 +10,6 @@ import Testing
 
 /// What `forewarn scan` and `forewarn setup` of each release read and wrote keeps its meaning.
 @Suite struct ReleasedCommandTests {
-    private func cib(_ name: String, in files: ReleasedFiles) throws -> CIBReading {
-        try CIBReading(XMLTree(parsing: Array(files.data("setup/\(name).xml"))))
-    }
-
-    /// One line for each element, without the white space between them.
-    private func outline(_ element: XMLTree, depth: Int = 0) -> [String] {
-        let attributes: [String] = element.attributes.map { "\($0.name)=\($0.value)" }.sorted()
-        return ["\(depth) \(element.name) \(attributes)"] + element.children.flatMap { outline($0, depth: depth + 1) }
-    }
-
     @Test(arguments: ReleasedFiles.later) func aSavedScanGivesTheRecordedVerdicts(release: String) throws {
         let files = try ReleasedFiles(release)
         let saved: Data = try files.data("scan.json")
@@ -45,11 +35,12 @@ import Testing
     @Test(arguments: ReleasedFiles.later, ["converted", "created"])
     func undoRestoresTheEarlierConfiguration(release: String, devices: String) throws {
         let files = try ReleasedFiles(release)
-        let before: [String] = try outline(#require(cib("\(devices)-before", in: files).stored.child("configuration")))
-        var draft = CIBDraft(try cib("\(devices)-after", in: files))
-        #expect(outline(draft.tree).count { $0.contains("type=fence_forewarn") } == 2)
+        let before: XMLTree = try #require(files.cib("setup/\(devices)-before.xml").stored.child("configuration"))
+        var draft = CIBDraft(try files.cib("setup/\(devices)-after.xml"))
+        #expect(ReleasedFiles.outline(draft.tree).count { $0.contains("type=fence_forewarn") } == 2)
         let kept = try draft.undo()
         #expect(kept.isEmpty)
-        #expect(try outline(#require(draft.tree.child("configuration"))) == before)
+        let after: XMLTree = try #require(draft.tree.child("configuration"))
+        #expect(ReleasedFiles.outline(after) == ReleasedFiles.outline(before))
     }
 }

@@ -29,7 +29,8 @@ import Testing
     @Test(arguments: [
         ("0.1.0", "node-a", 190, 16), ("0.1.0", "node-b", 199, 9), ("0.2.0", "node-a", 187, 15),
         ("0.2.0", "node-b", 188, 8), ("0.3.0", "node-a", 168, 14), ("0.3.0", "node-b", 176, 9),
-        ("0.4.0", "node-a", 173, 15), ("0.4.0", "node-b", 178, 9),
+        ("0.4.0", "node-a", 173, 15), ("0.4.0", "node-b", 178, 9), ("0.5.0", "node-a", 75, 14),
+        ("0.5.0", "node-b", 76, 9),
     ])
     func historyReplaysToTheSameHealthAndListsItsDecisions(release: String, node: String, reports: Int, decisions: Int)
         throws
@@ -53,7 +54,7 @@ import Testing
 
     @Test(arguments: ReleasedFiles.releases) func historyCheckpoints(release: String) throws {
         let events = try ReleasedFiles(release).data("node-a/history.00000001").split { $0 == 0x0A || $0 == 0x09 }
-        let checkpoints = events.filter { $0.contains(#""engine":"#.utf8) }.map { $0.drop { $0 != UInt8(ascii: "{") } }
+        let checkpoints = events.filter { $0.contains(#""isStart":"#.utf8) }.map { $0.drop { $0 != UInt8(ascii: "{") } }
         #expect(checkpoints.count >= 2)
         for checkpoint in checkpoints { try ReleasedFiles.whole(HistoryChapter.self, checkpoint) }
     }
@@ -71,6 +72,7 @@ import Testing
     @Test(arguments: [
         ("0.1.0", "93c13298fc4483", Int64(1_798_709_015)), ("0.2.0", "2aad4f5651v", 1_798_748_662),
         ("0.3.0", "a064ca0395k", 1_798_949_397), ("0.4.0", "2202b40f6bl", 1_799_118_253),
+        ("0.5.0", "998b85efefs", 1_799_488_184),
     ])
     func powerOffLedger(release: String, nonce: String, time: Int64) async throws {
         let files = try ReleasedFiles(release)

@@ -1,3 +1,4 @@
+import Cluster
 import FoundationEssentials
 import HealthModel
 import Migrations
@@ -5,8 +6,8 @@ import Testing
 
 /// What the programs of a release stored and answered. `lab/tools/record_fixtures.py` recorded the files, and they are never edited.
 final class ReleasedFiles {
-    /// 0.1.0 is commit 8bbcd48, 0.2.0 is afe5072, 0.3.0 is 37f9946, and 0.4.0 is adae2eb.
-    static let releases: [String] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"]
+    /// 0.1.0 is commit 8bbcd48, 0.2.0 is afe5072, 0.3.0 is 37f9946, 0.4.0 is adae2eb, and 0.5.0 is 71afd17.
+    static let releases: [String] = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"]
     /// Those with a monitor, `scan` and `setup`.
     static let later: [String] = Array(releases.dropFirst())
 
@@ -28,6 +29,14 @@ final class ReleasedFiles {
     func path(_ name: String) -> String { "\(folder)/\(name)" }
 
     func data(_ name: String) throws -> Data { try Data(contentsOf: URL(filePath: path(name))) }
+
+    func cib(_ name: String) throws -> CIBReading { try CIBReading(XMLTree(parsing: Array(data(name)))) }
+
+    /// One line for each element, without the white space between them.
+    static func outline(_ element: XMLTree, depth: Int = 0) -> [String] {
+        let attributes: [String] = element.attributes.map { "\($0.name)=\($0.value)" }.sorted()
+        return ["\(depth) \(element.name) \(attributes)"] + element.children.flatMap { outline($0, depth: depth + 1) }
+    }
 
     private static let formats: [String: StoredFormat] = [
         "AgentState": .decisionState, "HistoryChapter": .historyChapter, "NodeRecords": .problems,

@@ -26,7 +26,9 @@ import Testing
         }
         #expect(recorded.partMutes?.map(\.components) == [["drive/lab-L2"]])
         #expect(shown(after: 99, wall: start + 99) == recorded)
-        let afterStep: NotificationsDocument = shown(after: 100, wall: start - 86_400)
+        // Since 0.5.0 the end is also stored as an uptime, of which the whole two hours are left.
+        let left: Int64 = release == "0.4.0" ? 100 : 7200
+        let afterStep: NotificationsDocument = shown(after: left, wall: start - 86_400)
         #expect(afterStep.mute == nil && afterStep.partMutes?.map(\.until) == [start - 86_400 + 3600])
     }
 

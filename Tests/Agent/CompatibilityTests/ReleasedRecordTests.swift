@@ -12,10 +12,6 @@ import Testing
 
 /// The records that 0.3.0 introduced keep their meaning. `RedfishStorageTests` reads the Redfish probe's IDs.
 @Suite struct ReleasedRecordTests {
-    private func cib(_ name: String, in files: ReleasedFiles) throws -> CIBReading {
-        try CIBReading(XMLTree(parsing: Array(files.data(name))))
-    }
-
     @Test(arguments: ReleasedFiles.since("0.3.0")) func problemsAndAMute(release: String) throws {
         let files = try ReleasedFiles(release)
         let records = try ReleasedFiles.whole(NodeRecords.self, files.data("node-a/problems.json"))
@@ -35,14 +31,14 @@ import Testing
 
     @Test(arguments: ReleasedFiles.since("0.3.0")) func locationPreferences(release: String) throws {
         let files = try ReleasedFiles(release)
-        let views = try PreferenceConstraints(cib("preferences.xml", in: files)).views
+        let views = try PreferenceConstraints(files.cib("preferences.xml")).views
         #expect(views.map(\.from) == ["node-a", "node-a"] && views.map(\.resources) == [["svc"], []])
         #expect(views.first?.to == "node-b")
     }
 
     @Test(arguments: ReleasedFiles.since("0.3.0")) func aProtectedGuest(release: String) throws {
         let files = try ReleasedFiles(release)
-        let saved = try cib("protected.xml", in: files)
+        let saved = try files.cib("protected.xml")
         let record = try #require(GuestRecord.all(in: saved).first)
         #expect(record.name == "vm1" && record.origin == "node-a" && record.awaited.isEmpty)
         let stored = try #require(
