@@ -56,6 +56,10 @@ def configured(configuration: str) -> Iterator[None]:
     remove(ElementTree.fromstring(configuration))
 
 
+def delete_if_present(tag: str, name: str) -> None:
+    nodes.enter(cluster.living(), ["cibadmin", "--delete", "--xml-text", f'<{tag} id="{name}"/>'], check=False)
+
+
 def remove(configuration: ElementTree.Element) -> None:
     resources = configuration.findall("resources/*")
     primitives = [primitive.attrib["id"] for primitive in configuration.iter("primitive")]
@@ -68,8 +72,10 @@ def remove(configuration: ElementTree.Element) -> None:
     # It stays while a copy is known to be behind.
     for name in cluster.preferences("forewarn-primary-"):
         for tag, suffix in ("rsc_location", ""), ("alert", "-alert"), ("cluster_property_set", "-absent"):
-            text = f'<{tag} id="{name}{suffix}"/>'
-            nodes.enter(cluster.living(), ["cibadmin", "--delete", "--xml-text", text], check=False)
+            delete_if_present(tag, f"{name}{suffix}")
+    # This one may outlast the constraint.
+    for name in primitives:
+        delete_if_present("cluster_property_set", f"forewarn-primary-{name}-generation")
     for element in configuration.findall("constraints/*") + resources:
         command("cibadmin", "--delete", "--xml-text", f'<{element.tag} id="{element.attrib["id"]}"/>')
     wait_idle()
