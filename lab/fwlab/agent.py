@@ -6,17 +6,28 @@ import os
 import signal
 import subprocess
 import threading
+from collections.abc import Callable
 
 from . import node as nodes
 from . import profile
 from .shell import LabError, boottime
 
 SOCKET = "/run/forewarn/api.sock"
+# Each gets the node, the words, the output and the starting time of every command that has ended.
+listeners: list[Callable[[str, tuple[str, ...], str, int], None]] = []
+
+
+def tell_listeners(node: str, words: tuple[object, ...], output: str, began: int) -> None:
+    for listener in list(listeners):
+        listener(node, tuple(map(str, words)), output, began)
 
 
 def command(node, *words, timeout=60, check=False):
     """`forewarn WORDS` on a node, as root."""
-    return nodes.enter(node, ["forewarn", "--socket", SOCKET, *words], timeout=timeout, check=check)
+    began = boottime()
+    done = nodes.enter(node, ["forewarn", "--socket", SOCKET, *words], timeout=timeout, check=check)
+    tell_listeners(node, words, f"{done.stdout}\n{done.stderr}", began)
+    return done
 
 
 @dataclasses.dataclass
@@ -40,7 +51,7 @@ class Told:
 def order(node, *words, timeout=90):
     """`forewarn WORDS -o json` on a node, read from its pipe as the lines come."""
     argv = nodes.enter_argv(node) + ["forewarn", "--socket", SOCKET, *words, "-o", "json"]
-    pipe = subprocess.PIPE
+    pipe, began = subprocess.PIPE, boottime()
     with subprocess.Popen(
         argv, stdin=subprocess.DEVNULL, stdout=pipe, stderr=pipe, text=True, errors="replace", start_new_session=True
     ) as process:
@@ -52,6 +63,7 @@ def order(node, *words, timeout=90):
             errors = process.stderr.read()
         finally:
             limit.cancel()
+    tell_listeners(node, words, "".join(line for _, line in lines), began)
     try:
         events = [(at, json.loads(line)) for at, line in lines]
     except ValueError:

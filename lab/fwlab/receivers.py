@@ -6,7 +6,7 @@ import shutil
 import subprocess
 from collections.abc import Iterator
 
-from . import profile
+from . import audit, profile
 from .shell import LabError, wait_for
 
 ADDRESS = "10.61.0.254"
@@ -59,7 +59,10 @@ def running() -> Iterator[None]:
 
 
 def received() -> list[dict[str, str]]:
-    return [json.loads(line) for line in (DIRECTORY / "received").read_text().split("\n")[:-1]]
+    messages = [json.loads(line) for line in (DIRECTORY / "received").read_text().split("\n")[:-1]]
+    if auditor := audit.current():
+        auditor.hear_mails([message["body"] for message in messages if "subject" in message])
+    return messages
 
 
 def mailed(*words: str) -> list[str]:

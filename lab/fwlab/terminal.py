@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 
 from . import agent
 from . import node as nodes
-from .shell import LabError
+from .shell import LabError, boottime
 
 ROWS: int = 24
 COLUMNS: int = 80
@@ -21,7 +21,10 @@ TIMEOUT: float = 90
 class Terminal:
     """The operator's side of one command."""
 
-    def __init__(self, process: subprocess.Popen[bytes], descriptor: int, timeout: float) -> None:
+    def __init__(
+        self, process: subprocess.Popen[bytes], descriptor: int, timeout: float, on_end: Callable[[str], None]
+    ) -> None:
+        self._on_end: Callable[[str], None] | None = on_end
         self._process: subprocess.Popen[bytes] = process
         self._descriptor: int = descriptor
         self._output: bytes = b""
@@ -50,7 +53,11 @@ class Terminal:
         """Reads until every process has closed the terminal. Returns the exit code, negative for a signal."""
         while self._read():
             pass
-        return self._process.wait(TIMEOUT)
+        code = self._process.wait(TIMEOUT)
+        if self._on_end:
+            self._on_end(self.text)
+            self._on_end = None
+        return code
 
     def _read(self) -> bool:
         left = self._deadline - time.monotonic()
@@ -72,10 +79,11 @@ def run(node: str, *words: str, colour: bool = False, timeout: float = TIMEOUT) 
     argv = ["env", "--default-signal=INT", "TERM=xterm", f"NO_COLOR={'' if colour else 1}"]
     # nsenter stays outside the session. As its leader it would die of Ctrl-C and hang up on the command.
     argv += [*nodes.enter_argv(node), "setsid", "--ctty", "forewarn", "--socket", agent.SOCKET, *words]
+    began = boottime()
     with subprocess.Popen(argv, stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
         try:
-            yield Terminal(process, ours, timeout)
+            yield Terminal(process, ours, timeout, lambda text: agent.tell_listeners(node, words, text, began))
         finally:
             process.kill()
             # The hangup ends the command, if it still runs.

@@ -8,13 +8,19 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 
-from .. import cluster, topology
-from ..shell import wait_for
+from .. import audit, cluster, topology
+from .. import node as nodes
+from ..shell import run, wait_for
 from . import resources
 from .resources import PATIENCE
-from .writer import Writer, in_background
+from .writer import Acknowledgement, Writer, in_background
 
 ADDRESS: str = "10.61.0.101"
+
+
+def empty(node: str, place: str) -> None:
+    """Deletes what an earlier drill left in a directory of the node's disk, such as a copy's generation."""
+    run(["find", nodes.directory(node) / "disk" / place, "-mindepth", "1", "-delete"])
 
 
 class SessionWriter(Writer):
@@ -30,21 +36,21 @@ class SessionWriter(Writer):
     @contextlib.contextmanager
     def connect(self, done: threading.Event) -> Iterator[Callable[[int], str]]:
         pipe = subprocess.PIPE
-        with subprocess.Popen(self.argv, bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL, env={}) as run:
+        with subprocess.Popen(self.argv, bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL, env={}) as tool:
 
             def write(number: int) -> str:
-                assert run.stdin and run.stdout
-                run.stdin.write(f"{self.statement % number}\n".encode())
+                assert tool.stdin and tool.stdout
+                tool.stdin.write(f"{self.statement % number}\n".encode())
                 deadline = time.monotonic() + self.ANSWER_SECONDS
                 while not done.is_set() and time.monotonic() < deadline:
-                    if select.select([run.stdout], [], [], 0.2)[0]:
-                        return run.stdout.readline().decode().strip()
+                    if select.select([tool.stdout], [], [], 0.2)[0]:
+                        return tool.stdout.readline().decode().strip()
                 return ""
 
             try:
                 yield write
             finally:
-                run.kill()
+                tool.kill()
 
 
 class Database(abc.ABC):
@@ -52,6 +58,7 @@ class Database(abc.ABC):
 
     name: str
     client: Writer
+    has_one_writer: bool = True
 
     @abc.abstractmethod
     def create(self, first: str) -> None:
@@ -65,6 +72,17 @@ class Database(abc.ABC):
 
     @abc.abstractmethod
     def set_lagging(self, node: str, is_lagging: bool) -> None: ...
+
+    @abc.abstractmethod
+    def load_samples(self, primary: str) -> None:
+        """Adds the data of `samples` that `create` has not."""
+
+    @abc.abstractmethod
+    def read_copy(self, node: str) -> audit.Copy: ...
+
+    def is_promised(self, write: Acknowledgement) -> bool:
+        """A planned move must keep this write."""
+        return True
 
     def prepare_writes(self) -> None:
         """Called once the database runs."""
@@ -101,10 +119,15 @@ class Database(abc.ABC):
             self.wait_current()
             self.prepare_writes()
             node = self.wait_holder()
+            self.load_samples(node)
             if cluster.active() != node:
                 resources.command("crm_resource", "--move", "--resource", "svc", "--node", node)
                 resources.command("crm_resource", "--wait")
                 cluster.clear_move(node)
             with in_background(self.client.run):
                 self.client.wait_served()
-                yield node
+                subject = audit.Replicated(
+                    self.name, ADDRESS, self.client, self.read_copy, self.has_one_writer, self.is_promised
+                )
+                with audit.registered(subject):
+                    yield node

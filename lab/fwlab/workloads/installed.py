@@ -4,8 +4,8 @@ import contextlib
 import pathlib
 from collections.abc import Iterator
 
+from .. import audit, profile
 from .. import node as nodes
-from .. import profile
 from ..shell import LabError, run, wait_for
 from . import hypervisor, resources, shared_disk, vm
 from .resources import PATIENCE
@@ -48,7 +48,8 @@ def guest(
         machine.client.wait_served()
         wait_for(f"the guest to execute on {node}", lambda: machine.hosts, PATIENCE)
         try:
-            yield machine
+            with audit.registered(audit.Guest(vm.NAME, machine.client)):
+                yield machine
         finally:
             # Pacemaker would fence a node whose libvirt ends under a guest that it manages.
             with contextlib.suppress(LabError):

@@ -2,11 +2,11 @@
 
 import shutil
 
+from .. import audit, topology
 from .. import node as nodes
-from .. import topology
 from ..shell import run
-from . import resources
-from .database import ADDRESS, Database, SessionWriter
+from . import resources, samples
+from .database import ADDRESS, Database, SessionWriter, empty
 from .resources import PATIENCE
 
 ACCOUNTS: str = """FLUSH PRIVILEGES;
@@ -22,12 +22,13 @@ TEMPORARY: str = "/dev/shm"
 CLIENT: list[str] = ["/usr/bin/mariadb", "--no-defaults", "--batch", "--unbuffered", "--skip-column-names"]
 
 
-def sql(node: str, statement: str) -> str:
-    return str(nodes.enter(node, [*CLIENT, "--execute", statement], timeout=PATIENCE).stdout)
+def sql(node: str, statement: str, timeout: float = PATIENCE) -> str:
+    return str(nodes.enter(node, [*CLIENT, "--execute", statement], timeout=timeout).stdout)
 
 
 class MariaDB(Database):
     name = "mariadb"
+    sample_data: str = samples.MARIADB_TYPES + samples.MARIADB_EXTREMES
 
     def __init__(self) -> None:
         login = [f"--host={ADDRESS}", "--user=writer", "--password=lab-secret", "--connect-timeout=1"]
@@ -41,21 +42,31 @@ class MariaDB(Database):
     def create(self, first: str) -> None:
         for node in topology.nodes():
             disk = nodes.directory(node) / "disk"
+            empty(node, "mysql")
+            empty(node, "etc-mysql")
             run(["cp", "-aT", "/etc/mysql", disk / "etc-mysql"])
             shutil.chown(disk / "mysql", "mysql", "mysql")
             nodes.enter(node, ["install", "-d", "-o", "mysql", "/var/log/mysql", "/run/mysqld"])
         options = ["--user=mysql", f"--tmpdir={TEMPORARY}"]
         nodes.enter(first, ["mariadb-install-db", *options, "--skip-test-db"], timeout=PATIENCE)
-        nodes.enter(first, ["mariadbd", *options, "--bootstrap"], timeout=PATIENCE, text_input=ACCOUNTS)
+        statements = ACCOUNTS + self.sample_data
+        nodes.enter(first, ["mariadbd", *options, "--bootstrap"], timeout=PATIENCE, text_input=statements)
         for node in topology.nodes():
             disk = nodes.directory(node) / "disk"
             if node != first:
                 run(["cp", "-aT", nodes.directory(first) / "disk/mysql", disk / "mysql"], PATIENCE)
-            text = f"[mysqld]\nbind_address = 0.0.0.0\nskip_name_resolve\ntmpdir = {TEMPORARY}\n{self.settings(node)}"
+            text = f"[mysqld]\nbind_address = 0.0.0.0\nskip_name_resolve\ntmpdir = {TEMPORARY}\n"
+            text += f"event_scheduler = ON\n{self.settings(node)}"
             (disk / "etc-mysql/mariadb.conf.d/70-cluster.cnf").write_text(text)
 
     def configuration(self) -> str:
         return resources.example("mariadb.xml", {"192.0.2.50": ADDRESS, "CHANGE-ME": "lab-secret"})
+
+    def load_samples(self, primary: str) -> None:
+        sql(primary, samples.MARIADB_EVENT)
+
+    def read_copy(self, node: str) -> audit.Copy:
+        return audit.Copy.parse(sql(node, samples.MARIADB_COPY, audit.READ_SECONDS))
 
     def stored(self, node: str) -> set[int]:
         return set(map(int, sql(node, "SELECT number FROM lab.numbers").split()))
@@ -66,6 +77,7 @@ class MariaDB(Database):
 
 class Galera(MariaDB):
     name = "galera"
+    has_one_writer = False
 
     def settings(self, node: str) -> str:
         return f"""wsrep_on = ON

@@ -6,11 +6,11 @@ import pathlib
 import shutil
 from collections.abc import Iterator
 
-from .. import cluster, profile
+from .. import audit, cluster, profile
 from .. import node as nodes
 from ..shell import LabError, run, wait_for
-from . import resources
-from .database import ADDRESS, SessionWriter
+from . import resources, samples
+from .database import ADDRESS, SessionWriter, empty
 from .resources import PATIENCE
 from .writer import in_background
 
@@ -38,14 +38,27 @@ def psql() -> list[str]:
     return [f"/usr/lib/postgresql/{version()}/bin/psql", "-XAtqw", "-v", "ON_ERROR_STOP=1"]
 
 
-def as_postgres(node: str, *words: str) -> str:
+def as_postgres(node: str, *words: str, timeout: float = PATIENCE) -> str:
     """Without the caller's environment, whose PGHOST could name another server."""
     argv = ["runuser", "-u", "postgres", "--", "env", "-i", "PATH=/usr/bin:/bin", *words]
-    return str(nodes.enter(node, argv, timeout=PATIENCE).stdout).strip()
+    return str(nodes.enter(node, argv, timeout=timeout).stdout).strip()
 
 
 def sql(node: str, statement: str) -> str:
     return as_postgres(node, *psql(), "-c", statement)
+
+
+def script(node: str, commands: tuple[str, ...], timeout: float = PATIENCE) -> str:
+    options = ["--field-separator=\t", *(f"--command={command}" for command in commands)]
+    return as_postgres(node, *psql(), *options, timeout=timeout)
+
+
+def load_samples(primary: str) -> None:
+    script(primary, samples.POSTGRESQL)
+
+
+def read_copy(node: str) -> audit.Copy:
+    return audit.Copy.parse(script(node, samples.POSTGRESQL_COPY, audit.READ_SECONDS))
 
 
 class RowClient(SessionWriter):
@@ -93,11 +106,11 @@ def wait_synchronous(standby: str) -> None:
 
 def create(primary: str, statement: str = "") -> None:
     """A new database cluster on one node, and a cold copy of it on the other."""
-    places = ("disk/postgresql", "disk/etc-postgresql")
+    places = ("postgresql", "etc-postgresql")
     for node in profile.PAIR:
         for place in places:
-            run(["find", nodes.directory(node) / place, "-mindepth", "1", "-delete"])
-            shutil.chown(nodes.directory(node) / place, "postgres", "postgres")
+            empty(node, place)
+            shutil.chown(nodes.directory(node) / "disk" / place, "postgres", "postgres")
         nodes.enter(node, ["install", "-d", "-o", "postgres", "/run/postgresql", "/var/log/postgresql"])
     options = ["--locale=C", "--port=5432", "--start-conf=manual", *(f"--pgoption={entry}" for entry in SETTINGS)]
     as_postgres(primary, "pg_createcluster", *options, version(), "main", "--", "--no-sync")
@@ -106,7 +119,7 @@ def create(primary: str, statement: str = "") -> None:
         as_postgres(primary, "sh", "-c", f'echo "$0" | {server}', statement)
     allow_replication(primary, True)
     for place in places:
-        run(["cp", "-aT", nodes.directory(primary) / place, nodes.directory(profile.other(primary)) / place])
+        run(["cp", "-aT", *(nodes.directory(node) / "disk" / place for node in (primary, profile.other(primary)))])
     for node in profile.PAIR:
         as_postgres(node, "pg_conftool", version(), "main", "set", "cluster_name", node)
         status = "LATEST" if node == primary else "DISCONNECT"
@@ -121,7 +134,9 @@ def running(primary: str) -> Iterator[RowClient]:
     with resources.configured(resources.example("postgresql.xml", settings)):
         wait_synchronous(profile.other(primary))
         sql(primary, "CREATE TABLE numbers (number bigint PRIMARY KEY)")
+        load_samples(primary)
         client = RowClient()
         with in_background(client.run):
             client.wait_served()
-            yield client
+            with audit.registered(audit.Replicated(NAME, ADDRESS, client, read_copy)):
+                yield client

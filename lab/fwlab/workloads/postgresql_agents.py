@@ -3,8 +3,8 @@
 import shutil
 from pathlib import Path
 
+from .. import audit, profile, settings, topology
 from .. import node as nodes
-from .. import profile, settings, topology
 from . import postgresql, resources
 from .database import ADDRESS, Database
 from .postgresql import RowClient, as_postgres, sql, version
@@ -67,6 +67,12 @@ class PostgreSQL(Database):
 
     def prepare_writes(self) -> None:
         sql(self.wait_holder(), "CREATE TABLE numbers (number bigint PRIMARY KEY)")
+
+    def load_samples(self, primary: str) -> None:
+        postgresql.load_samples(primary)
+
+    def read_copy(self, node: str) -> audit.Copy:
+        return postgresql.read_copy(node)
 
     def stored(self, node: str) -> set[int]:
         return set(map(int, sql(node, "SELECT number FROM numbers").split()))

@@ -6,11 +6,12 @@ import socket
 import threading
 from collections.abc import Callable, Iterator
 
+from .. import audit, topology
 from .. import node as nodes
-from .. import topology
-from . import resources
-from .database import ADDRESS, Database
-from .writer import Writer
+from ..shell import LabError
+from . import resources, samples
+from .database import ADDRESS, Database, empty
+from .writer import Acknowledgement, Writer
 
 PASSWORD: str = "lab-secret"
 SETTINGS: str = f"""bind 0.0.0.0
@@ -38,8 +39,11 @@ class SetClient(Writer):
             yield lambda number: self.write(ask, number)
 
     def write(self, ask: Callable[[str], bytes], number: int) -> str:
-        is_added = ask(f"SADD numbers {number}") == b":1"
-        return "stored" if is_added and (not self.waits or ask("WAIT 1 1000") == b":1") else ""
+        if ask(f"SADD numbers {number}") != b":1":
+            return ""
+        if not self.waits:
+            return "stored"
+        return "confirmed" if ask("WAIT 1 1000") == b":1" else ""
 
 
 class Redis(Database):
@@ -51,6 +55,7 @@ class Redis(Database):
     def create(self, first: str) -> None:
         for node in topology.nodes():
             disk = nodes.directory(node) / "disk"
+            empty(node, "redis")
             shutil.copy("/etc/redis/redis.conf", disk / "etc-redis")
             with (disk / "etc-redis/redis.conf").open("a") as file:
                 file.write(SETTINGS)
@@ -60,8 +65,19 @@ class Redis(Database):
     def configuration(self) -> str:
         return resources.example("redis.xml", {"192.0.2.50": ADDRESS})
 
-    def ask(self, node: str, *words: str) -> str:
-        return str(nodes.enter(node, ["redis-cli", "--no-auth-warning", "-a", PASSWORD, *words]).stdout)
+    def ask(self, node: str, *words: str, timeout: float = 30) -> str:
+        argv = ["redis-cli", "--no-auth-warning", "-a", PASSWORD, *words]
+        return str(nodes.enter(node, argv, timeout=timeout).stdout)
+
+    def load_samples(self, primary: str) -> None:
+        if (answer := self.ask(primary, "EVAL", samples.REDIS, "0").strip()) != "loaded":
+            raise LabError(f"Redis on {primary} did not load the samples: {answer}")
+
+    def read_copy(self, node: str) -> audit.Copy:
+        return audit.Copy.parse(self.ask(node, "EVAL_RO", samples.REDIS_COPY, "0", timeout=audit.READ_SECONDS))
+
+    def is_promised(self, write: Acknowledgement) -> bool:
+        return write.answer == "confirmed"
 
     def stored(self, node: str) -> set[int]:
         return set(map(int, self.ask(node, "SMEMBERS", "numbers").split()))

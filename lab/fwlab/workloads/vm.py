@@ -7,7 +7,7 @@ import socket
 import threading
 from collections.abc import Callable, Iterator
 
-from .. import profile, topology
+from .. import audit, profile, topology
 from ..shell import Violation, boottime, wait_for
 from . import hypervisor, resources, shared_disk
 from .resources import PATIENCE
@@ -132,7 +132,8 @@ def outside_cluster(node: str) -> Iterator[Machine]:
         hypervisor.virsh(node, "start", NAME)
         machine.client.wait_served()
         wait_for(f"the guest to execute on {node}", lambda: machine.hosts, PATIENCE)
-        yield machine
+        with audit.registered(audit.Guest(NAME, machine.client)):
+            yield machine
 
 
 @contextlib.contextmanager
@@ -153,4 +154,5 @@ def running(
         in_background(machine.client.run),
     ):
         machine.wait_on(node)
-        yield machine
+        with audit.registered(audit.Guest(NAME, machine.client)):
+            yield machine

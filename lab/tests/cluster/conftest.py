@@ -1,15 +1,16 @@
 """Fixtures for drills on nodes in namespaces. Every drill starts and ends with a verified healthy cluster."""
 
+import contextlib
 import dataclasses
 import shutil
 import time
 from collections.abc import Iterator
 
 import pytest
-from fwlab import evidence, lab, profile
+from fwlab import audit, evidence, lab, profile
 from fwlab.controller import Controller
 from fwlab.drill import Drill
-from fwlab.shell import boottime, say
+from fwlab.shell import Violation, boottime, say
 from fwlab.topology import Topology
 from fwtest import options, results, retry, selection
 
@@ -63,8 +64,12 @@ def drill(request: pytest.FixtureRequest, controller: Controller, topology: Topo
     drill.client.start()
     drill.until("the client being served", drill.client.last, 10)
     drill.began = drill.t0 = boottime()
-    yield drill
-    drill.client.stop()
+    # `audit_afterwards` reports what the end of this block would raise.
+    with contextlib.suppress(Violation), audit.watching() as auditor:
+        yield drill
+        drill.client.stop()
+        if results.OUTCOME in item.stash:
+            audit_afterwards(drill, auditor, item.stash[results.OUTCOME])
     if results.OUTCOME not in item.stash:
         return
     dead: list[str] = []
@@ -82,6 +87,17 @@ def drill(request: pytest.FixtureRequest, controller: Controller, topology: Topo
     if drill.failure and not error:
         examine(drill)
         pytest.fail(drill.failure, pytrace=False)
+
+
+def audit_afterwards(drill: Drill, auditor: audit.Auditor, error: BaseException | None) -> None:
+    """Before the healing, which would hide what the drill left. A false claim comes before the error that it caused."""
+    try:
+        if error is None:
+            auditor.check()
+        elif not any(violation in str(error) for violation in auditor.violations):
+            auditor.raise_violations()
+    except Exception as violation:
+        results.fail(drill, violation)
 
 
 def check_afterwards(drill: Drill, controller: Controller) -> None:
