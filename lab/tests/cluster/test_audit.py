@@ -3,12 +3,13 @@
 import contextlib
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 from fwlab import agent, audit, bmc, cluster, profile, terminal
 from fwlab import node as nodes
 from fwlab.drill import Drill
-from fwlab.shell import Violation
+from fwlab.shell import Violation, run, say
 from fwlab.workloads import hypervisor, mariadb, postgresql, samples
 from fwlab.workloads.database import Database
 from fwlab.workloads.mariadb import Galera, MariaDB
@@ -17,10 +18,11 @@ from fwlab.workloads.redis import Redis
 from fwlab.workloads.resources import PATIENCE
 
 from .protect_refusals import guest
-from .steps import crash_and_fence, expect
+from .steps import crash_and_fence, expect, wait_plan
 
 pytestmark = [pytest.mark.slow, pytest.mark.spoils_lab]
 SHORT_GRACE: float = 3
+STALL_SECONDS: float = 40
 
 
 @contextlib.contextmanager
@@ -179,3 +181,24 @@ def test_audit_rebuild(drill: Drill, kind: Callable[[], MariaDB]) -> None:
     with database.running() as primary:
         expect(drill, profile.other(primary), f"rejoin --rebuild --discard-data --timeout {PATIENCE}s", 0)
         database.wait_current()
+        if kind is MariaDB:
+            # A copied event would have written on the replica by then.
+            wanted = len(database.read_copy(primary).ticks) + 2
+            drill.until("the event to run twice", lambda: len(database.read_copy(primary).ticks) >= wanted, 30, 1)
+
+
+@pytest.mark.seconds(100)
+@pytest.mark.topology(settings="shipped")
+def test_audit_stall(drill: Drill) -> None:
+    """The replica's connection stalls just before a drain. That may fail, but is SAFE only with every write."""
+    with MariaDB().running() as primary, ThreadPoolExecutor(1) as pool:
+        wait_plan(drill, primary, 0, "Dry run")
+        peer = mariadb.sql(primary, "SELECT host FROM information_schema.processlist WHERE command = 'Binlog Dump'")
+        address, port = peer.strip().split(":")
+        rule = ["to", address, "ipproto", "tcp", "dport", port, "blackhole"]
+        drill.inject(f"{primary} drops the packets of the replica's connection, and is drained")
+        run(["ip", "-n", profile.netns(primary), "rule", "add", *rule])
+        draining = pool.submit(agent.command, primary, "drain", timeout=3 * PATIENCE)
+        wait([draining], STALL_SECONDS)
+        run(["ip", "-n", profile.netns(primary), "rule", "delete", *rule])
+        say(draining.result().stdout)
