@@ -28,7 +28,7 @@ Requires: (libxml2.so.2()(64bit) or libxml2.so.16()(64bit))
 Requires: systemd util-linux
 Requires(pre): coreutils
 Requires(post): coreutils grep systemd
-Requires(preun): coreutils systemd
+Requires(preun): coreutils grep systemd
 Recommends: ca-certificates pacemaker pacemaker-cli udev
 Recommends: forewarn-fence = %{version}-%{release}
 Suggests: mdadm rasdaemon smartmontools
@@ -86,6 +86,12 @@ fi
 
 %preun
 if [ "$1" = 0 ]; then
+    # Pacemaker could no longer stop such a database, and would fence this node.
+    if cibadmin --query --scope resources 2>/dev/null | grep '<primitive ' | grep 'provider="forewarn"' |
+        grep -Eq 'type="(pgsql|pgsqlms|mysql|redis|valkey)"'; then
+        echo "A database runs under Forewarn's resource agent. Run forewarn protect database NAME --undo first." >&2
+        exit 1
+    fi
     if [ -d /run/systemd/system ]; then
         # The monitor goes first, or it would report the daemon's end.
         systemctl stop forewarn-monitor.service || :

@@ -14,7 +14,7 @@
         <nvpair id="mariadb-clone-promotable" name="promotable" value="true"/>
         <nvpair id="mariadb-clone-notify" name="notify" value="true"/>
       </meta_attributes>
-      <primitive id="mariadb" class="ocf" provider="heartbeat" type="mysql">
+      <primitive id="mariadb" class="ocf" provider="forewarn" type="mysql">
         <instance_attributes id="mariadb-parameters">
           <nvpair id="mariadb-replication-user" name="replication_user" value="replication"/>
           <nvpair id="mariadb-replication-passwd" name="replication_passwd" value="CHANGE-ME"/>

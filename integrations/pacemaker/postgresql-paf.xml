@@ -12,7 +12,7 @@
         <nvpair id="pg-clone-promotable" name="promotable" value="true"/>
         <nvpair id="pg-clone-notify" name="notify" value="true"/>
       </meta_attributes>
-      <primitive id="pg" class="ocf" provider="heartbeat" type="pgsqlms">
+      <primitive id="pg" class="ocf" provider="forewarn" type="pgsqlms">
         <instance_attributes id="pg-parameters">
           <nvpair id="pg-bindir" name="bindir" value="/usr/lib/postgresql/15/bin"/>
           <nvpair id="pg-pgdata" name="pgdata" value="/etc/postgresql/15/main"/>

@@ -13,7 +13,7 @@
         <nvpair id="pg-clone-promotable" name="promotable" value="true"/>
         <nvpair id="pg-clone-notify" name="notify" value="true"/>
       </meta_attributes>
-      <primitive id="pg" class="ocf" provider="heartbeat" type="pgsql">
+      <primitive id="pg" class="ocf" provider="forewarn" type="pgsql">
         <instance_attributes id="pg-parameters">
           <nvpair id="pg-pgctl" name="pgctl" value="/usr/lib/postgresql/15/bin/pg_ctl"/>
           <nvpair id="pg-psql" name="psql" value="/usr/lib/postgresql/15/bin/psql"/>

@@ -13,7 +13,7 @@
         <nvpair id="redis-clone-notify" name="notify" value="true"/>
         <nvpair id="redis-clone-migration-threshold" name="migration-threshold" value="1"/>
       </meta_attributes>
-      <primitive id="redis" class="ocf" provider="heartbeat" type="redis">
+      <primitive id="redis" class="ocf" provider="forewarn" type="redis">
         <instance_attributes id="redis-parameters">
           <nvpair id="redis-config" name="config" value="/etc/redis/redis.conf"/>
           <nvpair id="redis-wait-last-known-master" name="wait_last_known_master" value="true"/>

@@ -180,13 +180,13 @@ def prepare(node, build, binaries, cib, schedules="lab"):
 
 
 def database_agents(agents: pathlib.Path) -> None:
-    """Forewarn's lag agents, and the node's copy of the pgsql agent with the correction of docs/guide/databases.md."""
+    """Forewarn's resource agents and its alert. The stock agents stay as Debian ships them."""
     for name in ("pgsql-lag", "replica-lag", "relay-log"):
         install(profile.EXAMPLES / name, agents / "forewarn" / name)
     (agents.parents[1] / "forewarn").mkdir(exist_ok=True)
     install(profile.EXAMPLES / "promotion-alert", agents.parents[1] / "forewarn/promotion-alert")
-    install(pathlib.Path("/usr/lib/ocf/resource.d/heartbeat/pgsql"), agents / "heartbeat/pgsql")
-    run(["sed", "-i", "/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/", agents / "heartbeat/pgsql"])
+    for name in ("pgsql", "pgsqlms", "mysql", "redis", "valkey"):
+        install(profile.EXAMPLES / "database", agents / "forewarn" / name)
 
 
 def cluster_files(disk, cib):

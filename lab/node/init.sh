@@ -118,6 +118,8 @@ if [ -x "$run/layer/usr/sbin/forewarnd" ]; then
     for service in rejoin check-fenced; do
         "${0%/*}/path-watcher" $service >>/var/log/forewarn/$service.log 2>&1 &
     done
+    # A hypervisor has a watcher of its own for this service.
+    "${0%/*}/path-watcher" check-host databases >>/var/log/forewarn/check-host.log 2>&1 &
     start_kernel_probe
     start_ups_probe
     trap start_ups_probe USR1

@@ -3,11 +3,10 @@ internal import HealthModel
 /// Resources whose data lives on one node at a time: their move needs an answer of the gate.
 enum ReplicationReading {
     /// Agents of databases that replicate by themselves, by type; provider and case do not matter.
-    private static let databases: Set<String> = [
-        "pgsql", "pgsqlms", "postgresql", "mysql", "mariadb", "galera", "redis",
-        "rabbitmq-cluster",
-        "sapdatabase", "saphana", "saphanacontroller", "db2", "oracle", "slapd", "mongodb", "etcd",
-    ]
+    private static let databases: Set<String> = Set([
+        "postgresql", "rabbitmq-cluster", "sapdatabase", "saphana", "saphanacontroller", "db2", "oracle", "slapd",
+        "mongodb", "etcd",
+    ]).union(DatabaseKind.allCases.map(\.rawValue))
 
     static func resources(in cib: CIBReading) -> [ReplicatedResource] {
         guard let section = cib.tree.element(at: ["configuration", "resources"]) else { return [] }

@@ -118,6 +118,8 @@ package struct ProgressLine: Codable, Equatable, Sendable {
     package var moves: [MoveDocument]?
     /// Clone instances and fence devices that stop with the standby.
     package var stops: [String]?
+    /// The drain has failed, and a database stays down until it is undone.
+    package var needsUndrain: Bool?
     /// Workload that still runs on the node.
     package var remaining: [String]?
     /// In a `done` line only.

@@ -91,7 +91,7 @@ package final class OperatorSession {
         // A refusal has changed nothing, unless it is that of a second plan, made after the VMs were migrated.
         let hasChanged: Bool =
             events.contains(.outcome) && (done.result != .refused || events.count { $0 == .plan } > 1)
-        if rollsBack, done.result != .ok, hasChanged, !wasInStandby {
+        if rollsBack || done.needsUndrain == true, done.result != .ok, hasChanged, !wasInStandby {
             progress(done.message)
             done.message = await rollBack()
         }

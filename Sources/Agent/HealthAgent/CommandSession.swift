@@ -323,6 +323,10 @@ struct CommandSession {
         var watch: DrainWatch = current
         switch watch.check(machine.cluster, at: time.now()) {
         case .failed(let reason): return done(machine.cluster.isReachable ? .failed : .unknown, reason)
+        case .stranded(let reason):
+            var last: ProgressLine = line(.done, reason)
+            (last.result, last.needsUndrain) = (.failed, true)
+            return [.line(last)]
         case .guestsMoved(let arrived):
             moved += arrived
             return start(machine)

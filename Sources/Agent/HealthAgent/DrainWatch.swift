@@ -11,6 +11,8 @@ struct DrainWatch: Sendable {
         /// The text is nil if it was reported a moment ago.
         case waiting(String?, remaining: [String] = [], arrived: [DrainMove] = [])
         case failed(String)
+        /// A database has no primary until the node is back in service.
+        case stranded(String)
     }
 
     /// Unchanged progress is repeated this often, so that the client knows that the daemon is alive.
@@ -96,6 +98,14 @@ struct DrainWatch: Sendable {
         guard view.transition == .idle else { return waiting }
         if remaining.isEmpty, missing.isEmpty {
             return isFirstStep ? .guestsMoved(progress.arrived) : .reached(progress.arrived, view)
+        }
+        let clones: [String] = view.resources.filter { resource in
+            missing.contains { $0.resource == resource.id && $0.role != "Started" }
+        }.compactMap(\.clone)
+        if let outage = view.faults?.first(where: {
+            $0.code == .resource && $0.awaits == node && clones.contains($0.subject)
+        }) {
+            return .stranded("\(outage.subject) was not moved, because its replica lacks the last writes of \(node)")
         }
         // Whoever was to take it is gone, and nothing brings it back by itself.
         if view.serving.allSatisfy({ $0.name == node }), !view.nodes.contains(where: \.pending) {

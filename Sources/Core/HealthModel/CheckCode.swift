@@ -23,6 +23,8 @@ extension CheckCode {
     package static let cluster: CheckCode = CheckCode(rawValue: "cluster")
     package static let connectivity: CheckCode = CheckCode(rawValue: "connectivity")
     package static let crash: CheckCode = CheckCode(rawValue: "crash")
+    package static let databaseAgent: CheckCode = CheckCode(rawValue: "database-agent")
+    package static let databaseSetting: CheckCode = CheckCode(rawValue: "database-setting")
     package static let drbdFencing: CheckCode = CheckCode(rawValue: "drbd-fencing")
     package static let drbdProtocol: CheckCode = CheckCode(rawValue: "drbd-protocol")
     package static let drbdSplitBrain: CheckCode = CheckCode(rawValue: "drbd-split-brain")

@@ -60,6 +60,9 @@ enum SettingsTargets {
         FuzzTarget("connection-string", texts: ["host=a password='b \\' c' user = d"]) {
             _ = ConnectionString($0).argument(["dbname": "postgres"])
         },
+        FuzzTarget("generation", texts: ["node-b node-a=1 node-b=2"]) { text in
+            _ = Generation(text: text).map { Generation(promoting: "a", after: [$0]).includes($0) }
+        },
         FuzzTarget("postgresql", texts: [controlData]) { text in
             let primary: PrimaryHistory = PrimaryHistory(systemID: "1", timeline: 2, history: text, oldestSegment: "0")
             _ = (primary.end(of: 1), ControlData(text).map(primary.hasOutrun))

@@ -8,7 +8,8 @@ struct Protect: ParsableCommand {
         discussion: """
             EXAMPLES:
               forewarn protect vm web
-            """, subcommands: [VM.self])
+              forewarn protect database pg
+            """, subcommands: [VM.self, Database.self])
 
     struct VM: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(

@@ -93,19 +93,20 @@ import Testing
         try FileManager.default.createDirectory(atPath: files.path("data"), withIntermediateDirectories: false)
         let text: String = """
             <cib><configuration><resources><primitive id="pg" type="pgsql"><instance_attributes>
-            <nvpair name="rep_mode" value="sync"/><nvpair name="pgdba" value="root"/>
+            <nvpair name="psql" value="/bin/false"/><nvpair name="rep_mode" value="sync"/><nvpair name="pgdba" value="root"/>
             <nvpair name="pgdata" value="\(files.path("data"))"/>
             <nvpair name="tmpdir" value="\(files.path("copies/marks"))"/>
             </instance_attributes></primitive></resources></configuration></cib>
             """
         let cib = try CIBReading(XMLTree(parsing: Array(text.utf8)))
         let layout: PostgresLayout = try #require(PostgresLayout.all(in: cib).first)
-        let instance: PostgresInstance = try await PostgresInstance(layout)
-        #expect(instance.isLocked)
-        try await instance.restoreOwnFiles()
+        let copy: PostgresCopy = PostgresCopy(layout)
+        #expect(copy.isLocked && copy.isIncomplete)
+        // There is no primary to compare it with.
+        _ = try? await copy.inspect(RepairSituation(local: "a", primary: "b", localHost: "a", primaryHost: "b"))
         let kept: Data = try files.data("copies/marks/forewarn-kept/postgresql.auto.conf")
         #expect(try files.data("data/postgresql.auto.conf") == kept)
-        try await instance.unlock()
+        for step in [RejoinStep.markComplete(keepsOld: true), .release] { _ = try await copy.perform(step) }
         let left: [String] = try FileManager.default.contentsOfDirectory(atPath: files.path("copies/marks"))
         withExtendedLifetime(files) { #expect(left == []) }
     }

@@ -119,14 +119,33 @@ import Testing
     @Test func otherwiseItNeedsABaseBackup() throws {
         for other in try [
             method("in production", hints: "off"), method(timeline: 3), method(oldest: "0000000100000004"),
+            method(id: "8"),
         ] {
             #expect(other != .direct && other != .rewind)
         }
     }
 
+    @Test func aBaseBackupIsNoCrashedPrimary() throws {
+        let text = """
+            Database system identifier: 7
+            Database cluster state: in production
+            Latest checkpoint location: 0/4000060
+            Latest checkpoint's REDO location: 0/4000028
+            Latest checkpoint's TimeLineID: 2
+            wal_log_hints setting: on
+            Bytes per WAL segment: 16777216
+            """
+        let backup = try #require(ControlData(text, isBackup: true))
+        #expect(ControlData(text)?.isCrashedPrimary == true && !backup.isCrashedPrimary)
+        for (fork, isUsable) in [("0/5000000", true), ("0/3000000", false)] {
+            let primary = PrimaryHistory(systemID: "7", timeline: 3, history: "2\t\(fork)\t-")
+            let method = try RejoinMethod(local: backup, primary: primary)
+            #expect((method == .direct) == isUsable && method != .rewind)
+        }
+    }
+
     @Test func dataThatMayBeTheBetterCopyIsRefused() {
         #expect(throws: OperationsError.self) { try method(timeline: 4) }
-        #expect(throws: OperationsError.self) { try method(id: "8") }
     }
 
     @Test func unitsReturnToTheirStateAfterARepeatedLeave() async throws {

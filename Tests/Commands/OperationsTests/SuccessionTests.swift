@@ -118,6 +118,32 @@ import Testing
         #expect(try await copies(pair) == ["node-a", "node-b"])
     }
 
+    /// Its side of the split may be the one that is fenced, so its configuration must not outrank the primary's.
+    @Test func aReplicaThatWasCutOffForLongDoesNotTakeOver() async throws {
+        let pair = try await pair(replica: .current)
+        func isExceeded(after seconds: Int) throws -> Bool {
+            let record = try #require(SuccessionRecord(of: "db", in: pair.read()))
+            return try SplitLimit.isExceeded(on: "node-b", record, in: pair.read(), apart: .seconds(seconds))
+        }
+        #expect(try !isExceeded(after: 9999), "the primary is a member")
+        try await shell(
+            pair, #"cibadmin -M -X '<node_state id="1" in_ccm="false" crmd="offline" join="down" expected="member"/>'"#)
+        // The pair has two fencing levels.
+        #expect(try !isExceeded(after: 100) && isExceeded(after: 101))
+        let before = try pair.read().stored["admin_epoch"]
+        try await record(.leftBehind("node-b"), on: "node-b", pair)
+        #expect(try await promoted(pair) == [] && pair.read().stored["admin_epoch"] == before)
+    }
+
+    @Test func aStockAgentEndsProtectionOnceEveryNodeCouldReplaceIt() async throws {
+        let pair = try await pair(replica: .current)
+        for node in ["node-a", "node-b"] {
+            #expect(try await !faults(pair).contains("forewarn protect database db"))
+            try await shell(pair, "crm_attribute -l reboot -N \(node) -n forewarn-host-faults -v database-agent:db")
+        }
+        #expect(try await faults(pair).contains("forewarn protect database db"))
+    }
+
     @Test func aDatabaseWithTwoPrimariesIsLeftAlone() async throws {
         let pair = try SavedPair(document: await SavedPair.correct.value)
         try await shell(pair, "database mysql; meta data promoted-max 2; settle; settle")

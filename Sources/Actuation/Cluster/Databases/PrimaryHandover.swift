@@ -1,9 +1,6 @@
 internal import HealthModel
 
-/// Moves MariaDB's primary before an operator's standby.
-///
-/// In one transition, Pacemaker stops the old primary before it promotes the new one, and clients wait for that stop too.
-/// The agents of the other databases stop a primary when they demote it, or stop it in no time.
+/// Moves a primary before an operator's standby, where that shortens the clients' wait (`DatabaseKind.handsOverFirst`).
 struct PrimaryHandover: Sendable {
     let runner: any CommandRunner
     let clock: ActuatorClock
@@ -15,7 +12,8 @@ struct PrimaryHandover: Sendable {
         let cib: CIBReading = try CIBReading(try await runner.document(CIBReading.command))
         let clones: [(id: String, primitive: String)] = cib.section("resources").compactMap { clone in
             guard ["clone", "master"].contains(clone.name), let id: String = clone["id"],
-                let primitive: XMLTree = clone.child("primitive"), ["mysql", "mariadb"].contains(primitive["type"])
+                let primitive: XMLTree = clone.child("primitive"),
+                DatabaseKind(type: primitive["type"])?.handsOverFirst == true
             else { return nil }
             return primitive["id"].map { (id, $0) }
         }

@@ -1,60 +1,84 @@
 package import HealthModel
 internal import LinuxAccess
 
-/// Applies an event to a database's `Succession` in the CIB. The lag agents and Pacemaker's alert call it on every node.
-package struct SuccessionKeeper {
+/// Where this node's copy of a database keeps its `Generation`.
+package protocol GenerationStore: Sendable {
+    var generation: Generation? { get }
+    func store(_ generation: Generation) async throws
+}
+
+/// Applies an event to a database's `Succession` in the CIB. The resource agents and Pacemaker's alert call it on every node.
+package struct SuccessionKeeper: Sendable {
     private let cluster: ClusterAccess
+    private let copy: @Sendable (_ resource: String, CIBReading) -> (any GenerationStore)?
 
-    package init(_ cluster: ClusterAccess) { self.cluster = cluster }
+    /// - Parameter copy: this node's, if the caller may read it.
+    package init(
+        _ cluster: ClusterAccess,
+        copy: @escaping @Sendable (_ resource: String, CIBReading) -> (any GenerationStore)? = { _, _ in nil }
+    ) {
+        (self.cluster, self.copy) = (cluster, copy)
+    }
 
-    package func record(_ event: Succession.Event, of resource: String, on node: String) async throws(ClusterError) {
-        for remaining in (0..<5).reversed() {
+    /// - Returns: the succession after the event; nil for a database that has none.
+    @discardableResult
+    package func record(_ event: Succession.Event, of resource: String, on node: String) async throws(ClusterError)
+        -> Succession?
+    {
+        for _ in 0..<4 {
             do {
                 return try await attempt(event, of: resource, on: node)
             } catch {
-                guard error.code == .busy, remaining > 0 else { throw error }
+                guard error.code == .busy else { throw error }
             }
         }
+        return try await attempt(event, of: resource, on: node)
     }
 
     /// Makes a resource agent offer a copy that it would not offer by itself.
     package func offer(_ id: String, on node: String) async throws(ClusterError) {
         let cib: CIBReading = try await cluster.read()
-        switch cib.primitives.first(where: { $0["id"] == id })?["type"] {
-        case "pgsql":
+        switch SuccessionRecord(of: id, in: cib)?.kind {
+        case .pgsql:
             for other in cib.memberNames {
                 try await cluster.setPermanent(
                     "\(id)-data-status", to: other == node ? "LATEST" : "DISCONNECT", of: other)
             }
-        case "pgsqlms": try await cluster.setPermanent("master-\(id)", to: "1001", of: node)
-        case "redis": try await cluster.setTransient("master-\(id)", to: "1000", of: node)
+        case .pgsqlms: try await cluster.setPermanent("master-\(id)", to: "1001", of: node)
+        case .redis, .valkey: try await cluster.setTransient("master-\(id)", to: "1000", of: node)
         default: break
         }
     }
 
-    private func attempt(_ event: Succession.Event, of resource: String, on node: String) async throws(ClusterError) {
+    private func attempt(_ event: Succession.Event, of resource: String, on node: String) async throws(ClusterError)
+        -> Succession?
+    {
         let cib: CIBReading = try await cluster.read()
         guard let record: SuccessionRecord = SuccessionRecord(of: resource, in: cib) else {
-            return try await publishLag(event, of: resource, on: node, in: cib)
+            try await publishLag(event, of: resource, on: node, in: cib)
+            return nil
         }
         switch event {
         // A lag resource also stops when it moves.
-        case .released where record.isMeasured: return
+        case .released where record.isMeasured: return record.succession
         // Nothing would ever lift a ban that it caused.
         case .measuredPrimary where !record.isMeasured:
             throw ClusterError(.badRequest, "\(resource) has no enabled lag resource, so nothing was recorded.")
         default: break
         }
         let old: Succession = record.succession
-        var new: Succession = old
-        new.apply(event, on: node, instances: record.instances, at: Int64(WallClock.now()))
+        let new: Succession = try await applying(event, to: record, on: node, in: cib)
         // In this order the primary is never barred, and no copy is shown as current before it may take over.
         if node == new.lastPrimary { try await publishRight(of: node, new, record, cib) }
         // A configuration that is changed without quorum could later replace that of the majority.
         if !record.isStored(new), PacemakerBoolean.holds(cib.tree["have-quorum"]) {
             try await cluster.change(from: cib, to: record.storing(new))
             // Pacemaker keeps the configuration with the highest version. Edits on a node that missed this must not outrank it.
-            if new.lastPrimary != old.lastPrimary || new.absences.keys.contains(where: { old.absences[$0] == nil }) {
+            // Only a replica that has lost its primary does not know which side of a split will survive.
+            let isCutOff: Bool = new.lastPrimary.map { record.instances[$0] == .lost } == true
+            if new.lastPrimary != old.lastPrimary
+                || !isCutOff && new.absences.keys.contains(where: { old.absences[$0] == nil })
+            {
                 let raise: String = XMLTree("cib", ["admin_epoch": "admin_epoch++"]).serialised
                 try await cluster.runner.succeed(PacemakerCommand(.cibadmin, ["--modify", "--xml-text", raise]))
             }
@@ -65,6 +89,29 @@ package struct SuccessionKeeper {
             try await cluster.publish(record.lagAttribute, as: new.lag[name]?.rawValue ?? "", of: name, in: cib)
         }
         if event == .started, record.hasLostElection(on: node) { try await cluster.cleanUp(resource, on: node) }
+        return new
+    }
+
+    /// The copy's generation is written first, so the CIB never names a promotion that its primary has not stored.
+    private func applying(_ event: Succession.Event, to record: SuccessionRecord, on node: String, in cib: CIBReading)
+        async throws(ClusterError) -> Succession
+    {
+        var new: Succession = record.succession
+        let now: Int64 = Int64(WallClock.now())
+        guard record.isGuarded, let copy: any GenerationStore = copy(record.resource, cib) else {
+            new.apply(event, on: node, instances: record.instances, at: now)
+            return new
+        }
+        let stored: Generation? = copy.generation
+        var wanted: Generation? = stored
+        new.apply(
+            event, on: node, holding: &wanted, isMeasured: record.isMeasured, instances: record.instances, at: now)
+        guard let wanted, wanted != stored else { return new }
+        do { try await copy.store(wanted) } catch {
+            // A replica tries again at the next event.
+            guard wanted.primary != node else { throw ClusterError(.commandFailed, "\(error)") }
+        }
+        return new
     }
 
     /// A database with several primaries, or in a bundle, is only measured.

@@ -1,13 +1,16 @@
 package import HealthModel
 
 /// How the CIB holds the `Succession` of one promotable primitive: a ban on its promoted role, the alert that reports
-/// its operations, a property set with the absences, and transient node attributes.
+/// its operations, property sets with the absences and the generation, and transient node attributes.
 package struct SuccessionRecord {
     static let idPrefix: String = "forewarn-primary-"
     private static let alertPath: String = "/usr/lib/forewarn/promotion-alert"
 
     package let resource: String
     package let clone: String
+    package let kind: DatabaseKind?
+    /// It runs under one of Forewarn's resource agents.
+    package let isGuarded: Bool
     package private(set) var succession: Succession = Succession()
     private let cib: CIBReading
 
@@ -20,6 +23,10 @@ package struct SuccessionRecord {
             CIBReading.meta("promoted-max", of: parent) ?? CIBReading.meta("master-max", of: parent) ?? "1" == "1"
         else { return nil }
         (self.resource, self.clone, self.cib) = (resource, clone, cib)
+        let primitive: XMLTree? = parent.descendants("primitive").first { $0["id"] == resource }
+        kind = DatabaseKind(type: primitive?["type"])
+        isGuarded = primitive?["provider"] == DatabaseKind.guardProvider
+        succession.generation = Generation(text: cib.options[generationName])
         let ban: XMLTree? = cib.section("constraints").first { $0["id"] == id }
         succession.lastPrimary = ban?.descendants("expression").first { $0["attribute"] == "#uname" }?["value"]
         succession.distrustsReboot = ban?.descendants("expression").contains { $0["id"] == "\(id)-any" } == true
@@ -43,6 +50,14 @@ package struct SuccessionRecord {
         }
     }
 
+    /// Those for which Forewarn has a resource agent, whether they run under it or not.
+    package static func databases(in cib: CIBReading) -> [SuccessionRecord] {
+        cib.primitives.filter { DatabaseKind(type: $0["type"])?.isGuarded == true }.compactMap {
+            SuccessionRecord(of: $0["id"] ?? "", in: cib)
+        }
+    }
+
+    package var generationName: String { "\(resource)-generation" }
     var followingAttribute: String { "\(resource)-promotable" }
     var lagAttribute: String { resource + ReplicaLag.suffix }
     private var id: String { Self.idPrefix + resource }
@@ -61,14 +76,13 @@ package struct SuccessionRecord {
         }
     }
 
-    package var hasPrimary: Bool { instances.values.contains(.promoted) }
+    package var primary: String? { instances.first { $0.value == .promoted }?.key }
+    package var hasPrimary: Bool { primary != nil }
 
     /// PAF's promotion fails if a standby has received more WAL, and a restarted primary has received none. So the copies that
     /// may not be promoted stay stopped until it is the primary again.
     private func excludesStandbys(_ succession: Succession) -> Bool {
-        guard cib.primitives.contains(where: { $0["id"] == resource && $0["type"] == "pgsqlms" }), !hasPrimary,
-            let last = succession.lastPrimary
-        else { return false }
+        guard kind == .pgsqlms, !hasPrimary, let last = succession.lastPrimary else { return false }
         // A change in the middle of a demotion can block the stop of an address that is ordered after it.
         guard hasStartBan || !["demote", "stop"].contains(latestOperation(on: last)?["operation"]) else { return false }
         return [.stopped, .unpromoted].contains(instance(on: last)) && succession.followers.isSubset(of: [last])
@@ -81,8 +95,11 @@ package struct SuccessionRecord {
     }
 
     func isStored(_ new: Succession) -> Bool {
-        (new.lastPrimary, new.absences, new.distrustsReboot, excludesStandbys(new))
-            == (succession.lastPrimary, succession.absences, succession.distrustsReboot, hasStartBan)
+        (new.lastPrimary, new.absences, new.distrustsReboot, new.generation, excludesStandbys(new))
+            == (
+                succession.lastPrimary, succession.absences, succession.distrustsReboot, succession.generation,
+                hasStartBan
+            )
     }
 
     /// The stored CIB with the configuration that `new` needs.
@@ -114,6 +131,12 @@ package struct SuccessionRecord {
             replace(
                 in: "crm_config", "\(id)-absent",
                 with: absences.isEmpty ? nil : XMLTree("cluster_property_set", ["id": "\(id)-absent"], absences))
+            let generation: XMLTree? = new.generation.map {
+                let pair: XMLTree = XMLTree(
+                    "nvpair", ["id": "\(id)-generation-value", "name": generationName, "value": $0.text])
+                return XMLTree("cluster_property_set", ["id": "\(id)-generation"], [pair])
+            }
+            replace(in: "crm_config", "\(id)-generation", with: generation)
         }
         return tree
     }

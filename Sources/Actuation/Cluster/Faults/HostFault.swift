@@ -5,7 +5,7 @@ package struct HostFault: Equatable, Sendable {
     package static let attribute: String = "forewarn-host-faults"
 
     private enum Kind: CaseIterable {
-        case login, asynchronous, definition, unfenced
+        case login, asynchronous, definition, unfenced, stockAgent, databaseSetting
 
         var code: CheckCode {
             switch self {
@@ -13,12 +13,14 @@ package struct HostFault: Equatable, Sendable {
             case .asynchronous: .drbdProtocol
             case .definition: .guestDefinition
             case .unfenced: .drbdFencing
+            case .stockAgent: .databaseAgent
+            case .databaseSetting: .databaseSetting
             }
         }
     }
 
     private let kind: Kind
-    /// The target of the login, the guest or the DRBD resource.
+    /// The target of the login, the guest, the DRBD resource, the database, or `DATABASE.SETTING`.
     private let subject: String
 
     /// nil for a check that is not published.
@@ -42,13 +44,41 @@ package struct HostFault: Equatable, Sendable {
                 guard parts.count == 2,
                     let fault: HostFault = HostFault(check: CheckCode(rawValue: parts[0]), subject: parts[1]),
                     fault.kind != .login || nodes.contains(fault.subject),
-                    fault.kind != .definition || guests.contains(fault.subject)
+                    fault.kind != .definition || guests.contains(fault.subject), fault.kind != .stockAgent,
+                    fault.kind != .databaseSetting || cib.primitives.contains(where: { $0["id"] == fault.database })
                 else { return nil }
                 return fault.check(on: node, cause: checks[node]?.entries[fault.subject]?.cause ?? "")
             }
         }
-        return faults + guests.compactMap { GuestChecks.disagreements(of: $0, among: checks) }
+        return faults + stockAgents(in: cib) + guests.compactMap { GuestChecks.disagreements(of: $0, among: checks) }
     }
+
+    /// The nodes that have not said that they could run Forewarn's agent for a database under a stock agent.
+    package static func nodesWithoutAgent(for id: String, in cib: CIBReading) -> [String] {
+        cib.memberNames.filter {
+            cib.transientAttributes(of: $0)[attribute]?.split(separator: " ").contains("\(Kind.stockAgent.code):\(id)")
+                != true
+        }
+    }
+
+    /// Only once the remedy is possible, so that a rolling upgrade can finish first.
+    private static func stockAgents(in cib: CIBReading) -> [ReadinessCheck] {
+        SuccessionRecord.databases(in: cib).filter {
+            !$0.isGuarded && nodesWithoutAgent(for: $0.resource, in: cib).isEmpty
+        }
+        .map { stockAgent(of: $0.resource) }
+    }
+
+    package static func stockAgent(of id: String) -> ReadinessCheck {
+        let command: String = "forewarn protect database \(id.shellWord)"
+        return ReadinessCheck(
+            .databaseAgent, subject: id, affects: .crashRecovery,
+            "\(id) can lose acknowledged writes in a move or a network split",
+            detail: "it runs under the stock resource agent, which checks no promotion", remedy: "Run \(command).",
+            commands: [command])
+    }
+
+    private var database: String { String(subject[..<(subject.lastIndex(of: ".") ?? subject.startIndex)]) }
 
     private func check(on node: String, cause: String) -> ReadinessCheck {
         let summary: String =
@@ -57,6 +87,9 @@ package struct HostFault: Equatable, Sendable {
             case .asynchronous: "DRBD resource \(subject) on \(node) can lose acknowledged writes"
             case .definition: cause.isEmpty ? "\(subject) has failed its check on \(node)" : cause
             case .unfenced: "DRBD resource \(subject) on \(node) has no working fencing"
+            case .stockAgent: Self.stockAgent(of: subject).summary
+            case .databaseSetting:
+                "\(database) on \(node) is not set up for failover (\(subject.dropFirst(database.count + 1)))"
             }
         return ReadinessCheck(
             kind.code, subject: "\(node)/\(subject)", affects: kind == .login ? .evacuation : .crashRecovery,

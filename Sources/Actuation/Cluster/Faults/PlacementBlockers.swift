@@ -191,8 +191,7 @@ package struct PlacementBlockers {
                 "\(id) has failed on \(node) (fail count \(count >= HealthOptions.infinity ? "INFINITY" : String(count)))"
                 + reason,
             commands: [
-                ["pgsql", "pgsqlms"].contains(primitive["type"])
-                    && CopyNeeds(cib).on(node).contains { $0.resource == id }
+                CopyNeeds(cib).on(node).contains { $0.resource == id }
                     ? "forewarn rejoin   # on \(node.shellWord)"
                     : "crm_resource --cleanup \(options)   # after repairing the cause"
             ])

@@ -56,7 +56,7 @@ package struct ResourceWarnings {
     private func unsafePromotion(of clone: String) -> [ReadinessCheck] {
         guard let element = units.elements[clone],
             let database = units.primitives(of: clone).first(where: {
-                ["mysql", "mariadb", "redis", "pgsql", "pgsqlms"].contains($0["type"])
+                DatabaseKind(type: $0["type"])?.needsNotify == true
             }),
             let id = database["id"]
         else { return [] }

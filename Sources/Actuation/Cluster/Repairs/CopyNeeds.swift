@@ -9,21 +9,13 @@ package struct CopyNeeds {
         package let isAutomatic: Bool
     }
 
-    private struct Database {
-        let agent: String
-        let record: SuccessionRecord
-    }
-
     package private(set) var all: [Need] = []
     private let cib: CIBReading
-    private let databases: [Database]
+    private let databases: [SuccessionRecord]
 
     package init(_ cib: CIBReading) {
         self.cib = cib
-        databases = cib.primitives.compactMap { primitive in
-            guard let agent = primitive["type"], ["pgsql", "pgsqlms", "mysql"].contains(agent) else { return nil }
-            return SuccessionRecord(of: primitive["id"] ?? "", in: cib).map { Database(agent: agent, record: $0) }
-        }
+        databases = SuccessionRecord.databases(in: cib)
         guard !databases.isEmpty else { return }
         let nodes: [String] = cib.onlineMembers.filter { !cib.isInStandby($0) }
         all = databases.flatMap { database in nodes.compactMap { need(of: database, on: $0) } }
@@ -34,15 +26,12 @@ package struct CopyNeeds {
     /// Every copy there is the primary, or follows it.
     package func areRepaired(on node: String) -> Bool {
         on(node).isEmpty
-            && databases.allSatisfy { database in
-                let record: SuccessionRecord = database.record
-                return record.instances[node] != .unpromoted || record.succession.mayPromote(node)
-            }
+            && databases.allSatisfy { $0.instances[node] != .unpromoted || $0.succession.mayPromote(node) }
     }
 
     /// The node whose copy all these resources wait for.
     func awaited(by resources: [String], _ graph: ResourceGraph, _ view: ClusterView) -> String? {
-        for record in databases.map(\.record)
+        for record in databases
         where resources.allSatisfy({ graph.requirements(of: $0).contains(record.resource) }) {
             let faults: SuccessionFaults = SuccessionFaults(record: record, view: view)
             let barred: String? =
@@ -52,25 +41,22 @@ package struct CopyNeeds {
         return nil
     }
 
-    private func need(of database: Database, on node: String) -> Need? {
-        let record: SuccessionRecord = database.record
+    private func need(of record: SuccessionRecord, on node: String) -> Need? {
         let (id, lag): (String, ReplicaLag?) = (record.resource, record.succession.lag[node])
         func need(isAutomatic: Bool) -> Need { Need(resource: id, node: node, isAutomatic: isAutomatic) }
-        switch (record.instances[node], database.agent) {
-        case (.stopped, "pgsql"), (.unstartable, "pgsql"), (.stopped, "pgsqlms"), (.unstartable, "pgsqlms"):
+        switch (record.instances[node], record.kind?.engine) {
+        case (.stopped, let engine), (.unstartable, let engine):
             guard record.hasPrimary || record.succession.lastPrimary == node else { return nil }
+            if cib.hasRejoinBan(of: id, on: node) { return need(isAutomatic: true) }
             let failures: [String] = cib.transientAttributes(of: node).keys.filter { $0.hasPrefix("fail-count-\(id)#") }
-            let isBanned: Bool = cib.section("constraints").contains {
-                $0["id"] == "\(ClusterAccess.rejoinBanPrefix)\(id)-\(node)"
-            }
-            guard isBanned || !failures.isEmpty else { return nil }
-            return need(isAutomatic: isBanned || failures.contains { $0.hasSuffix("#start_0") })
-        case (.unpromoted, "pgsqlms") where record.hasPrimary:
+            let isUnstartable: Bool = failures.contains { $0.hasSuffix("#start_0") }
+            // Only PostgreSQL fails to start merely because it has been the primary.
+            guard engine == .postgreSQL else { return isUnstartable ? need(isAutomatic: false) : nil }
+            return failures.isEmpty ? nil : need(isAutomatic: isUnstartable)
+        case (.unpromoted, .postgreSQL) where record.hasPrimary, (.unpromoted, .mariaDB) where record.hasPrimary:
             // PAF starts a former primary even if it cannot follow, and gives it a negative score.
             let isRuledOut: Bool = cib.permanentAttributes(of: node)["master-\(id)"]?.hasPrefix("-") == true
             return lag == .disconnected || lag == .diverged || lag == nil && isRuledOut ? need(isAutomatic: true) : nil
-        case (.unpromoted, "mysql") where record.hasPrimary && (lag == .diverged || lag == .disconnected):
-            return need(isAutomatic: true)
         default: return nil
         }
     }
@@ -82,6 +68,14 @@ extension CIBReading {
     }
 
     package func isPromotable(_ unit: String) -> Bool { ResourceUnits(self).isPromotable(unit) }
+
+    package static func rejoinBan(of resource: String, on node: String) -> String {
+        "\(ClusterAccess.rejoinBanPrefix)\(resource)-\(node)"
+    }
+
+    package func hasRejoinBan(of resource: String, on node: String) -> Bool {
+        section("constraints").contains { $0["id"] == Self.rejoinBan(of: resource, on: node) }
+    }
 
     package func rejoinRecord(of node: String) -> RejoinRecord? {
         RejoinRecord(attributeValue: transientAttributes(of: node)[RejoinRecord.attribute])

@@ -15,6 +15,7 @@ package actor RepairWatch {
     private let startedAt: Int64
     private let rejoin: ServiceSignal
     private let examination: ServiceSignal
+    private var hostCheck: ServiceSignal
     private var trigger: RejoinTrigger = RejoinTrigger()
     private let outages: OutageWatch
     private var origins: ResourceOrigins = ResourceOrigins()
@@ -32,6 +33,7 @@ package actor RepairWatch {
         outages = OutageWatch(cluster: cluster, clock: clock)
         rejoin = ServiceSignal("rejoin", besideSocket: socket, logger: logger)
         examination = ServiceSignal("check-fenced", besideSocket: socket, logger: logger)
+        hostCheck = ServiceSignal("check-host", besideSocket: socket, logger: logger)
     }
 
     /// Added to the CIB's revision, so that an idle daemon has the cluster observed when there may be something to do.
@@ -63,6 +65,7 @@ package actor RepairWatch {
         isBusy = true
         defer { isBusy = false }
         origins.observe(view, cib)
+        hostCheck.update(reasons: Self.reasonsToCheckHost(view.localNode, cib))
         for index in view.nodes.indices {
             if let report: CrashReport = await examine(view.nodes[index], view, cib) {
                 view.nodes[index].crash = report
@@ -76,6 +79,15 @@ package actor RepairWatch {
             publishedOrigins = origins.attributeValue
         }
         return view
+    }
+
+    /// A database's settings take effect when it starts, and a stopped copy learns of a promotion only from that check.
+    private static func reasonsToCheckHost(_ local: String, _ cib: CIBReading) -> Set<String> {
+        Set(
+            SuccessionRecord.databases(in: cib).map {
+                let runs: Bool = [.promoted, .unpromoted].contains($0.instances[local])
+                return "\($0.resource) \($0.isGuarded) \(runs) \($0.succession.generation?.text ?? "")"
+            })
     }
 
     private func followRejoin(of node: NodeView, _ view: ClusterView, _ cib: CIBReading) async -> RejoinRecord? {

@@ -6,7 +6,7 @@ internal import LinuxAccess
 internal import TerminalText
 
 /// `forewarn check-host`: runs those of doctor's checks that need root on this node, and publishes the failures for status.
-/// It first outdates a stale DRBD copy, and keeps the guests' definitions and firmware state current.
+/// It first outdates a stale DRBD copy, and keeps the databases' generations and the guests' definitions and firmware state current.
 package struct HostAudit {
     private let node: LocalNode
     private let configurationPath: String
@@ -32,6 +32,7 @@ package struct HostAudit {
     /// - Parameter upkeep: nil changes nothing.
     func findings(_ cib: CIBReading, of local: String, upkeep: GuestUpkeep? = nil) async -> HostFindings {
         var found: HostFindings = await HostFindings(node: local, diagnoses: DRBDCheck().diagnoses(cib))
+        found.diagnoses += await DatabaseAudit(cib: cib, local: local).diagnoses()
         // Doctor and the actuator report a scheduler that fails.
         guard cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }),
             let guests: ClusterGuests = try? await ClusterGuests(from: local, in: cib, runner: node.runner)
@@ -59,12 +60,15 @@ package struct HostAudit {
         _ = try await StaleCopies(local: local, cluster: node.cluster).outdate(in: node.cluster.read()) {
             console.say($0)
         }
+        try await DatabaseAudit(cib: node.cluster.read(), local: local).storeGenerations(node.cluster)
         try await upkeep.spreadDefinitions(upkeep.readBetweenMigrations())
         let found: HostFindings = try await findings(node.cluster.read(), of: local, upkeep: upkeep)
         try await found.publish(in: node.cluster)
         for failure in found.failures { console.say(failure.text) }
         if found.failures.isEmpty {
-            console.say("No fault was found in the guest definitions, migration logins or DRBD settings of \(local).")
+            console.say(
+                "No fault was found in the databases, guest definitions, migration logins or DRBD settings of \(local)."
+            )
         }
     }
 }

@@ -57,7 +57,8 @@ struct ReplicationCheck {
     private func remedy(for resource: ReplicatedResource, on target: NodeView) -> String {
         if let device = resource.device { return "drbdadm status \(device.shellWord)" }
         guard let id = resource.primitive, resource.kind == .promotableClone, resource.syncCondition == nil,
-            ["ocf:heartbeat:redis", "ocf:heartbeat:mysql"].contains(resource.agent),
+            let kind = DatabaseKind(type: resource.agent?.split(separator: ":").last.map(String.init)),
+            kind.isGuarded, kind.engine != .postgreSQL,
             target.attributes["\(id)-lag-status"] == nil, target.attributes["master-\(id)"] != nil,
             !view.resources.contains(where: { $0.id == "\(id)-lag" })
         else { return "crm_mon -1 --show-node-attributes" }

@@ -56,17 +56,14 @@ package struct AutomaticRejoin {
         // An operator's command may have held the lock.
         guard !CopyNeeds(try await cluster.read()).on(local).isEmpty else { return false }
         let consent: Consent = .recorded(request)
+        let databases: DatabaseRejoin = DatabaseRejoin(
+            local: local, console: console, consent: consent, cluster: cluster, isRequested: request != nil)
+        let isSwapped: Bool = try await databases.finishSwaps()
         let isRestarted: Bool = try await PrimaryRestart(
             local: local, console: console, consent: consent, cluster: cluster
         )
         .run(overrides: false)
-        let isRejoined: Bool = try await DatabaseRejoin(
-            local: local, console: console, consent: consent, rebuilds: false, cluster: cluster
-        ).run()
-        let isAttached: Bool = try await MariaDBRejoin(
-            local: local, console: console, consent: consent, rebuilds: false, cluster: cluster
-        ).run(attaches: request != nil)
-        return isRestarted || isRejoined || isAttached
+        return try await databases.run([.postgreSQL, .mariaDB, .redis]) || isRestarted || isSwapped
     }
 
     /// A replica that is connected but still catching up needs no further attempt.

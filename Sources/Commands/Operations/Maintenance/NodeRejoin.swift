@@ -45,11 +45,12 @@ package struct NodeRejoin {
             }.node
             let restart: PrimaryRestart = PrimaryRestart(
                 local: name, console: console, consent: consent, cluster: node.cluster)
+            let databases: DatabaseRejoin = DatabaseRejoin(
+                local: name, console: console, consent: consent, cluster: node.cluster)
+            if rebuilds { try await databases.requireRebuildable() }
+            try await databases.finishSwaps()
             try await restart.run(overrides: promotes)
-            try await DatabaseRejoin(
-                local: name, console: console, consent: consent, rebuilds: rebuilds, cluster: node.cluster
-            )
-            .run()
+            try await databases.run([.postgreSQL, .redis], rebuilding: rebuilds ? [.postgreSQL] : [])
             try await watch.wait(limit, remedy: "See forewarn status.") { status in
                 guard status.health != .red else {
                     throw OperationsError(
@@ -62,10 +63,7 @@ package struct NodeRejoin {
                 return code
             }
             try await restart.requirePrimaries()
-            try await MariaDBRejoin(
-                local: name, console: console, consent: consent, rebuilds: rebuilds, cluster: node.cluster
-            )
-            .run()
+            try await databases.run([.mariaDB], rebuilding: rebuilds ? [.mariaDB] : [])
             var others: RemoteRejoin = RemoteRejoin(
                 console: console, discardsData: false, cluster: node.cluster, except: name)
             try await watch.wait(timeout, remedy: "Run forewarn rejoin again to keep waiting. \(DatabaseRejoin.advice)")
@@ -82,6 +80,9 @@ package struct NodeRejoin {
                     .map { "the disk probe has not yet confirmed that \($0.component) is in sync" }
             }
             console.say("No replica on \(name) is behind.")
+            for unmet in try await DatabaseAudit(cib: node.cluster.read(), local: name).diagnoses() {
+                console.say(unmet.text, label: "Warning: ")
+            }
             local = name
             return 0
         }

@@ -1,7 +1,5 @@
 internal import AgentAPI
 internal import HealthModel
-internal import LinuxAccess
-internal import TerminalText
 
 /// Follows the daemon's status until a condition holds. The daemon may restart meanwhile.
 struct StatusWatch {
@@ -37,17 +35,7 @@ struct StatusWatch {
         }
     }
 
-    /// Runs a command that needs root, and returns its exit code.
-    func run(_ name: String, _ body: () async throws -> Int32) async -> Int32 {
-        do {
-            try LocalNode.requireRoot(for: name)
-            return console.output.end(try await body(), program: "forewarn")
-        } catch {
-            let failure: APIError? = error as? APIError
-            StandardStream.error.line("forewarn: \(failure?.message ?? "\(error)")".withoutControls)
-            return failure.map { CommandOutcome($0).rawValue } ?? 1
-        }
-    }
+    func run(_ name: String, _ body: () async throws -> Int32) async -> Int32 { await console.run(name, body) }
 
     /// As `run`, and never beside another such command.
     func exclusively(_ name: String, _ body: () async throws -> Int32) async -> Int32 {

@@ -12,6 +12,18 @@ struct Console {
         for line in Terminal.standardOutput.paragraph(text, label: label) { output.line(line) }
     }
 
+    /// Runs a command that needs root, and returns its exit code.
+    func run(_ name: String, _ body: () async throws -> Int32) async -> Int32 {
+        do {
+            try LocalNode.requireRoot(for: name)
+            return output.end(try await body(), program: "forewarn")
+        } catch {
+            let failure: APIError? = error as? APIError
+            StandardStream.error.line("forewarn: \(failure?.message ?? "\(error)")".withoutControls)
+            return failure.map { CommandOutcome($0).rawValue } ?? 1
+        }
+    }
+
     func list(_ title: String, _ lines: [String]) {
         guard !lines.isEmpty else { return }
         output.line(title)

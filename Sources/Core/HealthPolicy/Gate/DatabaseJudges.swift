@@ -91,7 +91,8 @@ enum DatabaseJudges {
     }
 
     /// This agent sets its score when it starts, and no monitor looks at the link to the primary.
-    private static let redis: ReplicaJudge = ReplicaJudge(agents: ["redis"], isForPromotable: true) { question in
+    private static let redis: ReplicaJudge = ReplicaJudge(agents: ["redis", "valkey"], isForPromotable: true) {
+        question in
         measuredOffer(question, check: "redis-cli info replication there").map { needingLink(question, $0) }
             ?? unmeasured(question)
     }

@@ -14,8 +14,8 @@ package enum CrashRecovery {
             try LocalNode.requireRoot(for: "rejoin")
             guard FileName.exists(savedCIB) else { return 0 }
             let cib: CIBReading = try CIBReading(XMLTree(parsing: TextFile.read(savedCIB, limit: XMLTree.sizeLimit)))
-            for layout in PostgresLayout.all(in: cib) where layout.isPAF && layout.isConfigured(on: "") {
-                let instance: PostgresInstance = try await PostgresInstance(layout)
+            for layout in PostgresLayout.all(in: cib) where layout.isPAF && layout.isInstalled {
+                let instance: PostgresCopy = PostgresCopy(layout)
                 guard !instance.isLocked, await instance.isStopped(),
                     await instance.controlData()?.isCrashedPrimary == true
                 else { continue }

@@ -5,7 +5,7 @@ internal import HealthModel
 enum OverwrittenCopies {
     static func warnings(about name: String, in cib: CIBReading) -> [String] {
         SuccessionRecord.all(in: cib).compactMap { record in
-            guard cib.primitives.contains(where: { $0["id"] == record.resource && $0["type"] == "redis" }),
+            guard record.kind?.overwritesAtStart == true,
                 let absence: Succession.Absence = record.succession.absences[name], absence.role != .replica,
                 let primary: String = record.succession.lastPrimary
             else { return nil }

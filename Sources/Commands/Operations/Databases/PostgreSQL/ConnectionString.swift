@@ -1,5 +1,5 @@
 /// A libpq connection string of keywords and values, with its password apart.
-struct ConnectionString {
+struct ConnectionString: Sendable {
     private var values: [(name: String, value: String)] = []
 
     /// A later value replaces an earlier one.

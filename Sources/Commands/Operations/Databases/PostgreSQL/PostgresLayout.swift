@@ -1,10 +1,11 @@
 internal import Cluster
 internal import FoundationEssentials
+internal import Glibc
 internal import LinuxAccess
 
 /// Where a replicated PostgreSQL resource has its programs and files, by the parameters of its resource agent.
-struct PostgresLayout {
-    enum Source {
+struct PostgresLayout: Sendable {
+    enum Source: Sendable {
         /// The pgsql agent writes the standby's connection itself.
         case given(ConnectionString)
         /// PAF leaves it to `primary_conninfo`.
@@ -18,23 +19,32 @@ struct PostgresLayout {
     let configuration: String
     /// The database for queries that are no replication commands.
     let database: String
-    /// nil for PAF, which has no lock file.
-    let lockFolder: String?
+    /// For the agent's lock, and for the marks and kept files of a repair.
+    let stateFolder: String
+    /// How the owner reaches this node's server.
+    let local: ConnectionString
+    let isPAF: Bool
+    let usesSlots: Bool
+    /// The agent passes addresses to listen on, instead of those in the configuration.
+    let listensByOption: Bool
     let hasArchive: Bool
     /// The agent promotes only a standby that has every acknowledged commit.
     let isSynchronous: Bool
     private let data: String
     private let control: String
     private let client: String
-    /// nil for all.
-    private let nodes: [String]?
 
     static func all(in cib: CIBReading) -> [PostgresLayout] { cib.primitives.compactMap(PostgresLayout.init) }
 
-    private init?(_ primitive: XMLTree) {
+    init?(_ primitive: XMLTree) {
         let given: [String: String] = CIBReading.parameters(of: primitive)
         id = primitive["id"] ?? ""
         isSynchronous = primitive["type"] == "pgsql" && given["rep_mode"] == "sync"
+        (isPAF, usesSlots) = (primitive["type"] == "pgsqlms", given["replication_slot_name"] != nil)
+        listensByOption = !isPAF && given["pghost"] != nil
+        var local: ConnectionString = ConnectionString("dbname=postgres")
+        (local["host"], local["port"]) = (given["socketdir"] ?? given["pghost"], given["pgport"] ?? "5432")
+        self.local = local
         switch primitive["type"] {
         case "pgsql" where ["sync", "async"].contains(given["rep_mode"]):
             var connection: ConnectionString = ConnectionString(
@@ -44,9 +54,8 @@ struct PostgresLayout {
             (owner, source) = (given["pgdba"] ?? "postgres", .given(connection))
             (data, configuration) = (given["pgdata"] ?? "/var/lib/pgsql/data", given["config"] ?? "")
             (control, client) = (given["pgctl"] ?? "/usr/bin/pg_ctl", given["psql"] ?? "/usr/bin/psql")
-            (database, lockFolder) = (given["pgdb"] ?? "template1", given["tmpdir"] ?? "/var/lib/pgsql/tmp")
+            (database, stateFolder) = (given["pgdb"] ?? "template1", given["tmpdir"] ?? "/var/lib/pgsql/tmp")
             hasArchive = given["restore_command"]?.isEmpty == false
-            nodes = (given["node_list"] ?? "").lowercased().split(separator: " ").map(String.init)
         case "pgsqlms":
             let (programs, home): (String, String) = (
                 given["bindir"] ?? "/usr/bin", given["pgdata"] ?? "/var/lib/pgsql/data"
@@ -55,16 +64,22 @@ struct PostgresLayout {
             (owner, source, data) = (given["system_user"] ?? "postgres", .configured, given["datadir"] ?? home)
             configuration = named.map(String.init) ?? (data == home ? "" : "\(home)/postgresql.conf")
             (control, client) = ("\(programs)/pg_ctl", "\(programs)/psql")
-            (database, lockFolder, hasArchive, nodes) = ("postgres", nil, false, nil)
+            let account: String = getpwnam(owner).map { String(cString: $0.pointee.pw_dir) } ?? home
+            (database, stateFolder, hasArchive) = ("postgres", "\(account)/.forewarn-\(id)", false)
         default: return nil
         }
     }
 
-    var isPAF: Bool { lockFolder == nil }
+    var isInstalled: Bool { FileName.exists(control) }
 
-    var dataDirectory: String { KernelTree().resolved(data) ?? URL(filePath: data).standardized.path }
-
-    func isConfigured(on node: String) -> Bool { nodes?.contains(node.lowercased()) ?? FileName.exists(control) }
+    /// In the middle of a swap, a symbolic link to it leads nowhere.
+    var dataDirectory: String {
+        let given: URL = URL(filePath: data).standardized
+        let target: URL? = KernelFile.linkTarget(given.path).map {
+            URL(filePath: $0, relativeTo: given.deletingLastPathComponent())
+        }
+        return KernelTree().resolved(data) ?? (target ?? given).standardized.path
+    }
 
     func tool(_ name: String) -> String {
         guard name != "psql" else { return client }

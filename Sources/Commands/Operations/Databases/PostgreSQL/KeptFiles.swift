@@ -8,7 +8,7 @@ struct KeptFiles {
         "backup_manifest", "tablespace_map", "tablespace_map.old", "standby.signal", "recovery.signal", "recovery.conf",
         "recovery.done", "current_logfiles", "lost+found", "pg_commit_ts", "pg_dynshmem", "pg_logical", "pg_multixact",
         "pg_notify", "pg_replslot", "pg_serial", "pg_snapshots", "pg_stat", "pg_stat_tmp", "pg_subtrans", "pg_tblspc",
-        "pg_twophase", "pg_wal", "pg_xact", "pg_cryptokeys",
+        "pg_twophase", "pg_wal", "pg_xact", "pg_cryptokeys", PostgresCopy.generationFile,
     ]
 
     /// Exists only when the copy is complete.
@@ -20,7 +20,7 @@ struct KeptFiles {
     func save(from data: String) async throws {
         let names: [String] = try KernelFile.names(in: data).filter { !Self.databaseFiles.contains($0) }
         let new: String = folder + ".new"
-        try await user.output(["rm", "-rf", "--one-file-system", new, folder])
+        try await user.remove([new, folder])
         try await user.output(["mkdir", "-p", "-m", "700", new])
         try await copy(names, from: data, to: new)
         try await user.output(["mv", "-T", new, folder])
@@ -30,12 +30,10 @@ struct KeptFiles {
     func restore(to data: String) async throws {
         let names: [String] = exist ? try KernelFile.names(in: folder) : []
         guard !names.isEmpty else { return }
-        try await user.output(["rm", "-rf", "--one-file-system"] + names.map { "\(data)/\($0)" })
+        try await user.remove(names.map { "\(data)/\($0)" })
         try await copy(names, from: folder, to: data)
         try await user.output(["sync", "-f", data], deadline: DatabaseUser.copyDeadline)
     }
-
-    func discard() async throws { try await user.output(["rm", "-rf", "--one-file-system", folder]) }
 
     private func copy(_ names: [String], from source: String, to target: String) async throws {
         guard !names.isEmpty else { return }

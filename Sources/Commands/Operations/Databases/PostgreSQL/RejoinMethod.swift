@@ -13,12 +13,17 @@ struct ControlData {
     /// If it is not running, that is.
     let isCrashedPrimary: Bool
     let canBeRewound: Bool
+    /// It is a base backup that has never been started.
+    let isBackup: Bool
+    /// It has begun to recover from a backup or a rewind, and has not reached its end.
+    let isInconsistent: Bool
     /// How far it has replayed at least; nil unless it was a standby.
     let replayed: UInt64?
     /// The timeline of `replayed`. That of the last checkpoint can be older.
     let replayedTimeline: UInt32
 
-    init?(_ text: String) {
+    /// - Parameter isBackup: the directory has a `backup_label`. Its control file is then that of a running primary.
+    init?(_ text: String, isBackup: Bool = false) {
         func field(_ name: String) -> Substring? {
             text.split(separator: "\n").first { $0.hasPrefix(name + ":") }?.dropFirst(name.count + 1).drop { $0 == " " }
         }
@@ -35,8 +40,11 @@ struct ControlData {
             $0 > 0 ? max($0, checkpoint) : nil
         }
         replayedTimeline = max(timeline, field("Min recovery ending loc's timeline").flatMap { UInt32($0) } ?? 0)
-        isCrashedPrimary = ["in production", "in crash recovery", "shutting down"].contains(
-            field("Database cluster state") ?? "")
+        self.isBackup = isBackup
+        isInconsistent = field("Backup start location") ?? "0/0" != "0/0"
+        isCrashedPrimary =
+            !isBackup
+            && ["in production", "in crash recovery", "shutting down"].contains(field("Database cluster state") ?? "")
         isShutDown = field("Database cluster state") == "shut down"
         isClean = field("Database cluster state")?.hasPrefix("shut down") == true
         canBeRewound = field("wal_log_hints setting") == "on" || field("Data page checksum version") ?? "0" != "0"
@@ -48,6 +56,10 @@ struct ControlData {
         if error.contains("could not find a valid record after") { return checkpoint < start }
         return error.firstMatch(of: #/error in WAL record at ([0-9A-F]+\/[0-9A-F]+)/#).flatMap { Self.position($0.1) }
             .map { $0 >= checkpoint } == true
+    }
+
+    static func text(of position: UInt64) -> String {
+        [position >> 32, position & 0xFFFF_FFFF].map { String($0, radix: 16) }.joined(separator: "/")
     }
 
     /// "16/B374D848".
@@ -80,6 +92,7 @@ struct PrimaryHistory {
     /// Whether a copy has records that this primary lacks, and so can never follow it.
     func hasDiverged(_ copy: ControlData) -> Bool {
         guard copy.systemID == systemID, let fork: UInt64 = end(of: copy.replayedTimeline) else { return false }
+        if copy.isBackup { return copy.checkpoint >= fork }
         return copy.replayed.map { $0 > fork } ?? !(copy.isShutDown && copy.checkpoint < fork)
     }
 
@@ -113,13 +126,19 @@ enum RejoinMethod: Equatable {
             self = .baseBackup(because: "its data directory is missing or incomplete")
             return
         }
-        guard local.systemID == primary.systemID, local.timeline <= primary.timeline else {
+        guard local.systemID == primary.systemID else {
+            self = .baseBackup(because: "it holds another database than the primary, as a new installation does")
+            return
+        }
+        guard local.timeline <= primary.timeline else {
             throw OperationsError(
-                (local.systemID == primary.systemID
-                    ? "This node's database has a newer timeline than the primary's."
-                    : "The primary holds another database than this node.")
-                    + " Nothing was changed. Check which copy is the right one; forewarn rejoin --rebuild replaces this node's."
-            )
+                "This node's database has a newer timeline than the primary's. Nothing was changed. "
+                    + "Check which copy is the right one; forewarn rejoin --rebuild replaces this node's.")
+        }
+        // A rewind would begin with crash recovery, which ruins a backup.
+        guard !local.isBackup else {
+            self = primary.hasDiverged(local) ? .baseBackup(because: "it is a backup of an earlier primary") : .direct
+            return
         }
         guard let fork: UInt64 = primary.end(of: local.timeline) else {
             self =

@@ -20,16 +20,9 @@ struct PrimaryRestart {
         for id in records.filter({ !$0.hasPrimary }).map(\.resource) {
             // Pacemaker may be about to promote a copy.
             _ = try await cluster.waitUntilIdle(seconds: 60)
-            try await SuccessionKeeper(cluster).record(.changed, of: id, on: local)
+            try await DatabaseCopies.keeper(cluster).record(.changed, of: id, on: local)
             guard let record: SuccessionRecord = try await withoutPrimary(id) else { continue }
-            if !record.succession.mayPromote(local) {
-                guard overrides else { continue }
-                try await override(record)
-            } else if record.succession.lastPrimary != local {
-                continue
-            }
-            if !overrides, try await isTakenOver(record) { continue }
-            if try await release(id, isOverridden: !record.succession.mayPromote(local)) { isRestarted = true }
+            if try await restart(record, overrides: overrides) { isRestarted = true }
         }
         return isRestarted
     }
@@ -45,6 +38,34 @@ struct PrimaryRestart {
                     + "Run forewarn recover \(last). Only if that copy is lost for good, run forewarn rejoin --promote."
             )
         }
+    }
+
+    /// Everything that can refuse comes before the first change.
+    private func restart(_ record: SuccessionRecord, overrides: Bool) async throws -> Bool {
+        let (id, succession): (String, Succession) = (record.resource, record.succession)
+        let cib: CIBReading = try await cluster.read()
+        let copy: (any DatabaseCopy)? = DatabaseCopies.local(id, in: cib)
+        let isReplaced: Bool = record.isGuarded && succession.isReplaced(on: local, holding: copy?.generation)
+        let needsOverride: Bool = isReplaced || !succession.mayPromote(local)
+        guard needsOverride ? overrides || isReplaced : succession.lastPrimary == local else { return false }
+        if !overrides, try await isTakenOver(record) { return false }
+        if let obstacle: String = await copy?.promotionObstacle() {
+            throw OperationsError(
+                "\(id): the copy on \(local) is incomplete, so it cannot be the primary: \(obstacle). Nothing was changed. "
+                    + "Bring back a node with a complete copy, or restore a backup.")
+        }
+        if needsOverride {
+            guard overrides else { throw CopyGuard.replacement(of: id, on: local) }
+            try await override(record, isReplaced: isReplaced)
+        } else if record.kind == .pgsql, cib.permanentAttributes(of: local)["\(id)-data-status"] != "LATEST" {
+            // The agent may have promoted a synchronous standby while nothing recorded it.
+            return false
+        }
+        if let copy, await copy.isStopped() { _ = try await copy.perform(.release) }
+        try await ClusterSite(id: id, local: local, cluster: cluster).keepStopped(false)
+        console.say("\(id) has no primary, so the copy on \(local) becomes it.")
+        try await cluster.cleanUp(id, on: local)
+        return true
     }
 
     /// A replica that may take over is offered by its resource agent only at its next monitor. If this copy started
@@ -64,39 +85,22 @@ struct PrimaryRestart {
         SuccessionRecord(of: id, in: try await cluster.read()).flatMap { $0.hasPrimary ? nil : $0 }
     }
 
-    private func override(_ record: SuccessionRecord) async throws {
+    private func override(_ record: SuccessionRecord, isReplaced: Bool) async throws {
         let (id, succession): (String, Succession) = (record.resource, record.succession)
         let other: String = succession.lastPrimary.flatMap { $0 == local ? nil : $0 } ?? "another node"
+        let loss: String =
+            isReplaced
+            ? "has replaced that of the last primary, and may lack any of its writes"
+            : succession.loss(on: local, comparedTo: other)
         try consent.require(
-            for:
-                "\(id): the copy on \(local) \(succession.loss(on: local, comparedTo: other)). Promoting it loses those writes, "
+            for: "\(id): the copy on \(local) \(loss). Promoting it loses those writes, "
                 + "although clients were told that they are stored. The other copy is overwritten when it becomes a replica.",
             asking: "Promote the copy on \(local)?",
             otherwise: "Nothing was promoted. To accept the loss, run it with --promote --discard-data.")
         guard try await withoutPrimary(id)?.succession.lastPrimary == succession.lastPrimary else {
             throw OperationsError("\(id) has got a primary meanwhile. Nothing was changed.")
         }
-        try await SuccessionKeeper(cluster).record(.overridden, of: id, on: local)
-    }
-
-    /// Removes what keeps the resource agent from starting and offering the copy.
-    private func release(_ id: String, isOverridden: Bool) async throws -> Bool {
-        let cib: CIBReading = try await cluster.read()
-        if isOverridden { try await SuccessionKeeper(cluster).offer(id, on: local) }
-        if let layout: PostgresLayout = PostgresLayout.all(in: cib).first(where: { $0.id == id && !$0.isPAF }) {
-            // The agent may have promoted a synchronous standby while nothing recorded it.
-            guard isOverridden || cib.permanentAttributes(of: local)["\(id)-data-status"] == "LATEST" else {
-                return false
-            }
-            let instance: PostgresInstance = try await PostgresInstance(layout)
-            guard await instance.controlData() != nil else {
-                throw OperationsError(
-                    "\(id): the data directory on \(local) is incomplete, so it cannot be the primary.")
-            }
-            if await instance.isStopped() { try await instance.unlock() }
-        }
-        console.say("\(id) has no primary, so the copy on \(local) becomes it.")
-        try await cluster.cleanUp(id, on: local)
-        return true
+        try await DatabaseCopies.keeper(cluster).record(.overridden, of: id, on: local)
+        try await SuccessionKeeper(cluster).offer(id, on: local)
     }
 }

@@ -17,6 +17,8 @@ package enum ReplicaLag: String, CaseIterable, Sendable {
     /// Follows the primitive's ID in the attribute's name.
     package static let suffix: String = "-lag-status"
 
+    package var isConnected: Bool { isFollowing == true || self == .outdated }
+
     /// Whether the copy receives the primary's writes; nil if that is not known.
     var isFollowing: Bool? {
         switch self {

@@ -43,6 +43,10 @@ package struct Succession: Equatable, Sendable {
         case released
         /// The operator accepts the loss of what this node's copy lacks.
         case overridden
+        /// That node's copy lacks writes, or is about to.
+        case leftBehind(String)
+        /// Nothing has happened, but the node can compare the record with its copy's generation.
+        case seen
     }
 
     /// nil before the first measurement on a primary. Every copy may be promoted then.
@@ -52,11 +56,59 @@ package struct Succession: Equatable, Sendable {
     /// With a quorum device, a node can boot alone with an old configuration that still calls it the last primary.
     package var distrustsReboot: Bool = false
     package var lag: [String: ReplicaLag] = [:]
+    /// nil until a primary has run under one of Forewarn's resource agents.
+    package var generation: Generation?
 
     package init() {}
 
     package func mayPromote(_ node: String) -> Bool {
         lastPrimary == nil || followers.contains(node) || node == lastPrimary && !distrustsReboot
+    }
+
+    /// The node is on record as the last primary, but its data directory is another one: older, empty or from elsewhere.
+    package func isReplaced(on node: String, holding stored: Generation?) -> Bool {
+        lastPrimary == node && generation?.primary == node && stored != generation
+    }
+
+    /// The copy has been through a promotion that the cluster's primary knows nothing of.
+    package func isUnknown(_ stored: Generation?) -> Bool { stored.map { generation?.includes($0) != true } ?? false }
+
+    /// Applies an event on a node that can read its copy's generation, which outranks the record.
+    ///
+    /// - Parameters:
+    ///   - stored: what the copy holds, and afterwards what it has to hold.
+    ///   - isMeasured: a lag resource is enabled. Without one nothing would lift a ban, so only the generation is kept.
+    package mutating func apply(
+        _ event: Event, on node: String, holding stored: inout Generation?, isMeasured: Bool,
+        instances: [String: Instance], at now: Int64
+    ) {
+        // A primary that runs corrects the record itself.
+        if let stored, !instances.values.contains(.promoted) { restore(from: stored, isMeasured: isMeasured) }
+        if event == .promoted, isMeasured { lastPrimary = lastPrimary ?? node }
+        apply(event, on: node, instances: instances, at: now)
+        let known: [Generation] = [stored, generation].compactMap(\.self)
+        switch event {
+        case .overridden: generation = Generation(promoting: node, after: known)
+        case .measuredPrimary where instances[node] == .promoted, .promoted:
+            generation =
+                known.first { $0.primary == node && known.allSatisfy($0.includes) }
+                ?? Generation(promoting: node, after: known)
+        default:
+            // Only its own promotion makes a copy the primary's. One that follows has nothing of its own to protect.
+            guard let generation, generation.primary != node,
+                !isUnknown(stored) || followers.contains(node) && stored?.includes(generation) != true
+            else { return }
+        }
+        stored = generation
+    }
+
+    /// After the CIB was restored or lost, nothing in it can be trusted about which copies are complete.
+    private mutating func restore(from stored: Generation, isMeasured: Bool) {
+        guard generation.map(stored.includes) ?? true else { return }
+        let isOutdated: Bool = generation != stored || lastPrimary != stored.primary
+        generation = stored
+        guard isOutdated, isMeasured else { return }
+        (lastPrimary, followers, absences, distrustsReboot) = (stored.primary, [], [:], true)
     }
 
     /// - Parameter instances: one for every node of the cluster.
@@ -66,6 +118,12 @@ package struct Succession: Equatable, Sendable {
         case .overridden: promote(node, replacing: .overridden, at: now)
         case .started where node != lastPrimary: (lag[node], followers) = (nil, followers.subtracting([node]))
         case .started, .changed: break
+        case .seen: return
+        case .leftBehind(let copy):
+            guard copy != lastPrimary, lastPrimary != nil else { break }
+            set(copy, following: false)
+            if lag[copy]?.isFollowing == true { lag[copy] = .outdated }
+            absences[copy] = absences[copy] ?? Absence(since: now, role: .replica)
         case .measuredReplica(let measured):
             // A primary that has left would not learn that an absence has ended, and could return believing in it.
             guard absences[node] == nil || measured.isFollowing != true || instances.values.contains(.promoted) else {

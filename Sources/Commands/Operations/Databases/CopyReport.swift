@@ -1,0 +1,92 @@
+internal import AgentAPI
+internal import Cluster
+internal import Glibc
+internal import HealthModel
+internal import LinuxAccess
+internal import TerminalText
+
+/// The commands by which Forewarn's resource agents and Pacemaker's alert keep a database's `Succession`.
+package enum CopyReport {
+    /// `forewarn record-copy`.
+    /// - Parameter words: the event, and for a measurement `STATE` or each `NODE=STATE`.
+    /// - Returns: the exit code.
+    package static func run(resource: String, node: String, words: [String], on host: LocalNode) async -> Int32 {
+        await reporting {
+            let event: Succession.Event = try event(words)
+            // Pacemaker's alerts run as hacluster, who cannot read a data directory.
+            let keeper: SuccessionKeeper =
+                geteuid() == 0 ? DatabaseCopies.keeper(host.cluster) : SuccessionKeeper(host.cluster)
+            try await keeper.record(event, of: resource, on: node)
+            // A replica that follows has a primary to measure against.
+            if case .measuredReplica(let lag) = event, lag != .current {
+                try await limitSplit(of: resource, on: node, host.cluster.read(), host.cluster)
+            }
+        }
+    }
+
+    /// `forewarn guard-copy`.
+    /// - Parameter words: the moment, and for `alone` the standbys.
+    /// - Returns: the exit code, which is 0 if the agent may go on.
+    package static func check(resource: String, node: String, words: [String], on host: LocalNode) async -> Int32 {
+        await reporting {
+            let cib: CIBReading = try await host.cluster.read()
+            guard let copy: any DatabaseCopy = DatabaseCopies.local(resource, in: cib),
+                let record: SuccessionRecord = SuccessionRecord(of: resource, in: cib)
+            else { return }
+            let checks: CopyGuard = CopyGuard(copy: copy, record: record, node: node, cluster: host.cluster)
+            switch words.first {
+            case "probed": try await DatabaseCopies.keeper(host.cluster).record(.seen, of: resource, on: node)
+            case "start": try await checks.requireStartable()
+            case "started": try await checks.didStart()
+            case "demote": try await copy.prepare(asPrimary: false)
+            case "demoted": try await checks.didDemote()
+            case "catch-up": try await checks.catchUp()
+            case "promote": try await checks.requirePromotable()
+            case "promoted": try await checks.didPromote()
+            case "alone": try await checks.requireLeftBehind(Array(words.dropFirst()))
+            case "watch": try await limitSplit(of: resource, on: node, cib, host.cluster)
+            case "send":
+                guard let server: MariaDBServer = (copy as? MariaDBCopy)?.server, record.primary == node else { return }
+                try await BackupStream(server: server, cluster: host.cluster).answerRequests(in: cib)
+            default: throw OperationsError("\(words.joined(separator: " ")) is no moment of a resource agent.")
+            }
+        }
+    }
+
+    private static func limitSplit(of id: String, on node: String, _ cib: CIBReading, _ cluster: ClusterAccess)
+        async throws
+    {
+        guard let record: SuccessionRecord = SuccessionRecord(of: id, in: cib),
+            SplitLimit.isExceeded(on: node, record, in: cib, apart: SplitLimit.membershipAge)
+        else { return }
+        try await SuccessionKeeper(cluster).record(.leftBehind(node), of: id, on: node)
+    }
+
+    private static func reporting(_ body: () async throws -> Void) async -> Int32 {
+        do {
+            try await body()
+            return 0
+        } catch {
+            StandardStream.error.line("forewarn: \(error)".withoutControls)
+            return 1
+        }
+    }
+
+    private static func event(_ words: [String]) throws(OperationsError) -> Succession.Event {
+        func lag(_ text: some StringProtocol) -> ReplicaLag { ReplicaLag(rawValue: String(text)) ?? .unknown }
+        switch words.first {
+        case "promoted": return .promoted
+        case "started": return .started
+        case "changed": return .changed
+        case "released": return .released
+        case "replica" where words.count == 2: return .measuredReplica(lag(words[1]))
+        case "primary":
+            let pairs: [[Substring]] = words.dropFirst().map { $0.split(separator: "=") }.filter { $0.count == 2 }
+            return .measuredPrimary(
+                pairs.reduce(into: [:]) { $0[String($1[0])] = lag($1[1]) },
+                hasQuorumDevice: TotemTimes.read().hasQuorumDevice)
+        default:
+            throw OperationsError("The event must be promoted, started, changed, released, replica STATE or primary.")
+        }
+    }
+}

@@ -1,0 +1,49 @@
+internal import Cluster
+internal import HealthModel
+
+/// The part of `check-host` and doctor that looks at this node's databases.
+struct DatabaseAudit {
+    let cib: CIBReading
+    let local: String
+
+    func diagnoses() async -> [Diagnosis] {
+        var found: [Diagnosis] = []
+        for record in SuccessionRecord.databases(in: cib) {
+            let (id, copy): (String, (any DatabaseCopy)?) = (
+                record.resource, DatabaseCopies.local(record.resource, in: cib)
+            )
+            if !record.isGuarded, cib.isReplicated(id) { found.append(Diagnosis(HostFault.stockAgent(of: id))) }
+            guard let copy, cib.isConfigured(id, on: local) else { continue }
+            let peers: [String] = record.instances.filter { $0 != local && [.promoted, .unpromoted].contains($1) }.keys
+                .sorted()
+            found += await copy.unmetPrerequisites(on: local, peers: peers).map { diagnosis($0, of: id) }
+        }
+        for primitive in cib.primitives where DatabaseKind(type: primitive["type"]) == .galera {
+            guard let id: String = primitive["id"], cib.isConfigured(id, on: local),
+                let server = MariaDBServer.installed(id: id, parameters: CIBReading.parameters(of: primitive))
+            else { continue }
+            found += await MariaDBPrerequisites(server: server).unmetForGalera().map { diagnosis($0, of: id) }
+        }
+        return found
+    }
+
+    /// A copy whose server is stopped has no resource agent that would tell it of a promotion.
+    func storeGenerations(_ cluster: ClusterAccess) async throws {
+        for record in SuccessionRecord.databases(in: cib) where record.isGuarded {
+            try await DatabaseCopies.keeper(cluster).record(.seen, of: record.resource, on: local)
+        }
+    }
+
+    private func diagnosis(_ unmet: Prerequisite, of id: String) -> Diagnosis {
+        Diagnosis(
+            unmet.isWarning ? .warn : .fail, .databaseSetting, "\(id).\(unmet.name.replacing(".", with: "-"))",
+            "\(id) on \(local): \(unmet.text)", affects: .crashRecovery)
+    }
+}
+
+extension CIBReading {
+    /// It is promotable, and its agent replicates it. A plain clone of a database has no primary.
+    func isReplicated(_ id: String) -> Bool {
+        SuccessionRecord(of: id, in: self).map { isPromotable($0.clone) } == true
+    }
+}
