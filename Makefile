@@ -280,8 +280,8 @@ test-slurm: ## the health check under real slurmctld, slurmd and munged
 test-upgrade: deb ## a mixed pair and a rolling upgrade from the previous release, and the upgrade from each release on an emulated server
 	@lab/tools/install-packages
 	lab/tools/released-packages deb/released
-	lab/checks/mixed_pair.py deb/released/0.4.0/bin $(BUILD)/installed
-	lab/checks/rolling_upgrade.py deb/released/0.4.0 $(BUILD)/installed
+	lab/checks/mixed_pair.py deb/released/0.5.0/bin $(BUILD)/installed
+	lab/checks/rolling_upgrade.py deb/released/0.5.0 $(BUILD)/installed
 	lab/metal deb release
 
 metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults|power|storage on them (all by default)

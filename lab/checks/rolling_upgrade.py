@@ -23,6 +23,7 @@ from mixed_pair import copy_programs  # noqa: E402
 
 PATIENCE: int = 240
 AGENTS: str = "usr/lib/ocf/resource.d/forewarn"
+STOCK_AGENT: str = "/usr/lib/ocf/resource.d/heartbeat/pgsql"
 SERVICES: tuple[str, ...] = ("forewarnd", "forewarn-actuator", "forewarn-probe")
 
 
@@ -32,9 +33,16 @@ def unpack_examples(packages: Path, folder: Path) -> Path:
         run(["dpkg-deb", "--extract", package, folder], 120)
     examples: Path = folder / "usr/share/forewarn/pacemaker"
     shutil.copytree(folder / AGENTS, examples, dirs_exist_ok=True)
-    # The lab installs it, but only the present release calls it.
-    shutil.copy(profile.EXAMPLES / "promotion-alert", examples)
+    shutil.copy(folder / "usr/lib/forewarn/promotion-alert", examples)
+    # The lab installs it, but only the present release's examples use it.
+    shutil.copy(profile.EXAMPLES / "database", examples)
     return examples
+
+
+def correct_stock_agent(node: str) -> None:
+    """As the previous release's guide says."""
+    script: str = 'sed "/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/" "$0" | install /dev/stdin "$1"; mount --bind "$1" "$0"'
+    nodes.enter(node, ["sh", "-ec", script, STOCK_AGENT, "/var/cache/pgsql"])
 
 
 def upgrade(node: str, build: Path) -> None:
@@ -69,6 +77,8 @@ def wait_protected() -> None:
 
 def exercise(new: Path, examples: Path) -> None:
     primary, standby = profile.PAIR
+    for node in profile.PAIR:
+        correct_stock_agent(node)
     with postgresql.running(primary) as client:
         profile.EXAMPLES = examples
         wait_protected()
@@ -78,8 +88,10 @@ def exercise(new: Path, examples: Path) -> None:
             upgrade(node, new)
             client.wait_served()
             say(f"{node} is upgraded:\n{agent.status_text(node)}")
+        wait_for("the advice", lambda: "forewarn protect database pg" in agent.status_text(standby), PATIENCE, 1)
+        say(agent.command(standby, "protect", "database", "pg", "--apply", timeout=PATIENCE, check=True).stdout)
         for node in profile.PAIR:
-            say(agent.command(node, "setup", "--apply", timeout=PATIENCE, check=True).stdout)
+            nodes.enter(node, ["umount", "--lazy", STOCK_AGENT])
         wait_protected()
         if postgresql.sql(primary, "SELECT pg_postmaster_start_time()") != postmaster:
             raise LabError("the upgrade has restarted the primary")

@@ -6,7 +6,7 @@ from pathlib import Path
 
 ROOT: Path = Path(__file__).resolve().parents[2]
 BUILD: str = ".build/release"
-PREVIOUS_RELEASE: str = "0.4.0"
+PREVIOUS_RELEASE: str = "0.5.0"
 DRILL_SHARES: int = 4
 WORKLOADS: tuple[str, ...] = ("pgsql", "paf", "mariadb", "galera", "redis", "guest")
 

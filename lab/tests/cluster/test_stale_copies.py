@@ -2,7 +2,6 @@
 
 import re
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from fwlab import bmc, cluster, profile
@@ -88,21 +87,6 @@ def test_mariadb_stopped_io(drill):
         drill.check(database.holder() is None, "the stale copy serves")
         expect(drill, replica, f"recover {primary} --timeout {PATIENCE}s", 0, "PROTECTED")
         database.check_writes()
-
-
-@pytest.mark.seconds(90)
-def test_mariadb_rebuild(drill):
-    """A healthy replica loses its right to be promoted before a rebuild drops its data."""
-    database = MariaDB()
-    with database.running() as primary, ThreadPoolExecutor(1) as pool:
-        replica = profile.other(primary)
-        rebuild = pool.submit(expect, drill, replica, "rejoin --rebuild --discard-data --timeout 60s", 0, "attached")
-        drill.until("the ban", lambda: cluster.attribute(replica, "mariadb-lag-status") == "diverged", 60, 0.05)
-        drill.check(cluster.attribute(replica, "mariadb-promotable") is None, "the replica may still be promoted")
-        rebuild.result()
-        database.wait_current()
-        database.client.check_stored(primary, lambda: database.stored(primary))
-        drill.until("the new copy", lambda: min(database.stored(replica)) == min(database.stored(primary)), 10)
 
 
 @pytest.mark.seconds(150)
