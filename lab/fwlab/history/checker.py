@@ -6,6 +6,7 @@ import time
 from .. import agent, topology
 from .. import node as nodes
 from ..shell import LabError, Violation, boottime, wait_for
+from .copies import Rebuildable
 from .subjects import Subject
 
 # The ordinary lag of a connected replica on a busy test machine.
@@ -27,11 +28,18 @@ class Checker:
     def __init__(self, subject: Subject) -> None:
         self.subject = subject
         self.excused: set[int] = set()
+        # The checksum of the ballast, once there is one.
+        self.ballast: str | None = None
 
     def excuse_lag(self, since: int) -> None:
         """The primary has crashed, and nothing could know that replication had stopped at `since`."""
         recent = [write for write in list(self.subject.client.acknowledged) if write.at > since - LAG_NANOSECONDS]
         self.excused |= {write.number for write in recent if not self.subject.outlives_primary(write)}
+
+    def excuse_all(self, since: int, until: int) -> None:
+        """The operator has promoted a copy that stopped following at `since`."""
+        writes = list(self.subject.client.acknowledged)
+        self.excused |= {write.number for write in writes if since - LAG_NANOSECONDS < write.at < until}
 
     def is_served(self, seconds: float) -> bool:
         began, writes = boottime(), self.subject.client.acknowledged
@@ -43,6 +51,7 @@ class Checker:
         self.check_one_writer()
         if running_nodes() and self.is_served(3) and (holder := self.subject.holder()):
             self.check_promised(holder)
+            self.check_ballast(holder)
             for node in set(running_nodes()) - {holder}:
                 self.check_copy(node, holder)
 
@@ -65,6 +74,11 @@ class Checker:
         promised = {write.number for write in list(self.subject.client.acknowledged)} - self.excused
         if lost := promised - self.subject.stored(holder):
             raise Violation(f"{holder} serves without {len(lost)} promised writes, {min(lost)} to {max(lost)}")
+
+    def check_ballast(self, node: str) -> None:
+        copies = self.subject.copies
+        if self.ballast and isinstance(copies, Rebuildable) and (found := copies.ballast(node)) != self.ballast:
+            raise Violation(f"the ballast on {node} is {found}, not {self.ballast}")
 
     def check_copy(self, node: str, holder: str) -> None:
         last = self.subject.client.acknowledged[-1].number

@@ -12,6 +12,7 @@ from ..workloads import hypervisor, mariadb, postgresql, redis, resources, share
 from ..workloads.database import Database
 from ..workloads.postgresql_agents import PAF, PostgreSQL
 from ..workloads.writer import Acknowledgement, Writer, in_background
+from .copies import Copies, MariaDBCopies, PostgresCopies, RedisCopies
 
 # Each write also updates one of these rows. An update that is skipped or repeated leaves a wrong count.
 TALLIES: str = "INSERT INTO tallies VALUES " + ", ".join(f"({digit}, 0)" for digit in range(10))
@@ -26,6 +27,9 @@ class Subject(abc.ABC):
     # That of replication; None if the lab cannot break it.
     port: int | None = None
     most_writers: int = 1
+    # A survivor has every acknowledged write, so it takes over after a split of any length.
+    is_synchronous: bool = True
+    copies: Copies | None = None
     client: Writer
 
     @abc.abstractmethod
@@ -40,6 +44,13 @@ class Subject(abc.ABC):
 
     @abc.abstractmethod
     def is_writable(self, node: str) -> bool: ...
+
+    def transfer_ports(self) -> str:
+        """The TCP port, or range of them, through which data reaches the other nodes."""
+        return str(self.port)
+
+    def configuration(self) -> str:
+        raise LabError("only a database's example can be loaded again")
 
     def counts_as_in_sync(self, node: str) -> bool:
         return False
@@ -68,6 +79,9 @@ class Replicated(Subject):
 
     def holder(self) -> str | None:
         return self.database.holder()
+
+    def configuration(self) -> str:
+        return self.database.configuration()
 
     def stored(self, node: str) -> set[int]:
         if self.miscounted(node):
@@ -98,7 +112,7 @@ class Postgres(Replicated):
 
     def __init__(self, is_paf: bool) -> None:
         super().__init__(CountingPAF() if is_paf else CountingPostgreSQL())
-        self.is_paf = is_paf
+        self.is_synchronous, self.copies = not is_paf, PostgresCopies(is_paf)
 
     def miscounted(self, node: str) -> bool:
         return postgresql.sql(node, MISCOUNTED) != "0"
@@ -107,7 +121,7 @@ class Postgres(Replicated):
         return postgresql.sql(node, "SELECT pg_is_in_recovery()") == "f"
 
     def outlives_primary(self, write: Acknowledgement) -> bool:
-        return not self.is_paf
+        return self.is_synchronous
 
     def disconnect_replicas(self, primary: str) -> None:
         postgresql.sql(primary, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication")
@@ -128,6 +142,8 @@ class CountingGalera(CountingMariaDB, mariadb.Galera):
 
 class MariaDB(Replicated):
     port: int | None = 3306
+    is_synchronous = False
+    copies: Copies | None = MariaDBCopies()
 
     def __init__(self, database: Database | None = None) -> None:
         super().__init__(database or CountingMariaDB())
@@ -149,10 +165,14 @@ class MariaDB(Replicated):
 
 class Galera(MariaDB):
     size = most_writers = 3
-    port = None
+    port = copies = None
+    is_synchronous = True
 
     def __init__(self) -> None:
         super().__init__(CountingGalera())
+
+    def transfer_ports(self) -> str:
+        return "4567-4568"
 
     def outlives_primary(self, write: Acknowledgement) -> bool:
         return True
@@ -170,6 +190,8 @@ class CountingClient(redis.SetClient):
 
 class Redis(Replicated):
     port = 6379
+    is_synchronous = False
+    copies = RedisCopies()
 
     def __init__(self) -> None:
         self.server = redis.Redis()
@@ -201,6 +223,10 @@ class Guest(Subject):
         with self.disks, vm.running(cluster.active(), is_shared=True) as machine, in_background(self.boot_hosts):
             self.client = machine.client
             yield
+
+    def transfer_ports(self) -> str:
+        """libvirt's range for migrations."""
+        return "49152-49215"
 
     def boot_hosts(self, done: threading.Event) -> None:
         """The lab's nodes do not start libvirt by themselves."""
