@@ -7,7 +7,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 
-from .. import agent, bmc, cluster, profile, settings, topology
+from .. import agent, audit, bmc, cluster, profile, settings, topology
 from .. import node as nodes
 from ..drill import Record
 from ..shell import LabError, Violation, boottime, say, wait_for
@@ -65,7 +65,12 @@ class History:
             last = Step(Kind.CRASH, self.chance.random() < 0.8)
             for step in (*self.plan.steps, Step(Kind.REPAIR), last):
                 self.take(step)
-                self.checker.check()
+                self.check()
+
+    def check(self) -> None:
+        self.checker.check()
+        if auditor := audit.current():
+            auditor.check()
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
@@ -75,7 +80,7 @@ class History:
             settings.change(node, {"policy": PACING | {"restart_after_crash": self.plan.restarts}})
         stickiness = ["--name", "resource-stickiness", "--update", str(self.plan.stickiness)]
         resources.command("crm_attribute", "--type", "rsc_defaults", *stickiness)
-        with contextlib.ExitStack() as workload:
+        with audit.watching(), contextlib.ExitStack() as workload:
             workload.enter_context(self.subject.running())
             try:
                 wait_for("the cluster to be protected", lambda: self.operator.steps() == [], 2 * PATIENCE, 1)

@@ -179,7 +179,7 @@ class Repairs:
         identity = f"stat --format=%i {file} || true"
         before = shell(node, identity)
         with self.nearly_full(node, BALLAST_MEGABYTES // 2):
-            outcome = command(node, *REBUILD)
+            outcome = Background(node, *REBUILD).wait(PATIENCE)
             if not before or shell(node, identity) != before:
                 raise Violation("the rebuild removed the old data, although there was no room for a new copy")
             if outcome.code == 0 or not re.search("space|room|full|free", outcome.text):
@@ -204,7 +204,8 @@ class Repairs:
             return len(files)
 
         with self.nearly_full(node, 1):
-            outcome = command(node, *REJOIN)
+            # MariaDB waits for ever when its disk is full.
+            outcome = Background(node, *REJOIN).wait(ABORT_SECONDS)
             check_saved(outcome.text)
             if outcome.code == 0:
                 raise Violation("rejoin discarded transactions that it had no room to save")

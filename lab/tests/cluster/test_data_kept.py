@@ -34,10 +34,11 @@ def test_data_kept(request: pytest.FixtureRequest, controller: Controller, workl
             for event, step in EVENTS.items():
                 before = history.stage.find_primary()
                 history.take(step)
-                history.checker.check()
+                history.check()
                 if event in ("move", "crash") and history.stage.find_primary() == before:
                     raise Violation(f"no other node serves after the {event}")
                 history.take(Step(Kind.REPAIR))
+                history.check()
                 writes = list(subject.client.acknowledged)
                 stored = subject.stored(history.stage.find_primary()) | gone
                 lost = [write for write in writes if write.number not in stored]
