@@ -60,7 +60,7 @@ def measure(megabytes: int, rounds: int) -> None:
         fill(primary, replica, megabytes)
         checksum = mariadb.sql(primary, "CHECKSUM TABLE bench.orders")
         methods: dict[str, tuple[str, ...]] = {
-            "rebuild": ("forewarn", "rejoin", "--rebuild", "--discard-data"),
+            "rebuild": ("forewarn", "rejoin", "--rebuild", "--discard-data", "--timeout=600s"),
             "dump": ("bash", "-ec", DUMP, primary),
         }
         times: dict[str, list[float]] = {name: [] for name in methods}
