@@ -36,6 +36,7 @@ WORKLOAD_PROGRAMS: dict[str, str] = {
     "pg_createcluster": "postgresql",
     "redis-server": "redis-server",
     "mariadbd": "mariadb-server",
+    "mariadb-backup": "mariadb-backup",
 }
 FILES = {
     "/usr/lib/ocf/resource.d/heartbeat/IPaddr2": "resource-agents",

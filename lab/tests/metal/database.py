@@ -92,7 +92,6 @@ def replicate(drill: Drill) -> None:
         create_cluster(server)
         server.write("/etc/postgresql/15/main/postgresql.conf", SETTINGS, append=True)
         server.write("/etc/postgresql/15/main/pg_hba.conf", ACCESS, append=True)
-        server.run("sed -i '/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/' /usr/lib/ocf/resource.d/heartbeat/pgsql")
 
     rack.both(prepare)
     rack.a.run("pg_ctlcluster 15 main start", 300)

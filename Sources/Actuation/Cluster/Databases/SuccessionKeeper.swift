@@ -4,6 +4,8 @@ internal import LinuxAccess
 /// Where this node's copy of a database keeps its `Generation`.
 package protocol GenerationStore: Sendable {
     var generation: Generation? { get }
+    /// Nothing shows that it was ever a copy of this database, and its replication would not notice that it is not.
+    var isOfUnknownOrigin: Bool { get }
     func store(_ generation: Generation) async throws
 }
 
@@ -106,7 +108,7 @@ package struct SuccessionKeeper: Sendable {
         var wanted: Generation? = stored
         new.apply(
             event, on: node, holding: &wanted, isMeasured: record.isMeasured, instances: record.instances, at: now)
-        guard let wanted, wanted != stored else { return new }
+        guard let wanted, wanted != stored, wanted.primary == node || !copy.isOfUnknownOrigin else { return new }
         do { try await copy.store(wanted) } catch {
             // A replica tries again at the next event.
             guard wanted.primary != node else { throw ClusterError(.commandFailed, "\(error)") }

@@ -31,6 +31,11 @@ struct CopyGuard {
         if !record.hasPrimary, succession.isReplaced(on: node, holding: copy.generation) {
             throw Self.replacement(of: id, on: node)
         }
+        if copy.isOfUnknownOrigin, succession.lastPrimary != nil, succession.generation != nil {
+            throw OperationsError(
+                "\(id): the data directory on \(node) is not known as a copy of this database. Run forewarn rejoin on \(node)."
+            )
+        }
         if record.kind?.overwritesAtStart == true, succession.isUnknown(copy.generation) {
             throw OperationsError(
                 "\(id): the copy on \(node) may have writes that the primary lacks, and a start would overwrite them. Run forewarn rejoin on \(node)."

@@ -47,6 +47,7 @@ extension DatabaseCopy {
     var id: String { user.id }
     var isSynchronous: Bool { false }
     var isLocked: Bool { false }
+    var isOfUnknownOrigin: Bool { false }
     var isIncomplete: Bool { false }
     var isBeingSwapped: Bool { false }
     func prepare(asPrimary: Bool) async throws {}

@@ -4,6 +4,9 @@ internal import LinuxAccess
 
 /// This node's copy of a replicated MariaDB resource. One that has diverged is replaced with a physical copy of the primary.
 struct MariaDBCopy: DatabaseCopy {
+    /// How the names of mariadb-backup's own files begin, before and from MariaDB 11.1.
+    private static let backupNames: [String] = ["xtrabackup", "mariadb_backup"]
+
     let server: MariaDBServer
     /// Fills a folder with a backup of the primary on a node, which reaches this one under an address.
     var receive: @Sendable (_ folder: String, _ primary: String, _ receiver: String) async throws -> Void
@@ -21,6 +24,12 @@ struct MariaDBCopy: DatabaseCopy {
     var hasData: Bool { FileName.exists(dataDirectory + "/mysql") }
     var isIncomplete: Bool { files.isBeingSwapped }
     var isBeingSwapped: Bool { files.isBeingSwapped }
+
+    /// A new installation would replay the primary's binary log, and then count as current without anything older than that.
+    var isOfUnknownOrigin: Bool {
+        generation == nil && !server.isRunning
+            && !Self.backupNames.contains { FileName.exists("\(dataDirectory)/\($0)_info") }
+    }
 
     func isStopped() async -> Bool { !server.isRunning }
 
@@ -56,10 +65,13 @@ struct MariaDBCopy: DatabaseCopy {
     func inspect(_ situation: RepairSituation) async throws -> CopyState {
         guard server.isRunning else {
             guard situation.rebuilds || situation.isUnstartable else { return CopyState(need: .nothing) }
+            let reason: String =
+                isOfUnknownOrigin
+                ? "Its data directory is not known as a copy of this database"
+                : "MariaDB does not start there (see \(server.log))"
             return try await rebuild(
                 situation, .unknown,
-                "MariaDB does not start there (see \(server.log)), so it may have transactions that the primary lacks. Its old files are kept."
-            )
+                "\(reason), so it may have transactions that the primary lacks. Its old files are kept.")
         }
         if situation.rebuilds || situation.lag == .diverged { return try await rebuildRunning(situation) }
         guard situation.lag == .disconnected else { return CopyState(need: .nothing) }
@@ -172,8 +184,7 @@ struct MariaDBCopy: DatabaseCopy {
         guard try await user.output(["find", files.new, "-name", "*.isl", "-print", "-quit"]).isEmpty else {
             throw OperationsError("\(id): the primary has tables outside its data directory. Copy it by hand.")
         }
-        // The file was renamed in MariaDB 11.1.
-        let position: [GTID] = ["xtrabackup", "mariadb_backup"].flatMap { name in
+        let position: [GTID] = Self.backupNames.flatMap { name in
             GTID.list(
                 Prerequisites.lines(of: "\(files.new)/\(name)_binlog_info").first?.split(separator: " ").last ?? "")
         }
