@@ -23,7 +23,6 @@ from mixed_pair import copy_programs  # noqa: E402
 
 PATIENCE: int = 240
 AGENTS: str = "usr/lib/ocf/resource.d/forewarn"
-STOCK_AGENT: str = "/usr/lib/ocf/resource.d/heartbeat/pgsql"
 SERVICES: tuple[str, ...] = ("forewarnd", "forewarn-actuator", "forewarn-probe")
 
 
@@ -37,12 +36,6 @@ def unpack_examples(packages: Path, folder: Path) -> Path:
     # The lab installs it, but only the present release's examples use it.
     shutil.copy(profile.EXAMPLES / "database", examples)
     return examples
-
-
-def correct_stock_agent(node: str) -> None:
-    """As the previous release's guide says."""
-    script: str = 'sed "/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/" "$0" | install /dev/stdin "$1"; mount --bind "$1" "$0"'
-    nodes.enter(node, ["sh", "-ec", script, STOCK_AGENT, "/var/cache/pgsql"])
 
 
 def upgrade(node: str, build: Path) -> None:
@@ -78,7 +71,7 @@ def wait_protected() -> None:
 def exercise(new: Path, examples: Path) -> None:
     primary, standby = profile.PAIR
     for node in profile.PAIR:
-        correct_stock_agent(node)
+        postgresql.correct_stock_agent(node)
     with postgresql.running(primary) as client:
         profile.EXAMPLES = examples
         wait_protected()
@@ -91,7 +84,7 @@ def exercise(new: Path, examples: Path) -> None:
         wait_for("the advice", lambda: "forewarn protect database pg" in agent.status_text(standby), PATIENCE, 1)
         say(agent.command(standby, "protect", "database", "pg", "--apply", timeout=PATIENCE, check=True).stdout)
         for node in profile.PAIR:
-            nodes.enter(node, ["umount", "--lazy", STOCK_AGENT])
+            nodes.enter(node, ["umount", "--lazy", postgresql.STOCK_AGENT])
         wait_protected()
         if postgresql.sql(primary, "SELECT pg_postmaster_start_time()") != postmaster:
             raise LabError("the upgrade has restarted the primary")

@@ -15,6 +15,7 @@ from .resources import PATIENCE
 from .writer import in_background
 
 NAME = "pg"
+STOCK_AGENT: str = "/usr/lib/ocf/resource.d/heartbeat/pgsql"
 ACCESS = "local all postgres peer\nhost all postgres 10.61.0.0/24 trust\n"
 REPLICATION_ACCESS = "host replication postgres 10.61.0.0/24 trust\n"
 SETTINGS = (
@@ -81,6 +82,12 @@ class RowClient(SessionWriter):
 
     def check_rows(self, node: str) -> int:
         return self.check_stored(node, lambda: set(map(int, sql(node, "SELECT number FROM numbers").split())))
+
+
+def correct_stock_agent(node: str) -> None:
+    """Until the node's next boot, as release 0.5.0 needed it."""
+    script: str = 'sed "/CAN_NOT_PROMOTE=/s/-INFINITY/-1000000/" "$0" | install /dev/stdin "$1"; mount --bind "$1" "$0"'
+    nodes.enter(node, ["sh", "-ec", script, STOCK_AGENT, "/var/cache/pgsql"])
 
 
 def allow_replication(node: str, allowed: bool) -> None:

@@ -35,6 +35,11 @@ def test_db_protect(drill, kind):
     with database.running() as primary:
         replica, before = profile.other(primary), servers()
         expect(drill, primary, "protect database nothing", 1, database.name)
+        if kind is PostgreSQL:
+            expect(drill, primary, "protect database pg --undo --apply", 1, "keeps its agent")
+            wait_protected(drill, primary)
+            for node in profile.PAIR:
+                postgresql.correct_stock_agent(node)
         expect(drill, primary, f"protect database {database.name} --undo --apply", 0, "ocf:heartbeat")
         wait_status(drill, replica, "NOT PROTECTED", f"forewarn protect database {database.name}")
         expect(drill, replica, f"protect database {database.name}", 1, "Nothing was changed")

@@ -15,7 +15,8 @@ package struct DatabaseProtection {
     private let cluster: ClusterAccess
     private let console: Console = Console()
 
-    private var provider: String { undoes ? "heartbeat" : DatabaseKind.guardProvider }
+    private var provider: String { Self.provider(isStock: undoes) }
+    private static func provider(isStock: Bool) -> String { isStock ? "heartbeat" : DatabaseKind.guardProvider }
 
     package init(of name: String, undoes: Bool, on node: LocalNode) {
         (self.name, self.undoes, cluster) = (name, undoes, node.cluster)
@@ -89,22 +90,36 @@ package struct DatabaseProtection {
         try await cluster.setOption("maintenance-mode", to: "true")
         _ = try await cluster.waitUntilIdle(seconds: 60)
         try await renewGeneration()
-        let cib: CIBReading = try await cluster.read()
-        var changed: XMLTree = cib.stored
-        changed.edit(["configuration", "resources"]) { setProvider(of: id, in: &$0) }
-        if changed != cib.stored { try await cluster.change(from: cib, to: changed) }
-        try await cluster.refresh(id)
-        await ClusterSite(id: id, local: "", cluster: cluster).wait(.seconds(120)) {
-            try await isProbed(id) ? try await cluster.isIdle() : false
-        }
-        guard try await isProbed(id) else {
+        let isChanged: Bool = try await change(id, to: provider)
+        if !isChanged, try await !change(id, to: Self.provider(isStock: !undoes)) {
             throw OperationsError(
-                "Pacemaker has not probed \(id) on every node, so the cluster stays in maintenance mode. See crm_mon -1rf, and run this command again."
+                "Neither agent could probe \(id) on every node, so the cluster stays in maintenance mode. See crm_mon -1rf, and run this command again."
             )
         }
-        if undoes { try await (DatabaseCopies.local(id, in: cib) as? PostgresCopy)?.stopHoldingStandby() }
+        if isChanged, undoes {
+            try await (DatabaseCopies.local(id, in: cluster.read()) as? PostgresCopy)?.stopHoldingStandby()
+        }
         try await cluster.setOption("maintenance-mode", to: nil)
         try await cluster.setOption(Self.marker, to: nil)
+        guard isChanged else {
+            throw OperationsError(
+                "The agent of the provider \(provider) could not probe \(id) on every node, so \(id) keeps its agent. See Pacemaker's log."
+            )
+        }
+    }
+
+    /// - Returns: whether that agent has found the database on every node.
+    private func change(_ id: String, to provider: String) async throws -> Bool {
+        let cib: CIBReading = try await cluster.read()
+        var changed: XMLTree = cib.stored
+        changed.edit(["configuration", "resources"]) { Self.set(provider, of: id, in: &$0) }
+        if changed != cib.stored { try await cluster.change(from: cib, to: changed) }
+        try await cluster.refresh(id)
+        await ClusterSite(id: id, local: "", cluster: cluster).wait(.seconds(180)) {
+            try await probeResults(of: id, by: provider).contains(nil) ? false : try await cluster.isIdle()
+        }
+        // Running, not installed, stopped or promoted.
+        return try await probeResults(of: id, by: provider).allSatisfy { ["0", "5", "7", "8"].contains($0 ?? "") }
     }
 
     /// A stock agent has not counted its promotions, so the copies' files may name an earlier primary.
@@ -116,20 +131,18 @@ package struct DatabaseProtection {
         try await cluster.setOption(record.generationName, to: Generation(promoting: primary, after: [old]).text)
     }
 
-    private func setProvider(of id: String, in tree: inout XMLTree) {
+    private static func set(_ provider: String, of id: String, in tree: inout XMLTree) {
         if tree.name == "primitive", tree["id"] == id { tree["provider"] = provider }
-        for index in tree.children.indices { setProvider(of: id, in: &tree.children[index]) }
+        for index in tree.children.indices { set(provider, of: id, in: &tree.children[index]) }
     }
 
-    /// On every online node, the new agent has answered that it is running, promoted, stopped or not installed.
-    private func isProbed(_ id: String) async throws -> Bool {
+    /// The agent's exit code on each online node; nil while it has not answered.
+    private func probeResults(of id: String, by provider: String) async throws -> [String?] {
         let cib: CIBReading = try await cluster.read()
         let states: [XMLTree] = cib.tree.child("status")?.children("node_state") ?? []
-        return states.filter { cib.onlineMembers.contains($0["uname"] ?? "") }.allSatisfy { state in
-            state.descendants("lrm_resource").contains { history in
-                history["id"] == id && history["provider"] == provider
-                    && history.children("lrm_rsc_op").contains { ["0", "5", "7", "8"].contains($0["rc-code"]) }
-            }
+        return states.filter { cib.onlineMembers.contains($0["uname"] ?? "") }.map { state in
+            state.descendants("lrm_resource").first { $0["id"] == id && $0["provider"] == provider }?
+                .children("lrm_rsc_op").first { $0["call-id"] != "-1" }?["rc-code"]
         }
     }
 }

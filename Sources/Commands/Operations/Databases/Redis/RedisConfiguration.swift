@@ -14,15 +14,18 @@ struct RedisConfiguration: Sendable {
     func asWritten(_ name: String) -> String? { values[name] }
 
     private mutating func read(_ path: String, depth: Int) {
-        let text: String = String(decoding: (try? TextFile.read(path)) ?? [], as: UTF8.self)
-        for line in text.split(whereSeparator: \.isNewline) {
-            guard let directive = line.wholeMatch(of: #/\s*([A-Za-z][\w-]*)\s+(\S(?:.*\S)?)\s*/#) else { continue }
-            values[directive.1.lowercased()] = String(directive.2)
-            guard directive.1.lowercased() == "include", depth < 4 else { continue }
-            let pattern: String = Self.unquoted(String(directive.2))
+        // Read at every measurement, and nearly all of its 2,000 lines are comments.
+        for bytes in ((try? TextFile.read(path)) ?? []).split(separator: 0x0A) where bytes.first != UInt8(ascii: "#") {
+            let line: Substring = String(decoding: bytes, as: UTF8.self).drop(while: \.isWhitespace)
+            let name: String = line.prefix { !$0.isWhitespace }.lowercased()
+            var value: Substring = line.drop { !$0.isWhitespace }.drop(while: \.isWhitespace)
+            while value.last?.isWhitespace == true { value.removeLast() }
+            values[name] = String(value)
+            guard name == "include", depth < 4 else { continue }
+            let pattern: String = Self.unquoted(String(value))
             let folder: String = DatabaseUser.folder(of: pattern)
-            for name in KernelTree().names(folder).sorted() where NamePattern(pattern).matches("\(folder)/\(name)") {
-                read("\(folder)/\(name)", depth: depth + 1)
+            for file in KernelTree().names(folder).sorted() where NamePattern(pattern).matches("\(folder)/\(file)") {
+                read("\(folder)/\(file)", depth: depth + 1)
             }
         }
     }
