@@ -91,7 +91,21 @@ package struct SuccessionKeeper: Sendable {
             try await cluster.publish(record.lagAttribute, as: new.lag[name]?.rawValue ?? "", of: name, in: cib)
         }
         if event == .started, record.hasLostElection(on: node) { try await cluster.cleanUp(resource, on: node) }
+        if record.isGuarded { try await correctStockRecords(new, record, cib) }
         return new
+    }
+
+    /// The stock agents keep their own idea of the last primary in the CIB, and a restore brings back an old one.
+    private func correctStockRecords(_ new: Succession, _ record: SuccessionRecord, _ cib: CIBReading)
+        async throws(ClusterError)
+    {
+        guard let last: String = new.lastPrimary, new.generation?.primary == last else { return }
+        let isGranted: Bool = new.followers == [last] && !record.succession.followers.contains(last)
+        if !record.hasPrimary, new.distrustsReboot, isGranted { try await offer(record.resource, on: last) }
+        // A Redis replica connects to the node that this names.
+        let option: String = "\(record.resource)_REPL_INFO"
+        guard record.kind?.engine == .redis, record.primary == last, cib.options[option] ?? last != last else { return }
+        try await cluster.setOption(option, to: last)
     }
 
     /// The copy's generation is written first, so the CIB never names a promotion that its primary has not stored.
