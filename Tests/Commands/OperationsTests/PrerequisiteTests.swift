@@ -28,6 +28,7 @@ import Testing
 
     @Test(arguments: [
         ("bind 127.0.0.1 -::1", "bind"), ("masterauth other", "masterauth"), ("appendonly no", "appendonly"),
+        ("appendfsync no", "appendfsync"),
     ])
     func aLaterDirectiveInAnIncludedFileCounts(line: String, name: String) async throws {
         #expect(try await unmet(Self.correct, included: line) == [name])

@@ -121,15 +121,16 @@ import Testing
     /// Its side of the split may be the one that is fenced, so its configuration must not outrank the primary's.
     @Test func aReplicaThatWasCutOffForLongDoesNotTakeOver() async throws {
         let pair = try await pair(replica: .current)
-        func isExceeded(after seconds: Int) throws -> Bool {
-            let record = try #require(SuccessionRecord(of: "db", in: pair.read()))
-            return try SplitLimit.isExceeded(on: "node-b", record, in: pair.read(), apart: .seconds(seconds))
+        func isExceeded(at uptime: Int) throws -> Bool {
+            try SplitLimit(id: "db", folder: pair.directory, uptime: .seconds(uptime)).isExceeded(
+                on: "node-b", in: pair.read())
         }
-        #expect(try !isExceeded(after: 9999), "the primary is a member")
+        try await shell(pair, "echo 9000 >\(pair.directory)/forewarn-lost-db@node-a")
+        #expect(try !isExceeded(at: 9001), "the CIB still has the primary as a member")
         try await shell(
             pair, #"cibadmin -M -X '<node_state id="1" in_ccm="false" crmd="offline" join="down" expected="member"/>'"#)
         // The pair has two fencing levels.
-        #expect(try !isExceeded(after: 100) && isExceeded(after: 101))
+        #expect(try !isExceeded(at: 9090) && isExceeded(at: 9091))
         let before = try pair.read().stored["admin_epoch"]
         try await record(.leftBehind("node-b"), on: "node-b", pair)
         #expect(try await promoted(pair) == [] && pair.read().stored["admin_epoch"] == before)

@@ -105,6 +105,27 @@ import Testing
         #expect(!pair.record.isReplaced(on: "a", holding: pair.stored["a"]))
     }
 
+    @Test(arguments: [true, false]) func aBackupOfThePrimaryIsOlderThanItsDirectory(isHot: Bool) {
+        var pair = Pair(hasGenerations: true)
+        pair.settle(preferring: "a")
+        var backup = pair.stored["a"]
+        for round in 0..<(isHot ? 1 : 2) {
+            if round > 0 {
+                (backup, pair.instances["a"]) = (pair.stored["a"], .unpromoted)
+                pair.settle(preferring: "a")
+            }
+            pair.instances["a"] = .stopped
+            pair.report(.stopped, on: "a")
+            #expect(!pair.record.isReplaced(on: "a", holding: pair.stored["a"]))
+        }
+        pair.stored["a"] = backup
+        #expect(pair.record.isReplaced(on: "a", holding: backup) && !pair.record.isUnknown(pair.stored["b"]))
+        pair.report(.overridden, on: "a")
+        pair.report(.seen, on: "b")
+        #expect(pair.record.isUnknown(pair.stored["b"]), "it has writes that the backup lacks")
+        #expect(Generation(text: pair.record.generation?.text) == pair.record.generation)
+    }
+
     @Test func copiesThatWerePromotedApartDoNotIncludeEachOther() {
         let first = Generation(promoting: "a", after: [])
         let (left, right) = (Generation(promoting: "b", after: [first]), Generation(promoting: "a", after: [first]))

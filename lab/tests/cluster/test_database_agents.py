@@ -1,11 +1,12 @@
 """Forewarn's resource agents on a running database, and the two repairs that CI runs."""
 
+import signal
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from fwlab import agent, cluster, profile
 from fwlab import node as nodes
-from fwlab.workloads import postgresql, resources
+from fwlab.workloads import mariadb, postgresql, resources
 from fwlab.workloads.mariadb import MariaDB
 from fwlab.workloads.postgresql_agents import PAF, PostgreSQL
 from fwlab.workloads.redis import Redis
@@ -16,6 +17,10 @@ from .steps import crash_and_fence, drain, expect, wait_plan, wait_status
 
 def wait_protected(drill, node):
     drill.until("PROTECTED", lambda: agent.status_text(node).startswith("PROTECTED"), 2 * PATIENCE, 2)
+
+
+def is_writable(node):
+    return mariadb.sql(node, "SELECT @@read_only").strip() == "0"
 
 
 def servers():
@@ -53,6 +58,59 @@ def test_db_protect(drill, kind):
         database.check_writes()
 
 
+def set_role(database, role):
+    resources.command("crm_resource", "-r", f"{database.name}-clone", "--meta", "-p", "target-role", "-v", role)
+    resources.command("crm_resource", "--wait")
+
+
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+@pytest.mark.topology(settings="shipped")
+@pytest.mark.seconds(180)
+@pytest.mark.parametrize("kind", [Redis, MariaDB], ids=["redis", "mariadb"])
+def test_db_backup(drill, kind):
+    """A backup replaces the primary's data directory. The replica takes over with every write."""
+    database = kind()
+    folder = "/var/lib/redis" if kind is Redis else "/var/lib/mysql"
+    with database.running() as primary:
+        set_role(database, "Stopped")
+        nodes.enter(primary, ["cp", "-aT", folder, "/var/cache/backup"], timeout=PATIENCE)
+        set_role(database, "Started")
+        database.wait_current()
+        database.client.wait_served()
+        set_role(database, "Stopped")
+        restore = 'find "$0" -mindepth 1 -delete && cp -aT /var/cache/backup "$0"'
+        nodes.enter(primary, ["sh", "-c", restore, folder], timeout=PATIENCE)
+        set_role(database, "Started")
+        drill.check(database.wait_holder() == profile.other(primary), "the backup has become the primary")
+        expect(drill, primary, f"rejoin --discard-data --timeout {PATIENCE}s", 0)
+        wait_protected(drill, primary)
+        database.check_writes()
+
+
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+@pytest.mark.topology(settings="shipped")
+@pytest.mark.seconds(150)
+def test_mariadb_processes(drill):
+    """mysqld_safe restarts each server in its role. When the primary's Pacemaker dies, the replica takes over."""
+    database = MariaDB()
+    with database.running() as primary:
+        replica = profile.other(primary)
+        for node, wanted in ((primary, ["0", "ON"]), (replica, ["1", "OFF"])):
+            nodes.signal_process(node, "mariadbd", signal.SIGKILL)
+            query = "SELECT @@read_only, @@event_scheduler"
+            found = drill.until("its restart", lambda node=node, query=query: mariadb.sql(node, query).split(), 60, 1)
+            drill.check(found == wanted, f"{node} has restarted with {found}")
+        mariadb.sql(replica, "START SLAVE")
+        database.client.wait_served()
+        drill.stays("a minute without a change of the membership", 60, lambda: database.wait_holder() == primary, 5)
+        wait_protected(drill, replica)
+        drill.inject(f"Pacemaker dies on {primary}")
+        nodes.enter(primary, ["sh", "-c", "mount --bind /bin/true /usr/sbin/pacemakerd; kill -9 $(pgrep ^pacemaker)"])
+        drill.until("the replica's promotion", lambda: is_writable(replica), PATIENCE, 1)
+
+
 @pytest.mark.seconds(90)
 @pytest.mark.xdist_group("heavy")
 def test_pg_rewind(drill):
@@ -60,6 +118,12 @@ def test_pg_rewind(drill):
     old = drill.active()
     new = profile.other(old)
     with postgresql.running(old) as client:
+        config = f"/etc/postgresql/{postgresql.version()}/main/postgresql.conf"
+        nodes.enter(old, ["sed", "-i", "/# added by/d", config])
+        postgresql.sql(old, "SELECT pg_reload_conf()")
+        source = "SELECT sourcefile FROM pg_settings WHERE name = 'synchronous_standby_names'"
+        drill.until("the agent's includes", lambda: "forewarn-sync" in postgresql.sql(old, source), 30, 0.5)
+        postgresql.wait_synchronous(new)
         postgresql.commit_alone(old)
         crash_and_fence(drill, old, new)
         client.wait_on(new, drill.t0)

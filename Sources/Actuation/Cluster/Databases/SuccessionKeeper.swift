@@ -63,6 +63,9 @@ package struct SuccessionKeeper: Sendable {
         switch event {
         // A lag resource also stops when it moves.
         case .released where record.isMeasured: return record.succession
+        // The other side of a split may promote a copy without hearing of it.
+        case .stopped where !PacemakerBoolean.holds(cib.tree["have-quorum"]) || record.instances.values.contains(.lost):
+            return record.succession
         // Nothing would ever lift a ban that it caused.
         case .measuredPrimary where !record.isMeasured:
             throw ClusterError(.badRequest, "\(resource) has no enabled lag resource, so nothing was recorded.")
@@ -119,7 +122,13 @@ package struct SuccessionKeeper: Sendable {
             return new
         }
         let stored: Generation? = copy.generation
-        var wanted: Generation? = stored
+        var (event, wanted): (Succession.Event, Generation?) = (event, stored)
+        // After a backup was restored, MariaDB gives the numbers of the lost transactions to new ones.
+        if case .measuredReplica = event, record.kind?.engine == .mariaDB,
+            stored.map({ $0.restores < new.generation?.restores ?? 0 }) == true
+        {
+            event = .measuredReplica(.diverged)
+        }
         new.apply(
             event, on: node, holding: &wanted, isMeasured: record.isMeasured, instances: record.instances, at: now)
         guard let wanted, wanted != stored, wanted.primary == node || !copy.isOfUnknownOrigin else { return new }

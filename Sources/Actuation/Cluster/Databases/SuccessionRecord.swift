@@ -164,7 +164,9 @@ package struct SuccessionRecord {
         return XMLTree(
             "alert", ["id": "\(id)-alert", "path": Self.alertPath],
             [
-                XMLTree("select", [:], [XMLTree(name: "select_resources")]),
+                XMLTree(
+                    "select", [:],
+                    (isGuarded ? [XMLTree(name: "select_nodes")] : []) + [XMLTree(name: "select_resources")]),
                 XMLTree("instance_attributes", ["id": "\(id)-alert-parameters"], [name]),
             ])
     }

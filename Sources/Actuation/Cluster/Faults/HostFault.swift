@@ -20,7 +20,7 @@ package struct HostFault: Equatable, Sendable {
     }
 
     private let kind: Kind
-    /// The target of the login, the guest, the DRBD resource, the database, or `DATABASE.SETTING`.
+    /// The target of the login, the guest, the DRBD resource, the database, or `DATABASE@SETTING`.
     private let subject: String
 
     /// nil for a check that is not published.
@@ -78,7 +78,7 @@ package struct HostFault: Equatable, Sendable {
             commands: [command])
     }
 
-    private var database: String { String(subject[..<(subject.lastIndex(of: ".") ?? subject.startIndex)]) }
+    private var database: String { String(subject.prefix { $0 != "@" }) }
 
     private func check(on node: String, cause: String) -> ReadinessCheck {
         let summary: String =

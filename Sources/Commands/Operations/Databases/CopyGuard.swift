@@ -36,9 +36,10 @@ struct CopyGuard {
                 "\(id): the data directory on \(node) is not known as a copy of this database. Run forewarn rejoin on \(node)."
             )
         }
-        if record.kind?.overwritesAtStart == true, succession.isUnknown(copy.generation) {
+        // PostgreSQL tells by its timelines, and leaves its data as it is.
+        if record.kind?.engine != .postgreSQL, succession.isUnknown(copy.generation) {
             throw OperationsError(
-                "\(id): the copy on \(node) may have writes that the primary lacks, and a start would overwrite them. Run forewarn rejoin on \(node)."
+                "\(id): the copy on \(node) may have writes that the primary lacks, and a start could overwrite them. Run forewarn rejoin on \(node)."
             )
         }
         try await cluster.share(reachedPosition, nil)
@@ -51,12 +52,14 @@ struct CopyGuard {
     }
 
     func didStart() async throws {
+        SplitLimit(id: id).reset()
         try await copy.prepare(asPrimary: false)
         try await note(.started)
     }
 
     /// A demotion that this cannot report leaves the replicas behind.
     func didDemote() async throws {
+        SplitLimit(id: id).reset()
         let position: String
         do { position = try await copy.finalPosition() } catch {
             guard await copy.isStopped() else { throw error }
@@ -90,6 +93,12 @@ struct CopyGuard {
         guard succession.mayPromote(node) else {
             let loss: String = succession.loss(on: node, comparedTo: succession.lastPrimary ?? "another node")
             throw OperationsError("\(id) is not promoted on \(node): its copy \(loss).")
+        }
+        // Pacemaker cancels a standby's monitor when it plans the promotion, and under PAF nothing else runs beside it.
+        if record.kind == .pgsqlms,
+            try await SplitLimit(id: id).isExceeded(on: node, in: cluster.read(), isPromoting: true)
+        {
+            try await fallBehind("its primary was out of reach for too long before it was fenced")
         }
         try await catchUp(isPromoting: true)
     }

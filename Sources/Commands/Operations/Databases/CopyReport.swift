@@ -17,10 +17,10 @@ package enum CopyReport {
             let keeper: SuccessionKeeper =
                 geteuid() == 0 ? DatabaseCopies.keeper(host.cluster) : SuccessionKeeper(host.cluster)
             try await keeper.record(event, of: resource, on: node)
-            // A replica that follows has a primary to measure against.
-            if case .measuredReplica(let lag) = event, lag != .current {
-                try await limitSplit(of: resource, on: node, host.cluster.read(), host.cluster)
-            }
+            guard case .measuredReplica(let lag) = event else { return }
+            // A replica that is current has just compared itself with its primary.
+            guard lag != .current else { return SplitLimit(id: resource).reset() }
+            try await limitSplit(of: resource, on: node, host.cluster.read(), host.cluster)
         }
     }
 
@@ -30,12 +30,15 @@ package enum CopyReport {
     package static func check(resource: String, node: String, words: [String], on host: LocalNode) async -> Int32 {
         await reporting {
             let cib: CIBReading = try await host.cluster.read()
-            guard let copy: any DatabaseCopy = DatabaseCopies.local(resource, in: cib),
-                let record: SuccessionRecord = SuccessionRecord(of: resource, in: cib)
+            guard let record: SuccessionRecord = SuccessionRecord(of: resource, in: cib), cib.isReplicated(resource)
             else { return }
+            guard let copy: any DatabaseCopy = DatabaseCopies.local(resource, in: cib) else {
+                throw OperationsError(DatabaseAudit.unreadable(resource, on: node))
+            }
             let checks: CopyGuard = CopyGuard(copy: copy, record: record, node: node, cluster: host.cluster)
             switch words.first {
             case "probed": try await DatabaseCopies.keeper(host.cluster).record(.seen, of: resource, on: node)
+            case "stopped": try await DatabaseCopies.keeper(host.cluster).record(.stopped, of: resource, on: node)
             case "start": try await checks.requireStartable()
             case "started": try await checks.didStart()
             case "demote": try await copy.prepare(asPrimary: false)
@@ -56,9 +59,7 @@ package enum CopyReport {
     private static func limitSplit(of id: String, on node: String, _ cib: CIBReading, _ cluster: ClusterAccess)
         async throws
     {
-        guard let record: SuccessionRecord = SuccessionRecord(of: id, in: cib),
-            SplitLimit.isExceeded(on: node, record, in: cib, apart: SplitLimit.membershipAge)
-        else { return }
+        guard SplitLimit(id: id).isExceeded(on: node, in: cib) else { return }
         try await SuccessionKeeper(cluster).record(.leftBehind(node), of: id, on: node)
     }
 

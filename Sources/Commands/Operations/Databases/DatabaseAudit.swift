@@ -6,13 +6,24 @@ struct DatabaseAudit {
     let cib: CIBReading
     let local: String
 
+    static func unreadable(_ id: String, on node: String) -> String {
+        "\(id) on \(node): Forewarn does not find its configuration file or its programs, so it cannot check a promotion. "
+            + "Check the resource's parameters. For the mysql agent it needs MariaDB, at /usr/sbin/mariadbd."
+    }
+
     func diagnoses() async -> [Diagnosis] {
         var found: [Diagnosis] = []
         for record in SuccessionRecord.databases(in: cib) {
             let (id, copy): (String, (any DatabaseCopy)?) = (
                 record.resource, DatabaseCopies.local(record.resource, in: cib)
             )
-            if !record.isGuarded, cib.isReplicated(id) { found.append(Diagnosis(HostFault.stockAgent(of: id))) }
+            guard cib.isReplicated(id) else { continue }
+            if copy == nil, [.promoted, .unpromoted].contains(record.instances[local]) {
+                let text: String = Self.unreadable(id, on: local)
+                found.append(Diagnosis(.fail, .databaseSetting, "\(id)@installation", text, affects: .crashRecovery))
+            } else if !record.isGuarded {
+                found.append(Diagnosis(HostFault.stockAgent(of: id)))
+            }
             guard let copy, cib.isConfigured(id, on: local) else { continue }
             let peers: [String] = record.instances.filter { $0 != local && [.promoted, .unpromoted].contains($1) }.keys
                 .sorted()
@@ -36,7 +47,7 @@ struct DatabaseAudit {
 
     private func diagnosis(_ unmet: Prerequisite, of id: String) -> Diagnosis {
         Diagnosis(
-            unmet.isWarning ? .warn : .fail, .databaseSetting, "\(id).\(unmet.name.replacing(".", with: "-"))",
+            unmet.isWarning ? .warn : .fail, .databaseSetting, "\(id)@\(unmet.name)",
             "\(id) on \(local): \(unmet.text)", affects: .crashRecovery)
     }
 }

@@ -48,6 +48,9 @@ package struct DatabaseProtection {
             }
             try await convert(id)
             console.say("\(id) now runs under \(agent).")
+            if undoes, record.kind == .mysql {
+                console.say("Restart each replica, to turn its event scheduler on again.")
+            }
             return 0
         }
     }
@@ -93,7 +96,8 @@ package struct DatabaseProtection {
         let isChanged: Bool = try await change(id, to: provider)
         if !isChanged, try await !change(id, to: Self.provider(isStock: !undoes)) {
             throw OperationsError(
-                "Neither agent could probe \(id) on every node, so the cluster stays in maintenance mode. See crm_mon -1rf, and run this command again."
+                "Neither agent could probe \(id) on every node, so the cluster stays in maintenance mode. Repair what crm_mon -1rf shows, and run this command again. "
+                    + "To leave that to Pacemaker instead, run crm_attribute --name maintenance-mode --delete."
             )
         }
         if isChanged, undoes {
@@ -115,11 +119,15 @@ package struct DatabaseProtection {
         changed.edit(["configuration", "resources"]) { Self.set(provider, of: id, in: &$0) }
         if changed != cib.stored { try await cluster.change(from: cib, to: changed) }
         try await cluster.refresh(id)
-        await ClusterSite(id: id, local: "", cluster: cluster).wait(.seconds(180)) {
-            try await probeResults(of: id, by: provider).contains(nil) ? false : try await cluster.isIdle()
-        }
-        // Running, not installed, stopped or promoted.
-        return try await probeResults(of: id, by: provider).allSatisfy { ["0", "5", "7", "8"].contains($0 ?? "") }
+        // Pacemaker knows on which nodes it probes.
+        guard try await cluster.waitUntilIdle(seconds: 180) else { return false }
+        let histories: [XMLTree] = try await onlineHistories(of: id)
+        return !histories.isEmpty
+            && histories.allSatisfy { history in
+                // Running, not installed, stopped or promoted.
+                history["provider"] == provider
+                    && history.children("lrm_rsc_op").allSatisfy { ["0", "5", "7", "8"].contains($0["rc-code"] ?? "") }
+            }
     }
 
     /// A stock agent has not counted its promotions, so the copies' files may name an earlier primary.
@@ -136,13 +144,12 @@ package struct DatabaseProtection {
         for index in tree.children.indices { set(provider, of: id, in: &tree.children[index]) }
     }
 
-    /// The agent's exit code on each online node; nil while it has not answered.
-    private func probeResults(of id: String, by provider: String) async throws -> [String?] {
+    private func onlineHistories(of id: String) async throws -> [XMLTree] {
         let cib: CIBReading = try await cluster.read()
         let states: [XMLTree] = cib.tree.child("status")?.children("node_state") ?? []
-        return states.filter { cib.onlineMembers.contains($0["uname"] ?? "") }.map { state in
-            state.descendants("lrm_resource").first { $0["id"] == id && $0["provider"] == provider }?
-                .children("lrm_rsc_op").first { $0["call-id"] != "-1" }?["rc-code"]
+        return states.filter { cib.onlineMembers.contains($0["uname"] ?? "") }.flatMap {
+            $0.descendants("lrm_resource")
         }
+        .filter { $0["id"] == id }
     }
 }

@@ -1,28 +1,46 @@
 internal import Cluster
-internal import FoundationEssentials
 internal import HealthModel
 internal import LinuxAccess
 
 /// Bounds what an asynchronous database loses in a split. A replica cannot tell a split from a crash, but the fencing
 /// after a crash ends soon. When it takes longer, the primary may have been serving all that time.
-enum SplitLimit {
-    /// For each fencing level. A fencing over Redfish that waits for its turn needs 45 s.
-    static let fencingTime: Duration = .seconds(50)
+///
+/// Pacemaker's alert notes when a node leaves Corosync's membership, as the uptime in a file.
+struct SplitLimit {
+    /// For each fencing level: what a fencing over Redfish needs when it has to wait for its turn.
+    static let fencingTime: Duration = .seconds(45)
+    /// The CIB shows a lost node as a member until a DC has been elected.
+    private static let electionTime: Duration = .seconds(20)
 
-    /// - Parameter apart: for how long the cluster has had its present members.
-    static func isExceeded(on node: String, _ record: SuccessionRecord, in cib: CIBReading, apart: Duration?) -> Bool {
-        guard let primary: String = record.succession.lastPrimary, primary != node, record.instances[primary] == .lost,
-            record.succession.followers.contains(node), let apart
-        else { return false }
-        return apart > fencingTime * max(1, FencingConfiguration(cib).usableLevels(for: primary).count)
+    let id: String
+    var folder: String = "/run/crm"
+    var uptime: Duration = MonotonicInstant(nanoseconds: 0).age(at: MonotonicClock.now())
+
+    private var prefix: String { "forewarn-lost-\(id)@" }
+
+    /// No primary is out of reach.
+    func reset() {
+        for name in KernelTree().names(folder)
+        where name.hasPrefix(prefix) && age(of: name) ?? .zero > Self.electionTime {
+            try? FileName.remove("\(folder)/\(name)")
+        }
     }
 
-    /// Corosync rewrites its file `ringid_N` at every change of the membership.
-    static var membershipAge: Duration? {
-        let folder: String = "/var/lib/corosync"
-        let changes: [Date] = KernelTree().names(folder).filter { $0.hasPrefix("ringid_") }.compactMap {
-            (try? FileManager.default.attributesOfItem(atPath: "\(folder)/\($0)"))?[.modificationDate] as? Date
+    /// - Parameter isPromoting: the primary has just been fenced. Otherwise this is a monitor of the replica.
+    func isExceeded(on node: String, in cib: CIBReading, isPromoting: Bool = false) -> Bool {
+        guard let record: SuccessionRecord = SuccessionRecord(of: id, in: cib),
+            let primary: String = record.succession.lastPrimary, primary != node,
+            record.instances[primary] == .lost || isPromoting && record.instances[primary] == .offline,
+            record.succession.followers.contains(node)
+        else {
+            reset()
+            return false
         }
-        return changes.max().map { .seconds(Date().timeIntervalSince($0)) }
+        let levels: Int = FencingConfiguration(cib).usableLevels(for: primary).count
+        return age(of: prefix + primary) ?? .zero > Self.fencingTime * max(1, levels)
+    }
+
+    private func age(of name: String) -> Duration? {
+        KernelTree().number("\(folder)/\(name)").map { uptime - .seconds($0) }
     }
 }

@@ -47,6 +47,8 @@ package struct Succession: Equatable, Sendable {
         case leftBehind(String)
         /// Nothing has happened, but the node can compare the record with its copy's generation.
         case seen
+        /// Its server has stopped, and no other is about to be promoted. Its data directory could be replaced now.
+        case stopped
     }
 
     /// nil before the first measurement on a primary. Every copy may be promoted then.
@@ -70,8 +72,10 @@ package struct Succession: Equatable, Sendable {
         lastPrimary == node && generation?.primary == node && stored != generation
     }
 
-    /// The copy has been through a promotion that the cluster's primary knows nothing of.
-    package func isUnknown(_ stored: Generation?) -> Bool { stored.map { generation?.includes($0) != true } ?? false }
+    /// The copy has been through a promotion that the cluster's primary knows nothing of, or is from before a backup was restored.
+    package func isUnknown(_ stored: Generation?) -> Bool {
+        stored.map { generation?.includes($0) != true || generation?.restores != $0.restores } ?? false
+    }
 
     /// Applies an event on a node that can read its copy's generation, which outranks the record.
     ///
@@ -84,12 +88,16 @@ package struct Succession: Equatable, Sendable {
     ) {
         // A primary that runs corrects the record itself.
         if let stored, !instances.values.contains(.promoted) { restore(from: stored, isMeasured: isMeasured) }
+        let isRestore: Bool = isReplaced(on: node, holding: stored)
         if event == .promoted, isMeasured { lastPrimary = lastPrimary ?? node }
         apply(event, on: node, instances: instances, at: now)
         let known: [Generation] = [stored, generation].compactMap(\.self)
         switch event {
-        case .overridden: generation = Generation(promoting: node, after: known)
-        case .measuredPrimary where instances[node] == .promoted, .promoted:
+        case .overridden: generation = Generation(promoting: node, after: known, isRestore: isRestore)
+        // A backup of the primary's directory is then older than the record, whether its server ran or not.
+        case .stopped where stored?.primary == node && stored == generation, .promoted:
+            generation = Generation(promoting: node, after: known)
+        case .measuredPrimary where instances[node] == .promoted:
             generation =
                 known.first { $0.primary == node && known.allSatisfy($0.includes) }
                 ?? Generation(promoting: node, after: known)
@@ -118,7 +126,7 @@ package struct Succession: Equatable, Sendable {
         case .overridden: promote(node, replacing: .overridden, at: now)
         case .started where node != lastPrimary: (lag[node], followers) = (nil, followers.subtracting([node]))
         case .started, .changed: break
-        case .seen: return
+        case .seen, .stopped: return
         case .leftBehind(let copy):
             guard copy != lastPrimary, lastPrimary != nil else { break }
             set(copy, following: false)

@@ -68,7 +68,9 @@ struct MariaDBCopy: DatabaseCopy {
             let reason: String =
                 isOfUnknownOrigin
                 ? "Its data directory is not known as a copy of this database"
-                : "MariaDB does not start there (see \(server.log))"
+                : situation.succession.isUnknown(generation)
+                    ? "It has a history that the primary does not share"
+                    : "MariaDB does not start there (see \(server.log))"
             return try await rebuild(
                 situation, .unknown,
                 "\(reason), so it may have transactions that the primary lacks. Its old files are kept.")
@@ -120,6 +122,18 @@ struct MariaDBCopy: DatabaseCopy {
         }
         let log: DiscardedLog = DiscardedLog(
             index: own[2], server: number, own: GTID.list(own[0]), primary: GTID.list(theirs[0]))
+        let isAhead: Bool = GTID.list(own[0]).contains { mine in
+            "\(mine.server)" == theirs[1]
+                && !GTID.list(theirs[0]).contains {
+                    ($0.domain, $0.server) == (mine.domain, mine.server) && $0.number >= mine.number
+                }
+        }
+        if isAhead || situation.succession.isUnknown(generation) || log.ranges.isEmpty && situation.lag == .diverged {
+            return try await rebuild(
+                situation, .unknown,
+                "\(situation.local) has received transactions that the primary no longer has, as after a restored backup. Its old files are kept."
+            )
+        }
         guard !log.ranges.isEmpty else {
             return try await rebuild(
                 situation, .logged(log), "\(situation.local) has logged no transaction that the primary lacks.")

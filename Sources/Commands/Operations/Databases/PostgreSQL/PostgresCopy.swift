@@ -32,8 +32,14 @@ struct PostgresCopy: DatabaseCopy {
     var isBeingSwapped: Bool { FileName.exists(swapMark) }
     var isSynchronous: Bool { layout.isSynchronous }
 
-    /// While ocf:forewarn:pgsql has this file, the primary acknowledges nothing without its standby.
-    var hasWaitedForStandby: Bool { FileName.exists(heldSetting) }
+    /// While PostgreSQL takes the setting from the file of ocf:forewarn:pgsql, it acknowledges nothing without its standby.
+    var hasWaitedForStandby: Bool {
+        let file: String = layout.configuration.isEmpty ? dataDirectory + "/postgresql.conf" : layout.configuration
+        let last: String? = Prerequisites.lines(of: file).last {
+            $0.contains(heldSetting) || $0.contains("rep_mode.conf")
+        }
+        return FileName.exists(heldSetting) && last?.contains(heldSetting) == true
+    }
 
     /// Leaves `synchronous_standby_names` to the stock agent.
     func stopHoldingStandby() async throws { try await user.remove([heldSetting]) }

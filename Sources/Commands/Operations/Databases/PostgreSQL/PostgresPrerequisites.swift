@@ -22,11 +22,11 @@ struct PostgresPrerequisites {
             Prerequisites.isReachable(addresses) || copy.layout.listensByOption, "listen_addresses",
             "It accepts no connection from other nodes. Set listen_addresses = '*', and restart it.")
         let hints: String? = try? await servers.setting("wal_log_hints")
-        await list.require(
-            copy.controlData()?.canBeRewound != false || hints == "on", "wal_log_hints",
-            "It could not be rewound after a crash. Set wal_log_hints = on, and restart it.")
+        let hasChecksums: Bool? = await copy.controlData()?.hasChecksums
         list.require(
-            (try? await servers.setting("fsync")) != "off", "fsync", "A power cut can corrupt it. Set fsync = on.")
+            hints != "off" || hasChecksums != false, "wal_log_hints",
+            "It could not be rewound after a crash. Set wal_log_hints = on, and restart it.")
+        await checkDurability(&list)
         list.require(
             await keepsLog(), "wal_keep_size",
             "It keeps no WAL for an absent standby. Set a wal_keep_size that covers the standby's absences.")
@@ -40,6 +40,24 @@ struct PostgresPrerequisites {
         await checkReplicationLogin(&list)
         await checkSlots(&list)
         return list.unmet
+    }
+
+    private func checkDurability(_ list: inout Prerequisites) async {
+        for name in ["fsync", "full_page_writes"] {
+            list.require(
+                (try? await servers.setting(name)) != "off", name, "A power cut can corrupt it. Set \(name) = on.")
+        }
+        let unsafe: [String] = copy.isSynchronous ? ["off", "local"] : ["off"]
+        list.require(
+            !unsafe.contains((try? await servers.setting("synchronous_commit")) ?? ""), "synchronous_commit",
+            "A crash loses acknowledged commits. Set synchronous_commit = on.")
+        let lowered: String? = try? await servers.queryHere(
+            "SELECT count(*) FROM pg_db_role_setting WHERE setconfig && '{\(unsafe.map { "synchronous_commit=\($0)" }.joined(separator: ","))}'"
+        )
+        list.require(
+            lowered ?? "0" == "0", "role-setting",
+            "A role or database lowers synchronous_commit, so a crash can lose its commits. See \\drds in psql.",
+            isWarning: true)
     }
 
     private func keepsLog() async -> Bool {

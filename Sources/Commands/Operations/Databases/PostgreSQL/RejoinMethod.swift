@@ -13,6 +13,7 @@ struct ControlData {
     /// If it is not running, that is.
     let isCrashedPrimary: Bool
     let canBeRewound: Bool
+    let hasChecksums: Bool
     /// It is a base backup that has never been started.
     let isBackup: Bool
     /// It has begun to recover from a backup or a rewind, and has not reached its end.
@@ -47,7 +48,8 @@ struct ControlData {
             && ["in production", "in crash recovery", "shutting down"].contains(field("Database cluster state") ?? "")
         isShutDown = field("Database cluster state") == "shut down"
         isClean = field("Database cluster state")?.hasPrefix("shut down") == true
-        canBeRewound = field("wal_log_hints setting") == "on" || field("Data page checksum version") ?? "0" != "0"
+        hasChecksums = field("Data page checksum version") ?? "0" != "0"
+        canBeRewound = field("wal_log_hints setting") == "on" || hasChecksums
     }
 
     /// pg_waldump always ends with an error. Whether this one is for the end of the WAL, and not for a missing file or for

@@ -53,7 +53,7 @@ struct RedisCopy: DatabaseCopy {
         return CopyState(
             need: .release, loss: .unknown,
             text:
-                "\(id): \(situation.local) has been a primary that \(situation.primary) knows nothing of. Starting it overwrites "
+                "\(id): \(situation.local) has a history that the primary on \(situation.primary) does not share. Starting it overwrites "
                 + "what only it has, although clients were told that it is stored. To keep that, copy \(dataDirectory) first."
         )
     }
@@ -77,6 +77,9 @@ struct RedisCopy: DatabaseCopy {
             configuration["appendonly"]?.lowercased() == "yes" && isLogging, "appendonly",
             "A power cut of both nodes loses everything since its last snapshot. Run CONFIG SET appendonly yes, and set that in its configuration."
         )
+        list.require(
+            configuration["appendfsync"]?.lowercased() != "no", "appendfsync",
+            "A power cut of both nodes can lose half a minute. Set appendfsync to everysec or always.")
         await list.requireDisabled([name, "\(name)-server"], host: user.host)
         return list.unmet
     }
