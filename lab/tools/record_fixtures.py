@@ -11,14 +11,12 @@ record_platforms.py adds Kubernetes and Slurm, which need the packages of `make 
 
 import base64
 import json
-import os
 import pathlib
 import re
 import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import time
 from collections.abc import Callable
 
@@ -46,6 +44,7 @@ from fwlab.workloads import postgresql, resources, vm  # noqa: E402
 from fwlab.workloads.postgresql_agents import PAF  # noqa: E402
 from fwlab.workloads.redis import Redis  # noqa: E402
 from fwlab.workloads.resources import PATIENCE  # noqa: E402
+from record_probes import record_redfish, record_sysfs  # noqa: E402
 from tests.cluster import stock  # noqa: E402
 
 # Its arguments are the programs and the folder.
@@ -81,14 +80,6 @@ WITHOUT_REWIND: str = """printf '#!/bin/sh\\n[ "$1" = --help ]\\n' | install /de
 mount --bind /var/cache/pg_rewind "$0"
 exec "$@"
 """
-STORAGE: str = "/redfish/v1/Systems/1/Storage"
-HEALTHY: dict[str, object] = {"Status": {"Health": "OK", "State": "Enabled"}}
-REDFISH: dict[str, dict[str, object]] = {
-    "/redfish/v1/Systems/1": {"Storage": {"@odata.id": STORAGE}},
-    STORAGE: {"Members": [{"@odata.id": f"{STORAGE}/R"}]},
-    f"{STORAGE}/R": HEALTHY | {"@odata.type": "#Storage.v1_0_0.Storage", "Drives": [{"@odata.id": f"{STORAGE}/R/0"}]},
-    f"{STORAGE}/R/0": HEALTHY | {"@odata.type": "#Drive.v1_0_0.Drive", "SerialNumber": "DISK-00"},
-}
 
 
 def drive(serial: str, sectors: int) -> dict[str, object]:
@@ -329,62 +320,6 @@ def record_override(out: pathlib.Path) -> None:
         resources.command("crm_standby", "--node", stale, "--delete")
         agent.command(stale, "rejoin", "--promote", "--discard-data", timeout=2 * PATIENCE, check=True)
         save_whole_cib(out / "copies/overridden.xml", stale, r'value="overridden \d+"')
-
-
-def record_redfish(build: pathlib.Path, out: pathlib.Path) -> None:
-    with tempfile.TemporaryDirectory() as name:
-        place = pathlib.Path(name)
-        (place / "resources.json").write_text(json.dumps(REDFISH))
-        (place / "password").touch(mode=0o600)
-        (place / "password").write_text('a "long" pass\\word of 32 letters')
-        server_command: list[str] = [sys.executable, str(profile.LAB / "bmc/redfish_server.py"), name]
-        with subprocess.Popen(server_command, stdout=subprocess.PIPE, text=True) as server:
-            try:
-                assert server.stdout
-                port, pin = server.stdout.readline().split()
-                (place / "forewarn.toml").write_text(
-                    f'[paths]\nprobe_socket = "{name}/probe.sock"\n[redfish]\naddress = "127.0.0.1"\nport = {port}\n'
-                    f'username = "fence"\npassword_file = "{name}/password"\ntls_pin = "{pin}"\n'
-                )
-                command: list[str] = [str(build / "forewarn-probe"), "redfish", "--config", f"{name}/forewarn.toml"]
-                with subprocess.Popen(command, env=os.environ | {"STATE_DIRECTORY": name}) as probe:
-                    try:
-                        wait_for("the Redfish probe's IDs", (place / "parts.json").exists, 30)
-                    finally:
-                        probe.terminate()
-            finally:
-                server.terminate()
-        shutil.copy(place / "parts.json", out)
-
-
-def record_sysfs(build: pathlib.Path, out: pathlib.Path) -> None:
-    """The probes see a made-up /sys, with a btrfs member and a network card that loses half of its lanes."""
-    with tempfile.TemporaryDirectory() as name:
-        place = pathlib.Path(name)
-        (place / "forewarn.toml").write_text(f'[paths]\nprobe_socket = "{name}/probe.sock"\n')
-        (place / "kmsg").touch()
-
-        def probe(words: list[str], files: dict[str, str], state: str, sign: str) -> None:
-            for path, text in files.items():
-                (place / "sys" / path).parent.mkdir(parents=True, exist_ok=True)
-                (place / "sys" / path).write_text(text + "\n")
-            mount: list[str] = ["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" /sys; exec "$@"', f"{name}/sys"]
-            command: list[str] = [*mount, str(build / "forewarn-probe"), *words, "--config", f"{name}/forewarn.toml"]
-            with subprocess.Popen(command, env=os.environ | {"STATE_DIRECTORY": name}) as process:
-                try:
-                    wait_for(state, lambda: (place / state).exists() and sign in (place / state).read_text(), 90)
-                finally:
-                    process.terminate()
-
-        card: str = "bus/pci/devices/0000:3b:00.0"
-        identity: dict[str, str] = {f"{card}/class": "0x020000", f"{card}/vendor": "0x8086", f"{card}/device": "0x1572"}
-        for width, sign in (("8", '"widest"'), ("4", '"width":4')):
-            files: dict[str, str] = identity | {f"{card}/current_link_width": width}
-            probe(["kernel", "--log", f"{name}/kmsg"], files, "kernel.json", sign)
-        probe(["disk"], {"fs/btrfs/lab/devinfo/1/error_stats": "write_errs 5\nflush_errs 0"}, "btrfs.json", "5")
-        (out / "sysfs").mkdir()
-        for state in ("kernel.json", "btrfs.json"):
-            shutil.copy(place / state, out / "sysfs")
 
 
 def record_platforms(build: pathlib.Path, out: pathlib.Path) -> None:

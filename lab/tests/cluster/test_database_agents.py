@@ -143,7 +143,8 @@ def test_mariadb_rebuild(drill):
     database = MariaDB()
     with database.running() as primary, ThreadPoolExecutor(1) as pool:
         replica = profile.other(primary)
-        rebuild = pool.submit(expect, drill, replica, "rejoin --rebuild --discard-data --timeout 120s", 0, "a copy of the primary")
+        command = f"rejoin --rebuild --discard-data --timeout {PATIENCE}s"
+        rebuild = pool.submit(expect, drill, replica, command, 0, "a copy of the primary")
         work = nodes.directory(replica) / "disk/mysql/forewarn-rebuild"
         drill.until("the new copy", lambda: work.exists() or rebuild.done() and not rebuild.result(), 60, 0.05)
         drill.check(cluster.attribute(replica, "mariadb-promotable") is None, "the replica may still be promoted")

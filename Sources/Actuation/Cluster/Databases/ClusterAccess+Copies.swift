@@ -29,6 +29,21 @@ extension ClusterAccess {
         return await controllerState(of: dc) == "S_IDLE"
     }
 
+    /// Changes a section of the configuration as it is now, and again if a resource agent has changed anything meanwhile.
+    package func edit(_ section: String, _ edit: (inout XMLTree, CIBReading) -> Void) async throws(ClusterError) {
+        for remaining in (0..<5).reversed() {
+            let cib: CIBReading = try await read()
+            var changed: XMLTree = cib.stored
+            changed.edit(["configuration", section]) { edit(&$0, cib) }
+            guard changed != cib.stored else { return }
+            do {
+                return try await change(from: cib, to: changed)
+            } catch {
+                guard error.code == .busy, remaining > 0 else { throw error }
+            }
+        }
+    }
+
     /// - Parameter value: nil deletes the option.
     package func setOption(_ name: String, to value: String?) async throws(ClusterError) {
         try await runner.succeed(

@@ -31,13 +31,13 @@ struct ClusterSite: RepairSite {
     }
 
     func keepStopped(_ isStopped: Bool) async throws {
-        for remaining in (0..<5).reversed() {
-            do {
-                try await setBan(isStopped)
-                break
-            } catch {
-                guard error.code == .busy, remaining > 0 else { throw error }
-            }
+        let ban: String = CIBReading.rejoinBan(of: id, on: local)
+        try await cluster.edit("constraints") { constraints, cib in
+            guard isStopped else { return constraints.children.removeAll { $0["id"] == ban } }
+            guard !cib.hasRejoinBan(of: id, on: local) else { return }
+            let clone: String = SuccessionRecord(of: id, in: cib)?.clone ?? id
+            constraints.children.append(
+                XMLTree("rsc_location", ["id": ban, "rsc": clone, "node": local, "score": "-INFINITY"]))
         }
         guard isStopped else { return }
         await wait(.seconds(600)) {
@@ -64,20 +64,5 @@ struct ClusterSite: RepairSite {
     func wait(_ limit: Duration, until holds: () async throws -> Bool) async {
         let deadline: ContinuousClock.Instant = .now + limit
         while .now < deadline, (try? await holds()) != true, (try? await Task.sleep(for: .milliseconds(300))) != nil {}
-    }
-
-    private func setBan(_ isBanned: Bool) async throws(ClusterError) {
-        let cib: CIBReading = try await cluster.read()
-        guard cib.hasRejoinBan(of: id, on: local) != isBanned else { return }
-        let ban: String = CIBReading.rejoinBan(of: id, on: local)
-        let clone: String = SuccessionRecord(of: id, in: cib)?.clone ?? id
-        var changed: XMLTree = cib.stored
-        changed.edit(["configuration", "constraints"]) { constraints in
-            constraints.children.removeAll { $0["id"] == ban }
-            guard isBanned else { return }
-            constraints.children.append(
-                XMLTree("rsc_location", ["id": ban, "rsc": clone, "node": local, "score": "-INFINITY"]))
-        }
-        try await cluster.change(from: cib, to: changed)
     }
 }

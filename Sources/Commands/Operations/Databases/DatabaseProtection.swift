@@ -46,7 +46,9 @@ package struct DatabaseProtection {
                 }
                 if !applies { try await requireReady() }
             }
-            try await convert(id)
+            do { try await convert(id) } catch let error as ClusterError {
+                throw OperationsError("\(error) The cluster may be in maintenance mode. Run this command again.")
+            }
             console.say("\(id) now runs under \(agent).")
             if undoes, record.kind == .mysql {
                 console.say("Restart each replica, to turn its event scheduler on again.")
@@ -114,10 +116,7 @@ package struct DatabaseProtection {
 
     /// - Returns: whether that agent has found the database on every node.
     private func change(_ id: String, to provider: String) async throws -> Bool {
-        let cib: CIBReading = try await cluster.read()
-        var changed: XMLTree = cib.stored
-        changed.edit(["configuration", "resources"]) { Self.set(provider, of: id, in: &$0) }
-        if changed != cib.stored { try await cluster.change(from: cib, to: changed) }
+        try await cluster.edit("resources") { resources, _ in Self.set(provider, of: id, in: &resources) }
         try await cluster.refresh(id)
         // Pacemaker knows on which nodes it probes.
         guard try await cluster.waitUntilIdle(seconds: 180) else { return false }

@@ -77,11 +77,7 @@ struct DatabaseRejoin {
             (situation.rebuilds, situation.isRequested) = (rebuilds, isRequested)
             if try await repair(of: copy).run(situation) {
                 isChanged = true
-                // The measurement from before the repair would call for another.
-                await site.wait(.seconds(engine == .mariaDB ? 60 : 0)) {
-                    try await site.forgetFailures()
-                    return try await site.situation()?.lag != .diverged
-                }
+                if engine == .mariaDB { try await examineAgain(copy, site) }
             }
         } else if await copy.isStopped() && copy.isLocked || copy.isIncomplete || rebuilds {
             throw OperationsError(try await withoutPrimary(of: copy.id))
@@ -89,6 +85,23 @@ struct DatabaseRejoin {
         try await site.keepStopped(false)
         if await copy.isStopped(), try await site.forgetFailures() { isChanged = true }
         return isChanged
+    }
+
+    /// Only the primary's answer shows whether a replica that was attached can follow it.
+    private func examineAgain(_ copy: any DatabaseCopy, _ site: ClusterSite) async throws {
+        if await !copy.isStopped() {
+            try await Task.sleep(for: .seconds(2))
+            guard var situation: RepairSituation = try await site.situation(), situation.lag == .disconnected else {
+                return
+            }
+            situation.isRequested = false
+            guard try await repair(of: copy).run(situation) else { return }
+        }
+        // The measurement from before a rebuild would call for another.
+        await site.wait(.seconds(60)) {
+            try await site.forgetFailures()
+            return try await site.situation()?.lag != .diverged
+        }
     }
 
     /// Starts a copy that an interrupted repair or a failure has left stopped, and waits for the lag resource's verdict.

@@ -77,10 +77,16 @@ struct MariaDBCopy: DatabaseCopy {
         }
         if situation.rebuilds || situation.lag == .diverged { return try await rebuildRunning(situation) }
         guard situation.lag == .disconnected else { return CopyState(need: .nothing) }
+        let rows: [[String]] = situation.isRequested ? [] : try await server.query("SHOW SLAVE STATUS", options: [])
+        let status: [String: String] = Dictionary(zip(rows.first ?? [], rows.last ?? [])) { first, _ in first }
         // The resource agent leaves a demoted primary without that setup if a crash had promoted it.
-        if !situation.isRequested, try await server.query("SHOW SLAVE STATUS").joined().contains(situation.primaryHost)
-        {
-            return CopyState(need: .nothing)
+        if status["Master_Host"] == situation.primaryHost {
+            // 1236: the primary's binary log does not have what this copy needs next.
+            let isStuck: Bool = status["Last_IO_Errno"] == "1236" || status["Last_SQL_Errno"] ?? "0" != "0"
+            guard isStuck else { return CopyState(need: .nothing) }
+            var state: CopyState = try await rebuildRunning(situation)
+            state.text += " It cannot catch up by replication; see SHOW SLAVE STATUS there."
+            return state
         }
         return CopyState(
             need: .attach(to: situation.primaryHost),
