@@ -105,9 +105,17 @@ package struct SuccessionKeeper: Sendable {
         guard let last: String = new.lastPrimary, new.generation?.primary == last else { return }
         let isGranted: Bool = new.followers == [last] && !record.succession.followers.contains(last)
         if !record.hasPrimary, new.distrustsReboot, isGranted { try await offer(record.resource, on: last) }
-        // A Redis replica connects to the node that this names.
+        guard record.kind?.engine == .redis else { return }
+        // A replica that has restarted gets no promotion score until the last primary is back.
+        if !record.hasPrimary, record.instances[last] == .unstartable {
+            for node in new.followers.subtracting([last])
+            where cib.transientAttributes(of: node)["master-\(record.resource)"] == nil {
+                try await offer(record.resource, on: node)
+            }
+        }
+        // A replica connects to the node that this names.
         let option: String = "\(record.resource)_REPL_INFO"
-        guard record.kind?.engine == .redis, record.primary == last, cib.options[option] ?? last != last else { return }
+        guard record.primary == last, cib.options[option] ?? last != last else { return }
         try await cluster.setOption(option, to: last)
     }
 
