@@ -1,4 +1,5 @@
 import Cluster
+import HealthModel
 import HealthTestKit
 import Testing
 
