@@ -120,7 +120,6 @@ import Testing
         }
         pair.stored["a"] = backup
         #expect(pair.record.isReplaced(on: "a", holding: backup) && !pair.record.isUnknown(pair.stored["b"]))
-        pair.report(.leftBehind("b"), on: "a")
         pair.report(.overridden, on: "a")
         pair.report(.seen, on: "b")
         #expect(pair.record.isUnknown(pair.stored["b"]), "it has writes that the backup lacks")

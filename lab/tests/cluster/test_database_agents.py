@@ -4,8 +4,9 @@ import signal
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from fwlab import agent, cluster, profile
+from fwlab import agent, bmc, cluster, profile
 from fwlab import node as nodes
+from fwlab.shell import run
 from fwlab.workloads import mariadb, postgresql, resources
 from fwlab.workloads.mariadb import MariaDB
 from fwlab.workloads.postgresql_agents import PAF, PostgreSQL
@@ -63,29 +64,96 @@ def set_role(database, role):
     resources.command("crm_resource", "--wait")
 
 
+FOLDERS = {Redis: "redis", MariaDB: "mysql", PostgreSQL: "postgresql", PAF: "postgresql"}
+
+
+def back_up(node, kind):
+    """As a snapshot would, whether the server runs or not."""
+    disk = nodes.directory(node) / "disk"
+    frozen = [pid for name in ("redis-server", "mariadbd", "postgres") for pid in nodes.processes(node, name)]
+    run(["kill", "-STOP", *frozen], check=False)
+    try:
+        run(["cp", "-aT", disk / FOLDERS[kind], disk / "backup"], PATIENCE)
+    finally:
+        run(["kill", "-CONT", *frozen], check=False)
+
+
+def restore(node, kind):
+    disk = nodes.directory(node) / "disk"
+    run(["find", disk / FOLDERS[kind], "-mindepth", "1", "-delete"], PATIENCE)
+    run(["cp", "-aT", disk / "backup", disk / FOLDERS[kind]], PATIENCE)
+
+
 @pytest.mark.slow
 @pytest.mark.spoils_lab
 @pytest.mark.topology(settings="shipped")
 @pytest.mark.seconds(180)
 @pytest.mark.parametrize("kind", [Redis, MariaDB], ids=["redis", "mariadb"])
 def test_db_backup(drill, kind):
-    """A backup replaces the primary's data directory. The replica takes over with every write."""
+    """A backup replaces the stopped primary's data directory. The replica takes over with every write."""
     database = kind()
-    folder = "/var/lib/redis" if kind is Redis else "/var/lib/mysql"
     with database.running() as primary:
-        set_role(database, "Stopped")
-        nodes.enter(primary, ["cp", "-aT", folder, "/var/cache/backup"], timeout=PATIENCE)
-        set_role(database, "Started")
-        database.wait_current()
+        back_up(primary, kind)
         database.client.wait_served()
         set_role(database, "Stopped")
-        restore = 'find "$0" -mindepth 1 -delete && cp -aT /var/cache/backup "$0"'
-        nodes.enter(primary, ["sh", "-c", restore, folder], timeout=PATIENCE)
+        restore(primary, kind)
         set_role(database, "Started")
         drill.check(database.wait_holder() == profile.other(primary), "the backup has become the primary")
         expect(drill, primary, f"rejoin --discard-data --timeout {PATIENCE}s", 0)
         wait_protected(drill, primary)
         database.check_writes()
+
+
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+@pytest.mark.topology(settings="shipped")
+@pytest.mark.seconds(240)
+@pytest.mark.parametrize("kind", [PostgreSQL, PAF, Redis, MariaDB], ids=["pgsql", "paf", "redis", "mariadb"])
+def test_db_backup_after_power_cut(drill, kind):
+    """The same after a power cut, with a backup that is a minute and a half old."""
+    database = kind()
+    with database.running() as primary:
+        back_up(primary, kind)
+        drill.stays("the primary", 90, lambda: database.holder() == primary, 5)
+        with database.client.paused():
+            for node in profile.PAIR:
+                bmc.set_power(node, "off")
+        restore(primary, kind)
+        for node in profile.PAIR:
+            bmc.set_power(node, "on")
+        drill.check(database.wait_holder() == profile.other(primary), "the backup has become the primary")
+        expect(drill, primary, f"rejoin --discard-data --timeout {PATIENCE}s", 0)
+        wait_protected(drill, primary)
+        database.check_writes()
+
+
+@pytest.mark.slow
+@pytest.mark.spoils_lab
+@pytest.mark.topology(settings="shipped")
+@pytest.mark.seconds(180)
+@pytest.mark.parametrize("kind", [PostgreSQL, PAF, Redis, MariaDB], ids=["pgsql", "paf", "redis", "mariadb"])
+def test_db_backup_served(drill, kind):
+    """The guide's steps to go back to a backup. Both copies end with its data, and without the later writes."""
+    database = kind()
+    with database.running() as primary:
+        replica = profile.other(primary)
+        back_up(primary, kind)
+        database.client.wait_served()
+        later = database.client.acknowledged[-1].number
+        wait_plan(drill, replica, 0, "Dry run")
+        drain(drill, replica)
+        set_role(database, "Stopped")
+        restore(primary, kind)
+        set_role(database, "Started")
+        expect(drill, primary, "rejoin", 1, "--promote")
+        database.client.acknowledged[:] = database.client.acknowledged[:1]
+        expect(drill, primary, f"rejoin --promote --discard-data --timeout {PATIENCE}s", 0)
+        drill.check(database.wait_holder() == primary, "the backup does not serve")
+        expect(drill, replica, "rejoin", 1, "--discard-data")
+        expect(drill, replica, f"rejoin --discard-data --timeout {PATIENCE}s", 0)
+        wait_protected(drill, primary)
+        database.check_writes()
+        drill.check(all(later not in database.stored(node) for node in profile.PAIR), "a later write is still there")
 
 
 @pytest.mark.slow

@@ -14,6 +14,8 @@ struct CopyGuard {
     let node: String
     let cluster: ClusterAccess
 
+    var heartbeat: CopyHeartbeat { CopyHeartbeat(copy: copy, record: record, node: node, cluster: cluster) }
+
     private var id: String { copy.id }
     private var finalPosition: String { "\(id)-final-position" }
     /// The final position that this copy has reached. A stock agent disconnects the replica before the promotion.
@@ -28,6 +30,7 @@ struct CopyGuard {
     func requireStartable() async throws {
         try requireComplete()
         let succession: Succession = try await note(.seen)
+        try await heartbeat.exposeBackup()
         if !record.hasPrimary, succession.isReplaced(on: node, holding: copy.generation) {
             throw Self.replacement(of: id, on: node)
         }

@@ -8,11 +8,16 @@ internal import TerminalText
 /// The commands by which Forewarn's resource agents and Pacemaker's alert keep a database's `Succession`.
 package enum CopyReport {
     /// `forewarn record-copy`.
-    /// - Parameter words: the event, and for a measurement `STATE` or each `NODE=STATE`.
+    /// - Parameter words: the event, and for a measurement each `NODE=STATE`, or `STATE` and any GTIDs of a MariaDB primary.
     /// - Returns: the exit code.
     package static func run(resource: String, node: String, words: [String], on host: LocalNode) async -> Int32 {
         await reporting {
-            let event: Succession.Event = try event(words)
+            var event: Succession.Event = try event(words)
+            if case .measuredReplica = event, words.count > 2 {
+                let isDiverged: Bool = try await hasDiverged(
+                    resource, on: node, from: GTID.list(words[2]), host.cluster)
+                if isDiverged { event = .measuredReplica(.diverged) }
+            }
             // Pacemaker's alerts run as hacluster, who cannot read a data directory.
             let keeper: SuccessionKeeper =
                 geteuid() == 0 ? DatabaseCopies.keeper(host.cluster) : SuccessionKeeper(host.cluster)
@@ -37,7 +42,9 @@ package enum CopyReport {
             }
             let checks: CopyGuard = CopyGuard(copy: copy, record: record, node: node, cluster: host.cluster)
             switch words.first {
-            case "probed": try await DatabaseCopies.keeper(host.cluster).record(.seen, of: resource, on: node)
+            case "probed":
+                try await checks.heartbeat.announce()
+                try await DatabaseCopies.keeper(host.cluster).record(.seen, of: resource, on: node)
             case "stopped": try await DatabaseCopies.keeper(host.cluster).record(.stopped, of: resource, on: node)
             case "start": try await checks.requireStartable()
             case "started": try await checks.didStart()
@@ -47,13 +54,25 @@ package enum CopyReport {
             case "promote": try await checks.requirePromotable()
             case "promoted": try await checks.didPromote()
             case "alone": try await checks.requireLeftBehind(Array(words.dropFirst()))
-            case "watch": try await limitSplit(of: resource, on: node, cib, host.cluster)
+            case "watch":
+                if !copy.isSynchronous { try await limitSplit(of: resource, on: node, cib, host.cluster) }
+                try await checks.heartbeat.advance()
             case "send":
                 guard let server: MariaDBServer = (copy as? MariaDBCopy)?.server, record.primary == node else { return }
                 try await BackupStream(server: server, cluster: host.cluster).answerRequests(in: cib)
             default: throw OperationsError("\(words.joined(separator: " ")) is no moment of a resource agent.")
             }
         }
+    }
+
+    private static func hasDiverged(_ id: String, on node: String, from primary: [GTID], _ cluster: ClusterAccess)
+        async throws -> Bool
+    {
+        let given: [String: String] =
+            try await cluster.read().primitives.first { $0["id"] == id }.map(CIBReading.parameters) ?? [:]
+        // Only MariaDB has these GTIDs.
+        let server: MariaDBServer = MariaDBServer(id: id, parameters: given, host: SystemHost())
+        return try await Divergence(server: server, node: node, cluster: cluster).exists(besides: primary)
     }
 
     private static func limitSplit(of id: String, on node: String, _ cib: CIBReading, _ cluster: ClusterAccess)
@@ -80,7 +99,7 @@ package enum CopyReport {
         case "started": return .started
         case "changed": return .changed
         case "released": return .released
-        case "replica" where words.count == 2: return .measuredReplica(lag(words[1]))
+        case "replica" where words.count >= 2: return .measuredReplica(lag(words[1]))
         case "primary":
             let pairs: [[Substring]] = words.dropFirst().map { $0.split(separator: "=") }.filter { $0.count == 2 }
             return .measuredPrimary(

@@ -100,10 +100,6 @@ struct PrimaryRestart {
         guard try await withoutPrimary(id)?.succession.lastPrimary == succession.lastPrimary else {
             throw OperationsError("\(id) has got a primary meanwhile. Nothing was changed.")
         }
-        // They followed the data that this copy has replaced.
-        for follower in isReplaced ? succession.followers.subtracting([local]) : [] {
-            try await SuccessionKeeper(cluster).record(.leftBehind(follower), of: id, on: local)
-        }
         try await DatabaseCopies.keeper(cluster).record(.overridden, of: id, on: local)
         try await SuccessionKeeper(cluster).offer(id, on: local)
     }

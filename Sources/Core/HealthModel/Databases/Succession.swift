@@ -123,7 +123,13 @@ package struct Succession: Equatable, Sendable {
     package mutating func apply(_ event: Event, on node: String, instances: [String: Instance], at now: Int64) {
         switch event {
         case .promoted: if lastPrimary != nil { promote(node, replacing: .primary, at: now) }
-        case .overridden: promote(node, replacing: .overridden, at: now)
+        case .overridden:
+            promote(node, replacing: .overridden, at: now)
+            // Also if this node was the last primary: the others followed the data that its copy has replaced.
+            followers = [node]
+            for other in instances.keys where other != node && absences[other] == nil {
+                absences[other] = Absence(since: now, role: .replica)
+            }
         case .started where node != lastPrimary: (lag[node], followers) = (nil, followers.subtracting([node]))
         case .started, .changed: break
         case .seen, .stopped: return

@@ -24,6 +24,11 @@ struct DiscardedLog: Equatable, Sendable {
         /// The last one that the primary has.
         let shared: GTID?
         let last: GTID
+
+        /// Also one that was written after `last`.
+        func contains(_ gtid: GTID) -> Bool {
+            (gtid.domain, gtid.server) == (last.domain, last.server) && gtid.number > shared?.number ?? 0
+        }
     }
 
     /// The file that lists the binary logs.
@@ -50,12 +55,5 @@ struct DiscardedLog: Equatable, Sendable {
 
     /// Whether none has expired.
     /// - Parameter start: the last GTIDs before the oldest binary log.
-    func isWhole(after start: [GTID]) -> Bool {
-        !ranges.contains { range in
-            start.contains {
-                ($0.domain, $0.server) == (range.last.domain, range.last.server)
-                    && $0.number > range.shared?.number ?? 0
-            }
-        }
-    }
+    func isWhole(after start: [GTID]) -> Bool { !ranges.contains { start.contains(where: $0.contains) } }
 }

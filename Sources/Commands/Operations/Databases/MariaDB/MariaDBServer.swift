@@ -98,7 +98,7 @@ struct MariaDBServer: Sendable {
     }
 
     /// SQL and option files escape alike.
-    private static func quoted(_ text: String) -> String {
+    static func quoted(_ text: String) -> String {
         "'" + text.replacing("\\", with: "\\\\").replacing("'", with: "\\'") + "'"
     }
 }

@@ -8,7 +8,7 @@ struct KeptFiles {
         "backup_manifest", "tablespace_map", "tablespace_map.old", "standby.signal", "recovery.signal", "recovery.conf",
         "recovery.done", "current_logfiles", "lost+found", "pg_commit_ts", "pg_dynshmem", "pg_logical", "pg_multixact",
         "pg_notify", "pg_replslot", "pg_serial", "pg_snapshots", "pg_stat", "pg_stat_tmp", "pg_subtrans", "pg_tblspc",
-        "pg_twophase", "pg_wal", "pg_xact", "pg_cryptokeys", PostgresCopy.generationFile,
+        "pg_twophase", "pg_wal", "pg_xact", "pg_cryptokeys", PostgresCopy.generationFile, CopyHeartbeat.fileName,
     ]
 
     /// Exists only when the copy is complete.
