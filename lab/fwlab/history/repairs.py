@@ -62,10 +62,13 @@ class Repairs:
         if kind is Kind.REWIND:
             self.stage.boot(node)
         with links.slowed(node):
-            quarter = links.received(node) + BALLAST_MEGABYTES * 250_000
             if kind is Kind.REWIND:
                 wait_for(f"{node} to join", lambda: node in cluster.view(self.stage.primary).online, PATIENCE, 0.5)
             repair = Background(node, *(REJOIN if kind is Kind.REWIND else REBUILD))
+            if kind is Kind.REWIND:
+                # Until then, a diverged PAF standby fetches the same WAL segment again and again.
+                wait_for(f"pg_rewind to start on {node}", lambda: nodes.processes(node, "pg_rewind"), PATIENCE, 0.3)
+            quarter = links.received(node) + BALLAST_MEGABYTES * 250_000
 
             def is_copying() -> bool:
                 # Forewarn may have begun the rewind by itself, and refused the command.
@@ -75,7 +78,7 @@ class Repairs:
             if kind is Kind.REBUILD and repair.result is not None:
                 raise LabError(f"the rebuild ended before it had copied the data: {repair.wait().text}")
             if kind is Kind.REWIND and not nodes.processes(node, "pg_rewind"):
-                raise LabError(f"{node} receives data, but not for pg_rewind")
+                raise LabError("pg_rewind ended before it had copied the data")
             yield repair
 
     def interrupt(self, step: Step, node: str) -> None:
