@@ -29,6 +29,8 @@ struct CopyGuard {
 
     func requireStartable() async throws {
         try requireComplete()
+        // A restored snapshot looks like a crashed primary. Also a start that is refused is followed by a stop.
+        if let snapshot = copy as? PostgresCopy, await snapshot.defeatsPAF() { try await snapshot.recoverFromCrash() }
         let succession: Succession = try await note(.seen)
         try await heartbeat.exposeBackup()
         if !record.hasPrimary, succession.isReplaced(on: node, holding: copy.generation) {
@@ -43,6 +45,11 @@ struct CopyGuard {
         if record.kind?.engine != .postgreSQL, succession.isUnknown(copy.generation) {
             throw OperationsError(
                 "\(id): the copy on \(node) may have writes that the primary lacks, and a start could overwrite them. Run forewarn rejoin on \(node)."
+            )
+        }
+        if record.hasPrimary, !copy.isLocked, await (copy as? PostgresCopy)?.hasDiverged() == true {
+            throw OperationsError(
+                "\(id): the copy on \(node) cannot follow the primary, and has to rejoin. See forewarn status."
             )
         }
         try await cluster.share(reachedPosition, nil)

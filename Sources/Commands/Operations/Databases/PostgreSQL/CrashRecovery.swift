@@ -14,11 +14,9 @@ package enum CrashRecovery {
             try LocalNode.requireRoot(for: "rejoin")
             guard FileName.exists(savedCIB) else { return 0 }
             let cib: CIBReading = try CIBReading(XMLTree(parsing: TextFile.read(savedCIB, limit: XMLTree.sizeLimit)))
-            for layout in PostgresLayout.all(in: cib) where layout.isPAF && layout.isInstalled {
+            for layout in PostgresLayout.all(in: cib) where layout.isInstalled {
                 let instance: PostgresCopy = PostgresCopy(layout)
-                guard !instance.isLocked, await instance.isStopped(),
-                    await instance.controlData()?.isCrashedPrimary == true
-                else { continue }
+                guard await instance.defeatsPAF() else { continue }
                 console.say("\(instance.id) was not shut down. Running crash recovery, without accepting connections.")
                 try await instance.recoverFromCrash()
             }

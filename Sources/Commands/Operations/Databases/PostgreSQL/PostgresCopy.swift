@@ -81,7 +81,40 @@ struct PostgresCopy: DatabaseCopy {
         guard let data: ControlData = await controlData(), let primary = try? await servers.primary() else {
             return false
         }
-        return (try? RejoinMethod(local: data, primary: primary)) == .direct
+        guard (try? RejoinMethod(local: data, primary: primary)) == .direct else { return false }
+        return await !endsEarly(data, primary)
+    }
+
+    /// Such a copy would start as a standby and fetch the same WAL for ever, so that it even looks connected.
+    func hasDiverged() async -> Bool {
+        guard let data: ControlData = await controlData(), let primary = try? await servers.primary() else {
+            return false
+        }
+        return await hasDiverged(data, from: primary)
+    }
+
+    /// For a stopped copy.
+    func hasDiverged(_ data: ControlData, from primary: PrimaryHistory) async -> Bool {
+        if primary.hasDiverged(data) { return true }
+        return data.isShutDown ? await endsEarly(data, primary) : false
+    }
+
+    /// Whether a former primary's WAL ends before its timeline does, as that of a restored snapshot does. Crash recovery
+    /// appends a checkpoint that the primary lacks, and pg_rewind sees no difference before the end of a timeline.
+    func endsEarly(_ data: ControlData, _ primary: PrimaryHistory) async -> Bool {
+        guard data.systemID == primary.systemID, data.replayed == nil, !data.isBackup else { return false }
+        guard let fork: UInt64 = primary.end(of: data.timeline) else { return data.timeline == primary.timeline }
+        guard data.checkpoint < fork else { return false }
+        let quietly: [String] = ["--end=\(ControlData.text(of: fork))", "--rmgr=Generic"]
+        return await readLog(of: data, from: data.checkpoint, quietly).ending == .exited(code: 1)
+    }
+
+    func readLog(of data: ControlData, from start: UInt64, _ options: [String]) async -> CommandResult {
+        await user.result(
+            [
+                layout.tool("pg_waldump"), "--path=\(dataDirectory)/pg_wal", "--timeline=\(data.timeline)",
+                "--start=\(ControlData.text(of: start))",
+            ] + options)
     }
 
     // MARK: - Repairs
@@ -121,6 +154,12 @@ struct PostgresCopy: DatabaseCopy {
         case .release: try await user.remove([lock, kept.folder])
         }
         return nil
+    }
+
+    /// PAF can neither start, demote nor stop such a copy, and Pacemaker then fences the node.
+    func defeatsPAF() async -> Bool {
+        guard layout.isPAF, !isLocked, await isStopped() else { return false }
+        return await controlData()?.isCrashedPrimary == true
     }
 
     /// Replays the WAL and shuts down cleanly, without accepting connections.

@@ -42,12 +42,13 @@ struct PostgresExamination {
     private func needsRepair(_ data: ControlData?) async -> Bool {
         let isStopped: Bool = await copy.isStopped()
         if situation.rebuilds || isStopped && (copy.isLocked || data == nil) { return true }
-        guard isStopped || situation.lag?.isConnected != true, let data,
+        guard isStopped || situation.lag != .current, let data,
             let primary: PrimaryHistory = try? await copy.servers.primary()
         else { return false }
         guard data.systemID == primary.systemID else { return true }
-        guard !isStopped else { return primary.hasOutrun(data) || primary.hasDiverged(data) }
+        guard !isStopped else { return await copy.hasDiverged(data, from: primary) || primary.hasOutrun(data) }
         if data.replayed != nil, primary.hasDiverged(data) { return true }
+        guard situation.lag?.isConnected != true else { return false }
         // The control file of a running standby can be far behind it.
         let replayed: String? = try? await copy.servers.queryHere("SELECT pg_last_wal_replay_lsn()")
         return replayed.flatMap { ControlData.position($0[...]) }.map {
@@ -58,6 +59,9 @@ struct PostgresExamination {
     private func method(_ data: ControlData?, _ primary: PrimaryHistory) async throws -> RejoinMethod {
         guard !situation.rebuilds else { return .baseBackup(because: "--rebuild was given") }
         let method: RejoinMethod = try RejoinMethod(local: data, primary: primary)
+        if let data, await copy.endsEarly(data, primary) {
+            return .baseBackup(because: "it is an older state of the database, such as a restored snapshot")
+        }
         guard method == .rewind else { return method }
         // The checkpoint can recycle WAL, so the choice is made again.
         guard (try? await copy.servers.checkpointPrimary()) != nil else {
@@ -80,10 +84,7 @@ struct PostgresExamination {
         guard data.systemID == primary.systemID, data.replayedTimeline == data.timeline,
             let fork: UInt64 = primary.end(of: data.timeline)
         else { return false }
-        let dump: CommandResult = await copy.user.result([
-            copy.layout.tool("pg_waldump"), "--path=\(copy.dataDirectory)/pg_wal", "--timeline=\(data.timeline)",
-            "--start=\(ControlData.text(of: fork))", "--rmgr=Transaction", "--limit=1",
-        ])
+        let dump: CommandResult = await copy.readLog(of: data, from: fork, ["--rmgr=Transaction", "--limit=1"])
         return dump.output.isEmpty && data.isEndOfLog(dump.firstErrorLine ?? "", readFrom: fork)
     }
 
