@@ -63,11 +63,23 @@ struct PostgresExamination {
             return .baseBackup(because: "it is an older state of the database, such as a restored snapshot")
         }
         guard method == .rewind else { return method }
+        if let data, await partsWithinRecord(data, primary) {
+            return .baseBackup(because: "the primary was restored from a snapshot")
+        }
         // The checkpoint can recycle WAL, so the choice is made again.
         guard (try? await copy.servers.checkpointPrimary()) != nil else {
             return .baseBackup(because: "the replication user may not rewind from the primary")
         }
         return try RejoinMethod(local: data, primary: await copy.servers.primary())
+    }
+
+    /// Crash recovery of a snapshot ends the timeline after a checkpoint that only the snapshot has. pg_rewind cannot
+    /// read this copy's WAL from there.
+    private func partsWithinRecord(_ data: ControlData, _ primary: PrimaryHistory) async -> Bool {
+        // At the start of a page, pg_waldump always skips the header.
+        guard let fork: UInt64 = primary.end(of: data.timeline), !fork.isMultiple(of: 8192) else { return false }
+        let dump: CommandResult = await copy.readLog(of: data, from: fork, ["--rmgr=XLOG", "--limit=1"])
+        return String(decoding: dump.output + dump.errorOutput, as: UTF8.self).contains("skipping over")
     }
 
     private var absence: Succession.Absence? { situation.succession.absences[situation.local] }
