@@ -54,7 +54,7 @@ package struct CopyNeeds {
             guard engine == .postgreSQL else { return isUnstartable ? need(isAutomatic: false) : nil }
             return failures.isEmpty ? nil : need(isAutomatic: isUnstartable)
         case (.unpromoted, .postgreSQL) where record.hasPrimary, (.unpromoted, .mariaDB) where record.hasPrimary:
-            // PAF starts a former primary even if it cannot follow, and gives it a negative score.
+            // PAF gives a standby that cannot follow a negative score.
             let isRuledOut: Bool = cib.permanentAttributes(of: node)["master-\(id)"]?.hasPrefix("-") == true
             return lag == .disconnected || lag == .diverged || lag == nil && isRuledOut ? need(isAutomatic: true) : nil
         default: return nil
