@@ -122,6 +122,7 @@ def test_db_backup_after_power_cut(drill, kind):
         for node in profile.PAIR:
             bmc.set_power(node, "on")
         drill.check(database.wait_holder() == profile.other(primary), "the backup has become the primary")
+        drill.check(all(map(nodes.running, profile.PAIR)), "a node was fenced after the power cut")
         expect(drill, primary, f"rejoin --discard-data --timeout {PATIENCE}s", 0)
         wait_protected(drill, primary)
         database.check_writes()

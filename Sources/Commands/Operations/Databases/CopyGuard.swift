@@ -30,7 +30,7 @@ struct CopyGuard {
     func requireStartable() async throws {
         try requireComplete()
         // A restored snapshot looks like a crashed primary. Also a start that is refused is followed by a stop.
-        if let snapshot = copy as? PostgresCopy, await snapshot.defeatsPAF() { try await snapshot.recoverFromCrash() }
+        if let snapshot = copy as? PostgresCopy, await snapshot.defeatsPAF() { try await snapshot.shutDownCleanly() }
         let succession: Succession = try await note(.seen)
         try await heartbeat.exposeBackup()
         if !record.hasPrimary, succession.isReplaced(on: node, holding: copy.generation) {

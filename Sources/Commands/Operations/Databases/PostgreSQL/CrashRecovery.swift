@@ -2,8 +2,8 @@ internal import Cluster
 internal import HealthModel
 internal import LinuxAccess
 
-/// `forewarn rejoin --before-pacemaker`. PAF can neither demote nor stop a crashed primary, so Pacemaker would fence its node
-/// again as soon as it joins. After crash recovery, PAF starts that copy as a standby.
+/// `forewarn rejoin --before-pacemaker`. PAF can neither demote nor stop a crashed copy, so Pacemaker would fence its node
+/// as soon as it joins. After crash recovery, PAF starts that copy as a standby.
 package enum CrashRecovery {
     private static let savedCIB: String = "/var/lib/pacemaker/cib/cib.xml"
 
@@ -18,7 +18,7 @@ package enum CrashRecovery {
                 let instance: PostgresCopy = PostgresCopy(layout)
                 guard await instance.defeatsPAF() else { continue }
                 console.say("\(instance.id) was not shut down. Running crash recovery, without accepting connections.")
-                try await instance.recoverFromCrash()
+                try await instance.shutDownCleanly()
             }
             return 0
         } catch {

@@ -24,6 +24,7 @@ struct PostgresCopy: DatabaseCopy {
     private var kept: KeptFiles { KeptFiles(folder: layout.stateFolder + "/forewarn-kept", user: user) }
     private var newDirectory: String { dataDirectory + ".forewarn-new" }
     private var oldDirectory: String { dataDirectory + ".forewarn-old" }
+    private var standbySignal: String { dataDirectory + "/standby.signal" }
     private var label: String { dataDirectory + "/backup_label" }
 
     var hasData: Bool { FileName.exists(dataDirectory + "/global/pg_control") }
@@ -159,13 +160,28 @@ struct PostgresCopy: DatabaseCopy {
     /// PAF can neither start, demote nor stop such a copy, and Pacemaker then fences the node.
     func defeatsPAF() async -> Bool {
         guard layout.isPAF, !isLocked, await isStopped() else { return false }
-        return await controlData()?.isCrashedPrimary == true
+        guard let data: ControlData = await controlData() else { return false }
+        return data.isCrashedPrimary || data.isCrashedStandby && FileName.exists(standbySignal)
+    }
+
+    /// For a copy that `defeatsPAF`.
+    func shutDownCleanly() async throws {
+        guard await controlData()?.isCrashedStandby == true else { return try await recoverFromCrash() }
+        // Crash recovery would write a checkpoint. pg_ctl passes the options through a shell, which expands the variable.
+        let options: String =
+            "-c listen_addresses= -c primary_conninfo= -c hot_standby=off"
+            + (layout.configuration.isEmpty ? "" : #" -c config_file="$FOREWARN_CONFIG""#)
+        let script: String =
+            #"FOREWARN_CONFIG=$3 "$0" start -w -t 3600 -D "$1" -l /dev/null -o "$2" && "$0" stop -t 3600 -D "$1" -m fast"#
+        try await user.output(
+            ["sh", "-c", script, layout.tool("pg_ctl"), dataDirectory, options, layout.configuration],
+            deadline: DatabaseUser.copyDeadline)
     }
 
     /// Replays the WAL and shuts down cleanly, without accepting connections.
-    func recoverFromCrash() async throws {
+    private func recoverFromCrash() async throws {
         // A refused start leaves this file behind, which prevents crash recovery.
-        try await user.remove(["\(dataDirectory)/standby.signal"])
+        try await user.remove([standbySignal])
         try await user.output(
             [layout.tool("postgres"), "--single", "-D", dataDirectory] + servers.configurationOptions + ["template1"],
             deadline: DatabaseUser.copyDeadline)

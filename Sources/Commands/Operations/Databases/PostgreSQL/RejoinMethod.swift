@@ -12,6 +12,7 @@ struct ControlData {
     let isClean: Bool
     /// If it is not running, that is.
     let isCrashedPrimary: Bool
+    let isCrashedStandby: Bool
     let canBeRewound: Bool
     let hasChecksums: Bool
     /// It is a base backup that has never been started.
@@ -46,6 +47,7 @@ struct ControlData {
         isCrashedPrimary =
             !isBackup
             && ["in production", "in crash recovery", "shutting down"].contains(field("Database cluster state") ?? "")
+        isCrashedStandby = !isBackup && field("Database cluster state") == "in archive recovery"
         isShutDown = field("Database cluster state") == "shut down"
         isClean = field("Database cluster state")?.hasPrefix("shut down") == true
         hasChecksums = field("Data page checksum version") ?? "0" != "0"
