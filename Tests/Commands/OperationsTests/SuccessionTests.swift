@@ -136,6 +136,17 @@ import Testing
         #expect(try await promoted(pair) == [] && pair.read().stored["admin_epoch"] == before)
     }
 
+    @Test(arguments: [(9013, false), (9090, false), (9091, true), (8000, true)])
+    func theSplitLimitCountsUntilTheFencing(fencedAt: Int, isExceeded: Bool) async throws {
+        let pair = try await pair(replica: .current)
+        try await shell(pair, "echo 9000 >\(pair.directory)/forewarn-lost-db@node-a")
+        try await shell(pair, "echo \(fencedAt) >\(pair.directory)/forewarn-off-db@node-a")
+        try await shell(
+            pair, #"cibadmin -M -X '<node_state id="1" in_ccm="false" crmd="offline" join="down" expected="down"/>'"#)
+        let limit = SplitLimit(id: "db", folder: pair.directory, uptime: .seconds(9200))
+        #expect(try limit.isExceeded(on: "node-b", in: pair.read(), isPromoting: true) == isExceeded)
+    }
+
     @Test func aStockAgentEndsProtectionOnceEveryNodeCouldReplaceIt() async throws {
         let pair = try await pair(replica: .current)
         for node in ["node-a", "node-b"] {

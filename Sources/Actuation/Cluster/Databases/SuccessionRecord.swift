@@ -166,7 +166,9 @@ package struct SuccessionRecord {
             [
                 XMLTree(
                     "select", [:],
-                    (isGuarded ? [XMLTree(name: "select_nodes")] : []) + [XMLTree(name: "select_resources")]),
+                    ((isGuarded ? ["select_fencing", "select_nodes"] : []) + ["select_resources"]).map {
+                        XMLTree(name: $0)
+                    }),
                 XMLTree("instance_attributes", ["id": "\(id)-alert-parameters"], [name]),
             ])
     }

@@ -5,7 +5,7 @@ internal import LinuxAccess
 /// Bounds what an asynchronous database loses in a split. A replica cannot tell a split from a crash, but the fencing
 /// after a crash ends soon. When it takes longer, the primary may have been serving all that time.
 ///
-/// Pacemaker's alert notes when a node leaves Corosync's membership, as the uptime in a file.
+/// Pacemaker's alert notes when a node leaves Corosync's membership and when it is fenced, each as the uptime in a file.
 struct SplitLimit {
     /// For each fencing level: what a fencing over Redfish needs when it has to wait for its turn.
     static let fencingTime: Duration = .seconds(45)
@@ -37,7 +37,10 @@ struct SplitLimit {
             return false
         }
         let levels: Int = FencingConfiguration(cib).usableLevels(for: primary).count
-        return age(of: prefix + primary) ?? .zero > Self.fencingTime * max(1, levels)
+        let lost: Duration = age(of: prefix + primary) ?? .zero
+        // A slow promotion after the fencing loses nothing.
+        let off: Duration? = record.instances[primary] == .offline ? age(of: "forewarn-off-\(id)@\(primary)") : nil
+        return lost - (off.flatMap { $0 <= lost ? $0 : nil } ?? .zero) > Self.fencingTime * max(1, levels)
     }
 
     private func age(of name: String) -> Duration? {
