@@ -8,10 +8,13 @@ import Testing
 
         /// false as under a stock agent, where only the CIB has a record.
         let hasGenerations: Bool
+        /// false if only the CIB knows which copies were left behind.
+        var storesAbsences = true
         var record = Succession()
         var backups: [Succession] = [Succession()]
         var instances: [String: Succession.Instance] = ["a": .unpromoted, "b": .unpromoted]
         var stored: [String: Generation] = [:]
+        var behind: [String: Set<String>] = [:]
         /// The number of the last write in each copy.
         var writes = ["a": 0, "b": 0]
         var written = 0
@@ -25,7 +28,10 @@ import Testing
 
         mutating func report(_ event: Succession.Event, on node: String) {
             guard hasGenerations else { return record.apply(event, on: node, instances: instances, at: 0) }
-            record.apply(event, on: node, holding: &stored[node], isMeasured: true, instances: instances, at: 0)
+            var known = storesAbsences ? behind[node] ?? [] : []
+            record.apply(
+                event, on: node, holding: &stored[node], behind: &known, isMeasured: true, instances: instances, at: 0)
+            behind[node] = known
         }
 
         /// Pacemaker probes and starts, promotes the preferred copy that is allowed, and the lag resources measure.
@@ -64,22 +70,29 @@ import Testing
                 record.lag[node] = nil
             case 5 where instances[node] != .offline: instances[node] = .stopped
             case 6 where instances[node] == .promoted: instances[node] = .unpromoted
-            case 7...9 where instances[node] == .stopped || instances[node] == .offline:
+            case 7...9 where [.stopped, .offline, .unstartable].contains(instances[node]):
                 instances[node] = .unpromoted
                 report(.started, on: node)
+            case 10 where [.stopped, .offline].contains(instances[node]):
+                // Its probe comes first.
+                instances[node] = .stopped
+                report(.seen, on: node)
+                instances[node] = .unstartable
             default: break
             }
             settle(preferring: node == "a" ? "b" : "a")
         }
     }
 
-    private func histories(hasGenerations: Bool) -> (stale: Int, promotions: Int, down: Int) {
+    private func histories(hasGenerations: Bool, storesAbsences: Bool = true) -> (
+        stale: Int, promotions: Int, down: Int
+    ) {
         (1...300).reduce(into: (0, 0, 0)) { sums, seed in
-            var (pair, state) = (Pair(hasGenerations: hasGenerations), UInt64(seed))
+            var (pair, state) = (Pair(hasGenerations: hasGenerations, storesAbsences: storesAbsences), UInt64(seed))
             pair.settle(preferring: "a")
             for _ in 0..<40 {
                 state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                pair.step(Int(state >> 40) % 10, on: Pair.nodes[Int(state >> 33) % 2])
+                pair.step(Int(state >> 40) % 11, on: Pair.nodes[Int(state >> 33) % 2])
             }
             for node in Pair.nodes { pair.step(7, on: node) }
             sums = (sums.0 + pair.stalePromotions, sums.1 + pair.promotions, sums.2 + (pair.primary == nil ? 1 : 0))
@@ -93,6 +106,10 @@ import Testing
 
     @Test func withoutGenerationsTheSameHistoriesLoseData() {
         #expect(histories(hasGenerations: false).stale > 10)
+    }
+
+    @Test func withoutStoredAbsencesAStaleCopyReplacesAPrimaryThatCannotStart() {
+        #expect(histories(hasGenerations: true, storesAbsences: false).stale > 0)
     }
 
     @Test func aReplacedDataDirectoryIsNotTheLastPrimary() {

@@ -20,7 +20,7 @@ struct SuccessionFaults {
         // With a quorum device, the last primary waits for the nodes that may have replaced it.
         let awaited: String =
             running.contains(last)
-            ? view.nodes.first { !$0.online && succession.absences[$0.name] == nil }?.name ?? last : last
+            ? view.nodes.first { !$0.online && succession.mayHaveTakenOver($0.name) }?.name ?? last : last
         let node: NodeView? = view.node(named: awaited)
         let (step, command): (String, String) =
             node?.online != true
@@ -61,6 +61,7 @@ extension Succession {
     /// A predicate for a sentence about the copy on `node`.
     package func loss(on node: String, comparedTo complete: String) -> String {
         guard let absence = absences[node] else { return "may lack writes that \(complete) has acknowledged" }
+        guard absence.role != .recalled else { return "lacks writes that \(complete) has acknowledged" }
         return "lacks what \(complete) has written since about \(CivilDate.text(absence.since)) UTC"
     }
 }

@@ -6,7 +6,10 @@ package protocol GenerationStore: Sendable {
     var generation: Generation? { get }
     /// Nothing shows that it was ever a copy of this database, and its replication would not notice that it is not.
     var isOfUnknownOrigin: Bool { get }
+    /// The nodes whose copies it knows to lack writes.
+    var behind: Set<String> { get }
     func store(_ generation: Generation) async throws
+    func store(behind: Set<String>) async throws
 }
 
 /// Applies an event to a database's `Succession` in the CIB. The resource agents and Pacemaker's alert call it on every node.
@@ -137,8 +140,13 @@ package struct SuccessionKeeper: Sendable {
         {
             event = .measuredReplica(.diverged)
         }
+        let known: Set<String> = copy.behind
+        var behind: Set<String> = known
         new.apply(
-            event, on: node, holding: &wanted, isMeasured: record.isMeasured, instances: record.instances, at: now)
+            event, on: node, holding: &wanted, behind: &behind, isMeasured: record.isMeasured,
+            instances: record.instances, at: now)
+        // A full disk must not keep an absence out of the CIB too. The next event tries again.
+        if behind != known, !copy.isOfUnknownOrigin { try? await copy.store(behind: behind) }
         guard let wanted, wanted != stored, wanted.primary == node || !copy.isOfUnknownOrigin else { return new }
         do { try await copy.store(wanted) } catch {
             // A replica tries again at the next event.

@@ -123,13 +123,12 @@ struct CopyGuard {
 
     /// A synchronous primary may commit without a standby only when that can no longer take over.
     func requireLeftBehind(_ standbys: [String]) async throws {
-        for (standby, instance) in record.instances
-        where standbys.contains(standby.lowercased()) && instance != .offline {
+        for (standby, instance) in record.instances where standbys.contains(standby.lowercased()) {
             guard instance != .lost else {
                 throw OperationsError("\(id): commits wait until \(standby) is fenced or back.")
             }
             try await note(.leftBehind(standby))
-            try await requireReached(standby)
+            if instance != .offline { try await requireReached(standby) }
         }
     }
 

@@ -57,6 +57,8 @@ package enum CopyReport {
             case "watch":
                 if !copy.isSynchronous { try await limitSplit(of: resource, on: node, cib, host.cluster) }
                 try await checks.heartbeat.advance()
+                guard !copy.behind.isDisjoint(with: record.succession.followers) else { return }
+                try await DatabaseCopies.keeper(host.cluster).record(.seen, of: resource, on: node)
             case "send":
                 guard let server: MariaDBServer = (copy as? MariaDBCopy)?.server, record.primary == node else { return }
                 try await BackupStream(server: server, cluster: host.cluster).answerRequests(in: cib)

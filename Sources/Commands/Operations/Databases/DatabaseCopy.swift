@@ -43,6 +43,7 @@ protocol DatabaseCopy: GenerationStore {
 
 extension DatabaseCopy {
     static var generationFile: String { "forewarn-generation" }
+    static var behindFile: String { "forewarn-behind" }
 
     var id: String { user.id }
     var isSynchronous: Bool { false }
@@ -52,17 +53,26 @@ extension DatabaseCopy {
     var isBeingSwapped: Bool { false }
     func prepare(asPrimary: Bool) async throws {}
 
-    var generation: Generation? {
-        let bytes: [UInt8]? = try? PrivateFile.read("\(dataDirectory)/\(Self.generationFile)", limit: 1 << 16)
-        return Generation(text: bytes.map { String(decoding: $0, as: UTF8.self) })
+    var generation: Generation? { Generation(text: text(of: Self.generationFile)) }
+    var behind: Set<String> {
+        Set(text(of: Self.behindFile)?.split(whereSeparator: \.isWhitespace).map(String.init) ?? [])
+    }
+
+    func store(_ generation: Generation) async throws { try await write(generation.text, to: Self.generationFile) }
+    func store(behind: Set<String>) async throws {
+        try await write(behind.sorted().joined(separator: " "), to: Self.behindFile)
+    }
+
+    private func text(of file: String) -> String? {
+        (try? PrivateFile.read("\(dataDirectory)/\(file)", limit: 1 << 16)).map { String(decoding: $0, as: UTF8.self) }
     }
 
     /// A directory that is being filled stays as it is: the databases' own tools want it empty.
-    func store(_ generation: Generation) async throws {
+    private func write(_ line: String, to file: String) async throws {
         guard hasData, !isIncomplete else {
             throw OperationsError("\(id): \(dataDirectory) holds no complete database.")
         }
-        try await user.write(generation.text + "\n", to: "\(dataDirectory)/\(Self.generationFile)")
+        try await user.write(line + "\n", to: "\(dataDirectory)/\(file)")
     }
 }
 

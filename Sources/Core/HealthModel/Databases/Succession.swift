@@ -11,6 +11,8 @@ package struct Succession: Equatable, Sendable {
             case primary
             /// An operator promoted a copy that lacked its writes.
             case overridden
+            /// The record had lost it, and a copy's disk had not. Its time is that of the discovery.
+            case recalled
         }
 
         /// Wall time, for display.
@@ -81,13 +83,22 @@ package struct Succession: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - stored: what the copy holds, and afterwards what it has to hold.
+    ///   - behind: likewise, the copies that it knows to lack writes.
     ///   - isMeasured: a lag resource is enabled. Without one nothing would lift a ban, so only the generation is kept.
     package mutating func apply(
-        _ event: Event, on node: String, holding stored: inout Generation?, isMeasured: Bool,
-        instances: [String: Instance], at now: Int64
+        _ event: Event, on node: String, holding stored: inout Generation?, behind: inout Set<String>,
+        isMeasured: Bool, instances: [String: Instance], at now: Int64
     ) {
         // A primary that runs corrects the record itself.
-        if let stored, !instances.values.contains(.promoted) { restore(from: stored, isMeasured: isMeasured) }
+        if let stored, !instances.values.contains(.promoted) {
+            restore(from: stored, isMeasured: isMeasured)
+            for copy in witnessed(behind, by: node, holding: stored) where absences[copy] == nil {
+                absences[copy] = Absence(since: now, role: .recalled)
+            }
+        }
+        defer {
+            behind = witnessed(behind.union(absences.keys), by: node, holding: stored).intersection(instances.keys)
+        }
         let isRestore: Bool = isReplaced(on: node, holding: stored)
         if event == .promoted, isMeasured { lastPrimary = lastPrimary ?? node }
         apply(event, on: node, instances: instances, at: now)
@@ -109,6 +120,16 @@ package struct Succession: Equatable, Sendable {
         }
         stored = generation
     }
+
+    /// Those of the copies for which the node's word counts: its own, and all if it is the last primary.
+    private func witnessed(_ behind: Set<String>, by node: String, holding stored: Generation?) -> Set<String> {
+        guard let lastPrimary else { return [] }
+        let isPrimary: Bool = node == lastPrimary && stored?.primary == node
+        return behind.filter { (isPrimary || $0 == node) && $0 != lastPrimary && !followers.contains($0) }
+    }
+
+    /// Whether the copy may have been promoted while the last primary was away.
+    package func mayHaveTakenOver(_ node: String) -> Bool { [nil, .recalled].contains(absences[node]?.role) }
 
     /// After the CIB was restored or lost, nothing in it can be trusted about which copies are complete.
     private mutating func restore(from stored: Generation, isMeasured: Bool) {
@@ -209,7 +230,8 @@ package struct Succession: Equatable, Sendable {
         default: break
         }
         // Every node that could have replaced it has joined, and brought its configuration.
-        let members: [Instance?] = ([primary] + unrecorded).map { instances[$0] }
+        let rivals: [String] = instances.keys.filter { unrecorded.contains($0) || mayHaveTakenOver($0) }
+        let members: [Instance?] = ([primary] + rivals).map { instances[$0] }
         if distrustsReboot, !members.contains(.offline), !members.contains(.lost) { followers.insert(primary) }
     }
 }

@@ -9,6 +9,7 @@ struct KeptFiles {
         "recovery.done", "current_logfiles", "lost+found", "pg_commit_ts", "pg_dynshmem", "pg_logical", "pg_multixact",
         "pg_notify", "pg_replslot", "pg_serial", "pg_snapshots", "pg_stat", "pg_stat_tmp", "pg_subtrans", "pg_tblspc",
         "pg_twophase", "pg_wal", "pg_xact", "pg_cryptokeys", PostgresCopy.generationFile, CopyHeartbeat.fileName,
+        PostgresCopy.behindFile,
     ]
 
     /// Exists only when the copy is complete.

@@ -6,7 +6,8 @@ enum OverwrittenCopies {
     static func warnings(about name: String, in cib: CIBReading) -> [String] {
         SuccessionRecord.all(in: cib).compactMap { record in
             guard record.kind?.overwritesAtStart == true,
-                let absence: Succession.Absence = record.succession.absences[name], absence.role != .replica,
+                let absence: Succession.Absence = record.succession.absences[name],
+                [.primary, .overridden].contains(absence.role),
                 let primary: String = record.succession.lastPrimary
             else { return nil }
             return "\(name) was the primary of \(record.resource), and may hold writes that \(primary) lacks: "
