@@ -4,12 +4,14 @@ import contextlib
 from collections.abc import Iterator
 from xml.etree import ElementTree
 
-from .. import cluster, profile
+from .. import cluster, profile, topology
 from .. import node as nodes
 from ..shell import LabError, say, wait_for
 
 # Bounds every wait of a workload drill. It is far above what an idle machine needs.
 PATIENCE = 120
+# The exit status of a Pacemaker tool that cannot connect to the cluster.
+NOT_CONNECTED: int = 102
 
 
 def example(name: str, replacements: dict[str, str]) -> str:
@@ -23,8 +25,15 @@ def example(name: str, replacements: dict[str, str]) -> str:
 
 
 def command(*words: str) -> str:
-    """Runs a Pacemaker tool on any living node."""
-    return str(nodes.enter(cluster.living(), words, timeout=PATIENCE).stdout)
+    """Runs a Pacemaker tool on any living node. One that Forewarn has just powered on may not run Pacemaker yet."""
+    first: str = cluster.living()
+    try:
+        return str(nodes.enter(first, words, timeout=PATIENCE).stdout)
+    except LabError as error:
+        others: list[str] = [name for name in topology.nodes() if name != first and nodes.running(name)]
+        if not others or f"ended with {NOT_CONNECTED}:" not in str(error):
+            raise
+        return str(nodes.enter(others[0], words, timeout=PATIENCE).stdout)
 
 
 def wait_idle() -> None:
