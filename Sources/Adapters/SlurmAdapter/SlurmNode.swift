@@ -32,10 +32,8 @@ struct SlurmNode: Equatable, Sendable {
         return nodes
     }
 
-    /// Also if it is powered down to save energy.
-    var takesJobs: Bool {
-        !isTakenOut && states.isDisjoint(with: ["drain", "not_responding", "future", "invalid_reg"])
-    }
+    /// Also if it is powered down to save energy, or not responding: Slurm says that of every node that has just been resumed.
+    var takesJobs: Bool { !isTakenOut && states.isDisjoint(with: ["drain", "future", "invalid_reg"]) }
 
     var isDrainedByForewarn: Bool { states.contains("drain") && reason?.hasPrefix(Self.ownPrefix) == true }
 

@@ -33,9 +33,11 @@ struct SlurmPlan: Equatable {
             }
             return
         }
+        // The limits are for causes that nodes share, and no such cause corrupts data.
+        let isLimited: Bool = !verdict.corruptsData
         if node.isDrainedByForewarn {
             outcome = verdict.state == .evacuate ? "drained; running jobs continue" : "the node stays drained"
-            if isNewDrain, !node.isTakenOut, Self.shortage(node, try await all(), budget) != nil {
+            if isNewDrain, isLimited, !node.isTakenOut, Self.shortage(node, try await all(), budget) != nil {
                 (action, outcome) = (.undrain, "not drained: other nodes were drained at the same time")
             }
         } else if node.states.contains("drain") || node.isTakenOut {
@@ -43,7 +45,7 @@ struct SlurmPlan: Equatable {
             outcome = "not drained: the node is already out of service (\(node.reason ?? "no reason given"))"
         } else if verdict.blockedBy == .hold {
             outcome = "not drained: \(NodeVerdict.Block.hold.explanation)"
-        } else if let shortage: String = Self.shortage(node, try await all(), budget) {
+        } else if isLimited, let shortage: String = Self.shortage(node, try await all(), budget) {
             outcome = "not drained: \(shortage)"
         } else if verdict.blockedBy == .mode {
             outcome = "the node would be drained, but \(NodeVerdict.Block.mode.explanation)"

@@ -42,6 +42,22 @@ import Testing
         #expect(await plan(verdict(.evacuate), Self.own, other: Self.own).action == nil)
     }
 
+    @Test func noLimitKeepsANodeThatCorruptsDataInService() async {
+        var corrupting = verdict(.evacuate)
+        corrupting.corruptsData = true
+        #expect(await plan(corrupting, "idle|none", other: Self.own).action == .drain(reason: "forewarn: CPU Temp"))
+        #expect(await plan(corrupting, Self.own, other: Self.own, isNewDrain: true).action == nil)
+        let alone = SlurmNode.all(in: "c1|big|idle|none")
+        #expect(await SlurmPlan(corrupting, node: alone[0], budget: .standard) { alone }.action != nil)
+    }
+
+    @Test(arguments: [("idle+not_responding", true), ("down+not_responding", false)])
+    func aPeerIsInServiceUntilItIsDown(state: String, isDrained: Bool) async {
+        let nodes = SlurmNode.all(in: "c1|all|idle|none\nc2|all|\(state)|none")
+        let plan = await SlurmPlan(verdict(.evacuate), node: nodes[0], budget: .standard) { nodes }
+        #expect((plan.action != nil) == isDrained)
+    }
+
     @Test func onlyForewarnsDrainsUseTheBudget() async {
         #expect(await plan(verdict(.evacuate), "idle|none", other: Self.own).outcome.contains("limit"))
         #expect(await plan(verdict(.evacuate), "idle|none", other: "idle+drain|new disks").action != nil)

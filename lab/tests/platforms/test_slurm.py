@@ -137,6 +137,15 @@ def test_each_partition_has_its_own_limit_and_keeps_its_last_node(cluster):
     settings.unlink()
 
 
+def test_no_limit_lets_a_job_start_on_faulty_memory(cluster):
+    overheat(cluster, "c1")
+    until("the drain", lambda: cluster.state("c1") == OWN)
+    cluster.hardware["c2"].corrupt_memory()
+    cluster.hardware["c2"].wait_for("evacuate")
+    assert prolog(cluster, "c2") == 1 and cluster.state("c2").startswith("drained|forewarn: ")
+    cluster.hardware["c2"].forewarn("clear")
+
+
 def test_a_lost_gpu_drains_the_node_and_its_messages_name_slurm(cluster):
     server = cluster.hardware["c3"]
     server.lose_gpu()
