@@ -263,7 +263,7 @@ test-kubernetes: ## the Helm chart and its image on a real control plane (needs 
 	@lab/tools/install-packages kubernetes
 	@lab/tools/install-kubernetes
 	FOREWARN_TARGETS=$(PRODUCTS),forewarn-kubernetes $(SWIFT_BUILD) $(CONFIG_FLAGS)
-	lab/platform $(BUILT) python3 -m pytest --noconftest -v lab/tests/platforms/test_{kubernetes,workloads,fencing}.py
+	lab/platform $(BUILT) python3 -m pytest --noconftest -v lab/tests/platforms/test_{kubernetes,workloads,fencing,fencer_guards}.py
 
 test-kubelet: ## the same under a real kubelet in QEMU; needs an idle machine
 	@lab/tools/install-packages kubernetes kubelet

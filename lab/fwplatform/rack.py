@@ -3,6 +3,7 @@
 import contextlib
 import json
 import signal
+import socket
 import threading
 import time
 import uuid
@@ -15,14 +16,15 @@ from .kubernetes import Cluster
 from .manifests import claim, mounting, workload
 from .processes import run, until
 
+KUBELET_PORT: int = 10250
 DRIVER: str = "csi.lab.example"
 LEASES: str = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 ATTACHMENTS: str = "/apis/storage.k8s.io/v1/volumeattachments"
 OUT_OF_SERVICE: str = "node.kubernetes.io/out-of-service:NoExecute"
 
 
-def renewal() -> Json:
-    return {"spec": {"leaseDurationSeconds": 40, "renewTime": time.strftime("%FT%T.000000Z", time.gmtime())}}
+def renewal(seconds: int = 40) -> Json:
+    return {"spec": {"leaseDurationSeconds": seconds, "renewTime": time.strftime("%FT%T.000000Z", time.gmtime())}}
 
 
 class Machine:
@@ -32,6 +34,8 @@ class Machine:
         self.external: list[str] = []
         self.boot_id = str(uuid.uuid4())
         self.is_reachable = False
+        self.listener: socket.socket | None = None
+        self.lease_seconds = 40
         # Its BMC's reading says nothing about it.
         self.ignores_bmc = False
         self.has_power = True
@@ -44,12 +48,26 @@ class Machine:
         self.connect()
 
     def connect(self) -> None:
-        """Nothing listens there, so the kernel answers with a refusal."""
         with self.lock:
             if not self.is_reachable:
                 run("ip", "address", "add", f"{self.address}/32", "dev", "lo")
             self.is_reachable, self.reported = True, {}
+            if not self.listener:
+                self.listener = socket.create_server((self.address, KUBELET_PORT), backlog=1024)
+                self.listener.setblocking(False)
             self.rack.silent.discard(self.name)
+
+    def stop_listening(self) -> None:
+        """The kernel then answers with a refusal."""
+        with self.lock:
+            if self.listener:
+                self.listener.close()
+            self.listener = None
+
+    def accept(self) -> None:
+        with self.lock, contextlib.suppress(OSError):
+            while self.listener:
+                self.listener.accept()[0].close()
 
     def cut_off(self) -> None:
         """It keeps writing to its volumes, as a hung server may."""
@@ -64,6 +82,7 @@ class Machine:
 
     def stop_kubelet(self) -> None:
         self.rack.silent.add(self.name)
+        self.stop_listening()
 
     def lose_power(self) -> None:
         self.has_power = False
@@ -92,12 +111,12 @@ class Machine:
 
     def renew(self, delay: float) -> None:
         while not self.rack.stopped.wait(delay):
-            delay = 10
+            delay = self.lease_seconds / 4
             if self.name in self.rack.silent:
                 delay = 0.5
                 continue
             try:
-                self.rack.plane.request("PATCH", f"{LEASES}/{self.name}", renewal(), port=self.port)
+                self.rack.plane.request("PATCH", f"{LEASES}/{self.name}", renewal(self.lease_seconds), port=self.port)
                 # Like a kubelet, it corrects a Ready condition that the control plane has changed.
                 conditions = self.rack.plane.request("GET", f"/api/v1/nodes/{self.name}")["status"]["conditions"]
                 if any(entry["type"] == "Ready" and entry["status"] != "True" for entry in conditions):
@@ -142,6 +161,7 @@ class Rack(Kubelets):
     def switch(self) -> None:
         while not self.stopped.wait(0.1):
             for machine in self.machines.values():
+                machine.accept()
                 with contextlib.suppress(*PASSING):
                     if machine.has_power and not machine.ignores_bmc and not machine.bmc.reads_on:
                         machine.lose_power()

@@ -19,8 +19,10 @@ package enum KubernetesAdapter {
         ProcessSignals.ignoreBrokenPipe()
         let replica: Replica = try Replica(lease: "forewarn", identity: identity, listeningOn: listen)
         AdapterLog.write("Started in mode \(acts ? "act" : "shadow"); maxDrained is \(budget)")
-        replica.run {
-            DrainController(replica, acts: acts, budget: budget, hostPathNamespaces: Set(hostPathNamespaces))
+        replica.run { leads in
+            leads
+                ? DrainController(replica, acts: acts, budget: budget, hostPathNamespaces: Set(hostPathNamespaces))
+                : nil
         }
     }
 
@@ -35,6 +37,8 @@ package enum KubernetesAdapter {
         let replica: Replica = try Replica(lease: "forewarn-fence", identity: identity, listeningOn: listen)
         AdapterLog.write("Started in mode \(acts ? "act" : "shadow"); fence.maxPoweredOff is \(budget)")
         let bmcs: BMCSecret = BMCSecret(name: secret, directory: "/etc/forewarn/bmcs")
-        replica.run { Fencer(replica, acts: acts, budget: budget, secret: bmcs, ownNode: node) }
+        replica.run { leads in
+            Fencer(replica, as: !leads ? .standby : acts ? .act : .shadow, budget: budget, secret: bmcs, ownNode: node)
+        }
     }
 }

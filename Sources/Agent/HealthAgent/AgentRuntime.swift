@@ -241,7 +241,11 @@ package actor AgentRuntime {
 
     var verdict: NodeVerdict { agent.machine.verdict }
 
-    func verdictLeaves(_ state: NodeVerdict.State) async { await wait { self.verdict.state != state } }
+    /// It also returns when a hold begins or ends.
+    func verdictLeaves(_ state: NodeVerdict.State) async {
+        let wasOnHold: Bool = verdict.blockedBy == .hold
+        await wait { self.verdict.state != state || (self.verdict.blockedBy == .hold) != wasOnHold }
+    }
 
     /// Waits until the status may have changed since the revision `known`.
     func statusRevision(after known: UInt32?, until deadline: ContinuousClock.Instant) async -> UInt32 {

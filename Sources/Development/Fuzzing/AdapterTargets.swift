@@ -17,6 +17,10 @@ enum AdapterTargets {
         FuzzTarget("kubernetes-values", texts: ["2026-03-04T09:10:01Z", "1.5Gi", "10%"]) {
             _ = (KubeTime.seconds(.string($0)), Resources(["cpu": .string($0)]), DrainBudget($0)?.limit(among: 5000))
         },
+        FuzzTarget("kubernetes-secret", texts: ["bmc_identity=none/1/2/3\nsystem_uuid=ab\n"]) {
+            let binding: BMCBinding = BMCBinding(options: Array($0.utf8))
+            _ = binding.refusal(for: KubeNode([:]), twins: [("b", binding)])
+        },
         FuzzTarget("slurm", texts: ["a|p|mixed+drain|forewarn: Fan 1\nb|p|idle|none\n"]) {
             _ = SlurmNode.all(in: $0).map { ($0.isDrainedByForewarn, $0.isTakenOut) }
         },

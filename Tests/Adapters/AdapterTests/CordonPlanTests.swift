@@ -8,6 +8,7 @@ import Testing
     private struct Cluster {
         var objects = Dictionary(uniqueKeysWithValues: ["a", "b", "c"].map { ($0, nodeObject($0)) })
         var budget = DrainBudget.standard
+        var pods: [String: [KubePod]] = [:]
 
         var nodes: [KubeNode] { objects.values.map(KubeNode.init).sorted { $0.name < $1.name } }
         var cordoned: [String] { nodes.filter(\.isCordoned).map(\.name) }
@@ -15,6 +16,11 @@ import Testing
         mutating func edit(_ name: String, _ patch: JSONValue) { objects[name] = objects[name]?.merged(patch) }
 
         mutating func cordon(_ name: String, _ isOn: Bool) { edit(name, ["spec": ["unschedulable": .bool(isOn)]]) }
+
+        mutating func taint(_ name: String, _ key: String) {
+            let taints = objects[name]?["spec", "taints"]?.array ?? []
+            edit(name, ["spec": ["taints": .array(taints + [["key": .string(key), "effect": "NoSchedule"]])]])
+        }
 
         mutating func untaint(_ name: String) { edit(name, ["spec": ["taints": []]]) }
 
@@ -25,11 +31,11 @@ import Testing
 
         @discardableResult mutating func settle() -> CordonPlan {
             for _ in 0..<3 {
-                for change in CordonPlan(nodes, budget: budget, at: now).changes {
+                for change in CordonPlan(nodes, budget: budget, pods: pods, at: now).changes {
                     edit(change.node.name, change.patch(at: now))
                 }
             }
-            let plan = CordonPlan(nodes, budget: budget, at: now)
+            let plan = CordonPlan(nodes, budget: budget, pods: pods, at: now)
             #expect(plan.changes.isEmpty, "it comes to rest")
             return plan
         }
@@ -123,6 +129,11 @@ import Testing
     func eachPoolHasItsOwnBudgetAndKeepsANode(budget: DrainBudget, expected: [String]) {
         var cluster = Cluster()
         cluster.budget = budget
+        cluster.pods["g4"] = [
+            pod(
+                "t1", on: "g4",
+                spec: "'tolerations': [{'key': 'gpu', 'operator': 'Exists'}], 'nodeSelector': {'host': 'g4'}")
+        ]
         for number in 1...33 { cluster.objects["w\(number)"] = nodeObject("w\(number)") }
         let gpus = ["g1", "g2", "g3", "g4"]
         for name in gpus {
@@ -131,6 +142,51 @@ import Testing
         }
         for name in gpus + ["a"] { cluster.report(name, .evacuate) }
         #expect(cluster.cordoned == expected)
+    }
+
+    /// Each order of two failures and a repair taint on either node.
+    @Test(arguments: [["a"], ["b"], ["a", "b"]], 0...2) func aRepairTaintChangesNoPool(tainted: [String], moment: Int) {
+        var cluster = Cluster()
+        cluster.pods = ["a": [pod("w1", on: "a")], "b": [pod("w2", on: "b")]]
+        for step in 0...2 {
+            if step == moment { for name in tainted { cluster.taint(name, "example.org/repair") } }
+            if step < 2 { cluster.report(["a", "b"][step], .evacuate) }
+        }
+        #expect(cluster.settle().draining.map(\.name) == ["a"] && cluster.cordoned == ["a"])
+    }
+
+    @Test(arguments: [true, false]) func theLastNodeOfAPoolStaysOnlyForAPodThatNeedsIt(isNeeded: Bool) {
+        var cluster = Cluster()
+        cluster.taint("a", "gpu")
+        let request = isNeeded ? "'example.org/gpu': '1'" : "'cpu': '1'"
+        let spec =
+            "'tolerations': [{'key': 'gpu', 'operator': 'Exists'}], 'containers': [{'resources': {'requests': {\(request)}}}]"
+        #expect(cluster.report("a", .evacuate).lastOfTheirKind == ["a"] && cluster.cordoned == [])
+        cluster.pods["a"] = [pod("t1", on: "a", spec: spec)]
+        #expect(cluster.settle().notices.map { $0.message.contains("pod n/t1 needs one") } == (isNeeded ? [true] : []))
+        #expect(cluster.cordoned == (isNeeded ? [] : ["a"]))
+    }
+
+    @Test func noLimitKeepsANodeThatCorruptsDataSchedulable() {
+        var cluster = Cluster()
+        cluster.report("a", .evacuate)
+        let failing = status(verdict(.evacuate))["status", "conditions"]?.array ?? []
+        for name in ["b", "c"] {
+            cluster.edit(
+                name,
+                ["status": ["conditions": .array(failing + [["type": "HardwareCorruptsData", "status": "True"]])]])
+        }
+        cluster.settle()
+        #expect(cluster.cordoned == ["a", "b", "c"])
+    }
+
+    @Test func aHoldOutlastsTheDaemon() {
+        let held = ConditionPlan.step(verdict(.healthy, blockedBy: .hold), trouble: nil, published: [], at: now) ?? []
+        let statuses = ["down", nil].map {
+            ConditionPlan.step(NodeVerdict(.unknown, expiresAt: 0), trouble: $0, published: held, at: now)?.first?
+                .status
+        }
+        #expect(held.first?.type == HardwareCondition.onHold && statuses == ["True", "False"])
     }
 
     @Test func theRemovalOfTheTaintHoldsForTheIncident() {
@@ -218,7 +274,7 @@ import Testing
             guard let next = ConditionPlan.step(current, trouble: nil, published: published, at: time) else { continue }
             (published, writes) = (next.compactMap { HardwareCondition($0.json) }, writes + 1)
         }
-        #expect(writes == 60 && published.map(\.changedAt) == [now, now, now])
+        #expect(writes == 60 && published.map(\.changedAt) == [now, now, now, now])
     }
 
     @Test func theLastVerdictBridgesARestartOfTheDaemon() {

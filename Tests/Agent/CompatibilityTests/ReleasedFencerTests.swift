@@ -12,7 +12,7 @@ import Testing
 
     /// What a new leader knows of it, without a Lease.
     private func fenceCase(of node: KubeNode) -> FenceCase? {
-        var plan: FencePlan = FencePlan(budget: .standard, acts: true)
+        var plan: FencePlan = FencePlan(budget: .standard, role: .act)
         let wall: Int64 = node.hardware?.writtenAt ?? 0
         _ = plan.next([node], LeaseClock(), at: MonotonicInstant(nanoseconds: 0), wall: wall)
         return plan.cases[node.name]

@@ -144,7 +144,7 @@ def test_a_dead_and_a_hung_server_are_fenced_and_return(cluster):
     assert hung.bmc.power_offs == 0
     late = early + wait_until_recovered(cluster, second)
     print(f"off: {early:.0f} s; hung: {late:.0f} s")
-    assert late >= 30 and not hung.bmc.reads_on and cluster.pods(tolerant) == kept
+    assert late >= 30 and not hung.has_power and cluster.pods(tolerant) == kept
     cluster.wait_for_event("n10", "logged a hardware fault", "DIMM ECC")
     cluster.wait_for_event("n11", "event log shows no hardware fault")
     print(cluster.kubectl("describe", "node", "n10", "n11"))
@@ -193,7 +193,7 @@ def test_over_redfish_only_a_confirmed_power_off_releases_a_volume(cluster, redf
     for machine in (hung, cached, deaf, other):
         machine.cut_off()
     print("seconds:", [round(wait_until_recovered(cluster, app)) for app in (first, second, third)])
-    assert not (hung.bmc.reads_on or cached.bmc.reads_on)
+    assert not (hung.has_power or cached.has_power)
     cluster.wait_for_event("n35", "DIMM A1")
     cluster.wait_for_event("n38", "A step of the fencing failed")
     cluster.wait_for_event("n39", "is not fenced", "UUID")

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from fwplatform.control_plane import ApiError
+from fwplatform.kubelet import node_object
 from fwplatform.kubernetes import CHART, NODES
 from fwplatform.manifests import claim, mounting
 from fwplatform.processes import run, stays, until
@@ -167,6 +168,31 @@ def test_a_hot_room_drains_at_most_the_budget(cluster):
     until("running pods", lambda: [bool(node) for node in cluster.pods("web").values()] == [True] * 3)
     pods = cluster.pods("web")
     stays("rest", lambda: len(cluster.cordoned()) <= 1 and cluster.pods("web") == pods, 10)
+
+
+def test_a_repair_taint_changes_no_pool_and_no_limit_keeps_work_on_faulty_memory(cluster):
+    cluster.deploy("web")
+    cluster.kubectl("taint", "node", "n1", "example.org/repair:NoSchedule")
+    try:
+        cluster.overheat()
+        cluster.wait_until_moved("web")
+        cluster.overheat("n2")
+        cluster.wait_for_event("n2", "limit of 1")
+        assert cluster.cordoned() == ["n1"]
+        cluster.hardware["n2"].corrupt_memory()
+        until("the second cordon", lambda: cluster.cordoned() == ["n1", "n2"])
+        cluster.hardware["n2"].cool()
+        until("the clear", lambda: cluster.hardware["n2"].forewarn("clear"))
+    finally:
+        cluster.kubectl("taint", "node", "n1", "example.org/repair-")
+
+
+def test_a_failing_node_that_is_registered_again_is_cordoned_at_once(cluster):
+    cluster.overheat()
+    until("the cordon", cluster.cordoned)
+    cluster.plane.request("DELETE", "/api/v1/nodes/n1")
+    cluster.plane.request("POST", "/api/v1/nodes", node_object("n1"))
+    until("the cordon", cluster.cordoned, 15)
 
 
 def test_another_tools_uncordon_lets_no_pod_in(cluster):

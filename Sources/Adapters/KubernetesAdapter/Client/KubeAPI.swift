@@ -96,6 +96,11 @@ final class KubeAPI: Sendable {
         try find("/api/v1/namespaces/\(namespace)/persistentvolumeclaims/\(claim)")?["spec", "volumeName"]?.string
     }
 
+    func volume(ofClaim claim: String, in namespace: String) throws -> KubeVolume? {
+        try volumeName(ofClaim: claim, in: namespace).flatMap { try find("/api/v1/persistentvolumes/\($0)") }
+            .map(KubeVolume.init)
+    }
+
     /// Passes on the events after `version`, until `take` returns false or the time is over.
     func watch(
         _ path: String, query: String, after version: String, seconds: Int, _ take: @escaping (JSONValue) -> Bool

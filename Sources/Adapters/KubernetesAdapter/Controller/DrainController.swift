@@ -2,7 +2,7 @@ internal import HealthModel
 internal import LinuxAccess
 
 /// The controller's work: carries out `CordonPlan`, and has the draining nodes' pods evicted.
-final class DrainController: LeaderWork {
+final class DrainController: ReplicaWork {
     private let replica: Replica
     private let acts: Bool
     private let budget: DrainBudget
@@ -22,9 +22,7 @@ final class DrainController: LeaderWork {
     func step() throws -> Duration {
         var news: [Notice] = marker.collect()
         guard let nodes: [KubeNode] = nodes.items else { return .seconds(5) }
-        let plan: CordonPlan = CordonPlan(
-            nodes, budget: budget, isPreview: !acts, underWay: marker.underWay, refusals: marker.refusals,
-            at: Int64(WallClock.now()))
+        let plan: CordonPlan = self.plan(for: nodes)
         news = conditionChanges(of: nodes) + news
         var standing: [Notice] = plan.notices + marker.notices
         // Events come last, so that they delay no eviction.
@@ -70,6 +68,17 @@ final class DrainController: LeaderWork {
             metrics.add(
                 "kubernetes_pods_left", "Pods that have yet to leave a failing node.", ["node": node], Double(count))
         }
+    }
+
+    private func plan(for nodes: [KubeNode]) -> CordonPlan {
+        func make(with pods: [String: [KubePod]]) -> CordonPlan {
+            CordonPlan(
+                nodes, budget: budget, isPreview: !acts, underWay: marker.underWay, refusals: marker.refusals,
+                pods: pods, at: Int64(WallClock.now()))
+        }
+        let first: CordonPlan = make(with: [:])
+        guard !first.lastOfTheirKind.isEmpty else { return first }
+        return make(with: first.lastOfTheirKind.reduce(into: [:]) { $0[$1] = try? replica.api.pods(on: $1) })
     }
 
     /// The nodes' credentials cannot write Events, so their conditions' changes are reported here.

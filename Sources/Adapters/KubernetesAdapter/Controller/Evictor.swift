@@ -108,8 +108,7 @@ final class Evictor {
         for pod in own.joined() {
             for claim in pod.claims where volumes["\(pod.namespace)/\(claim)"] == nil {
                 // A volume that cannot be read counts as available nowhere.
-                guard let name: String = try? api.volumeName(ofClaim: claim, in: pod.namespace) else { continue }
-                volumes["\(pod.namespace)/\(claim)"] = try? KubeVolume(api.get("/api/v1/persistentvolumes/\(name)"))
+                volumes["\(pod.namespace)/\(claim)"] = try? api.volume(ofClaim: claim, in: pod.namespace)
             }
         }
         facts.volumes = volumes

@@ -1,11 +1,12 @@
 internal import HealthModel
 
-/// Which nodes to cordon, avoid and release. It depends on the Node objects alone, so any replica can take over.
+/// Which nodes to cordon, avoid and release. It depends on the API's objects alone, so any replica can take over.
 struct CordonPlan {
     struct Change: Equatable {
         let node: KubeNode
         /// nil releases the node.
         let mark: KubeNode.Mark?
+        let pool: Set<String>
 
         private var continuesDrain: Bool { mark?.isDrain == true && node.mark?.isDrain == true }
 
@@ -18,6 +19,7 @@ struct CordonPlan {
                 annotations: [
                     KubeNode.markKey: mark?.rawValue, KubeNode.markTimeKey: mark == nil ? nil : KubeTime.text(since),
                     KubeNode.taintedKey: mark?.isDrain == true ? "true" : nil,
+                    KubeNode.poolKey: mark == nil ? nil : pool.sorted().joined(separator: ","),
                 ], spec: spec)
         }
 
@@ -46,27 +48,25 @@ struct CordonPlan {
     private(set) var draining: [KubeNode] = []
     /// What holds now, as opposed to what changes.
     private(set) var notices: [Notice] = []
+    /// The failing nodes whose pods decide whether they are drained.
+    private(set) var lastOfTheirKind: [String] = []
 
     private let budget: DrainBudget
     private let isPreview: Bool
     private let refusals: [String: String]
-    private var pools: [[String]: (size: Int, drained: Int, hasTarget: Bool)] = [:]
+    private var pools: Pools
 
     /// - Parameters:
     ///   - isPreview: plans as if every node were in mode `act`.
     ///   - underWay: nodes whose cordon has been sent. They come first, because that cannot be taken back.
     ///   - refusals: by node, why the API server does not cordon it.
+    ///   - pods: by node, those of `lastOfTheirKind`.
     init(
         _ nodes: [KubeNode], budget: DrainBudget, isPreview: Bool = false, underWay: Set<String> = [],
-        refusals: [String: String] = [:], at now: Int64
+        refusals: [String: String] = [:], pods: [String: [KubePod]] = [:], at now: Int64
     ) {
         (self.budget, self.isPreview, self.refusals) = (budget, isPreview, refusals)
-        for node in nodes {
-            pools[node.pool, default: (0, 0, false)].size += 1
-            // Another's cordon has already taken its node out of the cluster.
-            if node.mark == .cordoned { pools[node.pool]?.drained += 1 }
-            if node.isTarget(at: now) { pools[node.pool]?.hasTarget = true }
-        }
+        pools = Pools(nodes, pods: pods, at: now)
         func rank(_ node: KubeNode) -> (Int, Int64, String) {
             (underWay.contains(node.name) ? 0 : 1, node.hardware?.changedAt ?? 0, node.name)
         }
@@ -85,7 +85,7 @@ struct CordonPlan {
     }
 
     private mutating func change(_ node: KubeNode, to mark: KubeNode.Mark?) {
-        changes.append(Change(node: node, mark: mark))
+        changes.append(Change(node: node, mark: mark, pool: pools.pool(of: node)))
     }
 
     private mutating func warn(_ node: KubeNode, _ reason: String, _ message: String) {
@@ -132,25 +132,22 @@ struct CordonPlan {
     private mutating func takeOut(_ node: KubeNode) -> String? {
         if node.mark == .cordoned || node.mark == .evicting && node.isCordoned {
             if !node.isCordoned || !node.isAvoided { change(node, to: node.mark) }
-        } else if let obstacle: String = refusals[node.name] ?? (node.isCordoned ? nil : shortage(in: node.pool)) {
+        } else if let obstacle: String = refusals[node.name] ?? (node.isCordoned ? nil : shortage(without: node)) {
             avoid(node)
             return obstacle
         } else {
             change(node, to: node.isCordoned ? .evicting : .cordoned)
-            if !node.isCordoned { pools[node.pool]?.drained += 1 }
+            if !node.isCordoned { pools.drain(node) }
         }
         return nil
     }
 
-    private func shortage(in taints: [String]) -> String? {
-        guard let pool: (size: Int, drained: Int, hasTarget: Bool) = pools[taints] else { return nil }
-        let limit: Int = budget.limit(among: pool.size)
-        let place: String =
-            !taints.isEmpty
-            ? " with the taint \(taints.joined(separator: ", "))" : pools.count > 1 ? " without a taint" : ""
-        guard pool.drained < limit else {
-            return "the limit of \(limit) drained \(limit == 1 ? "node" : "nodes")\(place) is reached (maxDrained)"
-        }
-        return pool.hasTarget ? nil : "no other node\(place) is healthy and schedulable"
+    /// The limits are for causes that nodes share, and no such cause corrupts data.
+    private mutating func shortage(without node: KubeNode) -> String? {
+        guard !node.corruptsData else { return nil }
+        if let excess: String = pools.excess(with: node, over: budget) { return excess }
+        if pools.hasEqual(of: node) { return nil }
+        if pools.hasStandIn(for: node) { lastOfTheirKind.append(node.name) }
+        return pools.need(of: node)
     }
 }

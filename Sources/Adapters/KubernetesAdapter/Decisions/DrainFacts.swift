@@ -24,19 +24,13 @@ struct DrainFacts {
 
     func whyBound(_ pod: KubePod, to node: KubeNode) -> String? {
         if pod.safeToEvict == false { return "its annotation \(KubePod.safeToEvictKey) is false" }
-        guard let owner: KubePod.Owner = pod.owner else { return "it has no controller that would create it again" }
-        if pod.isPinned, ["ReplicaSet", "StatefulSet", "ReplicationController"].contains(owner.kind) {
-            return "its template names this node, so it would come back"
-        }
+        if let cause: String = pod.tie(among: volumes) { return cause }
         // Times are whole seconds, and the scheduler may not have seen the cordon at once.
         let ignoresCordon: Bool = pod.isPinned || Taint.draining.isTolerated(by: pod.needs.tolerations)
         if node.mark?.isDrain == true, let start: Int64 = node.markedAt,
             pod.createdAt >= start + (ignoresCordon ? 0 : 5)
         {
             return "it was placed here despite the cordon, and would come back"
-        }
-        if let claim: String = pod.claims.first(where: { volumes["\(pod.namespace)/\($0)"]?.isLocal == true }) {
-            return "its claim \(claim) is on this node's disk"
         }
         guard pod.safeToEvict != true, !pod.isVirtualMachine else { return nil }
         let remedy: String = "To evict it regardless, annotate it with \(KubePod.safeToEvictKey)=true"

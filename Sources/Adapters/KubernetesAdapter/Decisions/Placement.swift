@@ -15,6 +15,18 @@ struct Placement {
         for pod in pods { if let node = pod.node { add(pod, to: node) } }
     }
 
+    /// Whether one node would take the replacement of any of these pods. Rules that depend on the pods of further nodes count
+    /// as met.
+    static func takes(anyOf pods: [KubePod], on node: KubeNode, beside others: [KubePod], volumes: [String: KubeVolume])
+        -> Bool
+    {
+        let placement: Placement = Placement(nodes: [node], pods: others, volumes: volumes)
+        return pods.contains {
+            $0.tie(among: volumes) == nil && placement.obstacle(for: $0, on: node) == nil
+                && placement.repulsion($0)(node)
+        }
+    }
+
     mutating func add(_ pod: KubePod, to node: String) {
         pods[node, default: []].append(pod)
         // Room that would cost running work does not count.

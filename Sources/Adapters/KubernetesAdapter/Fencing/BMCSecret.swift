@@ -18,23 +18,35 @@ struct BMCSecret: Sendable {
         Set(((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).filter { !$0.hasPrefix(".") })
     }
 
-    /// - Parameter uuid: of the node's server; nil if that does not identify it.
-    func run(_ task: FenceTask, uuid: String?, fencedAt: Int64) async -> FenceTask.Outcome {
+    /// - Parameter twins: the other Nodes with its system UUID.
+    func run(_ kind: FenceTask.Kind, on node: KubeNode, twins: [String]) async -> FenceTask.Outcome {
         let input: MemoryFile
-        do {
-            input = try options(of: task.node, uuid: uuid, action: task.kind == .powerOff ? "off" : "status")
+        do throws(SystemCallError) {
+            var lines: [UInt8] = try options(of: node.name)
+            defer { lines.withUnsafeMutableBytes(Secret.wipe) }
+            let binding: BMCBinding = BMCBinding(options: lines)
+            if let cause: String = binding.refusal(for: node, twins: twins.map { ($0, self.binding(of: $0)) }) {
+                return .failed(cause)
+            }
+            // A kubelet writes its own UUID, and must not add options with it. The last value of an option wins.
+            let uuid: String = node.machine.uuid.filter { $0.isASCII && ($0.isHexDigit || $0 == "-") }
+            let action: String = kind == .powerOff ? "off" : kind == .powerOn ? "on" : "status"
+            lines += "bmc_identity=\(binding.identity ?? "")\nsystem_uuid=\(uuid.isEmpty ? "unknown" : uuid)\n".utf8
+            lines += "action=\(action)\ndelay=0\nhead_start=off\nquiet=0\nverbose=0\n".utf8
+            input = try MemoryFile(content: lines)
         } catch {
             return .failed(
                 error.isNotFound
-                    ? "the Secret \(name) has no key \(task.node). Add one with its BMC's options" : "\(error)")
+                    ? "the Secret \(name) has no key \(node.name). Add one with its BMC's options" : "\(error)")
         }
         let (program, arguments): (String, [String]) =
-            task.kind == .readLog
-            ? ("/usr/bin/forewarn", ["read-crash-log", "\(fencedAt)"]) : ("/usr/sbin/fence_forewarn", [])
+            kind == .readLog
+            ? ("/usr/bin/forewarn", ["read-crash-log", "\(node.fence.fencedAt ?? 0)"])
+            : ("/usr/sbin/fence_forewarn", [])
         let (end, complaint): (ChildEnd, String) = await ChildProcess.runWithComplaint(
             program, arguments, input: input, deadline: Self.deadline)
-        switch (task.kind, end) {
-        case (.powerOff, .exited(0, _)): return .done
+        switch (kind, end) {
+        case (.powerOff, .exited(0, _)), (.powerOn, .exited(0, _)): return .done
         case (.readPower, .exited(0, _)): return .on
         case (.readPower, .exited(2, _)): return .off
         case (.readLog, .exited(0, let output)):
@@ -42,21 +54,25 @@ struct BMCSecret: Sendable {
         case (_, .notStarted(let cause)): return .failed(cause)
         default: break
         }
-        return .failed(complaint.isEmpty ? "\(program) ended without a result" : complaint)
+        let advice: String =
+            complaint.contains("system UUID")
+            ? " A bmc_identity needs the line \(BMCBinding.line(for: node)) beside it." : ""
+        return .failed(complaint.isEmpty ? "\(program) ended without a result" : complaint + advice)
     }
 
-    private func options(of node: String, uuid: String?, action: String) throws(SystemCallError) -> MemoryFile {
-        var lines: [UInt8] = []
+    private func binding(of node: String) -> BMCBinding? {
+        guard var lines: [UInt8] = try? options(of: node) else { return nil }
         defer { lines.withUnsafeMutableBytes(Secret.wipe) }
+        return BMCBinding(options: lines)
+    }
+
+    private func options(of node: String) throws(SystemCallError) -> [UInt8] {
+        var lines: [UInt8] = []
         for key in [Self.commonKey, node] where key == node || FileName.exists("\(directory)/\(key)") {
             let bytes: [UInt8] = try TextFile.read("\(directory)/\(key)", limit: 16 << 10)
             let text: [UInt8] = TextFile.fromUTF16(bytes) ?? bytes
             lines += text.dropFirst(text.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0) + [UInt8(ascii: "\n")]
         }
-        // A kubelet writes its own UUID, and must not add options with it. The last value of an option wins.
-        let safe: String = (uuid ?? "").filter { $0.isASCII && ($0.isHexDigit || $0 == "-") }
-        lines += "system_uuid=\(safe.isEmpty ? "unknown or shared" : safe)\naction=\(action)\n".utf8
-        lines += "delay=0\nhead_start=off\nquiet=0\nverbose=0\n".utf8
-        return try MemoryFile(content: lines)
+        return lines
     }
 }

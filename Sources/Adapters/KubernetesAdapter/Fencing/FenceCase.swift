@@ -19,6 +19,8 @@ struct FenceCase {
         let at: MonotonicInstant
     }
 
+    /// What is known holds for this server only, not for another that takes its name.
+    let server: [String]
     private(set) var phase: Phase = .alive
     private(set) var openedAt: MonotonicInstant
     private(set) var answers: [FenceTask.Kind: Answer] = [:]
@@ -26,10 +28,15 @@ struct FenceCase {
     var portSilentSince: MonotonicInstant?
     /// The BMC has read off while the node ran, and has not read on since.
     var isDisproved: Bool
-    /// The port did not answer while the node ran, so its silence means nothing.
-    var isFiltered: Bool = false
+    /// Where its port accepted a connection when it last ran. Only there does silence mean something.
+    var provenAddresses: [String]
+    /// The end of the first of the probes that have all been refused or lost.
+    private(set) var portClosedSince: MonotonicInstant?
 
-    init(isDisproved: Bool, at now: MonotonicInstant) { (self.isDisproved, openedAt) = (isDisproved, now) }
+    init(_ node: KubeNode, at now: MonotonicInstant) {
+        (server, openedAt) = (node.server, now)
+        (isDisproved, provenAddresses) = (node.fence.isDisproved, node.fence.provenAddresses)
+    }
 
     subscript(kind: FenceTask.Kind) -> FenceTask.Outcome? { answers[kind]?.outcome }
 
@@ -40,7 +47,7 @@ struct FenceCase {
         guard phase == .alive || phase == .corrupting, let power: FenceTask.Outcome = self[.readPower],
             let port: FenceTask.Outcome = self[.probe]
         else { return nil }
-        return power == .on && port == .answers
+        return power == .on && port.accepting?.isEmpty == false
     }
 
     /// From the first lost connection attempt to the latest.
@@ -53,7 +60,7 @@ struct FenceCase {
 
     mutating func enter(_ next: Phase, at now: MonotonicInstant) {
         guard next != phase else { return }
-        (phase, openedAt, answers, portSilentSince) = (next, now, [:], nil)
+        (phase, openedAt, answers, portSilentSince, portClosedSince) = (next, now, [:], nil, nil)
     }
 
     mutating func record(_ answer: Answer, to kind: FenceTask.Kind) {
@@ -61,10 +68,12 @@ struct FenceCase {
         if kind == .probe {
             let isUnbroken: Bool = answers[.probe].map { $0.at.age(at: answer.askedAt) <= .seconds(5) } == true
             portSilentSince = answer.outcome == .silent ? (isUnbroken ? portSilentSince : nil) ?? answer.askedAt : nil
+            let isClosed: Bool = answer.outcome == .silent || answer.outcome.accepting == []
+            portClosedSince = isClosed ? portClosedSince ?? answer.at : nil
         }
         if answer.outcome == .on { isDisproved = false }
-        if answer.outcome == .answers {
-            isFiltered = false
+        if let accepting: [String] = answer.outcome.accepting {
+            if !accepting.isEmpty, phase != .silent { provenAddresses = accepting }
             // A kernel that answers now outweighs what the BMC said before.
             for (kind, off) in [(FenceTask.Kind.readPower, FenceTask.Outcome.off), (.powerOff, .done)]
             where answers[kind].map({ $0.outcome == off && $0.at < answer.askedAt }) == true {

@@ -3,7 +3,7 @@ internal import LinuxAccess
 internal import Synchronization
 
 /// The fencer's work: tells `FencePlan` what happens, and runs its tasks.
-final class Fencer: LeaderWork {
+final class Fencer: ReplicaWork {
     private final class SharedClock: Sendable {
         let leases: Mutex<LeaseClock> = Mutex(LeaseClock())
     }
@@ -18,25 +18,27 @@ final class Fencer: LeaderWork {
     private let replica: Replica
     private let secret: BMCSecret
     private let ownNode: String
+    private let role: FencePlan.Role
     private let nodes: Mirror<KubeNode>
     private let clock: SharedClock = SharedClock()
-    private let leaseWatcher: Watcher<String>
+    private let leaseWatcher: Watcher<LeaseClock.Lease>
     private let jobs: Jobs<FenceTask, Ending>
     private var plan: FencePlan
     private var lastSummary: [Notice] = []
     private var secretKeys: (names: Set<String>, at: MonotonicInstant)?
 
-    init(_ replica: Replica, acts: Bool, budget: DrainBudget, secret: BMCSecret, ownNode: String) {
-        (self.replica, self.secret, self.ownNode) = (replica, secret, ownNode)
-        (plan, jobs) = (FencePlan(budget: budget, acts: acts), Jobs(replica.wakeup))
+    init(_ replica: Replica, as role: FencePlan.Role, budget: DrainBudget, secret: BMCSecret, ownNode: String) {
+        (self.replica, self.secret, self.ownNode, self.role) = (replica, secret, ownNode, role)
+        (plan, jobs) = (FencePlan(budget: budget, role: role), Jobs(replica.wakeup))
         nodes = Mirror(replica.api, "/api/v1/nodes", wakeup: replica.wakeup)
         leaseWatcher = Watcher(
             replica.api, "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases",
-            convert: { $0["metadata", "name"]?.string ?? "" },
+            convert: { LeaseClock.Lease($0) },
             receive: { [clock] update in
                 switch update {
-                case .changed(let name): clock.leases.withLock { $0.renewed(name, at: MonotonicClock.now()) }
-                case .listed, .interrupted: clock.leases.withLock { $0.interrupt() }
+                case .changed(let lease): clock.leases.withLock { $0.renewed(lease, at: MonotonicClock.now()) }
+                case .listed(let all): clock.leases.withLock { $0.interrupt(listing: all) }
+                case .interrupted: clock.leases.withLock { $0.interrupt() }
                 case .deleted: break
                 }
             })
@@ -47,7 +49,7 @@ final class Fencer: LeaderWork {
         for (task, ending) in jobs.finished() {
             if let node: KubeNode = ending.node { nodes.adopt(node) }
             plan.finished(task, ending.outcome, at: ending.at)
-            if let notice: Notice = Self.notice(of: task, ending.outcome) { news.append(notice) }
+            news += FenceNews.notices(of: task, ending.outcome)
         }
         guard let nodes: [KubeNode] = nodes.items else { return .seconds(1) }
         let missing: Notice = Notice(
@@ -65,7 +67,18 @@ final class Fencer: LeaderWork {
                 start(task, node, among: nodes, leases)
             }
         }
-        replica.events.report(news, standing: step.notices + (hasSecret ? summary() : [missing]), about: nodes)
+        let unmeasured: Notice = Notice(
+            ownNode, "FencingNotReady",
+            "No node can be fenced: the nodes' Leases do not arrive regularly, so silence cannot be measured. Check the kubelets and the API server",
+            isWarning: true)
+        let overall: [Notice] = !hasSecret ? [missing] : plan.isBlind ? [unmeasured] : summary()
+        let standing: [Notice] = (step.notices + overall).map {
+            role != .standby
+                ? $0
+                : Notice(
+                    $0.node, $0.reason, "\($0.message) (by the standby replica on \(ownNode))", isWarning: $0.isWarning)
+        }
+        replica.events.report(news, standing: standing, about: nodes)
         return plan.cases.values.contains { $0.phase == .silent } ? .milliseconds(250) : .milliseconds(500)
     }
 
@@ -75,8 +88,9 @@ final class Fencer: LeaderWork {
             if let passes: Bool = known?.passesTest {
                 metrics.add(
                     "kubernetes_fencing_ready", "Whether the last test of a node's BMC and port has passed.", label,
-                    if: passes)
+                    if: passes && !plan.isBlind)
             }
+            guard role != .standby else { continue }
             if let stage: String = node.fence.stage?.rawValue ?? (known?.phase == .silent ? "silent" : nil) {
                 metrics.add(
                     "kubernetes_fencing_stage", "How far a node's fencing has come.", label + ["stage": stage], 1)
@@ -112,6 +126,7 @@ final class Fencer: LeaderWork {
 
     private func start(_ task: FenceTask, _ node: KubeNode, among nodes: [KubeNode], _ leases: LeaseClock) {
         let (api, work): (KubeAPI, NodeWork) = (replica.api, NodeWork(api: replica.api, node: node.name))
+        let (known, fencedAt): (FenceCase?, Int64) = (plan.cases[node.name], node.fence.fencedAt ?? 0)
         func request(_ body: @escaping @Sendable () throws -> Ending) {
             jobs.start(
                 task,
@@ -139,54 +154,44 @@ final class Fencer: LeaderWork {
             let others: [KubeNode] = running.filter { $0.name != ownNode }
             let witnesses: [KubeNode.Machine] = (others.isEmpty ? running : others).shuffled().prefix(3).map(\.machine)
             // An external address that other nodes list too is a gateway's.
-            var machine: KubeNode.Machine = node.machine
-            machine.externalAddresses.removeAll { address in
-                running.contains { $0.machine.externalAddresses.contains(address) }
+            let own: [String] = node.machine.addresses.filter { address in
+                node.machine.internalAddresses.contains(address)
+                    || !running.contains { $0.machine.externalAddresses.contains(address) }
             }
-            request { [machine] in Ending(outcome: PortProbe.probe(machine, witnesses: witnesses)) }
-        case .readPower, .powerOff, .readLog:
-            // The Node of a server that has joined under a new name is silent, and has the running server's UUID.
-            let twin: KubeNode? = nodes.first {
+            // An address that refused connections while the node ran says nothing about its kernel.
+            let proven: [String] = known?.phase == .silent ? known?.provenAddresses ?? [] : []
+            let addresses: [String] = proven.isEmpty ? own : proven
+            request {
+                Ending(outcome: PortProbe.probe(addresses, port: node.machine.kubeletPort, witnesses: witnesses))
+            }
+        case .readPower, .powerOff, .powerOn, .readLog:
+            let twins: [String] = nodes.filter {
                 $0.name != node.name && $0.machine.uuid.lowercased() == node.machine.uuid.lowercased()
-            }
-            let (uuid, time): (String?, Int64) = (twin == nil ? node.machine.uuid : nil, node.fence.fencedAt ?? 0)
+            }.map(\.name).sorted()
             jobs.start(
-                task,
-                cancellable: { [secret] in
-                    let outcome: FenceTask.Outcome = await secret.run(task, uuid: uuid, fencedAt: time)
-                    guard let twin, let cause: String = outcome.failure else { return Ending(outcome: outcome) }
-                    let advice: String =
-                        "the Node \(twin.name) has the same system UUID. If it is the same server, delete its old Node. Otherwise: "
-                    return Ending(outcome: .failed(advice + cause))
-                })
+                task, cancellable: { [secret] in Ending(outcome: await secret.run(task.kind, on: node, twins: twins)) })
         case .countPods: request { Ending(outcome: try work.countPods(hasVolumesInUse: node.machine.hasVolumesInUse)) }
-        case .deletePods: request { Ending(outcome: try work.deletePods()) }
-        case .countAttachments: request { Ending(outcome: .count(try work.countAttachments())) }
+        case .findPlace:
+            let candidates: [KubeNode] = nodes.filter {
+                $0.name != node.name && !$0.isCordoned && leases.isRenewing($0.name, at: MonotonicClock.now())
+            }
+            request {
+                Ending(outcome: try work.findPlace(among: candidates, hasVolumesInUse: node.machine.hasVolumesInUse))
+            }
+        case .deletePods: request { Ending(outcome: try work.deletePods(fencedAt: fencedAt)) }
+        case .countAttachments:
+            request {
+                Ending(outcome: .count(try work.countAttachments { !FenceRecord.releases($0, fencedAt: fencedAt) }))
+            }
         case .claim: patch(FenceRecord.claim(node))
-        case .recordTrust: patch(FenceRecord.toggleTrust(node))
+        case .claimRestart: patch(FenceRecord.claimRestart(node))
+        case .recordTrust:
+            patch(
+                FenceRecord.trust(
+                    node, isDisproved: known?.isDisproved == true, provenAddresses: known?.provenAddresses ?? []))
         case .taint: patch(FenceRecord.fence(node, at: Int64(WallClock.now())))
         case .release: patch(FenceRecord.release(node))
-        }
-    }
-
-    private static func notice(of task: FenceTask, _ outcome: FenceTask.Outcome) -> Notice? {
-        switch (task.kind, outcome) {
-        case (.powerOff, .done): Notice(task.node, "PoweredOff", "The BMC has confirmed that the power is off")
-        case (.taint, .done):
-            Notice(
-                task.node, "Fenced",
-                "Added the taint node.kubernetes.io/out-of-service. The server stays off until you power it on",
-                isWarning: true)
-        case (.deletePods, .count(let count)) where count > 0:
-            Notice(
-                task.node, "PodsReleased",
-                "Deleted \(count) \(count == 1 ? "pod" : "pods"), for Kubernetes to start elsewhere")
-        case (.readLog, .cause(let report)):
-            Notice(task.node, "CrashCause", report.text, isWarning: report.state != .clean)
-        case (.readLog, .failed(let cause)):
-            Notice(task.node, "CrashCause", "Its BMC's event log could not be read: \(cause)", isWarning: true)
-        case (.release, .done): Notice(task.node, "FencingEnded", "Removed Forewarn's fencing marks from the node")
-        default: nil
+        case .forgetFault: patch(FenceRecord.forgetFault(node))
         }
     }
 }

@@ -16,6 +16,7 @@ final class ConditionPublisher {
     private var trouble: String?
     /// nil until they have been read, so that a restart keeps their transition times.
     private var published: [HardwareCondition]?
+    private var readAt: MonotonicInstant = MonotonicClock.now()
     private var log: AdapterLog = AdapterLog()
 
     init(node: String, socket: String, status: PodStatus) throws {
@@ -28,8 +29,7 @@ final class ConditionPublisher {
         var isCurrent: Bool = false
         while true {
             try Hardening.leaveRoot(forSocket: socket)
-            // During a drain a hold must arrive quickly too, and it does not change the state.
-            let waits: Bool = isCurrent && trouble == nil && verdict.state != .evacuate
+            let waits: Bool = isCurrent && trouble == nil && !isInIncident
             let before: NodeVerdict.State = verdict.state
             readVerdict(query: waits ? "?while=\(before.rawValue)" : "")
             do {
@@ -46,6 +46,8 @@ final class ConditionPublisher {
             if !waits || trouble != nil { sleep(1) }
         }
     }
+
+    private var isInIncident: Bool { verdict.state == .evacuate || verdict.failedAt != nil }
 
     /// After a failure the last verdict stands until it expires, which bridges a restart of the daemon.
     private func readVerdict(query: String) {
@@ -67,6 +69,10 @@ final class ConditionPublisher {
     }
 
     private func publish() throws {
+        // A Node that is created again has no conditions, and takes pods until it gets them.
+        if isInIncident, readAt.age(at: MonotonicClock.now()) >= .seconds(2) {
+            (published, readAt) = (nil, MonotonicClock.now())
+        }
         let last: [HardwareCondition] =
             try published ?? (api.get(path)["status", "conditions"]?.array ?? []).compactMap(HardwareCondition.init)
         published = last

@@ -5,7 +5,8 @@ struct HardwareCondition: Equatable, Sendable {
     static let degraded: String = "HardwareDegraded"
     static let failing: String = "HardwareFailing"
     static let corruptsData: String = "HardwareCorruptsData"
-    static let types: [String] = [degraded, corruptsData, failing]
+    static let onHold: String = "ForewarnOnHold"
+    static let types: [String] = [onHold, degraded, corruptsData, failing]
     /// Seconds between writes while nothing changes.
     static let heartbeat: Int64 = 61
     /// Seconds after its last write at which a condition counts as unknown.
@@ -37,6 +38,14 @@ struct HardwareCondition: Equatable, Sendable {
             case .degraded: type == Self.degraded ? "True" : "False"
             case .evacuate, .recovering: "True"
             }
+    }
+
+    init(isOnHold: Bool, at now: Int64) {
+        (type, changedAt, writtenAt) = (Self.onHold, now, now)
+        (status, reason, message) =
+            isOnHold
+            ? ("True", "OnHold", "The node is neither drained nor fenced until forewarn unhold")
+            : ("False", "NoHold", "No hold is set")
     }
 
     init?(_ json: JSONValue) {

@@ -21,7 +21,7 @@ struct KubeNode: Equatable, KubeObject {
         let uuid: String
         let bootID: String
         let internalAddresses: [String]
-        var externalAddresses: [String]
+        let externalAddresses: [String]
         let kubeletPort: Int
         let hasVolumesInUse: Bool
 
@@ -45,6 +45,7 @@ struct KubeNode: Equatable, KubeObject {
     static let markTimeKey: String = "forewarn/drain-since"
     /// Says that a drain's taint was added, so that its absence is a person's doing.
     static let taintedKey: String = "forewarn/drain-tainted"
+    static let poolKey: String = "forewarn/drain-pool"
 
     let name: String
     let uid: String
@@ -57,11 +58,15 @@ struct KubeNode: Equatable, KubeObject {
     let mark: Mark?
     let markedAt: Int64?
     let isTaintRemoved: Bool
-    /// The nodes with the same reserving taints stand in for each other.
-    let pool: [String]
+    /// Its taints that reserve it for some pods.
+    let reservations: Set<String>
+    /// The pool in which it was when it was marked.
+    let recordedPool: Set<String>?
     /// `HardwareFailing`.
     var hardware: HardwareCondition?
     let corruptsData: Bool
+    /// By `forewarn hold`, when it last reported.
+    let isOnHold: Bool
     let machine: Machine
     let fence: FenceRecord
 
@@ -79,17 +84,23 @@ struct KubeNode: Equatable, KubeObject {
         let wasTainted: Bool =
             mark == .avoided || mark?.isDrain == true && json["metadata", "annotations"]?[Self.taintedKey] != nil
         isTaintRemoved = wasTainted && !taints.contains { $0.key == Taint.failing.key }
-        pool = Set(taints.compactMap(\.reservation)).sorted()
-        corruptsData = conditions.contains {
-            $0["type"]?.string == HardwareCondition.corruptsData && $0["status"] == "True"
+        let annotations: [String: String] = json["metadata", "annotations"]?.stringMembers ?? [:]
+        reservations = Set(taints.compactMap(\.reservation))
+        recordedPool =
+            mark == nil ? nil : annotations[Self.poolKey].map { Set($0.split(separator: ",").map(String.init)) }
+        func holds(_ type: String) -> Bool {
+            conditions.contains { $0["type"]?.string == type && $0["status"] == "True" }
         }
-        (machine, fence) = (
-            Machine(json["status"]), FenceRecord(json["metadata", "annotations"]?.stringMembers ?? [:], taints: taints)
-        )
+        (corruptsData, isOnHold) = (holds(HardwareCondition.corruptsData), holds(HardwareCondition.onHold))
+        machine = Machine(json["status"])
+        fence = FenceRecord(annotations, taints: taints, machine: machine)
         hardware = conditions.compactMap(HardwareCondition.init).first { $0.type == HardwareCondition.failing }
     }
 
-    var isControlPlane: Bool { labels["node-role.kubernetes.io/control-plane"] != nil }
+    /// Changes when the Node is created again, or another server reports under its name.
+    var server: [String] { [uid, machine.uuid, "\(machine.kubeletPort)"] + machine.addresses }
+    /// Those of its roles that each need a majority.
+    var votingRoles: [String] { ["control-plane", "etcd"].filter { labels["node-role.kubernetes.io/\($0)"] != nil } }
     var isAvoided: Bool { taints.contains { $0.key == Taint.failing.key } }
 
     /// A merge patch that the API refuses if the node has changed since it was read.

@@ -87,6 +87,20 @@ struct KubePod: Equatable, KubeObject {
     /// It is a KubeVirt launcher, whose eviction starts a live migration.
     var isVirtualMachine: Bool { owner?.kind == "VirtualMachineInstance" }
 
+    var returnsToItsNode: Bool {
+        isPinned && ["ReplicaSet", "StatefulSet", "ReplicationController"].contains(owner?.kind)
+    }
+
+    /// Why no other node would get its replacement.
+    /// - Parameter volumes: by `namespace/claim`.
+    func tie(among volumes: [String: KubeVolume]) -> String? {
+        if owner == nil { return "it has no controller that would create it again" }
+        if returnsToItsNode { return "its template names this node, so it would come back" }
+        return claims.first { volumes["\(namespace)/\($0)"]?.isLocal == true }.map {
+            "its claim \($0) is on this node's disk"
+        }
+    }
+
     func differs(from earlier: KubePod) -> Bool {
         var same: KubePod = self
         same.version = earlier.version

@@ -4,14 +4,14 @@ internal import HealthModel
 internal import LinuxAccess
 internal import Synchronization
 
-/// What a Deployment's leader does. It is made anew for each term, and learns all that it needs from the API.
-protocol LeaderWork {
+/// What a Deployment's pod does. It is made anew when a term as the leader begins or ends, and learns all that it needs from the API.
+protocol ReplicaWork {
     /// - Returns: the longest wait until the next step.
     func step() throws -> Duration
     func measure(into metrics: inout Exposition)
 }
 
-/// One pod of a Deployment: works while it holds the Lease, until SIGTERM.
+/// One pod of a Deployment: leads while it holds the Lease, until SIGTERM.
 final class Replica {
     let api: KubeAPI
     let wakeup: Wakeup = Wakeup()
@@ -26,17 +26,19 @@ final class Replica {
         status = PodStatus(listeningOn: address)
     }
 
-    func run(_ makeWork: () -> any LeaderWork) {
+    /// - Parameter makeWork: is told whether this replica leads.
+    func run(_ makeWork: (Bool) -> (any ReplicaWork)?) {
         let termination: any DispatchSourceSignal = DispatchSource.makeSignalSource(signal: SIGTERM, queue: .global())
         termination.setEventHandler { [leadership] in leadership.resign() }
         termination.activate()
         leadership.campaign(notifying: wakeup)
-        var (work, log): ((any LeaderWork)?, AdapterLog) = (nil, AdapterLog())
+        var (work, leads, log): ((any ReplicaWork)?, Bool, AdapterLog) = (makeWork(false), false, AdapterLog())
         var measuredAt: MonotonicInstant?
         while !leadership.hasResigned {
-            if leadership.holds != (work != nil) {
-                work = work == nil ? makeWork() : nil
-                AdapterLog.write(work == nil ? "This replica is no longer the leader" : "This replica is the leader")
+            if leadership.holds != leads {
+                leads.toggle()
+                work = makeWork(leads)
+                AdapterLog.write(leads ? "This replica is the leader" : "This replica is no longer the leader")
             }
             var pause: Duration = .seconds(2)
             do {
@@ -48,7 +50,7 @@ final class Replica {
                 pause = .zero
             }
             if pause >= .seconds(1) || measuredAt.map({ $0.age(at: MonotonicClock.now()) >= .seconds(1) }) != false {
-                measure(work)
+                measure(work, leads: leads)
                 measuredAt = MonotonicClock.now()
             }
             wakeup.wait(pause)
@@ -58,9 +60,9 @@ final class Replica {
         termination.cancel()
     }
 
-    private func measure(_ work: (any LeaderWork)?) {
+    private func measure(_ work: (any ReplicaWork)?, leads: Bool) {
         var metrics: Exposition = Exposition(node: nil)
-        metrics.add("kubernetes_leader", "Whether this replica holds the Lease.", if: work != nil)
+        metrics.add("kubernetes_leader", "Whether this replica holds the Lease.", if: leads)
         work?.measure(into: &metrics)
         events.measure(into: &metrics)
         status.update(isReady: leadership.reachesServer, metrics)

@@ -38,7 +38,7 @@ spec:
     - name: after
       expression: dyn(object)
     - name: own
-      expression: "['HardwareDegraded', 'HardwareCorruptsData', 'HardwareFailing']"
+      expression: "['ForewarnOnHold', 'HardwareDegraded', 'HardwareCorruptsData', 'HardwareFailing']"
   validations:
     - message: Forewarn may change only the node on which its pod runs
       expression: >-
