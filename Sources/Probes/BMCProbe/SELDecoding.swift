@@ -29,7 +29,7 @@ struct SELWords: Hashable {
 
 extension SELEntry {
     /// Timestamps below this one count seconds since the BMC's start (IPMI 2.0 section 37).
-    private static let firstRealTimestamp: UInt32 = 0x2000_0000
+    static let firstRealTimestamp: UInt32 = 0x2000_0000
 
     /// Decodes a record with what the SDR says of its sensor (IPMI 2.0 tables 32-1 to 32-3).
     init(_ record: SELRecord, table: SDRTable, words: SELWords) {

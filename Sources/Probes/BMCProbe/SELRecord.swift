@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// One raw SEL record: 16 bytes (IPMI 2.0 section 32).
 struct SELRecord: Hashable, Sendable {
     static let length = 16
@@ -22,4 +24,14 @@ struct SELRecord: Hashable, Sendable {
 
     /// The timestamp, raw; of the types E0h to FFh, which have none, other data.
     var seconds: UInt32 { UInt32(truncatingIfNeeded: first >> 8).byteSwapped }
+
+    /// Without what a BMC may work out anew at each read: the sensor's number, and the ID. Only a date can stand in for the ID,
+    /// because the seconds since the BMC's start repeat.
+    var content: SELRecord {
+        var kept: [UInt8] = bytes
+        guard kept[2] < 0xE0, seconds != 0, seconds != .max else { return self }
+        if kept[2] == 0x02 { kept[11] = 0 }
+        if seconds >= SELEntry.firstRealTimestamp { (kept[0], kept[1]) = (0, 0) }
+        return SELRecord(bytes: kept) ?? self
+    }
 }

@@ -22,10 +22,8 @@ struct SELInfo: Hashable {
 
 /// Knows which SEL entries were reported already, whatever the BMC does with ids, timestamps and order. Pure.
 ///
-/// A record counts as reported if its sixteen bytes were seen before in this process. Ids alone do not tell: they begin
-/// anew after a clear on many BMCs, and they wrap. Timestamps alone do not tell either: several BMCs leave those of Get
-/// SEL Info at zero. Every record seen is remembered, also across a clear, because a BMC that answers nonsense for one
-/// pass ("no entries") must not make its old entries new again.
+/// A record counts as reported if `SELMemory` knows it. Ids alone do not tell: they begin anew after a clear on many BMCs,
+/// and they wrap. Timestamps alone do not tell either: several BMCs leave those of Get SEL Info at zero.
 struct SELTracker {
     /// What to request next.
     enum Plan: Hashable {
@@ -67,8 +65,6 @@ struct SELTracker {
     static let batchLimit = 512
     /// A BMC's timestamps count whole seconds: what comes within the same second changes none of them.
     private static let settlingTime = Duration.seconds(2)
-    /// More than a log can hold, because record ids have 16 bits.
-    private static let memoryLimit = 65_536
 
     /// The record that the look before this one could not read.
     var stuckAt: UInt16?
@@ -83,9 +79,9 @@ struct SELTracker {
     /// The smallest step between two ids of the first look: mostly one, but some BMCs count bytes.
     private var idStep: UInt16?
     private var phase = Phase.first(remaining: nil)
-    private var seen: Set<SELRecord> = []
-    /// The generation of `seen` before this one: what is in the log is always in one of the two.
-    private var seenEarlier: Set<SELRecord> = []
+    private var memory: SELMemory = SELMemory()
+    /// When the log was last read to its end: how many more records were counted than read, and the time of the last addition.
+    private var atEnd: (surplus: Int, lastAddition: UInt32) = (0, 0)
     private var anchor: SELRecord?
     private var entryCount = 0
     /// So often a log may still count records and show none, before the count is taken for what is wrong.
@@ -116,6 +112,7 @@ struct SELTracker {
 
     private mutating func planFollowing(_ current: SELInfo, at now: MonotonicInstant) -> Plan {
         guard let info else { return .read(after: anchor, limit: Self.batchLimit) }
+        if changedAt == nil { memory.settle() }
         if current != info {
             changedAt = now
         } else if changedAt == nil, current.tellsAdditions || anchor == nil {
@@ -133,6 +130,7 @@ struct SELTracker {
         if case .rescan(_, _, _, let new) = phase { found = new } else { inserted = [] }
         phase = .rescan(before: entryCount, survivors: 0, erased: erased, new: found)
         anchor = nil
+        memory.rewind()
     }
 
     /// Nothing was requested, because nothing changed.
@@ -142,10 +140,11 @@ struct SELTracker {
 
     /// Takes in what was read for the plan.
     mutating func absorb(_ batch: Batch, info current: SELInfo, at now: MonotonicInstant) -> Step {
-        guard batch.isAnchored else {
+        guard batch.isAnchored, phase != .following || !batch.records.contains(where: memory.mayHaveMoved) else {
             // During the first look there is no old and new yet: begin it again.
             if case .first = phase {
                 anchor = nil
+                memory.rewind()
                 phase = .first(remaining: nil)
             } else {
                 beginRescan(erased: info.map { $0.lastErase != current.lastErase } ?? false)
@@ -157,8 +156,7 @@ struct SELTracker {
             idStep = (zip(ids, ids.dropFirst()).map { $1 &- $0 }.filter { $0 > 0 } + [idStep].compactMap(\.self)).min()
         }
         anchor = batch.records.last ?? anchor
-        let new = batch.records.filter { !seen.contains($0) && !seenEarlier.contains($0) }
-        remember(batch.records)
+        let new = batch.records.filter { memory.take($0) }
         switch phase {
         case .first(let remaining):
             return absorbFirst(batch, remaining: remaining ?? 0, info: current)
@@ -179,13 +177,25 @@ struct SELTracker {
                 change: isCleared ? .cleared : all.isEmpty ? .unchanged : .appended, new: all, isComplete: true)
         case .following:
             entryCount += new.count
-            if batch.isComplete {
+            let isMissingOne: Bool = batch.isComplete && batch.stuckAt == nil && lacksRecord(current, found: new)
+            if isMissingOne, new.isEmpty {
+                beginRescan(erased: false)
+                return .again
+            }
+            if batch.isComplete, !isMissingOne {
                 settle(current, count: entryCount, isWhole: batch.stuckAt == nil, at: now)
             } else {
                 info = nil
             }
             return .done(change: new.isEmpty ? .unchanged : .appended, new: new, isComplete: batch.isComplete)
         }
+    }
+
+    /// The log has gained a record that does not stand behind the last known one.
+    private func lacksRecord(_ current: SELInfo, found new: [SELRecord]) -> Bool {
+        if Int(current.entries) - memory.readCount > atEnd.surplus { return true }
+        guard new.isEmpty, current.tellsAdditions else { return false }
+        return current.lastAddition != atEnd.lastAddition && current.lastAddition != anchor?.seconds
     }
 
     /// All of the first look is old, up to as many entries as there were when it began.
@@ -204,6 +214,7 @@ struct SELTracker {
         if isOver {
             unreadAtFirst = leftOut + hidden(behind: batch, unread: left, info: current)
             phase = .following
+            atEnd = (max(0, Int(current.entries) - memory.readCount), current.lastAddition)
             info = batch.isComplete && batch.stuckAt == nil && batch.records.count >= remaining ? current : nil
         } else {
             phase = .first(remaining: left)
@@ -233,6 +244,7 @@ struct SELTracker {
         phase = .following
         info = isWhole ? current : nil
         entryCount = count
+        atEnd = (max(0, Int(current.entries) - memory.readCount), current.lastAddition)
         if let changedAt, changedAt.age(at: now) >= Self.settlingTime { self.changedAt = nil }
     }
 
@@ -244,17 +256,8 @@ struct SELTracker {
     /// - Returns: whether it is new.
     mutating func takeUp(_ record: SELRecord, at id: UInt16) -> Bool {
         leftOut.removeAll { $0 == id }
-        guard !seen.contains(record), !seenEarlier.contains(record) else { return false }
-        remember([record])
+        guard memory.take(record) else { return false }
         entryCount += 1
         return true
-    }
-
-    private mutating func remember(_ records: [SELRecord]) {
-        if seen.count > Self.memoryLimit {
-            seenEarlier = seen
-            seen = []
-        }
-        seen.formUnion(records)
     }
 }

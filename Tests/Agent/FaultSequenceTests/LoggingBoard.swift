@@ -23,12 +23,32 @@ final class LoggingBoard: SELSource, SELOriginSource {
     var hasDate: Bool { clock >= 0x2000_0000 }
 
     /// An uncorrectable memory error or a harmless presence event (IPMI 2.0 table 32-1). A full log drops its oldest.
-    func log(isError: Bool) {
+    func log(isError: Bool, sensor: UInt8 = 11) {
         let time: [UInt8] = (0..<4).map { UInt8(truncatingIfNeeded: clock >> (8 * $0)) }
         let head: [UInt8] = [UInt8(nextID & 0xFF), UInt8(nextID >> 8), 2]
-        let event: [UInt8] = [0x20, 0, 4, 0x0C, 11, 0x6F, isError ? 1 : 6, 0xFF, 0xFF]
+        let event: [UInt8] = [0x20, 0, 4, 0x0C, sensor, 0x6F, isError ? 1 : 6, 0xFF, 0xFF]
+        records.removeAll { $0.id == nextID }
         records = (records + [SELRecord(bytes: head + time + event)].compactMap(\.self)).suffix(capacity)
         (nextID, lastAddition) = (nextID % lastID + 1, clock)
+    }
+
+    /// OpenBMC works a sensor's number out at each read, from its place in the present list of sensors.
+    func moveSensors(from first: UInt8) { rewrite { _, bytes in if bytes[11] >= first { bytes[11] += 1 } } }
+
+    /// Each ID is the record's place in the log.
+    func numberAnew() {
+        rewrite { index, bytes in (bytes[0], bytes[1]) = (UInt8(index + 1), 0) }
+        nextID = UInt16(records.count + 1)
+    }
+
+    func shuffle(using random: inout Random) { records.shuffle(using: &random) }
+
+    private func rewrite(_ change: (Int, inout [UInt8]) -> Void) {
+        records = records.enumerated().compactMap { index, record in
+            var bytes = record.bytes
+            change(index, &bytes)
+            return SELRecord(bytes: bytes)
+        }
     }
 
     func clear() {

@@ -4,7 +4,8 @@ internal import HealthModel
 ///
 /// An entry is new if it was appended to a known record, which needs no clock, or if the same BMC dates it after the
 /// last look. Record IDs, erase times and the probe's own idea of what is new prove nothing: a BMC may hide its log
-/// for a while, and a used mainboard brings its own.
+/// for a while, and a used mainboard brings its own. A BMC may also renumber or reorder its log, so when that is read from
+/// its beginning, an entry that its clock dates before the last look is never new.
 struct SELChronology: Sendable {
     /// Seconds of watching an idle log after which the mark moves on. It does not move at once, because the log may
     /// only look empty, and because each move is a write to the disk.
@@ -26,6 +27,9 @@ struct SELChronology: Sendable {
     /// The IDs so far, while the log is being read from its beginning.
     private var listed: Set<Int>?
     private var read: [SELMark.Record] = []
+    /// Since the log was last read from its beginning: how many entries had the mark's latest time, and the latest of all.
+    private var atMark: Int = 0
+    private var newest: (time: Int64, count: Int)?
     private var watched: Double = 0
 
     init(_ mark: SELMark?) {
@@ -72,7 +76,9 @@ struct SELChronology: Sendable {
         let mayBeHidden: Bool = !hasRecords && watched < Self.longestHiding
         let wasClockSet: Bool = listed == nil && !mayBeHidden && mark?.clocks.offset != moved.clocks.offset
         (listed, read) = (nil, [])
-        if let mark, mark.guid == moved.guid, mark.records == moved.records, watched < Self.renewal, !wasClockSet {
+        if let mark, mark.guid == moved.guid, mark.records == moved.records, mark.latest == moved.latest,
+            watched < Self.renewal, !wasClockSet
+        {
             moved.clocks = mark.clocks
         } else {
             watched = 0
@@ -84,6 +90,7 @@ struct SELChronology: Sendable {
         let isRepeated: Bool = first.map { listed?.contains($0.recordID) == true } ?? false
         if status.change == .cleared || status.change == .first && (listed == nil || isRepeated) {
             (isLinked, hasRecords, read, watched) = (false, false, [], 0)
+            (atMark, newest) = (0, nil)
             listed = status.change == .first ? [] : nil
         }
         if status.change == .first { hasSeenBeginning = true }
@@ -100,7 +107,15 @@ struct SELChronology: Sendable {
         -> [LogEvent.Age]
     {
         let isSameBMC: Bool = !isOfAnotherBMC(status)
-        let lastKnown: Int = entries.lastIndex { since.records.contains(SELMark.Record($0)) } ?? -1
+        let isListing: Bool = status.change == .first && status.clockOffset != nil
+        let records: [SELMark.Record] = entries.map(SELMark.Record.init)
+        // Those that are not where they were may be here under another ID or sensor number.
+        let moved: [SELMark.Record] = isListing ? since.records.filter { !records.contains($0) } : []
+        let isKnown: [Bool] = zip(entries, records).map { entry, record in
+            since.records.contains(record)
+                || entry.timestamp != nil && moved.contains { $0.time == record.time && $0.data == record.data }
+        }
+        let lastKnown: Int = isKnown.lastIndex(of: true) ?? -1
         let isRecent: [Bool?] = entries.map { $0.timestamp.map { isSameBMC && since.clocks.passed($0, until: now) } }
         let lastOld: Int = isRecent.lastIndex(of: false) ?? -1
         let wasLinked: Bool = isLinked && isSameBMC
@@ -109,7 +124,11 @@ struct SELChronology: Sendable {
         isLinked = wasLinked || lastKnown >= 0
         return entries.enumerated().map { index, entry in
             defer { followsRecent = isRecent[index] ?? followsRecent }
-            if since.records.contains(SELMark.Record(entry)) { return .history }
+            let isAtMark: Bool = entry.timestamp != nil && entry.timestamp == since.latest
+            if isAtMark { atMark += 1 }
+            if isKnown[index] { return .history }
+            let isFurther: Bool = isAtMark && atMark > since.latestCount ?? .max
+            if isListing, !isFurther, let time: Int64 = entry.timestamp, since.covers(time, at: now) { return .history }
             let wasUnreadable: Bool = next?.unreadable.contains(entry.recordID) == true
             let isInFront: Bool = index < lastKnown || entry.isInserted == true
             if isLinked, !isInFront, !wasUnreadable { return .new }
@@ -129,7 +148,14 @@ struct SELChronology: Sendable {
         listed?.formUnion(ids)
         hasRecords = true
         read = (read + entries.filter { $0.isInserted != true }.map(SELMark.Record.init)).suffix(SELMark.recordsPerLook)
-        moved.latest = (entries.map(\.timestamp) + [moved.latest]).compactMap(\.self).max()
+        for time in entries.compactMap(\.timestamp) where time >= newest?.time ?? .min {
+            newest = (time, time == newest?.time ? (newest?.count ?? 0) + 1 : 1)
+        }
+        if let newest, newest.time >= moved.latest ?? .min {
+            let before: Int = newest.time == moved.latest ? moved.latestCount ?? 0 : 0
+            (moved.latest, moved.latestCount) = (newest.time, max(before, newest.count))
+        }
+        moved.earliest = (entries.map(\.timestamp) + [moved.earliest]).compactMap(\.self).min()
         moved.unreadable.removeAll(where: ids.contains)
         next = moved
     }

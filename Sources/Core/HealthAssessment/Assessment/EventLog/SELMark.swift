@@ -27,6 +27,11 @@ package struct SELMark: Codable, Equatable, Sendable {
 
         private var bmc: Double { Double(wall) + Double(offset) }
 
+        /// Whether the BMC's clock had passed this time at this look, and has only run forwards until the later one.
+        func hasRunOn(from timestamp: Int64, until later: Clocks) -> Bool {
+            Double(timestamp) <= bmc + Self.slack.before && later.wall >= wall && later.offset == offset
+        }
+
         /// Whether the BMC's clock showed this time between this look and a later one. It may have been set in between,
         /// so the time that has passed is counted forwards from the first look and backwards from the second.
         func passed(_ timestamp: Int64, until later: Clocks) -> Bool {
@@ -52,8 +57,18 @@ package struct SELMark: Codable, Equatable, Sendable {
     var records: [Record] = []
     /// The latest time of any entry that was read.
     var latest: Int64?
+    /// How many entries had that time. More may have followed within the same second.
+    var latestCount: Int?
+    /// The earliest.
+    var earliest: Int64?
     /// IDs of records that stood in the log and could not be read.
     var unreadable: [Int] = []
 
     package var lastRecordID: Int? { records.last?.id }
+
+    /// Whether the BMC's clock puts an entry among those that had been read. A date before all of them is a clock that was reset.
+    func covers(_ time: Int64, at now: Clocks) -> Bool {
+        guard let latest, time <= latest, time >= earliest ?? .min else { return false }
+        return !clocks.passed(time, until: now) || clocks.hasRunOn(from: latest, until: now)
+    }
 }
