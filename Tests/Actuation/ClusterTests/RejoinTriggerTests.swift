@@ -62,6 +62,20 @@ import Testing
         #expect(trigger.next(input, at: start.advanced(by: .seconds(400))) == RejoinRecord(.due))
     }
 
+    /// The service asks its question and ends, while the actuator still holds an older reading.
+    @Test(arguments: [RejoinRecord(.due), RejoinRecord(.running, attempts: 3)])
+    func aRecordThatWasReadBeforeTheServiceEndedIsNotJudged(stale: RejoinRecord) {
+        var trigger = RejoinTrigger()
+        func isFinal(_ record: RejoinRecord, readAt second: Int) -> Bool {
+            trigger.isFinal(
+                record, readAt: start.advanced(by: .seconds(second)), at: start.advanced(by: .seconds(second + 1)))
+        }
+        #expect([0, 1, 3].map { isFinal(stale, readAt: $0) } == [false, false, true])
+        #expect(!isFinal(stale, readAt: 10))
+        #expect(isFinal(RejoinRecord(.asks, "Discard?"), readAt: 11))
+        #expect(!trigger.awaitsReading(at: start.advanced(by: .seconds(60))))
+    }
+
     @Test func itWaitsForPermissionButNotWhenAsked() {
         var trigger = RejoinTrigger()
         var input = RejoinTrigger.Input(

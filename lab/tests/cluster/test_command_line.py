@@ -65,7 +65,9 @@ def warning(drill: Drill, node: str) -> None:
     drill.inject(f"CPU Temp of {node}: {WARM} celsius")
     bmc.set_sensor(node, "CPU Temp", WARM)
     for viewer in (node, profile.other(node)):
-        drill.until("a warning", lambda viewer=viewer: f"WARNING   {node}: " in agent.status_text(viewer), 30, 0.5)
+        # The peer learns of the cause one status message after the health.
+        warned = re.compile(rf"WARNING   {node}: .*CPU Temp")
+        drill.until("a warning", lambda viewer=viewer, warned=warned: warned.search(agent.status_text(viewer)), 30, 0.5)
         drill.check("CPU Temp" in status_screen(drill, viewer, "PROTECTED"), f"{viewer} does not name the sensor")
     drill.check(f"{WARM} C" in screen(drill, node, 0, "sensors"), "sensors lacks the reading")
     drill.check(f"'CPU Temp'={WARM};" in screen(drill, node, 1, "check", "--sensors"), "check lacks the reading")

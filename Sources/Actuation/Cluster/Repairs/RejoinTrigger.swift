@@ -15,11 +15,31 @@ struct RejoinTrigger {
 
     /// systemd starts a service within this time.
     static let startLimit: Duration = .seconds(30)
+    /// For the service's last word to pass from attrd into the CIB.
+    private static let writeDelay: Duration = .seconds(2)
 
+    /// When the service was first found to have ended, with a record that says otherwise.
+    private var endedBy: MonotonicInstant?
     /// The record with which the service was last started, and since when it has left that unchanged.
     private var started: (record: RejoinRecord, at: MonotonicInstant)?
     /// The needs for which the service was last started. It leaves no record if it finds nothing to repair.
     private var examined: [String] = []
+
+    /// Whether a record can be judged: the service may have replaced it between the reading of the CIB and its own end.
+    /// Call only while the service neither runs nor is about to.
+    mutating func isFinal(_ record: RejoinRecord?, readAt: MonotonicInstant, at now: MonotonicInstant) -> Bool {
+        guard record?.isUnderWay == true else {
+            endedBy = nil
+            return true
+        }
+        endedBy = endedBy ?? now
+        guard let endedBy, readAt >= endedBy.advanced(by: Self.writeDelay) else { return false }
+        self.endedBy = nil
+        return true
+    }
+
+    /// The record has to be read again.
+    func awaitsReading(at now: MonotonicInstant) -> Bool { endedBy.map { $0.age(at: now) >= Self.writeDelay } == true }
 
     /// Call only while the service neither runs nor is about to.
     /// - Returns: the record to publish. The service is to be started if that is `due`.

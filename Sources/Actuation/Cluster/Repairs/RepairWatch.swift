@@ -40,7 +40,7 @@ package actor RepairWatch {
     var revisionSuffix: String {
         let states: [(isSet: Bool, word: String)] = [
             (hasNeeds && isAgentWilling, " willing"), (rejoin.isActive, " rejoining"), (isOverdue, " overdue"),
-            (examination.isActive, " examining"),
+            (examination.isActive, " examining"), (trigger.awaitsReading(at: clock.now()), " ended"),
         ]
         return states.filter(\.isSet).map(\.word).joined() + outages.revisionSuffix
     }
@@ -98,7 +98,7 @@ package actor RepairWatch {
         if isOverdue, !rejoin.isRunning {
             rejoin.withdraw()
             record = RejoinRecord(.failed, "forewarn-rejoin.service did not start. Start forewarn-rejoin.path.")
-        } else if rejoin.isActive {
+        } else if rejoin.isActive || !trigger.isFinal(record, readAt: view.observedAt, at: clock.now()) {
             return record
         } else {
             let isManaged: Bool = view.resources.allSatisfy { $0.managed || !needs.contains($0.id) }
