@@ -8,6 +8,8 @@ final class DrainController: ReplicaWork {
     private let budget: DrainBudget
     private let hostPathNamespaces: Set<String>
     private let nodes: Mirror<KubeNode>
+    /// Followed all the time, because listing them would delay the first eviction.
+    private let pods: Mirror<KubePod>
     private let marker: NodeMarker
     private var evictor: Evictor?
     /// The reason of each node's condition at the last step.
@@ -16,6 +18,7 @@ final class DrainController: ReplicaWork {
     init(_ replica: Replica, acts: Bool, budget: DrainBudget, hostPathNamespaces: Set<String>) {
         (self.replica, self.acts, self.budget, self.hostPathNamespaces) = (replica, acts, budget, hostPathNamespaces)
         nodes = Mirror(replica.api, "/api/v1/nodes", wakeup: replica.wakeup)
+        pods = Mirror(replica.api, "/api/v1/pods", query: KubeAPI.unfinishedPods)
         marker = NodeMarker(replica.api, nodes, wakeup: replica.wakeup)
     }
 
@@ -43,9 +46,10 @@ final class DrainController: ReplicaWork {
         } else if !marker.isAboutToFinish {
             let evictor: Evictor =
                 evictor
-                ?? Evictor(replica.api, wakeup: replica.wakeup, acts: acts, hostPathNamespaces: hostPathNamespaces)
+                ?? Evictor(
+                    replica.api, pods: pods, wakeup: replica.wakeup, acts: acts, hostPathNamespaces: hostPathNamespaces)
             self.evictor = evictor
-            news += try evictor.step(nodes, draining: draining)
+            news += evictor.step(nodes, draining: draining)
             pause = min(pause, evictor.timeToNextRound)
         }
         return pause

@@ -1,8 +1,7 @@
 internal import HealthModel
 internal import LinuxAccess
 
-/// Carries out `EvictionPlan`, in rounds that become rarer while nothing moves. It follows all the cluster's pods only while
-/// one is looking for room.
+/// Carries out `EvictionPlan`, in rounds that become rarer while nothing moves.
 final class Evictor {
     private static let longestPause: Duration = .seconds(30)
 
@@ -15,7 +14,7 @@ final class Evictor {
     private let requests: EvictionRequests
     private let owners: OwnerReader
     private let replacements: Replacements = Replacements()
-    private var allPods: Mirror<KubePod>?
+    private let allPods: Mirror<KubePod>
     /// When a pod last looked for room.
     private var neededAt: MonotonicInstant = MonotonicClock.now()
     private var volumes: [String: KubeVolume] = [:]
@@ -26,7 +25,8 @@ final class Evictor {
     /// nil if a round is due.
     private var roundAt: MonotonicInstant?
 
-    init(_ api: KubeAPI, wakeup: Wakeup, acts: Bool, hostPathNamespaces: Set<String>) {
+    init(_ api: KubeAPI, pods: Mirror<KubePod>, wakeup: Wakeup, acts: Bool, hostPathNamespaces: Set<String>) {
+        allPods = pods
         (self.api, self.acts, self.hostPathNamespaces) = (api, acts, hostPathNamespaces)
         (requests, owners) = (EvictionRequests(api, wakeup: wakeup), OwnerReader(api, wakeup: wakeup))
     }
@@ -39,10 +39,12 @@ final class Evictor {
         }
     }
 
-    /// A round on the copy of all pods needs no request, so those are more frequent.
+    /// Rounds are frequent while a pod is looking for room.
     var timeToNextRound: Duration {
-        max(.zero, (allPods == nil ? pause : pause / 20) - (roundAt?.age(at: MonotonicClock.now()) ?? pause))
+        max(.zero, (isSeeking ? pause / 20 : pause) - (roundAt?.age(at: MonotonicClock.now()) ?? pause))
     }
+
+    private var isSeeking: Bool { neededAt.age(at: MonotonicClock.now()) <= .seconds(10) }
 
     /// 1 s at first, and 30 s after two minutes without progress.
     private var pause: Duration {
@@ -50,38 +52,32 @@ final class Evictor {
     }
 
     /// - Returns: what has happened.
-    func step(_ nodes: [KubeNode], draining: [KubeNode]) throws -> [Notice] {
+    func step(_ nodes: [KubeNode], draining: [KubeNode]) -> [Notice] {
         let news: [Notice]? = requests.collect(pause: pause)
         if news?.isEmpty == false || Set(draining.map(\.name)) != Set(podsLeft.keys) {
             (progressAt, roundAt) = (MonotonicClock.now(), nil)
         }
         if owners.collect() { roundAt = nil }
-        if news != nil && allPods == nil || timeToNextRound == .zero { try round(nodes, draining) }
+        if news != nil && !isSeeking || timeToNextRound == .zero { round(nodes, draining) }
         return news ?? []
     }
 
-    private func round(_ nodes: [KubeNode], _ draining: [KubeNode]) throws {
+    private func round(_ nodes: [KubeNode], _ draining: [KubeNode]) {
         roundAt = MonotonicClock.now()
-        let everything: [KubePod]? = allPods?.items
         // The first listing is under way.
-        if allPods != nil, everything == nil { return }
-        var facts: DrainFacts = try facts(
-            nodes, draining, pods: everything ?? draining.flatMap { try api.pods(on: $0.name) })
+        guard let everything: [KubePod] = allPods.items else { return neededAt = MonotonicClock.now() }
+        var facts: DrainFacts = facts(nodes, draining, pods: everything)
         let movable: [KubePod] = facts.movable
         facts.heldBack = Set(movable.filter { acts && !requests.clears($0) }.map(\.uid))
         let seeking: [KubePod] = movable.filter { !facts.heldBack.contains($0.uid) }
         if !seeking.isEmpty {
             neededAt = MonotonicClock.now()
-            if everything == nil { allPods = Mirror(api, "/api/v1/pods", query: KubeAPI.unfinishedPods) }
             let paced: [KubePod] = seeking.filter { acts && $0.isReady && !$0.isVirtualMachine }
             owners.refresh(replacements.owners.union(paced.compactMap(\.owner)))
             facts.owners = owners.known
             facts.heldBack.formUnion(paced.filter { $0.owner.flatMap { facts.owners[$0] } == nil }.map(\.uid))
             facts.budgets = Set(seeking.map(\.namespace)).flatMap(budgets)
-            if everything == nil { return }
             facts.awaited = replacements.awaited(among: facts.pods, owners: facts.owners)
-        } else if neededAt.age(at: MonotonicClock.now()) > .seconds(10) {
-            allPods = nil
         }
         let plan: EvictionPlan = EvictionPlan(facts, isPreview: !acts, at: Int64(WallClock.now()))
         var found: [Notice] = plan.notices + requests.notices

@@ -2,7 +2,6 @@
 struct DrainFacts {
     var nodes: [KubeNode]
     var draining: [KubeNode]
-    /// Those of the draining nodes are enough while none of them can move.
     var pods: [KubePod]
     /// Those of the pods on the draining nodes, by `namespace/claim`.
     var volumes: [String: KubeVolume] = [:]
