@@ -96,7 +96,9 @@ struct Outbox: Codable, Sendable {
 
     /// The notices whose text fits into `bytes`, and at least one: critical ones first, and each end after its beginning.
     func batch(bytes: Int, except waiting: Set<String> = []) -> [Notice] {
-        let pending: [Notice] = pending.filter { !waiting.contains($0.id) }
+        var pending: [Notice] = pending.filter { !waiting.contains($0.id) }
+        // Real news must not arrive under the title of a rehearsal, so it goes first and alone.
+        if pending.contains(where: { $0.isRehearsal != true }) { pending.removeAll { $0.isRehearsal == true } }
         let urgent: Set<String> = Set(pending.filter { $0.severity == .critical }.map(\.id))
         var groups: [String: [Notice]] = Dictionary(grouping: pending, by: \.id)
         let ordered: [Notice] = (pending.filter { urgent.contains($0.id) } + pending).flatMap {
@@ -123,7 +125,8 @@ struct Outbox: Codable, Sendable {
         if pending.isEmpty { batchLimit = Self.capacity }
         dropped -= message.dropped
         (failures, lastError, self.refusal) = (0, nil, refusal)
-        notBefore = now.instant.advanced(by: timing.minimumInterval)
+        notBefore = now.instant.advanced(
+            by: pending.contains { $0.isRehearsal == true } ? .zero : timing.minimumInterval)
     }
 
     /// An operator's test counts at once.

@@ -194,6 +194,17 @@ import Testing
         #expect(stage.headlines(200) == [])
     }
 
+    @Test func realNewsNeverSharesAMessageWithARehearsal() {
+        var real = Notice(.finding, key: "fan", .warning, node: "a", summary: "a fan", advice: "", at: 1)
+        var test = Notice(.finding, key: "test", .critical, node: "a", summary: "a test", advice: "", at: 1)
+        (real.state, test.isRehearsal) = (.resolved, true)
+        var outbox = Outbox()
+        outbox.enqueue([test, real])
+        #expect(outbox.batch(bytes: .max) == [real])
+        outbox.discard { $0 == real }
+        #expect(outbox.batch(bytes: .max) == [test])
+    }
+
     @Test func anEvacuationIsFollowedThroughItsPhases() throws {
         var stage = try Stage()
         stage.entries = [stage.entry(outcome: nil)]

@@ -55,8 +55,8 @@ struct Message: Encodable, Sendable {
     private static func lead(of notices: [Notice]) -> Notice? {
         func rank(_ notice: Notice) -> (Int, Notice.Severity, Int) {
             (
-                // A real problem must not arrive under the title of a rehearsal.
-                notice.isRehearsal == true ? (notice.state == .resolved ? 2 : 1) : notice.state == .resolved ? 0 : 3,
+                // A rehearsal's last message tells of its end.
+                (notice.state == .resolved) == (notice.isRehearsal == true) ? 1 : 0,
                 notice.severity,
                 notice.kind != .finding ? 0 : notice.part == nil ? 1 : 2
             )
