@@ -11,6 +11,8 @@ struct SMARTQuantities {
     private var oldAgeFailing = 0
     private var margin: Int?
     private var sawAttributes = false
+    /// Of a Kingston drive: how often its blocks were erased, on average.
+    private var eraseCycles: Double?
     /// Names of attributes that count something, and whose raw value is no count.
     private(set) var unreadable: [String] = []
     /// The drive gives a temperature that no drive has.
@@ -36,6 +38,9 @@ struct SMARTQuantities {
     mutating func add(_ attribute: SMARTAttribute) {
         sawAttributes = true
         compareWithThreshold(attribute)
+        if family == .kingstonSSD, attribute.id == 244 {
+            eraseCycles = attribute.rawValue.count(.low32).map { Double($0) }
+        }
         guard let row = SMARTAttributeTable.row(attribute, family, inDatabase: inDatabase) else { return }
         switch row.meaning {
         case .ignored: break
@@ -83,6 +88,10 @@ struct SMARTQuantities {
     /// In order of name, so that the same drive always gives the same measurement.
     var list: [Quantity] {
         var all = byName
+        // Some of Kingston's firmware counts "life left" up. No flash is used up after fewer than 300 cycles.
+        if !standardUsed, let eraseCycles, let used: Double = all[.enduranceUsed]?.value, eraseCycles < used * 3 {
+            all[.enduranceUsed] = Quantity(.enduranceUsed, min(used, 100 - used), .percent)
+        }
         if sawAttributes {
             all[.prefailBelowThreshold] = Quantity(.prefailBelowThreshold, Double(prefailFailing), .count)
             all[.oldAgeBelowThreshold] = Quantity(.oldAgeBelowThreshold, Double(oldAgeFailing), .count)

@@ -130,9 +130,25 @@ struct FileSystems {
         let wasMeant =
             seenWritable.contains(mount.key) || intended?.isReadOnly[mount.point] == false || hasErredSinceStart(mount)
         // An old disk that is mounted to look at it has its old errors.
-        if let errors { return errors > 0 && wasMeant ? "it noted errors, and is read-only" : nil }
-        // Of what keeps no count of its errors a person's hand cannot be told from the kernel's.
-        return seenWritable.contains(mount.key) ? "it was writable, and is read-only now" : nil
+        return wasMeant && errors ?? btrfsErrors(of: mount) > 0 ? "it noted errors, and is read-only" : nil
+    }
+
+    /// The sum of its members' counters; 0 for another type.
+    private func btrfsErrors(of mount: Mount) -> UInt64 {
+        guard mount.type == "btrfs", let device: String = deviceName(of: mount) else { return 0 }
+        func paths(in folder: String) -> [String] {
+            ((try? KernelFile.names(in: folder)) ?? []).map { "\(folder)/\($0)" }
+        }
+        let volume: String? = paths(in: "\(configuration.sys)/fs/btrfs").first { volume in
+            paths(in: volume + "/devices").contains {
+                $0.hasSuffix("/" + device) || KernelFile.line($0 + "/dm/name") == device
+            }
+        }
+        return (volume.map { paths(in: $0 + "/devinfo") } ?? []).compactMap {
+            try? KernelFile.read($0 + "/error_stats")
+        }
+        .flatMap { String(decoding: $0, as: UTF8.self).split(whereSeparator: \.isWhitespace) }
+        .compactMap { UInt32($0) }.reduce(0) { $0 + UInt64($1) }
     }
 
     /// Who wants a file system to be written that somebody mounted read-only; nil if nobody is known to.

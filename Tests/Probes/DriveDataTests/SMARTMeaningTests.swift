@@ -155,6 +155,12 @@ import Testing
         #expect(measured(intel, model: "INTEL SSDSA2CW120G3", rotation: 0, used: 6)[.enduranceUsed] == 99)
     }
 
+    @Test(arguments: [("39", 4.0), ("960", 96)])
+    func aKingstonDriveIsWornOutOnlyAfterEnoughEraseCycles(cycles: String, used: Double) {
+        let rows = [attribute(231, "SSD_Life_Left", value: 4, "96"), attribute(244, "Average_Erase_Count", cycles)]
+        #expect(measured(rows, model: "KINGSTON SA400S37480G", rotation: 0)[.enduranceUsed] == used)
+    }
+
     @Test func attribute196IsNeverCounted() {
         let made = measured([attribute(196, "Reallocated_Event_Count", "4258 (30941 0)")], model: "ST500LM021-1KJ152")
         #expect(made.quantities.filter { $0.unit == .count && $0.value > 0 }.isEmpty)

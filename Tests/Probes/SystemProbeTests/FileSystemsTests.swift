@@ -45,6 +45,20 @@ import Testing
         #expect(told.measurement("/srv")?.states == [.madeReadOnly])
     }
 
+    @Test(arguments: [0, 3]) func btrfsIsFailingOnlyWithAnError(errors: Int) async throws {
+        let tree = try SystemTree()
+        try tree.tree.write(
+            ["devices/dm-0/dm/name": "vg-data", "devinfo/1/error_stats": "write_errs \(errors)\nread_errs 0"],
+            below: "sys/fs/btrfs/1234")
+        let line = "30 22 0:44 / /srv rw - btrfs /dev/mapper/vg-data "
+        try tree.mounts([line + "rw"])
+        let sense = tree.sense()
+        _ = await sense.read(.sweep)
+        try tree.mounts([line + "ro"])
+        #expect(
+            await sense.read(.sweep).measurement("/srv")?.states == [errors > 0 ? .remountedReadOnly : .madeReadOnly])
+    }
+
     /// Somebody rescues data from an old disk, or keeps a volume of backups read-only between two runs.
     @Test func oldErrorsAndAVolumeThatWasClosedAreNoNews() async throws {
         let tree = try SystemTree()
