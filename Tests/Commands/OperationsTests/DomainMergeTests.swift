@@ -126,6 +126,15 @@ struct DomainMergeTests {
         }
     }
 
+    /// After a migration, `virsh edit` starts from the running guest, which lacks the card too.
+    @Test(arguments: ["node-a 3", "node-b 1"]) func anEditTakesBackAWaitingCard(process: String) throws {
+        let (with, without) = try (Self.domain(Self.card(1, slot: 5)), Self.domain())
+        let merge = try DomainMerge(
+            edited: without, file: with, offered: DomainMerge.baseline(offering: with, process: "node-a 3"),
+            live: without, process: process)
+        #expect(merge.result.xml.descendants("interface").isEmpty == (process == "node-a 3"))
+    }
+
     @Test func aWaitingCardGivesItsSlotToOneThatWasPluggedIn() throws {
         let (file, first) = try (Self.domain(Self.card(1, slot: 5)), Self.domain("<video/>"))
         let merge = try DomainMerge(

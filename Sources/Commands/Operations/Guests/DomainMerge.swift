@@ -10,6 +10,8 @@ struct DomainMerge {
 
     /// In a baseline, this lists the running guest's devices. In that of `virsh edit`, it precedes each device's key.
     private static let devicesKey: String = "devices"
+    /// In the baseline of `virsh edit`, this names the QEMU process whose libvirt made the offer.
+    private static let processKey: String = "process"
     /// libvirt adds these to a guest whose file lacks them.
     private static let implicit: Set<String> = ["console", "audio", "memballoon", "video", "input"]
 
@@ -50,7 +52,10 @@ struct DomainMerge {
 
     /// The file, with the memory, processors and devices that `virsh edit` has changed. What is as it was offered, or as the
     /// guest runs, is no change: libvirt's definition may be an old one. Other settings may have this host's CPU model written out.
-    init(edited: DomainText, file: DomainText, offered: Baseline?, live: DomainText? = nil) throws {
+    /// - Parameter process: identifies the running QEMU. While it is that of the offer, every difference from the offer is an edit.
+    init(edited: DomainText, file: DomainText, offered: Baseline?, live: DomainText? = nil, process: String? = nil)
+        throws
+    {
         result = file
         let hardware: DomainHardware = DomainHardware(edited.xml)
         let changes: [DomainHardware.Difference] = DomainHardware(file.xml).differences(from: hardware).filter {
@@ -75,7 +80,9 @@ struct DomainMerge {
                     || key.hasPrefix("interface")
                         && offered?["networks"]?.contains(hardware.digest(of: "networks")) == true
             let holdsData: Bool = DomainHardware(file.xml).parts[key]?.data != nil
-            if isOffered || holdsData || running.map({ $0.digest(of: key) == new.digest(of: key) }) == true {
+            let mayBeLive: Bool = process == nil || offered?[Self.processKey]?.first != process
+            if isOffered || holdsData || mayBeLive && running.map({ $0.digest(of: key) == new.digest(of: key) }) == true
+            {
                 declined.append(key)
             } else {
                 try devices.take(key, from: new)
@@ -127,9 +134,11 @@ struct DomainMerge {
     }
 
     /// Of the definition that `virsh edit` would open.
-    static func baseline(offering domain: DomainText) -> Baseline {
+    static func baseline(offering domain: DomainText, process: String? = nil) -> Baseline {
         let devices: DomainDevices = DomainDevices(domain)
-        return devices.elements.keys.reduce(into: baseline(of: [domain]).merging([devicesKey: []]) { $1 }) {
+        var offer: Baseline = baseline(of: [domain])
+        (offer[devicesKey], offer[processKey]) = ([], process.map { [$0] })
+        return devices.elements.keys.reduce(into: offer) {
             $0["\(devicesKey) \($1)"] = devices.digest(of: $1).map { [$0] }
         }
     }

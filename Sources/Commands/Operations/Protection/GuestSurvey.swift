@@ -33,6 +33,8 @@ struct GuestSurvey {
     }
 
     var host: String? { domains.first(where: \.value.isRunning)?.key }
+    /// Differs after the guest has restarted or migrated; nil if it does not run.
+    var process: String? { host.map { "\($0) \(domains[$0]?.fields["Id"] ?? "")" } }
     var defining: [String] { domains.filter(\.value.isDefined).keys.sorted() }
 
     func hypervisor(on node: String) -> Hypervisor {

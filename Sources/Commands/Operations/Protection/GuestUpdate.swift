@@ -105,7 +105,7 @@ struct GuestUpdate {
             if defined.digest != record.digest {
                 let file: DomainText = (try? DomainText(text ?? "")) ?? defined
                 let merge: DomainMerge = try DomainMerge(
-                    edited: defined, file: file, offered: record.editorBaseline, live: live)
+                    edited: defined, file: file, offered: record.editorBaseline, live: live, process: survey.process)
                 text = merge.result.text
                 notes += merge.declined.map {
                     "The \($0) stays as it is in \(files.definition), although libvirt's own definition differs. To change it, edit that file, or attach or detach it with virsh."
@@ -132,7 +132,7 @@ struct GuestUpdate {
         var new: GuestRecord = record
         new.baseline = DomainMerge.baseline(of: [wanted, live ?? wanted])
         new.editorBaseline = DomainMerge.baseline(
-            offering: live == nil ? wanted : try await Hypervisor().definition(of: name))
+            offering: live == nil ? wanted : try await Hypervisor().definition(of: name), process: survey.process)
         let old: [DomainText] = texts.values.filter { $0 != wanted.text }.compactMap { try? DomainText($0) }
         if nodes.contains(where: { texts[$0] != wanted.text }) {
             let proof: DefinitionProof = DefinitionProof(
