@@ -128,6 +128,34 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        "community_file=@/community",
+        "snmp_version=3 username=fence snmp_auth_prot=SHA snmp_priv_prot=AES password_script=@/auth snmp_priv_passwd_script=@/priv",
+    ])
+    func i8NoSecretReachesTheArgumentsOfTheSNMPTools(options: String) async throws {
+        try await PowerStrip.with { strip in
+            let files = """
+                umask 077; cd \(strip.directory); echo hidden >community
+                printf '%s\\n' '#!/bin/sh' 'echo an auth word' >auth; printf '%s\\n' '#!/bin/sh' "echo \\"a#priv'word\\"" >priv
+                printf '%s\\n' '#!/bin/sh' 'echo "$@" >>\(strip.directory)/arguments; exec snmpset "$@"' >set; chmod +x auth priv set
+                """
+            try #require(await SystemProgram.run(["sh", "-c", files], deadline: .seconds(30)).succeeded)
+            let given = (options + " snmpset_path=@/set").replacing("@", with: strip.directory).split(separator: " ")
+                .map(String.init)
+            let planned = try strip.request([1], given).outlets[0]
+            #expect(!SNMPSecrets.areExposed(by: planned))
+            let repository = String(#filePath.dropLast("Tests/Commands/OperationsTests/OutletTests.swift".count))
+            let options = planned.options.mapValues {
+                $0.replacing("/usr/lib/forewarn/", with: repository + "integrations/pacemaker/")
+            }
+            try await Outlet(node: "node-a", agent: planned.agent, options: options).turn(on: false)
+            #expect(strip.off == [1])
+            let seen =
+                try String(decoding: KernelFile.read(strip.directory + "/arguments"), as: UTF8.self) + "\(options)"
+            for secret in ["hidden", "an auth word", "a#priv"] { #expect(!seen.contains(secret)) }
+        }
+    }
+
     /// Outlets 1 and 2 feed node-a, 3 and 4 node-b.
     private func cabling(_ strip: PowerStrip, _ plugs: [Int], _ options: [String] = []) throws -> CablingTest {
         func supplies(_ node: String) -> PowerSupplies {

@@ -32,14 +32,16 @@ struct PowerStrip {
     /// - Parameter plugs: of node-a.
     func request(_ plugs: [Int], _ options: [String] = []) throws -> OutletRequest {
         try OutletRequest(
-            plugs.map { "node-a=\(address):\($0)" }, options + ["ipport=1161", "snmp_version=2c", "shell_timeout=30"])
+            plugs.map { "node-a=\(address):\($0)" },
+            ["ipport=1161", "shell_timeout=30"] + options
+                + (options.contains("snmp_version=3") ? [] : ["snmp_version=2c"]))
     }
 
     private func writeFiles() throws {
         try PrivateFile.makeDirectory(directory)
         var files: [String: String] = [
             "conf":
-                "rwcommunity private\nrocommunity public\npass .1.3.6.1.4.1.318.1.1.4.4.2.1.3 /bin/sh \(directory)/outlet",
+                "createUser fence SHA \"an auth word\" AES \"a#priv'word\"\nrwuser fence priv\nrwcommunity hidden\nrwcommunity private\nrocommunity public\npass .1.3.6.1.4.1.318.1.1.4.4.2.1.3 /bin/sh \(directory)/outlet",
             "outlet":
                 "f=\(directory)/${2##*.}; read s <$f || exit; case $1 in -g) echo $2; echo integer; echo $s;; -s) echo $4 >$f;; esac",
         ]

@@ -46,6 +46,13 @@ struct OutletCheck {
                 }
             }
         }
+        if levels.joined().contains(where: SNMPSecrets.areExposed) {
+            rows.append(
+                row(
+                    .warn, node,
+                    "The outlet devices of \(node) show their SNMP secrets to local users. Run forewarn setup again with the same --outlet options."
+                ))
+        }
         if fencing.attempts(on: node).first?.level != nil, Set(levels.map { Set($0.map { $0.identity() }) }).count > 1 {
             rows.append(
                 row(

@@ -19,7 +19,8 @@ struct OutletRequest {
                 "\(Printable.clean(agent, limit: 64)) is not a known agent for outlets. Use one of: \(FenceAgentKind.outletAgents.sorted().joined(separator: ", "))."
             )
         }
-        let options: [String: String] = try Self.checked(given)
+        var options: [String: String] = try Self.checked(given)
+        if SNMPSecrets.areUsed(by: agent) { options = try SNMPSecrets.hidden(in: options) }
         for (name, node) in pair.nodes.sorted(by: { $0.key < $1.key }) {
             outlets += try node.outlets.map {
                 Outlet(node: name, agent: agent, options: try Self.place($0).merging(options) { $1 })
@@ -122,13 +123,7 @@ struct OutletRequest {
             guard value.hasPrefix("/") || !name.hasSuffix("_script") && !name.hasSuffix("_file") else {
                 throw OperationsError("\(name) is relative. Give an absolute path.")
             }
-            if name == "community_file" {
-                options["community"] = try SecretFile.read(value).withUnsafeBytes {
-                    String(decoding: $0, as: UTF8.self)
-                }
-            } else {
-                options[name] = value
-            }
+            options[name] = value
         }
         return options
     }
