@@ -91,7 +91,12 @@ class Server:
         (self.directory / "password").write_text("monpass\n")
         configuration = self.directory / "forewarn.toml"
         address = self.relay if answer_seconds else self.bmc
-        configuration.write_text(template.format(directory=self.directory, address=address))
+        text = template.format(directory=self.directory, address=address)
+        # The simulated BMC does not have this machine's UUID.
+        with contextlib.suppress(OSError):
+            machine = Path("/sys/class/dmi/id/product_uuid").read_text().strip()
+            text = text.replace("[bmc]\n", f'[bmc]\nsystem_uuid = "{machine}"\n')
+        configuration.write_text(text)
         self.spawn(binaries / "forewarnd", "--config", configuration)
         if link:
             # The SDR is downloaded at full speed: that is rarely needed, and would double this check.

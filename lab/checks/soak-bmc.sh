@@ -63,6 +63,7 @@ echo monpass >"$work/password"
 cat >"$work/forewarn.toml" <<EOF
 [bmc]
 driver = "lan"
+$(sed 's/.*/system_uuid = "&"/' /sys/class/dmi/id/product_uuid 2>/dev/null)
 address = "$address"
 username = "monitor"
 password_file = "$work/password"

@@ -45,6 +45,8 @@ disk cache /var/cache
 mount -t sysfs sysfs /sys || { echo "no sysfs of its own"; exit 1; }
 # The machine's cool processors are not the node's: they would contradict the heat that a drill puts into its BMC.
 [ ! -d /sys/class/hwmon ] || mount -t tmpfs -o ro,mode=755 tmpfs /sys/class/hwmon || { echo "hwmon stays"; exit 1; }
+# Nor is its UUID, which no simulated BMC has.
+[ ! -d /sys/class/dmi ] || mount -t tmpfs -o ro,mode=755 tmpfs /sys/class/dmi || { echo "the UUID stays"; exit 1; }
 disk log /var/log
 exec </dev/null
 export PCMK_logfile=/var/log/pacemaker/pacemaker.log PCMK_logfacility=none PCMK_fail_fast=no HA_logfacility=none

@@ -1,3 +1,5 @@
+internal import LinuxAccess
+
 /// What of a BMC must stay the same: its system GUID and which product it is. The firmware may change.
 ///
 /// Written as `GUID/MANUFACTURER/PRODUCT/DEVICE`: 32 hexadecimal digits in the order in which the BMC sends them, or `none`,
@@ -20,7 +22,7 @@ package struct BMCPin: Hashable, Sendable {
 
     /// - Parameter systemGUID: one that many boards have is none.
     package init(systemGUID: [UInt8]?, manufacturer: UInt32, product: UInt16, device: UInt8) {
-        self.systemGUID = systemGUID.flatMap { Self.isShared($0) ? nil : $0 }
+        self.systemGUID = systemGUID.flatMap { SystemUUID.isShared($0) ? nil : $0 }
         self.manufacturer = manufacturer
         self.product = product
         self.device = device
@@ -40,7 +42,7 @@ package struct BMCPin: Hashable, Sendable {
         guard digits.count == 32, parts[0].utf8.count == 32 else { return nil }
         let guid = (0..<16).map { digits[2 * $0] << 4 | digits[2 * $0 + 1] }
         // Zeros are no number: who wrote them meant something else. A template was enrolled for one, and counts as none.
-        guard !Self.isUnset(guid) else { return nil }
+        guard !SystemUUID.isUnset(guid) else { return nil }
         self.init(systemGUID: guid, manufacturer: manufacturer, product: product, device: device)
     }
 }
@@ -70,20 +72,6 @@ extension BMCPin {
         if identity.isStarting { return .unproven }
         guard systemGUID != nil else { return .another }
         return found.systemGUID == nil ? .unproven : .another
-    }
-
-    /// AMI's template, on boards of several makers, as it is written and as SMBIOS has it.
-    private static let templates: [[UInt8]] = [
-        [3, 0, 2, 0, 4, 0, 5, 0, 0, 6, 0, 7, 0, 8, 0, 9], [0, 2, 0, 3, 0, 4, 0, 5, 0, 6, 0, 7, 0, 8, 0, 9],
-    ]
-
-    private static func isUnset(_ guid: [UInt8]) -> Bool {
-        guid.allSatisfy { $0 == 0 } || guid.allSatisfy { $0 == 0xFF }
-    }
-
-    /// Whether boards have this number, in any byte order, that nobody gave one.
-    package static func isShared(_ guid: [UInt8]) -> Bool {
-        isUnset(guid) || templates.contains(guid) || templates.contains(guid.reversed())
     }
 }
 

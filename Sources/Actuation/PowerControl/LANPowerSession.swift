@@ -40,7 +40,10 @@ package final class LANPowerSession: PowerSession {
     }
 
     package func powerDown() throws(PowerError) {
-        try call { fwpc_power_down($0) }
+        do { try call { fwpc_power_down($0) } } catch {
+            guard error.code == .bmcError, !isBusy else { throw error }
+            throw PowerError(.commandRejected, device: device, detail: error.detail)
+        }
     }
 
     package func powerUp() throws(PowerError) {
@@ -54,9 +57,6 @@ package final class LANPowerSession: PowerSession {
         do {
             guid = try readSystemGUID()
         } catch {
-            // Busy, timeout, out of space, updating, initialising, destination unavailable (IPMI 2.0, table 5-2).
-            let isBusy = [0xC0, 0xC3, 0xC4, 0xD0, 0xD1, 0xD2, 0xD3].contains(
-                handle.map { fwpc_completion_code($0) } ?? 0)
             var failure = error
             failure.withholdsGUID = device.is_starting == 0 && !isBusy && [.timeout, .bmcError].contains(error.code)
             throw failure
@@ -102,6 +102,11 @@ package final class LANPowerSession: PowerSession {
                 }
             }
         }
+    }
+
+    /// The last answer was busy, timeout, out of space, updating, initialising or destination unavailable (IPMI 2.0, table 5-2).
+    private var isBusy: Bool {
+        [0xC0, 0xC3, 0xC4, 0xD0, 0xD1, 0xD2, 0xD3].contains(handle.map { fwpc_completion_code($0) } ?? 0)
     }
 
     private func call(_ body: (OpaquePointer) -> Int32) throws(PowerError) {

@@ -1,4 +1,5 @@
 import HealthModel
+package import LinuxAccess
 
 /// Stops a machine from cutting its own power when the cables or addresses of two unenrolled BMCs are swapped.
 ///

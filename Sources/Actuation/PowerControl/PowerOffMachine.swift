@@ -46,8 +46,14 @@ struct PowerOffMachine: Hashable {
         case session
         case reading
         case startAnswer(about: Reading)
-        /// `isAfterOff`: the chassis already reads off, and gets the command because that was refuted.
-        case commandAnswer(isAfterOff: Bool)
+        case commandAnswer(Occasion)
+    }
+
+    /// What the chassis read when the command was given.
+    private enum Occasion {
+        case notOff
+        case off
+        case refutedOff
     }
 
     static let firstStep: Step = .request(.connect(after: .none))
@@ -67,6 +73,8 @@ struct PowerOffMachine: Hashable {
     // A BMC that lost its mains with the node answers before it knows its users. An unknown name locks no account.
     private var retries: PowerRetries = PowerRetries(awaiting: [.usernameRejected, .notFound])
     private(set) var hasReadOn: Bool
+    /// No "off" counts before the BMC has answered a command. A cached or refuted one has stricter rules for that.
+    private var needsOrder: Bool
 
     // These only describe the result.
     private var firstOffAt: MonotonicInstant?
@@ -86,6 +94,7 @@ struct PowerOffMachine: Hashable {
         cache = timing.cacheTime.map { CachedPowerGuard(cacheTime: $0) }
         start = StartingBMCGuard(powerWait: powerWait)
         hasReadOn = isToBeCut
+        needsOrder = timing.cacheTime == nil && !isToBeCut
     }
 
     /// The deadline must be no earlier than this, to leave time for the confirmation after a wait for the cache.
@@ -106,8 +115,12 @@ struct PowerOffMachine: Hashable {
             // A BMC that ignores this question is still told to power off.
             start.answered(false, beside: .on)
             return judge(reading, at: time)
-        case (.commandAnswer(let isAfterOff), .accepted):
-            return accepted(isAfterOff: isAfterOff, at: time)
+        case (.commandAnswer(.off), .accepted):
+            return ordered(waiting: powerWait, at: time)
+        case (.commandAnswer(.off), .failure(let error)) where error.code == .commandRejected:
+            return ordered(waiting: .zero, at: time)
+        case (.commandAnswer(let occasion), .accepted):
+            return accepted(occasion, at: time)
         case (_, .failure(let error)):
             return failed(explained(error), at: time)
         case (_, .deadline):
@@ -147,19 +160,20 @@ struct PowerOffMachine: Hashable {
             }
             state = .unknown
         }
+        if state == .off, needsOrder { return cut(.off) }
         switch confirmation.observed(
             state, sentAt: reading.sentAt, receivedAt: reading.receivedAt, session: reading.session,
             mayHideAnother: reading.mayHideAnother)
         {
         case .confirmed where isToBeCut && command.givenAt == nil:
-            return cut(isAfterOff: true)
+            return cut(.refutedOff)
         case .confirmed:
             return confirm(reading, at: time)
         case .readAgain(let instant):
             command.tookEffect()
             return readAgain(notBefore: instant, inNewSession: true, at: time)
         case .notOff where needsCommand || command.isDue(at: reading.receivedAt, slowestAnswer: time.slowestAnswer):
-            return cut(isAfterOff: false)
+            return cut(.notOff)
         case .notOff:
             return readAgain(notBefore: reading.receivedAt.advanced(by: command.poll()), at: time)
         }
@@ -186,25 +200,34 @@ struct PowerOffMachine: Hashable {
 
     // MARK: - The command
 
-    private mutating func cut(isAfterOff: Bool) -> Step {
-        command.willGive()
-        awaited = .commandAnswer(isAfterOff: isAfterOff)
+    private mutating func cut(_ occasion: Occasion) -> Step {
+        if occasion != .off { command.willGive() }
+        // A change from "on" shows that the command has arrived, even if its answer is lost.
+        if lastState == .on { needsOrder = false }
+        awaited = .commandAnswer(occasion)
         return .request(.cut)
     }
 
-    private mutating func accepted(isAfterOff: Bool, at time: PowerTime) -> Step {
+    /// Many BMCs reject the command for a chassis that is off.
+    private mutating func ordered(waiting pause: Duration, at time: PowerTime) -> Step {
+        needsOrder = false
+        return readAgain(notBefore: time.now.advanced(by: pause), at: time)
+    }
+
+    private mutating func accepted(_ occasion: Occasion, at time: PowerTime) -> Step {
+        needsOrder = false
         let pause: Duration = command.givenAt == nil ? powerWait : .zero
         command.given(at: time.now)
-        if isAfterOff { forgetReadings() } else { cache?.commandAccepted() }
+        if occasion == .refutedOff { forgetReadings() } else { cache?.commandAccepted() }
         return readAgain(notBefore: time.now.advanced(by: pause), at: time)
     }
 
     // MARK: - Failures
 
     private func explained(_ error: PowerError) -> PowerError {
-        guard case .commandAnswer(let isAfterOff) = awaited, error.code != .interrupted else { return error }
+        guard case .commandAnswer(let occasion) = awaited, error.code != .interrupted else { return error }
         // A BMC that wrongly reads off and takes no command has cut nothing.
-        if isAfterOff { return PowerError(.notConfirmed, device: device, detail: Self.contradiction) }
+        if occasion == .refutedOff { return PowerError(.notConfirmed, device: device, detail: Self.contradiction) }
         // An unclear state explains a rejection better than the BMC does.
         guard error.code == .commandRejected, let reason else { return error }
         return PowerError(error.code, device: device, detail: "\(error.detail); \(reason)")

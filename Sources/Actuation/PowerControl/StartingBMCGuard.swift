@@ -39,6 +39,6 @@ struct StartingBMCGuard: Hashable {
 
     mutating func failed(_ error: PowerError) {
         // An error code is an answer, and normal while the chassis changes.
-        if error.code != .bmcError, error.code != .busy { startsWhileOn = nil }
+        if ![.bmcError, .busy, .commandRejected].contains(error.code) { startsWhileOn = nil }
     }
 }

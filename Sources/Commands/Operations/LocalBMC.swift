@@ -33,6 +33,13 @@ struct LocalBMC {
                     "The BMC at \(lan.address) does not have the bmc.guid of \(configurationPath), so it is another server's. Check bmc.address."
                 )
             }
+            if let machine: SystemUUID = SystemUUID.expectedOfBMC(confirmedOn: lan.systemUUID),
+                try session.readIdentity().pin.systemGUID.map(machine.excludes) == true
+            {
+                throw OperationsError(
+                    "The BMC at \(lan.address) does not have this server's UUID. \(machine.adviceOnAnotherBMC(in: "bmc"))"
+                )
+            }
             return IPMIChannel(session, name: lan.address)
         }
     }

@@ -64,6 +64,8 @@ package struct Configuration: Equatable, Sendable {
         package var privilege: Privilege
         /// The only BMC to believe, in lower case digits; nil for any that answers.
         package var guid: String?
+        /// The server on which the BMC is believed although its GUID is another UUID.
+        package var systemUUID: String?
     }
 
     package enum Privilege: String, Sendable, CaseIterable {

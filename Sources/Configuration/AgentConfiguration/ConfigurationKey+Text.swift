@@ -9,6 +9,7 @@ enum TextForm: Sendable {
     case networkAddress
     /// The GUID of a BMC, as `forewarn bmc status` prints it.
     case guid
+    case uuid
     case absolutePath
     /// Fits into sockaddr_un (unix(7)).
     case socketPath
@@ -32,6 +33,7 @@ enum TextForm: Sendable {
         case .name: "a name without blanks"
         case .networkAddress: "a host name or IP address"
         case .guid: "32 hexadecimal digits"
+        case .uuid: "a UUID as in /sys/class/dmi/id/product_uuid"
         case .absolutePath: "an absolute path"
         case .socketPath: "an absolute path of at most 107 bytes"
         case .link: "an interface, an address or a network"
@@ -55,6 +57,8 @@ enum TextForm: Sendable {
             return InternetAddress.isHost(text)
         case .guid:
             return text.utf8.count == 32 && text.allSatisfy { $0.isASCII && $0.isHexDigit }
+        case .uuid:
+            return SystemUUID(text) != nil
         case .absolutePath:
             return text.hasPrefix("/")
         case .socketPath:

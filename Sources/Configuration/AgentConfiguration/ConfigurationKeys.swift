@@ -50,6 +50,8 @@ enum BMCKeys {
     static let guid = Key<String?>.optionalText(
         "bmc", "guid", absent: "any", .guid,
         "The only BMC to accept: the identity in `forewarn bmc status`, up to the first slash.")
+    static let systemUUID: Key<String?> = .optionalText(
+        "bmc", "system_uuid", absent: "none", .uuid, "The one server on which the BMC may have another UUID.")
     static let device = Key<String>.text(
         "bmc", "device", "/dev/ipmi0", .absolutePath, "The OpenIPMI device.")
     static let username = Key<String?>.optionalText(
@@ -100,7 +102,8 @@ enum BMCKeys {
         "bmc", "required", true, "Health is unknown without a fresh BMC report.")
 
     static let all = [
-        driver.description, address.description, guid.description, device.description, username.description,
+        driver.description, address.description, guid.description, systemUUID.description, device.description,
+        username.description,
         passwordFile.description,
         cipherSuite.description, privilege.description, workaroundFlags.description, keyFile.description,
         pollInterval.description, sessionTimeout.description, retransmissionTimeout.description, deadline.description,

@@ -36,7 +36,7 @@ extension Configuration.Connection {
             address: address ?? "", username: reader.value(BMCKeys.username),
             passwordFile: reader.value(BMCKeys.passwordFile), keyFile: reader.value(BMCKeys.keyFile),
             cipherSuite: reader.value(BMCKeys.cipherSuite), privilege: reader.value(BMCKeys.privilege),
-            guid: reader.value(BMCKeys.guid)?.lowercased())
+            guid: reader.value(BMCKeys.guid)?.lowercased(), systemUUID: reader.value(BMCKeys.systemUUID))
         switch driver {
         case .openipmi:
             self = .openipmi(device: device)
@@ -59,6 +59,7 @@ extension Configuration.Connection {
         let set = [
             (reader.isSet(BMCKeys.address), BMCKeys.address.path),
             (reader.isSet(BMCKeys.guid), BMCKeys.guid.path),
+            (reader.isSet(BMCKeys.systemUUID), BMCKeys.systemUUID.path),
             (reader.isSet(BMCKeys.username), BMCKeys.username.path),
             (reader.isSet(BMCKeys.passwordFile), BMCKeys.passwordFile.path),
             (reader.isSet(BMCKeys.keyFile), BMCKeys.keyFile.path),

@@ -8,6 +8,7 @@ extension Configuration {
         package var pin: String?
         package var caFile: String?
         package var system: String?
+        package var systemUUID: String?
         package var schedule: Schedule
     }
 }
@@ -21,6 +22,7 @@ extension Configuration.Redfish {
         pin = reader.value(RedfishKeys.pin)
         caFile = reader.value(RedfishKeys.caFile)
         system = reader.value(RedfishKeys.system)
+        systemUUID = reader.value(RedfishKeys.systemUUID)
         schedule = .init(interval: reader.value(RedfishKeys.interval), deadline: reader.value(RedfishKeys.deadline))
         reader.require(
             values.isEmpty || values.count == login.count, login.map(\.path),
@@ -49,6 +51,8 @@ enum RedfishKeys {
         "redfish", "ca_file", absent: "the system's", .absolutePath, "Certificate authority.")
     static let system: Key<String?> = .optionalText(
         "redfish", "systems_uri", absent: "the only one", .absolutePath, "The system to read.")
+    static let systemUUID: Key<String?> = .optionalText(
+        "redfish", "system_uuid", absent: "none", .uuid, "The one server on which the system may have another UUID.")
     static let interval: Key<Duration> = .duration(
         "redfish", "interval", .seconds(300), .seconds(1)...(.seconds(900)), "Time between two readings.")
     static let deadline: Key<Duration> = .duration(
@@ -56,6 +60,6 @@ enum RedfishKeys {
 
     static let all: [KeyDescription] = [
         address.description, port.description, username.description, passwordFile.description, pin.description,
-        caFile.description, system.description, interval.description, deadline.description,
+        caFile.description, system.description, systemUUID.description, interval.description, deadline.description,
     ]
 }

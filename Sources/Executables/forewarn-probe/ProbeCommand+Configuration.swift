@@ -1,6 +1,7 @@
 internal import AgentConfiguration
 internal import BMCProbe
 internal import DeviceEvents
+internal import LinuxAccess
 internal import ProbeRuntime
 
 extension ProbeCommand {
@@ -9,10 +10,11 @@ extension ProbeCommand {
         let bmc = configuration.bmc
         let transport: BMCTarget.Transport
         var guid: String?
+        var machine: SystemUUID?
         switch bmc.connection {
         case .openipmi(let device): transport = .openIPMI(device: device)
         case .lan(let lan):
-            guid = lan.guid
+            (guid, machine) = (lan.guid, SystemUUID.expectedOfBMC(confirmedOn: lan.systemUUID))
             let privilege: LANSession.Privilege =
                 switch lan.privilege {
                 case .user: .user
@@ -27,7 +29,7 @@ extension ProbeCommand {
         var target = BMCTarget(
             transport: transport, sessionTimeout: bmc.sessionTimeout, retransmissionTimeout: bmc.retransmissionTimeout,
             workaroundFlags: bmc.workaroundFlags, cacheDirectory: bmc.sdrCacheDirectory)
-        target.guid = guid
+        (target.guid, target.machine) = (guid, machine)
         self.init(
             target: target, deadline: bmc.deadline, interval: bmc.pollInterval,
             requestsPerMinute: bmc.requestsPerMinute, socketPath: configuration.paths.probeSocket)

@@ -22,7 +22,8 @@ struct Redfish: AsyncParsableCommand {
                     host: bmc.address, port: bmc.port, username: bmc.username, passwordFile: bmc.passwordFile,
                     pin: bmc.pin, caFile: bmc.caFile, system: bmc.system, interval: bmc.schedule.interval,
                     deadline: bmc.schedule.deadline,
-                    stateDirectory: options.once ? nil : Environment.value("STATE_DIRECTORY"))
+                    stateDirectory: options.once ? nil : Environment.value("STATE_DIRECTORY"),
+                    machine: SystemUUID.expectedOfBMC(confirmedOn: bmc.systemUUID))
                 return [SenseRunner(sense, limits: sense.limits)]
             } catch {
                 StandardError.log("\(error)")

@@ -103,7 +103,7 @@ struct BMCErrorMapping {
                 + " device's group, or run it as root."
         case .authentication:
             return "\(capitalised(place)) refuses user name or password\(because): check bmc.username and"
-                + " bmc.password_file."
+                + " bmc.password_file, then run systemctl restart forewarn-probe@bmc."
         case .authenticationPrivilege:
             return "\(capitalised(place)) refuses the privilege level\(because): check bmc.privilege, the user's limit"
                 + " on the BMC, and whether it needs the workaround flag \"opensesspriv\"."

@@ -22,6 +22,7 @@ package actor BMCProbe {
     private var plan: BMCPlan
     private var sequence: UInt64 = 0
     private var outbox = SELOutbox()
+    private var logins: RejectedLogins = RejectedLogins()
     /// How often the log was asked for from its beginning: by each new reader, and after a look that nobody saw.
     private var beginningsAsked = 0
     /// The latest of these that a pass has answered. What is asked while a pass is under way is left for the next one.
@@ -248,6 +249,9 @@ extension BMCProbe: Sense {
 
     package func read(_ request: SenseRequest) async -> SenseResult {
         let asked = MonotonicClock.now()
+        if let rejection: ProbeOutcome = logins.standing(at: asked) {
+            return SenseResult(outcome: rejection, readings: [], sweep: true, next: plan.pace.retry, nextWithin: .zero)
+        }
         let pass: BMCPlan.Pass =
             switch request {
             case .sweep where !plan.isResting(at: asked): .sweep
@@ -280,6 +284,7 @@ extension BMCProbe: Sense {
         // A BMC that does not answer has to come to rest, however long the pass took: every attempt is a session that it
         // may keep.
         if outcome.status == .failed { next = max(next, plan.pace.retry) }
+        logins.record(made, at: now)
         var result = SenseResult(
             outcome: outcome, readings: readings, sweep: isSweep, next: next, nextWithin: .zero)
         result.parts = parts

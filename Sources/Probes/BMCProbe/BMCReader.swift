@@ -201,7 +201,7 @@ actor BMCReader {
             // The BMC itself failed, so neither the controllers behind it nor single sensors are to blame.
             if error.code.endsPass { collector.backoff = backoff }
             // The library's session may have been with another BMC.
-            if (target.guid != nil && effort.log == 0) || (error.code.endsPass && progress.isUnderWay) {
+            if (target.isBound && effort.log == 0) || (error.code.endsPass && progress.isUnderWay) {
                 return BMCPass(sensors: .failure(error), sel: nil, effort: effort)
             }
         }

@@ -54,12 +54,16 @@ final class BMCSession: SELSource, SELOriginSource {
     }
 
     /// The number of the machine that the BMC belongs to, in lower case digits.
-    func systemGUID() throws(BMCError) -> String {
+    func systemGUID() throws(BMCError) -> String { Self.digits(try systemGUIDBytes()) }
+
+    static func digits(_ guid: [UInt8]) -> String { guid.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined() }
+
+    func systemGUIDBytes() throws(BMCError) -> [UInt8] {
         try spend()
         var guid = [UInt8](repeating: 0, count: 16)
         let number = fwbr_get_system_guid(handle, &guid)
         guard number == 0 else { throw failure(number) }
-        return guid.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        return guid
     }
 
     /// At least one byte from the start of the range.

@@ -20,6 +20,10 @@ package struct BMCTarget: Sendable {
     package var cacheDirectory: String
     /// The only BMC to believe, by its GUID as sent, in 32 lower case digits; nil for any that answers (LAN only).
     package var guid: String?
+    /// The server that the BMC must belong to; nil for any (LAN only).
+    package var machine: SystemUUID?
+
+    var isBound: Bool { guid != nil || machine != nil }
 
     package init(
         transport: Transport, sessionTimeout: Duration = .seconds(2),

@@ -7,6 +7,8 @@ final class KeptSession {
     private let workaroundFlags: UInt32
     private let mapping: BMCErrorMapping
     private var session: BMCSession?
+    /// The last GUID was another server's.
+    private var isForeign: Bool = false
     /// Whether it stays open between passes.
     private(set) var lasts: Bool = false
 
@@ -22,23 +24,41 @@ final class KeptSession {
         if lasts { target.sessionTimeout += pause }
     }
 
-    /// Only to the BMC of `target.guid`, if that is set.
+    /// Only to the BMC of `target.guid` and `target.machine`.
     func open() throws(BMCError) -> BMCSession {
         if let session, !target.isLAN || session.answeredAt.age(at: MonotonicClock.now()) < target.sessionTimeout {
             return session
         }
         session = nil
         let new: BMCSession = try BMCSession(target, workaroundFlags: workaroundFlags, mapping: mapping)
-        if let wanted: String = target.guid {
-            let found: String = try new.systemGUID()
-            // So answers one that has just restarted.
-            guard found.contains(where: { $0 != "0" }) else {
-                throw mapping.error(.busy, detail: "it does not know its GUID yet")
-            }
-            guard found == wanted else { throw mapping.error(.anotherBMC, detail: "GUID \(found), not \(wanted)") }
-        }
+        if target.isBound { try requireOwnBMC(new) }
         session = new
         return new
+    }
+
+    private func requireOwnBMC(_ session: BMCSession) throws(BMCError) {
+        let needsGUID: Bool = target.guid != nil || isForeign
+        let guid: [UInt8]
+        do { guid = try session.systemGUIDBytes() } catch {
+            // The command is optional.
+            guard error.code == .bmcError, !needsGUID else { throw error }
+            return
+        }
+        // So answers one that has just restarted.
+        guard !needsGUID || guid.contains(where: { $0 != 0 }) else {
+            throw mapping.error(.busy, detail: "it does not know its GUID yet")
+        }
+        let found: String = BMCSession.digits(guid)
+        isForeign = target.machine?.excludes(guid) == true
+        if isForeign, let machine: SystemUUID = target.machine {
+            throw BMCError(
+                .anotherBMC,
+                "The BMC at \(Printable.clean(target.source)) does not have this server's UUID (its GUID is \(found)), so its data is ignored. "
+                    + machine.adviceOnAnotherBMC(in: "bmc"))
+        }
+        if let wanted: String = target.guid, found != wanted {
+            throw mapping.error(.anotherBMC, detail: "GUID \(found), not \(wanted)")
+        }
     }
 
     /// After an error too: in band, libfreeipmi would take a late answer for that of the next request.

@@ -1,6 +1,6 @@
 internal import Curl
 internal import HealthModel
-internal import LinuxAccess
+package import LinuxAccess
 package import ProbeRuntime
 internal import RedfishClient
 internal import Synchronization
@@ -12,6 +12,8 @@ package final class RedfishSense: Sense {
 
     private let service: RedfishService
     private let system: String?
+    /// The server that the system must be; nil for any.
+    private let machine: SystemUUID?
     private let interval: Duration
     private let deadline: Duration
     private let known: Mutex<KnownParts>
@@ -20,13 +22,14 @@ package final class RedfishSense: Sense {
     /// Without `pin` and `caFile`, the system's authorities verify the BMC.
     package init(
         host: String, port: UInt16, username: String, passwordFile: String, pin: String?, caFile: String?,
-        system: String?, interval: Duration, deadline: Duration, stateDirectory: String? = nil
+        system: String?, interval: Duration, deadline: Duration, stateDirectory: String? = nil,
+        machine: SystemUUID? = nil
     ) throws {
         service = RedfishService(
             host: host, port: port, username: username, password: try SecretFile.read(passwordFile),
             trust: pin.map(TLSTrust.pinnedKey) ?? caFile.map(TLSTrust.caFile) ?? .system)
         known = Mutex(KnownParts(directory: stateDirectory))
-        self.system = system
+        (self.system, self.machine) = (system, machine)
         self.interval = interval
         self.deadline = deadline
     }
@@ -58,7 +61,7 @@ package final class RedfishSense: Sense {
         defer { requests.close() }
         let path: String = if let system { system } else { try await requests.onlySystem() }
         let walk: StorageWalk = try await StorageWalk(
-            system: path, start: nextStart.withLock { $0 }, requests: requests)
+            system: path, of: machine, start: nextStart.withLock { $0 }, requests: requests)
         nextStart.withLock { $0 = walk.nextStart }
         let parts: [StoragePart] = StoragePart.merged(walk.subsystems.flatMap(\.parts))
         guard parts.contains(where: { $0.kind != .battery && $0.measurement.condition == .answered }) else {

@@ -1,4 +1,5 @@
 internal import HealthModel
+internal import LinuxAccess
 internal import RedfishClient
 
 /// Fetches the storage subsystems of one system. A resource that cannot be read does not stop the others.
@@ -12,9 +13,15 @@ struct StorageWalk {
     private let requests: StorageRequests
 
     /// - Parameter start: the `nextStart` of the previous pass.
-    init(system: String, start: Int, requests: StorageRequests) async throws(RedfishError) {
+    init(system: String, of machine: SystemUUID?, start: Int, requests: StorageRequests) async throws(RedfishError) {
         self.requests = requests
         let root: JSONValue = try await requests.get(system)
+        if let machine, let found: SystemUUID = root["UUID"]?.string.flatMap({ SystemUUID($0) }),
+            machine.excludes(found.sent(.written))
+        {
+            throw .invalid(
+                "it describes another server, \(found). \(machine.adviceOnAnotherBMC(in: "redfish").dropLast())")
+        }
         var links: [String] = await members(of: root["Storage"])
         // Older iLO firmware lists Smart Array controllers only in HPE's own schema. Their battery is in the chassis.
         if let vendor = root["Oem", "Hpe"] ?? root["Oem", "Hp"] {

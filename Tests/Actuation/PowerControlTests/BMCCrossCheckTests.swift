@@ -93,11 +93,11 @@ import Testing
     }
 
     @Test func anOffThatDoesNotLastIsFollowedByARealPowerOff() throws {
-        let bmc: ScriptedBMC = ScriptedBMC(.off, .off, .on, .on, .off)
+        let bmc: ScriptedBMC = ScriptedBMC(.off, .off, .off, .on, .on, .off)
         let world: World = World()
         var agent: PowerController = bmc.controller
         agent.crossCheck = BMCCrossCheck(isDisproved: false, witness: world)
-        #expect(try agent.off() == .poweredOff && bmc.downs == 1 && !world.isRecorded)
+        #expect(try agent.off() == .poweredOff && bmc.downs == 2 && !world.isRecorded)
     }
 
     private static func pairs(_ id: String, _ options: String) -> String {

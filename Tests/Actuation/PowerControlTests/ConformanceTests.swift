@@ -62,7 +62,7 @@ import Testing
                 try await bmc.expect("on", 0, "Success: Powered ON\n")
                 try await bmc.expect("reboot", 0, "Success: Rebooted\n")
                 #expect(bmc.isPoweredOn())
-                #expect(bmc.commands() == ["0", "1", "0", "1"])
+                #expect(bmc.commands() == ["0", "0", "1", "0", "1"])
             case .identity:
                 let refused = try await bmc.run("off", "bmc_identity=none/9/9/9")
                 #expect(refused.code == 1)

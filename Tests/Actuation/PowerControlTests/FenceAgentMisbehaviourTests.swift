@@ -119,8 +119,8 @@ import Testing
     /// The answer "on" comes after FreeIPMI has asked again, and is dropped; the answer to the repeated question is "off".
     @Test func anAnswerThatWasDroppedMayHaveBeenOn() async throws {
         let late = script {
-            $0.readings = [0, 1, 0]
-            $0.readingLatencies = [0, 450, 0]
+            $0.readings = [0, 0, 1, 0, 1]
+            $0.readingLatencies = [0, 0, 450, 0]
         }
         try await WireBMC.with(late) { bmc in
             let result = try await run(bmc, "off", "verbose=1")

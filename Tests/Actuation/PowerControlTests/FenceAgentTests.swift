@@ -54,7 +54,7 @@ import Testing
             #expect(result.output == "Success: Rebooted\n")
             #expect(bmc.isPoweredOn)
             let commands = bmc.chassisCalls.map(\.command).filter { $0.hasPrefix("set") }
-            #expect(commands == ["set power 0", "set power 1", "set power 0", "set power 1"])
+            #expect(commands == ["set power 0", "set power 0", "set power 1", "set power 0", "set power 1"])
         }
     }
 

@@ -1,4 +1,5 @@
 import HealthModel
+import LinuxAccess
 import PowerControl
 import Testing
 

@@ -99,7 +99,7 @@ import Testing
         try BMCSimulator.withSimulator(chassis: .refusing) { bmc in
             let session = try LANPowerTransport(target: target(bmc)).openSession(budget: budget)
             #expect(failure { try session.readPower() } == .bmcError)
-            #expect(failure { try session.powerDown() } == .bmcError)
+            #expect(failure { try session.powerDown() } == .commandRejected)
         }
     }
 

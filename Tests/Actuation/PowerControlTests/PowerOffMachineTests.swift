@@ -33,6 +33,8 @@ import Testing
         var acceptedAt: MonotonicInstant?
         /// Accepted or rejected, and nothing failed since.
         var isCommandAnswered: Bool = false
+        /// Accepted or rejected at any time, or sent to a chassis that read on.
+        var isOrdered: Bool = false
 
         mutating func saw(_ event: PowerOffMachine.Event, after request: PowerOffMachine.Request) {
             switch event {
@@ -44,13 +46,14 @@ import Testing
                 isStartAnswered = true
                 if last?.state == .on { startedWhileOn = isStarting } else if isStarting { offs = [] }
             case .accepted:
-                (acceptedAt, isCommandAnswered) = (now, true)
+                (acceptedAt, isCommandAnswered, isOrdered) = (now, true, true)
             case .failure where request == .askIfStarting && last?.state == .on:
                 startedWhileOn = false
             case .failure(let error):
                 offs = []
                 isCommandAnswered = error.code == .commandRejected
-                if error.code != .busy { startedWhileOn = false }
+                isOrdered = isOrdered || isCommandAnswered || request == .cut && last?.state == .on
+                if error.code != .busy, error.code != .commandRejected { startedWhileOn = false }
             case .connected, .deadline: break
             }
         }
@@ -62,6 +65,7 @@ import Testing
                 $0.session != second.session && $0.receivedAt.age(at: second.sentAt) >= .milliseconds(100)
             }
             guard let first: Reading = firsts.last else { return "no off in another session, 100 ms earlier" }
+            if !isOrdered { return "the BMC has answered no command" }
             if !isStartAnswered, !startedWhileOn { return "it may be starting" }
             if second.mayHideAnother, offs.count < 4 { return "a repeated request may hide an on" }
             if options.isCached, !isCommandAnswered || offs[0].sentAt.age(at: first.sentAt) < .seconds(1) {
@@ -201,7 +205,7 @@ import Testing
             isCached: error == .ignoresTheCache, isToBeCut: error == .ignoresARefutation,
             isDisproved: error == .ignoresADisproof)
         var search: Search = Search(options: options, planted: error)
-        search.run(length: 3)
+        search.run(length: 4)
         #expect(search.violation != nil)
     }
 

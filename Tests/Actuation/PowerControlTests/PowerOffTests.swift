@@ -30,9 +30,21 @@ import Testing
     @Test func i4AlreadyOffIsReadTwiceToo() throws {
         let bmc = ScriptedBMC(.off)
         #expect(try bmc.controller.off() == .alreadyOff)
-        #expect(bmc.downs == 0)
+        #expect(bmc.downs == 1)
         #expect(bmc.openedSessions == 2)
         expectConfirmed(bmc)
+    }
+
+    @Test func aChassisThatIsOffIsConfirmedOnlyOnceTheBMCHasAnsweredTheCommand() throws {
+        let rejecting = ScriptedBMC(.off)
+        rejecting.commands = [.fails(.commandRejected)]
+        #expect(try rejecting.controller.off() == .alreadyOff)
+        expectConfirmed(rejecting)
+        for code: PowerError.Code in [.timeout, .busy, .privilegeInsufficient] {
+            let bmc = ScriptedBMC(.off)
+            bmc.commands = [.fails(code)]
+            #expect(failure { try bmc.controller.off() } == code)
+        }
     }
 
     @Test func i4AnOnReadingInBetweenStartsAgain() throws {
@@ -45,11 +57,11 @@ import Testing
 
     /// Each answer may hide another: only four in a row are believed.
     @Test func i4AnswersToRepeatedQuestionsDoNotConfirmAtOnce() throws {
-        let bmc = ScriptedBMC(.off, .off, .off, .on, .off)
+        let bmc = ScriptedBMC(.off, .off, .off, .off, .on, .off)
         bmc.latency = .milliseconds(450)
         #expect(try bmc.controller.off() == .poweredOff)
-        #expect(bmc.downs == 1)
-        #expect(bmc.offReadings.count == 7)
+        #expect(bmc.downs == 2)
+        #expect(bmc.offReadings.count == 8)
         #expect(bmc.openSessions == 0)
     }
 
@@ -60,7 +72,7 @@ import Testing
         let slow = bmc.controller
         bmc.latency = .microseconds(900)
         #expect(try slow.off() == .alreadyOff)
-        #expect(bmc.offReadings.count == 2)
+        #expect(bmc.offReadings.count == 3)
     }
 
     /// A BMC that has just restarted may say "off" of a machine that runs: it is told to cut the power, and believed later.
@@ -139,10 +151,11 @@ import Testing
     @Test func i4AConfirmationThatArrivesAfterTheDeadlineIsAFailure() {
         let bmc = ScriptedBMC(.off)
         bmc.latency = .milliseconds(300)
-        bmc.timing.powerTimeout = .milliseconds(1000)
-        // Opening, reading, opening end at 900 ms; the reading that would confirm ends at 1200 ms.
+        bmc.timing.powerTimeout = .milliseconds(1600)
+        bmc.timing.loginTimeout = .milliseconds(300)
+        // The second opening ends at 1600 ms; the reading that would confirm ends at 1900 ms.
         #expect(failure { try bmc.controller.off() } == .notConfirmed)
-        #expect(bmc.offReadings.count == 2)
+        #expect(bmc.offReadings.count == 3)
     }
 
     @Test func aBMCThatAcceptsOffAndStaysOnIsAFailureAtTheDeadline() {

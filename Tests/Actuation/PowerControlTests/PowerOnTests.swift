@@ -42,25 +42,25 @@ import Testing
 
     /// What reads on without having been told to power up refutes the "off" before it.
     @Test func i4AnOffThatTheRebootRefutesIsNotBelieved() throws {
-        let wrong = ScriptedBMC(.off, .off, .on, .on, .off, .off, .off, .on)
+        let wrong = ScriptedBMC(.off, .off, .off, .on, .on, .off, .off, .off, .on)
         #expect(try wrong.controller.reboot().powerUpFailure == nil)
-        #expect(wrong.downs == 1 && wrong.ups == 1)
+        #expect(wrong.downs == 2 && wrong.ups == 1)
         // The same "off" is no better proof the second time: the power is cut, whatever it says.
-        let stale = ScriptedBMC(.off, .off, .on, .off, .off, .off, .off, .off, .on)
+        let stale = ScriptedBMC(.off, .off, .off, .on, .off, .off, .off, .off, .off, .on)
         #expect(try stale.controller.reboot().powerUpFailure == nil)
-        #expect(stale.downs == 1 && stale.ups == 1)
-        let cut = try #require(stale.calls.first { $0.kind == .down })
+        #expect(stale.downs == 2 && stale.ups == 1)
+        let cut = try #require(stale.calls.last { $0.kind == .down })
         let believed = try #require(stale.offReadings.first { $0.sentAt > cut.sentAt })
         #expect(believed.sentAt - cut.answeredAt >= .seconds(6), "what it says is no sign of when the power goes")
-        let refusing = ScriptedBMC(.off, .off, .on, .off)
-        refusing.commands = [.fails(.bmcError)]
+        let refusing = ScriptedBMC(.off, .off, .off, .on, .off)
+        refusing.commands = [.fails(.commandRejected)]
         #expect(failure { try refusing.controller.reboot() } == .notConfirmed, "nothing was cut")
         #expect(refusing.ups == 0)
-        let late = ScriptedBMC(.off, .off, .on, .on, .off, .off, .off, .on)
+        let late = ScriptedBMC(.off, .off, .off, .on, .on, .off, .off, .off, .on)
         late.timing.loginTimeout = .milliseconds(3)
         #expect(try late.controller.reboot().powerUpFailure?.code == .notConfirmed)
-        #expect(late.downs == 1, "an answer after the deadline counts against it")
-        let always = ScriptedBMC(.off, .off, .on, .on, .off, .off, .on)
+        #expect(late.downs == 2, "an answer after the deadline counts against it")
+        let always = ScriptedBMC(.off, .off, .off, .on, .on, .off, .off, .on)
         #expect(failure { try always.controller.reboot() } == .notConfirmed)
         #expect(always.ups == 0 && always.openSessions == 0)
     }
@@ -90,8 +90,8 @@ import Testing
     }
 
     @Test func i4AfterARefutedOffAPowerDownThatWasRefusedHasCutNothing() {
-        let bmc = ScriptedBMC(.off, .off, .on, .on, .off)
-        bmc.commands = [.fails(.busy)]
+        let bmc = ScriptedBMC(.off, .off, .off, .on, .on, .off)
+        bmc.commands = [.accepts, .fails(.busy)]
         #expect(failure { try bmc.controller.reboot() } == .notConfirmed)
         #expect(bmc.ups == 0)
     }

@@ -1,3 +1,4 @@
+import LinuxAccess
 import Testing
 
 @testable import PowerControl

@@ -1,6 +1,7 @@
 import HealthModel
 import HealthPolicy
 import HealthTestKit
+import LinuxAccess
 import ProbeRuntime
 import RedfishProbe
 import Testing
@@ -17,7 +18,7 @@ import Testing
         }
         try bmc.files.write(
             """
-            {"/redfish/v1/Systems/1": {"Storage": \(link(""))}, "\(base)": {"Members": [\(link("/1"))]},
+            {"/redfish/v1/Systems/1": {"Storage": \(link("")), "UUID": "00112233-4455-6677-8899-aabbccddeeff"}, "\(base)": {"Members": [\(link("/1"))]},
              "\(base)/1": {"Drives": [\(link("/1/D"))], "Volumes": \(link("/1/V")), "Controllers": \(link("/1/C")),
                "@odata.type": "#Storage.v1_0_0.Storage", "Status": {"HealthRollup": "\(drive ?? "OK")"}},
              "\(base)/1/C": {"Members": [\(link("/1/C/0"))]}, "\(base)/1/C/0": \(part("StorageController", controller)),
@@ -28,11 +29,11 @@ import Testing
         return try await sense(bmc).read(.sweep)
     }
 
-    private func sense(_ bmc: RedfishServer) throws -> RedfishSense {
+    private func sense(_ bmc: RedfishServer, machine: String = "") throws -> RedfishSense {
         try RedfishSense(
             host: "127.0.0.1", port: bmc.port, username: "fence", passwordFile: bmc.files.root + "/password",
             pin: bmc.pin,
-            caFile: nil, system: nil, interval: .seconds(300), deadline: .seconds(60))
+            caFile: nil, system: nil, interval: .seconds(300), deadline: .seconds(60), machine: SystemUUID(machine))
     }
 
     private func rules(_ result: SenseResult) -> Set<String> {
@@ -48,6 +49,16 @@ import Testing
             #expect(rules(try await read(bmc, volume: "Critical")) == ["array.failed"])
             #expect(rules(try await read(bmc, controller: "Critical")) == ["controller.failed"])
             #expect(bmc.requests.allSatisfy { $0.hasPrefix("GET ") })
+        }
+    }
+
+    @Test func anotherServersStorageIsNotReported() async throws {
+        try await RedfishServer.with { bmc throws in
+            _ = try await read(bmc)
+            let other = try await sense(bmc, machine: "11111111-2222-3333-4444-555555555555").read(.sweep)
+            #expect(other.readings.isEmpty && other.outcome.message?.contains("another server") == true)
+            #expect(
+                try await sense(bmc, machine: "33221100-5544-7766-8899-aabbccddeeff").read(.sweep).outcome == .complete)
         }
     }
 

@@ -57,6 +57,36 @@ extension RealBMC {
             }
         }
 
+        @Test("a BMC that has another server's UUID says nothing, also if the copied configuration names its GUID")
+        func anotherServersUUID() async throws {
+            try await TestBMC.with { bmc in
+                var target = bmc.target()
+                var digits = Array(bmc.simulator.identity.prefix(32))
+                target.guid = String(digits)
+                let peer = "11111111-2222-3333-4444-555555555555"
+                target.machine = SystemUUID.expectedOfBMC(confirmedOn: nil, machine: SystemUUID(peer))
+                expectFailure(try await bmc.probe(target).report(), .anotherBMC, naming: peer)
+                for place in [20, 16, 12, 8] { digits.insert("-", at: place) }
+                let own = try #require(SystemUUID(String(digits)))
+                target.machine = own
+                #expect(try await bmc.probe(target).report().outcome.status == .complete)
+                #expect(SystemUUID.expectedOfBMC(confirmedOn: peer, machine: own) == own)
+                #expect(SystemUUID.expectedOfBMC(confirmedOn: "\(own)".uppercased(), machine: own) == nil)
+            }
+        }
+
+        @Test("a rejected password is tried at most twice in 30 s, and three more times in ten minutes")
+        func rejectedLogins() {
+            var logins = RejectedLogins()
+            let attempts = stride(from: 0, to: 600, by: 5).filter { second in
+                let now = MonotonicInstant(nanoseconds: 0).advanced(by: .seconds(second))
+                guard logins.standing(at: now) == nil else { return false }
+                logins.record(ProbeOutcome(status: .failed, code: "authentication", message: ""), at: now)
+                return true
+            }
+            #expect(attempts == [0, 5, 65, 185, 485])
+        }
+
         @Test("a BMC that is not there is a timeout")
         func unreachable() async throws {
             try await TestBMC.with { bmc in

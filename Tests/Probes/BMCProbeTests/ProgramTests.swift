@@ -20,6 +20,7 @@ extension RealBMC {
                 """
                 [bmc]
                 driver = "lan"
+                \(SystemUUID.read().map { "system_uuid = \"\($0)\"" } ?? "")
                 address = "\(address ?? bmc.simulator.address)"
                 username = "monitor"
                 password_file = "\(directory)/password"

@@ -55,6 +55,8 @@ package struct CrashLogReader {
         ]
         settings["k_g_file"] = try target.key.map { try store("key", $0.withUnsafeBytes { Array($0) }) }
         settings["guid"] = guid.map { .string($0.map { String(Int($0) + 0x100, radix: 16).dropFirst() }.joined()) }
+        // It is meant to be another server's BMC.
+        settings["system_uuid"] = SystemUUID.read().map { .string($0.description) }
         // These JSON values are TOML values too.
         let encoder: JSONEncoder = JSONEncoder()
         encoder.outputFormatting = .withoutEscapingSlashes

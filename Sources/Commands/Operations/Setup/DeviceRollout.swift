@@ -78,7 +78,7 @@ struct DeviceRollout {
             let isCovered: Bool =
                 waiting.isEmpty && HostRule.coversEveryQuorum(hosts: hosts.count, members: facts.members.count)
             if !task.isConversion || missing.isEmpty || isCovered {
-                return Change(node: node, task: task, settings: chosen.device.settings, hosts: hosts)
+                return Change(node: node, task: task, settings: chosen.device.settings(for: uuid), hosts: hosts)
             }
         }
         awaited.formUnion(waiting.isEmpty ? missing : waiting)

@@ -21,6 +21,11 @@ struct NodeReport: Codable, Equatable {
             return machine.order(in: guid) != nil
         }
 
+        /// With the server for which the identity holds.
+        func settings(for uuid: String?) -> [String: String] {
+            pin == nil ? settings : settings.merging(uuid.map { ["system_uuid": $0] } ?? [:]) { $1 }
+        }
+
         func requireOwnership(by node: String, uuid: String?, checkedOn other: String) throws(OperationsError) {
             guard !belongs(to: uuid) else { return }
             let cause: String =

@@ -104,7 +104,7 @@ struct SetupPlan {
             }
             if let checked = reports[other]?.peerDevice, checked.basis == task.basis, let own = reports[node] {
                 if !facts.isUnproven { try checked.requireOwnership(by: node, uuid: own.uuid, checkedOn: other) }
-                try perform(task, for: node, settings: checked.settings, allowing: other)
+                try perform(task, for: node, settings: checked.settings(for: own.uuid), allowing: other)
             } else if case .convert(let device) = task, !facts.converts {
                 notes.append(FenceTask.unconvertedNote(for: device))
             } else {
