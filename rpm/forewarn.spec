@@ -82,6 +82,10 @@ if [ -d /run/systemd/system ]; then
         if systemctl --quiet is-enabled $unit || systemctl --quiet is-active $unit; then set -- "$@" $unit; fi
     done
     [ $# = 0 ] || systemctl restart "$@" || :
+    # libvirt looks for hooks only when it starts or reloads. Its guests keep running.
+    for unit in libvirtd.service virtqemud.service; do
+        if systemctl --quiet is-active $unit; then systemctl reload $unit || :; fi
+    done
 fi
 
 %preun

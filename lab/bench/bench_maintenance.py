@@ -81,7 +81,7 @@ def fill(node: str) -> None:
 def until_in_sync(node: str, is_scripted: bool) -> float:
     """Drains the primary, and returns the seconds from the end of its standby until it is a synchronous standby."""
     wait_drainable(node)
-    agent.command(node, "drain", "--require-safe", timeout=PATIENCE, check=True)
+    agent.command(node, "drain", timeout=PATIENCE, check=True)
     began = time.monotonic()
     if is_scripted:
         # The least that the pgsql agent needs. It checks nothing, and suits only a clean switchover.

@@ -123,7 +123,7 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         "log/forewarn",
         "cache/enabled-units",
         "libvirt",
-        "etc-libvirt",
+        "etc-libvirt/hooks/qemu.d",
         "postgresql",
         "etc-postgresql",
         "mysql",
@@ -163,6 +163,7 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         install(profile.LAB / "node" / name, layer / "usr/bin" / name)
     install(profile.LAB / "node/shutdown", layer / "usr/sbin/shutdown")
     database_agents(layer / "usr/lib/ocf/resource.d")
+    install(profile.LAB.parent / "integrations/libvirt/forewarn", disk / "etc-libvirt/hooks/qemu.d/forewarn")
     product.configure(node, disk, schedules=schedules)
     for name in binaries:
         install(build / name, layer / ("usr/bin" if name == "forewarn" else "usr/sbin") / name)

@@ -27,12 +27,17 @@ enum AddressReading {
         if ["group", "clone", "master"].contains(resource.name) {
             return resource.children.flatMap { addresses(of: $0, without: bound) }
         }
+        return [address(of: resource)].compactMap(\.self)
+    }
+
+    /// nil for another kind of resource.
+    static func address(of resource: XMLTree) -> ServiceAddress? {
         func value(_ name: String) -> String? { CIBReading.parameters(of: resource)[name] }
         guard resource.name == "primitive", let agent = ReplicationReading.agent(resource),
             let text = parameter[agent].flatMap(value), let address = InternetAddress.parse(text)
-        else { return [] }
+        else { return nil }
         // "eth0:1" is a label on eth0.
         let link = value("nic")?.split(separator: ":").first.map { String($0) }
-        return [ServiceAddress(name: text, address: address, link: link)]
+        return ServiceAddress(name: text, address: address, link: link)
     }
 }

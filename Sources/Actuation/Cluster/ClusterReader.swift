@@ -77,13 +77,9 @@ package actor ClusterReader {
         let suffix = GuestWatch.revisionSuffix(of: view.guests)
         view.revision?.append(suffix)
         if let outside {
+            view = await outside.report(in: view, cib)
             let running: String = await outside.revisionSuffix
             view.revision?.append(running)
-            if let own = await outside.report(in: view, cib),
-                let index = view.nodes.firstIndex(where: { $0.name == local })
-            {
-                view.nodes[index].outsideGuests = own
-            }
         }
         if let crashes {
             let faults: [ReadinessCheck] = await crashes.observe(view, cib)
@@ -220,6 +216,8 @@ extension NodeView {
         rejoin = RejoinRecord(attributeValue: transient[RejoinRecord.attribute])
         crash = node.lastFencing.flatMap { cib.crashReport(of: node.name, fencedAt: $0.completed) }
         outsideGuests = RunningGuests.reported(in: transient)
+        strays = StrayWatch.reported(in: transient)
+        isBeingFenced = node.isBeingFenced ? true : nil
         attributes.merge(HANAReading.syncStatus(of: permanent.merging(transient) { $1 }, in: cib)) { $1 }
         // An agent inside a bundle writes to its guest node, unless container-attribute-target is "host".
         for guest in bundleHosts.filter({ $0.value == node.name }).keys.sorted() {

@@ -1,3 +1,4 @@
+internal import FoundationEssentials
 internal import HealthModel
 
 /// What must be so before the peer is switched off, by the actuator's own fresh reading. The fencer itself asks for
@@ -31,6 +32,13 @@ enum FencingCheck {
         // A person's drain has a mark too, and another cause another one: neither asks for this power-off.
         guard mark.owner == StandbyMark.agentOwner, mark.id == nonce else {
             return "The standby of \(target) was set by \(mark.displayName) for another cause (\(mark.reason))."
+        }
+        // The daemon has decided on an older statement.
+        if let text: String = node.statement,
+            let statement: PeerStatement = try? JSONDecoder().decode(PeerStatement.self, from: Data(text.utf8)),
+            !statement.asksForPowerOff
+        {
+            return "\(target) no longer asks for it."
         }
         let active =
             view.resources.filter { $0.isWorkload && $0.nodes.contains(target) }.map(\.id)

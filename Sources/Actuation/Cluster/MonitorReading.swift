@@ -13,6 +13,7 @@ struct MonitorReading: Equatable {
         var shutdown: Bool
         var isDC: Bool
         var lastFencing: FencingRecord?
+        var isBeingFenced: Bool = false
     }
 
     var dc: String?
@@ -51,6 +52,7 @@ struct MonitorReading: Equatable {
         for node in nodes.children("node") where node["type"] == nil || node["type"] == "member" {
             var read: Node = try MonitorReading.node(node)
             read.lastFencing = history?.lastFencing(of: read.name)
+            read.isBeingFenced = history?.isPending(for: read.name) == true
             self.nodes.append(read)
         }
         resources = []

@@ -57,17 +57,12 @@ package final class OperatorSession {
 
     // MARK: - Drain
 
-    package enum DrainGoal {
-        case empty
-        /// An empty node that is not safe to power off is a failure.
-        case safe
-        /// The same, but the caller says what follows.
-        case leaving
-    }
-
-    /// - Parameter otherGuests: the risk from guests outside the cluster on a node, given its name and the status.
+    /// An empty node that is not safe to power off is a failure.
+    /// - Parameters:
+    ///   - isLeaving: the caller says what follows a success.
+    ///   - otherGuests: the risk from guests outside the cluster on a node, given its name and the status.
     package func drain(
-        rollsBack: Bool, goal: DrainGoal = .empty,
+        rollsBack: Bool, isLeaving: Bool = false,
         otherGuests: (String, StatusDocument) -> String? = { _, _ in nil }
     ) async throws(APIError) -> CommandOutcome {
         let before: StatusDocument = try await command.client.status()
@@ -107,9 +102,9 @@ package final class OperatorSession {
         done.elapsedMilliseconds = elapsed
         switch command.format {
         case .json: command.print(json: DrainResult(line: done, isSafe: risk == nil))
-        case .text: command.print(text.lines(done) + (goal == .leaving && risk == nil ? [] : verdict(risk: risk)))
+        case .text: command.print(text.lines(done) + (isLeaving && risk == nil ? [] : verdict(risk: risk)))
         }
-        return goal != .empty && done.result == .ok && risk != nil ? .refused : CommandOutcome(done.result)
+        return done.result == .ok && risk != nil ? .refused : CommandOutcome(done.result)
     }
 
     private func verdict(risk: String?) -> [String] {

@@ -46,6 +46,8 @@ struct CommandSession {
         /// Between two reads of the cluster.
         case sleeping(DrainWatch)
         case reading(DrainWatch)
+        /// The message is given once the request to be powered off has ended.
+        case withdrawing(String, isReading: Bool)
     }
 
     let emit: ProgressSink
@@ -68,6 +70,7 @@ struct CommandSession {
     private var faults: [Finding] = []
     /// Before a clear.
     private var wasEvacuated: Bool = false
+    private var withdrawal: WithdrawalWatch?
 
     init(
         _ verb: OperatorVerb, _ request: OperatorRequest, parts: [Component]? = nil, owner: String, localNode: String,
@@ -98,6 +101,7 @@ struct CommandSession {
         if let (result, message) = objection(machine) { return done(result, message) }
         let duration: Duration? = request.duration.flatMap(DurationText.parse)
         phase = .submitted
+        if verb == .clear || verb == .hold { withdrawal = WithdrawalWatch(machine, at: time.now()) }
         switch verb {
         case .drain:
             let wall: Int64 = Int64(time.wall())
@@ -167,6 +171,10 @@ struct CommandSession {
             phase = .reading(watch)
             return submit(.cluster(.read))
         }
+        if case .withdrawing(let message, isReading: false) = phase {
+            phase = .withdrawing(message, isReading: true)
+            return submit(.cluster(.read))
+        }
         let limit: Duration = needsCluster ? patience.total : patience.firstWord
         let isOverdue: Bool = waited >= limit
         let pause: Duration = isOverdue ? patience.period : min(patience.period, limit - waited)
@@ -189,6 +197,7 @@ struct CommandSession {
             return [.line(line)]
         case .unplanned(let reason):
             if case .reading(let watch) = phase { return follow(watch, machine) }
+            if case .withdrawing(let message, _) = phase { return awaitWithdrawal(message, machine) }
             return done(.unknown, "\(unchanged): \(reason)")
         case .finished(let outcome): return finished(outcome, machine)
         case .alreadyHeld(let hold):
@@ -266,9 +275,11 @@ struct CommandSession {
         switch phase {
         case .submitted, .sleeping: return []
         case .reading(let watch): return follow(watch, machine)
-        case .applied(let result, let message):
-            guard let failure = machine.persistence.writeAlarm else { return done(result, message + caveats(machine)) }
-            return done(.failed, "\(message); but this may be lost at a restart. \(failure.message)")
+        case .applied(.ok, let message) where withdrawal != nil:
+            return [.line(line(.progress, "waiting: \(node) is withdrawing its request to be powered off"))]
+                + awaitWithdrawal(message, machine)
+        case .applied(let result, let message): return applied(result, message, machine)
+        case .withdrawing(let message, _): return awaitWithdrawal(message, machine)
         case .planned(let plan, let wasOnline):
             let report: [Step] = outcome.map { [.line(line(.outcome, $0.message))] } ?? []
             if let (result, message) = ending(of: plan, outcome, machine) { return report + done(result, message) }
@@ -280,6 +291,21 @@ struct CommandSession {
                     ?? OrderWait(from: time.now(), timeout: machine.settings.decision.vacateDeadline))
             return report + follow(watch, machine)
         }
+    }
+
+    private mutating func awaitWithdrawal(_ message: String, _ machine: AgentStateMachine) -> [Step] {
+        switch withdrawal?.check(machine, at: time.now()) ?? .withdrawn {
+        case .withdrawn: return applied(.ok, message, machine)
+        case .failed(let reason): return done(.failed, "The \(verb) is recorded, but \(reason)")
+        case .waiting:
+            phase = .withdrawing(message, isReading: false)
+            return [.timer(machine.settings.watchInterval)]
+        }
+    }
+
+    private func applied(_ result: ProgressLine.Result, _ message: String, _ machine: AgentStateMachine) -> [Step] {
+        guard let failure = machine.persistence.writeAlarm else { return done(result, message + caveats(machine)) }
+        return done(.failed, "\(message); but this may be lost at a restart. \(failure.message)")
     }
 
     private func caveats(_ machine: AgentStateMachine) -> String {

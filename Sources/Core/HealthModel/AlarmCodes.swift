@@ -55,6 +55,7 @@ extension Alarm.Code {
     package static let quorumDeviceDown: Alarm.Code = Alarm.Code(rawValue: "quorum-device-down")
     package static let recoveryBlocked: Alarm.Code = Alarm.Code(rawValue: "recovery-blocked")
     package static let restartedWithFault: Alarm.Code = Alarm.Code(rawValue: "restarted-with-fault")
+    package static let runsTwice: Alarm.Code = Alarm.Code(rawValue: "runs-twice")
     package static let serviceDown: Alarm.Code = Alarm.Code(rawValue: "service-down")
     package static let shutdownImminent: Alarm.Code = Alarm.Code(rawValue: "shutdown-imminent")
     package static let simulationFailed: Alarm.Code = Alarm.Code(rawValue: "simulation-failed")

@@ -131,6 +131,8 @@ package struct AlarmFacts: Sendable {
         .restartedWithFault: AlarmFacts(
             "the node has restarted with its fault", "Repair it, then run forewarn clear there.",
             [.needsHealth, .ownHealth]),
+        .runsTwice: AlarmFacts(
+            "a guest or address exists where the cluster does not run it", "Run forewarn status.", [.shared]),
         .serviceDown: AlarmFacts("a service is down", "Run crm_mon -1rf."),
         .shutdownImminent: AlarmFacts(
             "the node is about to shut down", "Remove the cause, or drain the node if its peer will last longer.",

@@ -179,6 +179,10 @@ package struct NodeView: Codable, Equatable, Sendable {
     package var capacity: [String: Int]?
     /// The libvirt guests that run there outside the cluster, by the node's own report; nil without one.
     package var outsideGuests: [String]?
+    /// By resource, the guest or address that exists there although Pacemaker does not run it there; nil for none.
+    package var strays: [String: String]?
+    /// The fencer has an order for it that has not ended. nil is no.
+    package var isBeingFenced: Bool?
     /// For reports only; nil for none.
     package var rejoin: RejoinRecord?
     /// About `lastFencing`. For reports only; nil for none.

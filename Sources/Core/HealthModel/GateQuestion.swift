@@ -27,6 +27,8 @@ package enum GateQuestion: String, Codable, Sendable, CaseIterable {
     case targetReady = "target-ready"
     /// A failed live migration would leave the guest running.
     case migrationSafe = "migration-safe"
+    /// No storage stops under a guest that the cluster does not move. Said only where it is not so.
+    case outsideGuestsSafe = "outside-guests-safe"
     /// For a power-off: the peer carries no workload any more.
     case targetVacated = "target-vacated"
     /// For a power-off: this node is itself green.
@@ -58,6 +60,7 @@ extension GateQuestion {
         case .everythingMoves: "a service cannot move"
         case .targetReady: "the other node cannot run a guest"
         case .migrationSafe: "a failed migration would stop a guest"
+        case .outsideGuestsSafe: "a guest outside the cluster could lose its storage"
         case .targetVacated: "the node still runs services"
         case .selfGreen: "the node that would fence is unhealthy"
         case .causeNotAnswered: "the node was already powered off for this fault"

@@ -165,3 +165,8 @@ package enum Rung: String, Codable, Sendable, CaseIterable {
     case standby
     case powerOff = "power-off"
 }
+
+extension PeerStatement {
+    /// A hold suspends the request.
+    package var asksForPowerOff: Bool { powerOff != nil && hold != true }
+}

@@ -9,7 +9,7 @@ extension Forewarn {
             abstract: "Moves all services off a node, which stays in the cluster.",
             discussion: """
                 The node stays empty until undrain, also across reboots. The last line says whether it is safe to \
-                power off. Ctrl-C ends the display; the drain continues. A drained node can still be fenced, so \
+                power off, and the exit code is 1 if it is not. Ctrl-C ends the display; the drain continues. A drained node can still be fenced, so \
                 for a reboot or a firmware update use forewarn leave.
 
                 EXAMPLES:
@@ -30,19 +30,15 @@ extension Forewarn {
         @Option(help: ArgumentHelp("Fail after this time (default: by the actions' timeouts).", valueName: "duration"))
         var timeout: String?
         @Flag(help: "Undrain if the drain fails or times out.") var rollbackOnFailure: Bool = false
-        @Flag(help: "Exit with 1 unless the node is safe to power off.") var requireSafe: Bool = false
+        @Flag(help: .private) var requireSafe: Bool = false
         @Flag(help: "Stop the resources that cannot run on another node; --dry-run lists them.") var allowStop: Bool =
             false
         @Option(
             help: ArgumentHelp(
-                "Drain although this check fails: fence-path-proved, peer-better, target-ready, migration-safe, or "
-                    + "replica-in-sync for a replica whose state is unknown. Repeatable, and recorded in the journal.",
+                "Drain although this check fails: fence-path-proved, peer-better, target-ready, migration-safe, "
+                    + "outside-guests-safe, or replica-in-sync for a replica whose state is unknown. Repeatable, and recorded in the journal.",
                 valueName: "name"))
         var skipCheck: [String] = []
-
-        func validate() throws {
-            if dryRun, requireSafe { throw ValidationError("--require-safe needs a real drain. Leave out --dry-run.") }
-        }
 
         func run() async throws {
             var request: OperatorRequest = OperatorRequest(
@@ -53,7 +49,7 @@ extension Forewarn {
             try await options.send(request, listsChecks: verbose) {
                 await StopTimeoutWarning.print(for: node, on: LocalNode())
                 return try await $0.drain(
-                    rollsBack: rollbackOnFailure, goal: requireSafe ? .safe : .empty, otherGuests: RemainingGuests.risk
+                    rollsBack: rollbackOnFailure, otherGuests: RemainingGuests.risk
                 )
             }
         }

@@ -41,7 +41,7 @@ struct Forewarn: AsyncParsableCommand {
                 name: "Automatic",
                 subcommands: [
                     CheckHost.self, CheckFenced.self, AbortMigration.self, SlurmCheck.self, RecordCopy.self,
-                    GuardCopy.self, ReadCrashLog.self,
+                    GuardCopy.self, GuardGuest.self, ReadCrashLog.self,
                 ]),
         ])
 

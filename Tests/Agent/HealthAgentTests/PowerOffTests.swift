@@ -20,6 +20,28 @@ import Testing
         #expect(await stage.journal.first(.powerOffRequested) != nil)
     }
 
+    /// The peer may have given the order just before it learned of the command.
+    @Test(arguments: [OperatorVerb.clear, .hold], [false, true])
+    func aCommandThatEndsTheRequestSucceedsOnlyIfNoPowerOffFollows(verb: OperatorVerb, isOrdered: Bool) async {
+        let stage = await AgentStage()
+        await stage.settle()
+        stage.judge.say(.red, [Judge.heat(.corruptsData)])
+        await stage.pass(.seconds(20))
+        let time = Task {
+            for second in 0..<100 {
+                try await Task.sleep(for: .milliseconds(20))
+                stage.clock.advance(.seconds(1))
+                if second == 3, isOrdered { stage.cluster.change { $0.isBeingFenced = true } }
+                await stage.loop.beat()
+                await stage.loop.wake()
+            }
+        }
+        let last = await stage.run(verb, OperatorRequest(node: "a")).last
+        #expect(last?.result == (isOrdered ? .failed : .ok), "\(last?.message ?? "")")
+        #expect(isOrdered || stage.cluster.ownStatement?.asksForPowerOff == false)
+        time.cancel()
+    }
+
     @Test func aPeerThatAsksIsSwitchedOffOnceBesideTheLoop() async throws {
         let stage = await AgentStage()
         await stage.settle()

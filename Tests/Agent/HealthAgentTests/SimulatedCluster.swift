@@ -40,6 +40,8 @@ final class SimulatedCluster: ActuatorPort {
         var healthWhenWeAnnounce = NodeHealth.red
         var stickiness = 1000
         var usesNodeHealth = false
+        /// The fencer has an order for a.
+        var isBeingFenced = false
         var fenceReasons: [String] = []
         /// Which state of the CIB stands; nil for a cluster that does not say.
         var revision: String?
@@ -95,7 +97,13 @@ final class SimulatedCluster: ActuatorPort {
     // MARK: - ActuatorPort
 
     func observe() async throws(RequestFailure) -> ClusterView {
-        try ask("observe") { self.view(of: $0) }
+        try ask("observe") { model in
+            var view = self.view(of: model)
+            if model.isBeingFenced, let own = view.nodes.firstIndex(where: { $0.name == "a" }) {
+                view.nodes[own].isBeingFenced = true
+            }
+            return view
+        }
     }
 
     func revision() async throws(RequestFailure) -> String {

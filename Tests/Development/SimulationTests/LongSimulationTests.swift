@@ -25,7 +25,7 @@ import Testing
         #expect(missing.count <= 2, "no fault was \(missing)")
         for (question, counts) in zip(GateQuestion.allCases, report.coverage.gate) {
             // The simulated cluster has no guests; the scenarios vm-* ask these.
-            if [.targetReady, .migrationSafe].contains(question) { continue }
+            if [.targetReady, .migrationSafe, .outsideGuestsSafe].contains(question) { continue }
             // Said only where it is no.
             let place = question == .causeStands ? 1 : 0
             #expect(counts[place] > 0, "\(question.rawValue) was never answered")

@@ -111,7 +111,7 @@ def test_pg_rejoin(drill: Drill) -> None:
     first = drill.active()
     second = profile.other(first)
     with postgresql.running(first) as client:
-        for node, command in ((first, "drain --require-safe"), (second, "leave")):
+        for node, command in ((first, "drain"), (second, "leave")):
             wait_plan(drill, node, 0, postgresql.NAME, "promotion")
             drill.inject(f"the primary leaves {node}")
             expect(drill, node, command, 0)

@@ -43,7 +43,7 @@ def test_vm_outside(drill: Drill) -> None:
     """Only one node has libvirt. Its guest outside the cluster is named, and shut down before the power-off."""
     host = drill.active()
     peer = profile.other(host)
-    drill.check("NOT SAFE" not in expect(drill, host, f"drain {peer} --require-safe", 0, "SAFE"), "it is not safe")
+    drill.check("NOT SAFE" not in expect(drill, host, f"drain {peer}", 0, "SAFE"), "it is not safe")
     expect(drill, host, f"undrain {peer}", 0)
     hypervisor.boot(host)
     with monitor.running(host, HOOK), monitor.running(peer, HOOK):
@@ -68,7 +68,7 @@ def test_vm_outside(drill: Drill) -> None:
 def unseen_guest(drill: Drill, host: str) -> None:
     """The cluster has no guest yet. Then libvirt stops, and the guest runs on."""
     peer = profile.other(host)
-    strict = f"drain {peer} --require-safe"
+    strict = f"drain {peer}"
     with guest(peer, "vm2", is_running=True):
         wait_status(drill, host, "outside the cluster: vm2")
         expect(drill, host, strict, 1, "NOT SAFE", "vm2")
@@ -145,14 +145,13 @@ def leftover_constraint(drill: Drill, host: str) -> None:
 
 def guest_outside(drill: Drill, host: str) -> None:
     peer = profile.other(host)
-    strict = f"drain {host} --require-safe"
+    strict = f"drain {host}"
     unsafe = f"NOT SAFE to power off {host}: it still runs guests outside the cluster: vm2."
     drill.inject(f"vm2 runs on {host} outside the cluster")
     with guest(host, "vm2", is_running=True):
         wait_plan(drill, host, 0, vm.NAME, "live migration")
         for node in (peer, host):
             expect(drill, node, strict, 1, unsafe)
-            expect(drill, node, f"drain {host}", 0, unsafe)
         for node in (peer, host):
             done = nodes.enter(node, f"{OPERATOR} forewarn {strict}".split(), timeout=PATIENCE, check=False)
             drill.check(done.returncode == 1 and "NOT SAFE" in done.stdout, f"an operator on {node} gets: {done}")

@@ -50,7 +50,7 @@ def test_recover(drill: Drill) -> None:
     drill.served_by(peer)
     expect(drill, peer, f"{recover} --dry-run", 0, "succeeded", "no longer part of the cluster")
     drill.check(bmc.power(node) == "off", f"a dry run powered {node} on")
-    expect(drill, peer, "drain --require-safe", 1, "NOT SAFE")
+    expect(drill, peer, "drain", 1, "NOT SAFE")
     expect(drill, peer, "leave", 1, "has not left", "pcs cluster stop --force")
     drill.inject(f"{node} is recovered")
     expect(drill, peer, recover, 0, "powered on")
@@ -62,7 +62,7 @@ def test_recover(drill: Drill) -> None:
     drill.no_move()
 
     wait_plan(drill, peer, 0, "Dry run")
-    drill.check("NOT SAFE" not in expect(drill, peer, "drain --require-safe", 0, "SAFE"), "NOT SAFE ended with 0")
+    drill.check("NOT SAFE" not in expect(drill, peer, "drain", 0, "SAFE"), "NOT SAFE ended with 0")
     expect(drill, peer, "rejoin", 0)
     health.wait_for_agents(PATIENCE)
     forgotten_rejoin(drill, peer)

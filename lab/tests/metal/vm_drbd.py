@@ -93,8 +93,23 @@ def protect(drill: Drill) -> None:
         drill.check(text.startswith("READY") and CHECKS <= passed, f"doctor is not READY, or omits {CHECKS - passed}")
 
 
+def refuses_virsh(drill: Drill, active: Server, idle: Server) -> None:
+    """DRBD is primary on both servers, so only the packaged hook prevents a second writer."""
+    drill.check("libvirtd (enforce)" in idle.run("cat /proc/$(pidof libvirtd)/attr/current"), "AppArmor is off")
+    name = active.run("virsh list --name").strip()
+    for server, command in (
+        (active, f"migrate --live {name} qemu+ssh://{idle.name}/system"),
+        (idle, f"create /etc/libvirt/{name}.xml"),
+    ):
+        drill.inject(f"virsh {command} on {server.name}")
+        told = server.run(f"! virsh {command} 2>&1", 300)
+        drill.check(f"crm_resource --move --resource {name} --node {idle.name}" in told, f"virsh says: {told}")
+    drill.check(not idle.run("virsh list --name").strip(), "the guest runs twice")
+
+
 def live_migration(drill: Drill) -> None:
     active, idle = steps.roles(drill)
+    refuses_virsh(drill, active, idle)
     drill.inject(f"the BMC of {active.name} reports a hot processor")
     active.sensor(1, 93)
     steps.writes_on(drill, idle)

@@ -185,12 +185,16 @@ package struct PlacementBlockers {
         let threshold: Int = HealthOptions.score(
             graph.meta("migration-threshold", of: primitive, in: cib) ?? "INFINITY")
         guard threshold > 0, count >= threshold else { return nil }
+        let stray: String? = AddressReading.address(of: primitive).flatMap { _ in
+            StrayWatch.reported(in: cib.transientAttributes(of: node))?[id]
+        }
+        let removal: [String] = stray.map { ["ip address flush to \($0.shellWord)   # on \(node.shellWord)"] } ?? []
         return Blocker(
             kind: .fault,
             text:
                 "\(id) has failed on \(node) (fail count \(count >= HealthOptions.infinity ? "INFINITY" : String(count)))"
                 + reason,
-            commands: [
+            commands: removal + [
                 CopyNeeds(cib).on(node).contains { $0.resource == id }
                     ? "forewarn rejoin   # on \(node.shellWord)"
                     : "crm_resource --cleanup \(options)   # after repairing the cause"

@@ -58,6 +58,10 @@ struct FenceHistory: Equatable {
             && recent.allSatisfy { $0.client?.hasPrefix("pacemaker-controld") == true }
     }
 
+    func isPending(for node: String) -> Bool {
+        events.contains { $0.target == node && $0.action != "on" && $0.status == "pending" }
+    }
+
     /// The newest completed fencing of `node`. Within one second, a success counts as newer than a failure.
     func lastFencing(of node: String) -> FencingRecord? {
         events.compactMap { event -> FencingRecord? in

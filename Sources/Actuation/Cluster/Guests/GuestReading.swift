@@ -37,9 +37,10 @@ struct GuestReading {
     let resources: [ResourceView]
 
     func guests() -> [Guest] {
-        guard resources.contains(where: { $0.agent.hasSuffix(":VirtualDomain") }) else { return [] }
-        return section("resources").flatMap { guests(in: $0, parents: []) }
+        resources.contains { $0.agent.hasSuffix(":VirtualDomain") } ? configured : []
     }
+
+    var configured: [Guest] { section("resources").flatMap { guests(in: $0, parents: []) } }
 
     /// The newest record of a node's operations that start, stop or move the resource.
     func lastAction(of id: String, on node: String) -> XMLTree? {

@@ -28,7 +28,7 @@ package struct ManagedGuest {
     package subscript(note: Note) -> String? { CIBReading.meta(note.rawValue, of: primitive) }
 
     /// Until its name is recorded, the likely ones.
-    var domainNames: [String] {
+    package var domainNames: [String] {
         if let name: Data = self[.domain].flatMap({ Data(base64Encoded: $0) }) {
             return [String(decoding: name, as: UTF8.self)]
         }
@@ -38,12 +38,7 @@ package struct ManagedGuest {
 
     /// By the node's newest operation; nil while the node is offline, and until Pacemaker has probed the guest there.
     package func isActive(on node: String) -> Bool? {
-        guard cib.onlineMembers.contains(node) else { return nil }
-        let records: [XMLTree] = cib.operations(of: id, on: node).filter { $0["interval"] ?? "0" == "0" }
-        guard let last: XMLTree = records.max(by: { Self.order(of: $0) < Self.order(of: $1) }) else { return nil }
-        guard last["op-status"] != "-1" else { return last["operation"] == "monitor" ? nil : true }
-        return last["operation"] == "monitor"
-            ? !["5", "7"].contains(last["rc-code"]) : last["operation"] != "stop" || last["rc-code"] != "0"
+        cib.onlineMembers.contains(node) ? cib.wasLastActive(id, on: node) : nil
     }
 
     /// From the start of a live migration until Pacemaker has finished with its source.
@@ -53,8 +48,20 @@ package struct ManagedGuest {
             return last?["operation"] == "migrate_to" && (last?["op-status"] == "-1" || last?["rc-code"] == "0")
         }
     }
+}
 
-    private static func order(of record: XMLTree) -> Int {
-        record["op-status"] == "-1" ? .max : Int(record["call-id"] ?? "") ?? 0
+extension CIBReading {
+    /// By the newest operation that the CIB has of the node. A node that was fenced has none, and one that has left keeps them.
+    func wasLastActive(_ id: String, on node: String) -> Bool? {
+        guard let last: XMLTree = lastOperation(of: id, on: node) else { return nil }
+        guard last["op-status"] != "-1" else { return last["operation"] == "monitor" ? nil : true }
+        return last["operation"] == "monitor"
+            ? !["5", "7"].contains(last["rc-code"]) : last["operation"] != "stop" || last["rc-code"] != "0"
+    }
+
+    /// Without the recurring ones.
+    func lastOperation(of id: String, on node: String) -> XMLTree? {
+        func order(_ record: XMLTree) -> Int { record["op-status"] == "-1" ? .max : Int(record["call-id"] ?? "") ?? 0 }
+        return operations(of: id, on: node).filter { $0["interval"] ?? "0" == "0" }.max { order($0) < order($1) }
     }
 }

@@ -2,8 +2,8 @@ internal import HealthModel
 internal import LinuxAccess
 internal import Logging
 
-/// The actuator's part in following libvirt: it reports the guests outside the cluster, also on a node without libvirt, and
-/// has root's `check-host` shut them down before a power-off.
+/// The actuator's part in following what Pacemaker does not see: it reports the guests and addresses outside the cluster, also
+/// on a node without libvirt, and has root's `check-host` shut those guests down before a power-off.
 package actor OutsideGuestWatch {
     /// The file by which the shutdown is requested, beside the actuator's socket.
     package static let shutdownRequest: String = "shut-down-guests"
@@ -12,24 +12,42 @@ package actor OutsideGuestWatch {
     private let cluster: ClusterAccess
     private var shutdown: ServiceSignal
     private var check: ServiceSignal
+    /// Starts the same service, which notices a server that was replaced.
+    private var joined: ServiceSignal
+    private var strays: StrayWatch = StrayWatch()
 
     init(runner: any CommandRunner, socket: String, logger: Logger) {
         cluster = ClusterAccess(runner: runner)
         shutdown = ServiceSignal(Self.shutdownRequest, besideSocket: socket, logger: logger)
         check = ServiceSignal("check-host", besideSocket: socket, logger: logger)
+        joined = check
     }
 
-    /// Added to the CIB's revision, so that an idle daemon notices a new guest.
+    /// Added to the CIB's revision, so that an idle daemon notices a new guest or address.
     var revisionSuffix: String {
-        guard let names: [String] = running.names, !names.isEmpty else { return "" }
-        return " running " + ShortDigest.of(names.joined(separator: "/"))
+        let addresses: [String] = strays.addresses.isEmpty ? [] : HostAddresses.read().filter(strays.addresses.contains)
+        let names: [String] = (running.names ?? []) + addresses + (strays.isDue(at: MonotonicClock.now()) ? ["/"] : [])
+        return names.isEmpty ? "" : " running " + ShortDigest.of(names.joined(separator: "/"))
     }
 
-    /// A write that fails is repeated at the next observation.
-    func report(in view: ClusterView, _ cib: CIBReading) async -> [String]? {
-        guard view.local?.online == true, view.local?.pending == false else { return nil }
-        try? await running.publish(in: cluster, as: view.localNode, cib)
-        return running.outside(cib, on: view.localNode)?.map { Printable.clean($0) }
+    /// Adds this node's report to the view. A write that fails is repeated at the next observation.
+    func report(in observed: ClusterView, _ cib: CIBReading) async -> ClusterView {
+        var view: ClusterView = observed
+        let (local, isMember): (String, Bool) = (
+            view.localNode, view.local?.online == true && view.local?.pending == false
+        )
+        joined.update(reasons: isMember ? [local] : [])
+        guard isMember, let index: Int = view.nodes.firstIndex(where: { $0.name == local }) else { return view }
+        strays.look(
+            at: cib, from: local, isIdle: view.transition == .idle, guests: running.names ?? [],
+            addresses: HostAddresses.read, at: MonotonicClock.now())
+        view.nodes[index].strays = strays.confirmed.isEmpty ? nil : strays.confirmed.mapValues { Printable.clean($0) }
+        try? await running.publish(in: cluster, as: local, cib)
+        try? await cluster.publish(StrayWatch.attribute, as: strays.text, of: local, in: cib)
+        if let guests: [String] = running.outside(cib, on: local) {
+            view.nodes[index].outsideGuests = guests.map { Printable.clean($0) }
+        }
+        return view
     }
 
     func follow(_ statement: PeerStatement) {

@@ -44,10 +44,12 @@ package struct RunningGuests: Sendable {
 
     /// nil without a report.
     static func reported(in attributes: [String: String]) -> [String]? {
-        attributes[attribute].map { text in
-            (text == none ? [] : text.split(separator: ".")).map {
-                Printable.clean(Data(base64Encoded: String($0)) ?? Data($0.utf8))
-            }
+        attributes[attribute].map(names)
+    }
+
+    static func names(in text: String) -> [String] {
+        (text == none ? [] : text.split(separator: ".")).map {
+            Printable.clean(Data(base64Encoded: String($0)) ?? Data($0.utf8))
         }
     }
 }

@@ -13,7 +13,7 @@ struct GuestAudit {
     private let local: String
     private let copies: Copies
 
-    init(_ facts: GuestFacts, in cib: CIBReading, of local: String, copies: Copies = [:]) {
+    init(_ facts: GuestFacts, in cib: CIBReading, of local: String, copies: Copies = [:], hasHook: Bool = true) {
         (self.facts, self.local, self.copies) = (facts, local, copies)
         let peers: [String: GuestChecks] = cib.onlineMembers.filter { $0 != local }.reduce(into: [:]) {
             $0[$1] = GuestChecks(of: $1, in: cib)
@@ -25,6 +25,14 @@ struct GuestAudit {
             checks.entries[guest.id]?.state = guest.firmware.map(\.digest)
             compareWithRunning(guest)
             checkStart(guest)
+            if !hasHook {
+                fail(
+                    guest,
+                    "virsh can start a second copy of \(guest.id) on \(local), where \(LibvirtHook.path) is missing or not executable",
+                    run:
+                        "chmod +x \(LibvirtHook.path)   # or reinstall Forewarn's package with its configuration files",
+                    "systemctl reload libvirtd")
+            }
             checkFirmware(guest, peers: peers.compactMapValues { $0.entries[guest.id]?.state })
         }
         if !checks.entries.isEmpty, !diagnoses.contains(where: { $0.status == .fail }) {

@@ -6,7 +6,7 @@ internal import LinuxAccess
 internal import TerminalText
 
 /// `forewarn check-host`: runs those of doctor's checks that need root on this node, and publishes the failures for status.
-/// It first outdates a stale DRBD copy, and keeps the databases' generations and the guests' definitions and firmware state current.
+/// It first binds the fence device to this server, outdates a stale DRBD copy, and keeps the databases' generations and the guests' definitions and firmware state current.
 package struct HostAudit {
     private let node: LocalNode
     private let configurationPath: String
@@ -43,7 +43,7 @@ package struct HostAudit {
         found.diagnoses += await MigrationLoginCheck.diagnoses(guests.targets, from: local, deadline: deadline)
         let facts: GuestFacts = await GuestFacts(guests, in: cib, hypervisor: Hypervisor(deadline: deadline))
         let copies: GuestAudit.Copies = await upkeep?.spreadFirmware(facts, among: guests, cib) ?? [:]
-        let audit: GuestAudit = GuestAudit(facts, in: cib, of: local, copies: copies)
+        let audit: GuestAudit = GuestAudit(facts, in: cib, of: local, copies: copies, hasHook: LibvirtHook.isInstalled)
         found.diagnoses += audit.diagnoses
         found.guests = audit.checks
         return found
@@ -57,6 +57,9 @@ package struct HostAudit {
 
     private func check(with upkeep: GuestUpkeep, _ console: Console) async throws {
         let local: String = upkeep.local
+        if let machine: SystemUUID = SystemUUID.read() {
+            try await DeviceBinding(node: local, machine: machine).apply(in: node.cluster) { console.say($0) }
+        }
         _ = try await StaleCopies(local: local, cluster: node.cluster).outdate(in: node.cluster.read()) {
             console.say($0)
         }

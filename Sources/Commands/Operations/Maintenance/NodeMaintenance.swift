@@ -21,9 +21,13 @@ package struct NodeMaintenance {
         await watch.exclusively("leave") {
             if let cib: CIBReading = try await node.readCIB() {
                 if !ignoresGuests { try await requireOnlyClusterGuests(cib) }
+                var request: OperatorRequest = request
+                if ignoresGuests {
+                    request.skipChecks = (request.skipChecks ?? []) + [GateQuestion.outsideGuestsSafe.rawValue]
+                }
                 await StopTimeoutWarning.print(for: nil, on: node)
                 let code: Int32 = await Command.run(socket: socket, format: .text) {
-                    try await OperatorSession(request, $0).drain(rollsBack: false, goal: .leaving) {
+                    try await OperatorSession(request, $0).drain(rollsBack: false, isLeaving: true) {
                         ignoresGuests ? nil : RemainingGuests.risk(on: $0, in: $1)
                     }
                 }

@@ -61,7 +61,7 @@ struct MeasurementOffer {
         let request: OperatorRequest = OperatorRequest(node: peer, reason: "measurement")
         let code: Int32 = await Command.run(socket: socket, format: .text) {
             try await OperatorSession(request, $0).drain(
-                rollsBack: true, goal: .leaving, otherGuests: RemainingGuests.risk)
+                rollsBack: true, isLeaving: true, otherGuests: RemainingGuests.risk)
         }
         guard code == 0 else { throw OperationsError("\(peer) was not powered off, because it is not safely drained.") }
     }

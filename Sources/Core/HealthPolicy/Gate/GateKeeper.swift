@@ -129,7 +129,7 @@ package struct GateKeeper: Sendable {
         case .budget: budgetLeft()
         case .noHold: noHold()
         case .peerBetter, .notEnvironment, .causeStands, .everythingMoves, .targetVacated, .selfGreen,
-            .causeNotAnswered, .evacuatedShare, .targetReady, .migrationSafe:
+            .causeNotAnswered, .evacuatedShare, .targetReady, .migrationSafe, .outsideGuestsSafe:
             nil
         }
     }

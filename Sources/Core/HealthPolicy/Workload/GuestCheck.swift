@@ -58,18 +58,6 @@ struct GuestCheck: Sendable {
         return found
     }
 
-    static func outsideAlarms(_ view: ClusterView) -> [Alarm] {
-        view.nodes.filter(\.online).compactMap { node in
-            node.outsideGuests?.nilIfEmpty.map {
-                Alarm(
-                    .guestOutsideCluster, subject: node.name, .warning,
-                    "\(node.name) runs guests outside the cluster: \($0.listed). They do not fail over, and are shut "
-                        + "down before a planned power-off. To protect one, run forewarn protect vm with its name there"
-                )
-            }
-        }
-    }
-
     /// What would close the gate, reported before the hardware fails.
     static func alarms(_ view: ClusterView) -> [Alarm] {
         guard let guests = view.guests else { return [] }

@@ -28,7 +28,7 @@ struct PlacementCheck: Sendable {
         age = preview.observedAt.age(at: keeper.now).wholeMilliseconds
     }
 
-    /// `everything-moves` and, once that is yes, the questions about the guests that move.
+    /// `everything-moves` and, once that is yes, the questions about guests.
     func answers(tolerating tolerance: Tolerance = .nothing) -> [GateAnswer] {
         if let obstacle = obstacle(tolerance) {
             return [GateAnswer(.everythingMoves, .no, "crm_simulate: \(obstacle)", ageMilliseconds: age)]
@@ -37,8 +37,11 @@ struct PlacementCheck: Sendable {
         let parts: [String] =
             destinations + rest.map(explanation)
         let evidence: String = parts.isEmpty ? "nothing runs here" : parts.joined(separator: "; ")
+        let outside: GateAnswer? = OutsideWorkload(view: keeper.view).objection(
+            to: preview, on: keeper.source, isUrgent: keeper.isUrgent)
         return [GateAnswer(.everythingMoves, .yes, "crm_simulate: \(evidence)", ageMilliseconds: age)]
             + GuestCheck(moves: plan.moving, in: keeper.view).answers(isUrgent: keeper.isUrgent)
+            + [outside].compactMap(\.self)
     }
 
     /// A sentence for each workload that would stay.

@@ -4,7 +4,7 @@ package import HealthModel
 package enum SettingsCheck {
     package static func alarms(_ view: ClusterView) -> [Alarm] {
         nodeHealth(view) + options(view) + (view.unguardedBundles ?? []).map(unguardedBundle) + GuestCheck.alarms(view)
-            + GuestCheck.outsideAlarms(view) + stoppedWorkload(view)
+            + OutsideWorkload(view: view).alarms + stoppedWorkload(view)
             + leftoverConstraints(view) + quorumDevice(view) + vanishingPeer(view)
     }
 

@@ -1,0 +1,58 @@
+/// What Pacemaker's records say about the places of one guest, for a decision on a start that libvirt is about to make.
+package struct GuestPlacement {
+    private let id: String
+    private let guest: Guest?
+    private let primitive: XMLTree
+    private let cib: CIBReading
+
+    package init(of id: String, in cib: CIBReading) {
+        (self.id, self.cib) = (id, cib)
+        primitive = cib.primitives.first { $0["id"] == id } ?? XMLTree(name: "primitive")
+        guest = GuestReading(cib: cib, resources: []).configured.first { $0.id == id }
+    }
+
+    /// It is a single guest of the local QEMU driver. The instances of a clone are meant to run side by side.
+    package var isExclusive: Bool {
+        guest?.isQEMU == true && ResourceGraph(cib).ancestors[id]?.contains { $0.name != "group" } != true
+    }
+
+    package var isDisabled: Bool {
+        ResourceGraph(cib).meta("target-role", of: primitive, in: cib)?.lowercased() == "stopped"
+    }
+
+    package func uri(of node: String) -> String { guest?.uri(of: node) ?? "" }
+
+    /// Pacemaker counts it as running there, and is not doing anything to it.
+    package func isSettled(on node: String) -> Bool {
+        cib.wasLastActive(id, on: node) == true && cib.lastOperation(of: id, on: node)?["op-status"] != "-1"
+    }
+
+    /// The other nodes that may run it: the members, and those that have left while they ran it and were not fenced.
+    package func rivals(of node: String) -> [String] {
+        cib.memberNames.filter { other in
+            // Pacemaker does not look for it there, or libvirt is not installed.
+            guard other != node, let last: XMLTree = cib.lastOperation(of: id, on: other), last["rc-code"] != "5"
+            else { return false }
+            return cib.onlineMembers.contains(other) || cib.wasLastActive(id, on: other) == true
+        }
+    }
+
+    package func isReported(on node: String) -> Bool {
+        StrayWatch.reported(in: cib.transientAttributes(of: node))?[id] != nil
+    }
+
+    /// Pacemaker has ordered a migration to the node, and has not finished with its source. After a failure, that lasts until
+    /// the failure is cleared.
+    package func isMigrating(to node: String) -> Bool {
+        cib.onlineMembers.contains { source in
+            let last: XMLTree? = cib.lastOperation(of: id, on: source)
+            return last?["operation"] == "migrate_to" && last?["migrate_target"] ?? node == node
+        }
+    }
+
+    /// Whether the CIB shows a migration while it runs.
+    package var recordsMigrations: Bool {
+        PacemakerBoolean.holds(
+            OperationSettings("migrate_to", of: primitive, in: cib).value("record-pending") ?? "true")
+    }
+}
