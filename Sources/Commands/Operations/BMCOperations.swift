@@ -107,8 +107,13 @@ package struct BMCOperations {
             return nil
         }
         let isCompared = pin.systemGUID != nil && machine.names(choice.node) && SystemUUID.read(uuidFile) != nil
+        // What the BMC cannot show, the operator has confirmed for this server.
+        let confirmed: SystemUUID? = SystemUUID.read(uuidFile).flatMap {
+            isCompared && pin.systemGUID.flatMap($0.order) == nil ? $0 : nil
+        }
         return Enrolment(
-            device: id, options: options, isCompared: isCompared, replacesBMC: enrolled != nil && enrolled != pin)
+            device: id, options: options.merging(confirmed.map { ["system_uuid": "\($0)"] } ?? [:]) { $1 },
+            isCompared: isCompared, replacesBMC: enrolled != nil && enrolled != pin)
     }
 
     /// Finds the cipher suite and the workaround flags that the BMC needs, and looks at what helps where no BMC does.

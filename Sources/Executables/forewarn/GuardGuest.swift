@@ -6,7 +6,7 @@ struct GuardGuest: AsyncParsableCommand {
         commandName: "guard-guest", abstract: "Checks a start or an incoming migration for libvirt's hook.",
         shouldDisplay: false)
 
-    @Argument(help: "libvirt's operation: prepare or migrate.") var operation: String
+    @Argument(help: "start, or migrate if libvirt has announced a migration.") var operation: String
     @Argument(help: "The domain. Its XML is read from standard input.") var domain: String
 
     func run() async throws {

@@ -41,8 +41,12 @@ final class KeptSession {
         let guid: [UInt8]
         do { guid = try session.systemGUIDBytes() } catch {
             // The command is optional.
-            guard error.code == .bmcError, !needsGUID else { throw error }
-            return
+            if error.code == .bmcError, !needsGUID { return }
+            guard error.code == .timeout, !needsGUID, let machine: SystemUUID = target.machine else { throw error }
+            throw BMCError(
+                .timeout,
+                "The BMC at \(Printable.clean(target.source)) accepts the login, but does not give its GUID. "
+                    + machine.adviceOnAnotherBMC(in: "bmc"))
         }
         // So answers one that has just restarted.
         guard !needsGUID || guid.contains(where: { $0 != 0 }) else {

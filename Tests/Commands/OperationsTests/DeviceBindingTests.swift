@@ -21,7 +21,12 @@ import Testing
         let identity = "0123456789abcdef0123456789abcdef/1/2/3"
         try await pair.shell(
             "crm_resource -r fence-node-a -d system_uuid; crm_resource -r fence-node-a -p bmc_identity -v \(identity)")
-        for _ in 0..<2 { #expect(try await options(after: first, on: pair) == [identity, first]) }
+        #expect(try await options(after: first, on: pair) == [identity, nil])
+        let binding = try DeviceBinding(node: "node-a", machine: #require(SystemUUID(first)))
+        #expect(try binding.diagnoses(in: pair.read()).map(\.status) == [.fail])
+        try await pair.shell("crm_resource -r fence-node-a -p system_uuid -v \(first)")
+        #expect(try await options(after: first, on: pair) == [identity, first])
+        #expect(try binding.diagnoses(in: pair.read()).isEmpty)
         for _ in 0..<2 { #expect(try await options(after: second, on: pair) == [nil, second]) }
         // A BMC that has the server's UUID needs no record.
         let own = first.replacing("-", with: "") + "/1/2/3"

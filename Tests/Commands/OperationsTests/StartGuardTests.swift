@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct StartGuardTests {
     private static let controls: [StartGuard.Control] = [
-        .starts, .expects, .none, .keepsStopped, .keepsElsewhere, .unknown,
+        .starts, .migrates, .expects, .none, .keepsStopped, .keepsElsewhere, .unknown,
     ]
 
     private func rule(_ control: StartGuard.Control, domain: String = "vm1") -> StartGuard {
@@ -24,10 +24,13 @@ import Testing
 
     @Test(arguments: controls) func onlyWhatTheClusterFollowsOrIgnoresIsAllowed(control: StartGuard.Control) async {
         let starts = await rule(control).refusalToStart { ["b": .doesNotRun] } == nil
-        #expect(starts == [.starts, .expects, .none].contains(control))
-        #expect((rule(control).refusalToReceive == nil) == [.expects, .none].contains(control))
+        #expect(starts == [.starts, .migrates, .expects, .none].contains(control))
+        let receives = await rule(control).refusalToReceive { ["b": .sends] } == nil
+        #expect(receives == [.migrates, .expects, .none].contains(control))
+        // A start that follows an offline migration.
+        #expect(await (rule(control).refusalToReceive { ["b": .runs] } == nil) == (control == .migrates))
         let rescues = await rule(control, domain: "rescue").refusalToStart { ["b": .doesNotRun] } == nil
         #expect(rescues == [.none, .keepsStopped].contains(control))
-        #expect(rule(control, domain: "renamed").refusalToReceive != nil)
+        #expect(await rule(control, domain: "renamed").refusalToReceive { ["b": .sends] } != nil)
     }
 }

@@ -10,7 +10,7 @@ from fwlab.shell import LabError, say
 from fwlab.workloads.resources import PATIENCE
 
 from . import stock
-from .steps import memory_error, unfenced
+from .steps import memory_error, unfenced, wait_protected, wait_status
 
 CONFIGURATION: str = "/etc/forewarn/forewarn.toml"
 
@@ -29,9 +29,13 @@ def test_bound_bmc(drill: Drill) -> None:
     drill.check("does not have this server's UUID" in done.stdout, f"scan does not name the cause: {done.stdout[:900]}")
     drill.check("CPU Temp" not in done.stdout, "scan reports the peer's sensors")
 
-    stock.succeed(drill, peer, "check-host")
-    drill.inject(f"another server has the name {peer}, and the old one's BMC still answers")
     argv = ["unshare", "-m", "sh", "-c", stock.WITH_UUID, uuid.UUID(int=0x1234 << 64), "forewarn", "check-host"]
+    drill.inject(f"{peer} has another UUID than the BMC that release 0.5.0 has enrolled")
+    nodes.enter(peer, argv, timeout=PATIENCE)
+    drill.check(wait_status(drill, host, "does not have the UUID").startswith("NOT PROTECTED"), "it says PROTECTED")
+    stock.succeed(drill, peer, "check-host")
+    wait_protected(drill)
+    drill.inject(f"another server has the name {peer}, and the old one's BMC still answers")
     say(nodes.enter(peer, argv, timeout=PATIENCE).stdout)
     drill.until("NOT PROTECTED", lambda: agent.status_text(host).startswith("NOT PROTECTED"), PATIENCE, 1)
     fencing = nodes.enter(host, ["stonith_admin", "--fence", peer, "--timeout", "20"], check=False, timeout=PATIENCE)

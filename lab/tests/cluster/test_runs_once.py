@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+import re
 import shutil
 import signal
 from collections.abc import Iterator
@@ -35,6 +36,10 @@ DISK: str = """<disk type="file"><driver name="qemu" type="raw"/>
 def hosts() -> list[str]:
     """The nodes with a QEMU process of the guest, under any name."""
     return [node for node in profile.PAIR if nodes.processes(node, "qemu-system-x86_64")]
+
+
+def definition(node: str) -> str:
+    return hypervisor.definition(node, vm.NAME).read_text()
 
 
 def virsh(drill: Drill, node: str, command: str, refusal: str | None = None) -> None:
@@ -138,8 +143,21 @@ def migration_in_maintenance(drill: Drill, machine: vm.Machine) -> None:
     drill.inject("the guest is migrated while it is unmanaged")
     set_maintenance(True)
     virsh(drill, peer, f"create {FILE}", f"is running on {host}")
+    virsh(drill, host, f"migrate --offline --persistent {vm.NAME} qemu+tcp://{peer}/system")
+    virsh(drill, peer, f"start {vm.NAME}", f"is running on {host}")
+    virsh(drill, peer, f"undefine {vm.NAME}")
     virsh(drill, host, f"migrate --live {vm.NAME} qemu+tcp://{peer}/system")
-    set_maintenance(False)
+    copy = re.sub(r"<uuid>.*</uuid>", "", definition(peer).replace(f"<name>{vm.NAME}<", "<name>copy<"))
+    hypervisor.define(peer, copy)
+    virsh(drill, peer, "start copy", f"is running on {peer}")
+    virsh(drill, peer, "undefine copy")
+    drill.inject(f"{peer} leaves the cluster with the guest, which is then managed again")
+    nodes.enter(peer, ["systemctl", "stop", "pacemaker"], timeout=PATIENCE)
+    nodes.enter(host, ["crm_resource", "-r", vm.NAME, "--meta", "-p", "maintenance", "-v", "false"])
+    failed = f"fail-count-{vm.NAME}#start_0"
+    drill.until("the refused start", lambda: failed in nodes.enter(host, ["cibadmin", "-Q"]).stdout, PATIENCE, 1)
+    drill.check(hosts() == [peer], f"the guest runs on {hosts()}")
+    nodes.enter(peer, ["systemctl", "start", "pacemaker"], timeout=PATIENCE)
     drill.until("the cluster to follow", lambda: resources.instances(vm.NAME) == {peer: "Started"}, PATIENCE, 1)
     settled(drill, machine)
 
@@ -177,6 +195,15 @@ def stops(drill: Drill, machine: vm.Machine) -> None:
     drill.until("the guest to stop", lambda: not hosts() and not resources.instances(vm.NAME), PATIENCE, 0.5)
     for node in profile.PAIR:
         virsh(drill, node, f"create {FILE}", f"pcs resource enable {vm.NAME}")
+    drill.inject("the guest gets another name in its definitions, and is enabled")
+    for node in profile.PAIR:
+        hypervisor.definition(node, vm.NAME).write_text(definition(node).replace(f"<name>{vm.NAME}<", "<name>web<"))
+    resources.command("crm_resource", "-r", vm.NAME, "--meta", "-p", "target-role", "-v", "Started")
+    drill.until("its start", lambda: len(hosts()) == 1, PATIENCE, 0.5)
+    machine.client.wait_served()
+    resources.wait_idle()
+    resources.command("crm_resource", "-r", vm.NAME, "--meta", "-p", "target-role", "-v", "Stopped")
+    drill.until("the guest to stop", lambda: not hosts() and not resources.instances(vm.NAME), PATIENCE, 0.5)
 
 
 @pytest.mark.seconds(40)

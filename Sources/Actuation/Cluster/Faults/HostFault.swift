@@ -5,7 +5,7 @@ package struct HostFault: Equatable, Sendable {
     package static let attribute: String = "forewarn-host-faults"
 
     private enum Kind: CaseIterable {
-        case login, asynchronous, definition, unfenced, stockAgent, databaseSetting
+        case login, asynchronous, definition, unfenced, stockAgent, databaseSetting, unconfirmedBMC
 
         var code: CheckCode {
             switch self {
@@ -15,12 +15,13 @@ package struct HostFault: Equatable, Sendable {
             case .unfenced: .drbdFencing
             case .stockAgent: .databaseAgent
             case .databaseSetting: .databaseSetting
+            case .unconfirmedBMC: .enrolment
             }
         }
     }
 
     private let kind: Kind
-    /// The target of the login, the guest, the DRBD resource, the database, or `DATABASE@SETTING`.
+    /// The target of the login, the guest, the DRBD resource, the database, `DATABASE@SETTING`, or the fence device.
     private let subject: String
 
     /// nil for a check that is not published.
@@ -87,6 +88,7 @@ package struct HostFault: Equatable, Sendable {
             case .asynchronous: "DRBD resource \(subject) on \(node) can lose acknowledged writes"
             case .definition: cause.isEmpty ? "\(subject) has failed its check on \(node)" : cause
             case .unfenced: "DRBD resource \(subject) on \(node) has no working fencing"
+            case .unconfirmedBMC: "the BMC of \(subject) does not have the UUID of \(node)"
             case .stockAgent: Self.stockAgent(of: subject).summary
             case .databaseSetting:
                 "\(database) on \(node) is not set up for failover (\(subject.dropFirst(database.count + 1)))"

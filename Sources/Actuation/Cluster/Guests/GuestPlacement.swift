@@ -1,3 +1,5 @@
+internal import HealthModel
+
 /// What Pacemaker's records say about the places of one guest, for a decision on a start that libvirt is about to make.
 package struct GuestPlacement {
     private let id: String
@@ -27,14 +29,21 @@ package struct GuestPlacement {
         cib.wasLastActive(id, on: node) == true && cib.lastOperation(of: id, on: node)?["op-status"] != "-1"
     }
 
-    /// The other nodes that may run it: the members, and those that have left while they ran it and were not fenced.
-    package func rivals(of node: String) -> [String] {
-        cib.memberNames.filter { other in
-            // Pacemaker does not look for it there, or libvirt is not installed.
-            guard other != node, let last: XMLTree = cib.lastOperation(of: id, on: other), last["rc-code"] != "5"
-            else { return false }
-            return cib.onlineMembers.contains(other) || cib.wasLastActive(id, on: other) == true
-        }
+    /// The other nodes that may run it, also those that have left the cluster. A fencing erases a node's records.
+    /// - Parameter isOrdered: Pacemaker starts it, and so has probed or fenced every node that could run it.
+    package func rivals(of node: String, isOrdered: Bool) -> [String] {
+        nodes.filter { other in
+            guard let last: XMLTree = cib.lastOperation(of: id, on: other) else {
+                return !isOrdered && cib.memberNames.contains(other)
+            }
+            // libvirt is not installed there.
+            return last["rc-code"] != "5"
+        }.filter { $0 != node }
+    }
+
+    /// With remote nodes.
+    private var nodes: [String] {
+        (cib.memberNames + (cib.tree.child("status")?.children ?? []).compactMap { $0["uname"] }).removingDuplicates
     }
 
     package func isReported(on node: String) -> Bool {
@@ -43,10 +52,14 @@ package struct GuestPlacement {
 
     /// Pacemaker has ordered a migration to the node, and has not finished with its source. After a failure, that lasts until
     /// the failure is cleared.
-    package func isMigrating(to node: String) -> Bool {
-        cib.onlineMembers.contains { source in
-            let last: XMLTree? = cib.lastOperation(of: id, on: source)
-            return last?["operation"] == "migrate_to" && last?["migrate_target"] ?? node == node
+    package func isMigrating(to node: String) -> Bool { migration(to: node) != nil }
+
+    /// The same, while the resource agent runs.
+    package func isBeingMigrated(to node: String) -> Bool { migration(to: node)?["op-status"] == "-1" }
+
+    private func migration(to node: String) -> XMLTree? {
+        nodes.compactMap { cib.lastOperation(of: id, on: $0) }.first {
+            $0["operation"] == "migrate_to" && $0["migrate_target"] ?? node == node
         }
     }
 

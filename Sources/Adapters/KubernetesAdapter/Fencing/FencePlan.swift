@@ -164,7 +164,11 @@ struct FencePlan {
         func leave(_ cause: String) { tell(node, "NotFenced", "The node is silent, and is left alone: \(cause)") }
         // Its power may be off by Forewarn's doing, which has to end with the taint.
         let isBegun: Bool = node.fence.hasCutPower && known[.readPower] != .on
-        if let cause: String = exemption(of: node), !isBegun, known[.powerOff] != .done { return refuse(cause) }
+        if let cause: String = exemption(of: node), !isBegun, known[.powerOff] != .done {
+            return refuse(
+                "\(cause). If it has failed, power it off, and run kubectl taint node \(node.name) "
+                    + "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
+        }
         if known.hasNothingToRelease, !isBegun {
             // Until it is NotReady, the scheduler may still give it pods.
             ask(.countPods, node, every: node.isReady ? .seconds(5) : Self.testInterval)
@@ -191,7 +195,7 @@ struct FencePlan {
                 return
             }
             if let cause: String = place.failure { return refuse(cause) }
-            if place == .count(0) { return leave("it may be running, and none of its pods can start on another node") }
+            if place == .count(0) { return refuse("it may be running, and none of its pods can start on another node") }
         }
         switch known.outcome(of: .readPower, within: .seconds(20), at: now) {
         case .off: powerOff(node, known, isRunning: false, because: "it is silent, and its BMC reads off")

@@ -33,6 +33,7 @@ package struct HostAudit {
     func findings(_ cib: CIBReading, of local: String, upkeep: GuestUpkeep? = nil) async -> HostFindings {
         var found: HostFindings = await HostFindings(node: local, diagnoses: DRBDCheck().diagnoses(cib))
         found.diagnoses += await DatabaseAudit(cib: cib, local: local).diagnoses()
+        found.diagnoses += SystemUUID.read().map { DeviceBinding(node: local, machine: $0).diagnoses(in: cib) } ?? []
         // Doctor and the actuator report a scheduler that fails.
         guard cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }),
             let guests: ClusterGuests = try? await ClusterGuests(from: local, in: cib, runner: node.runner)

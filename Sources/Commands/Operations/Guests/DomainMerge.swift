@@ -11,7 +11,7 @@ struct DomainMerge {
     /// In a baseline, this lists the running guest's devices. In that of `virsh edit`, it precedes each device's key.
     private static let devicesKey: String = "devices"
     /// In the baseline of `virsh edit`, this names the QEMU process whose libvirt made the offer.
-    private static let processKey: String = "process"
+    static let processKey: String = "process"
     /// libvirt adds these to a guest whose file lacks them.
     private static let implicit: Set<String> = ["console", "audio", "memballoon", "video", "input"]
 

@@ -17,6 +17,7 @@ package struct LibvirtHook {
     private static let recordDeadline: Duration = .seconds(20)
 
     private let domain: String
+    /// libvirt has just announced a migration of this name. An offline one is followed by nothing.
     private let isMigration: Bool
     private let cluster: ClusterAccess
 
@@ -43,43 +44,55 @@ package struct LibvirtHook {
         let xml: XMLTree = try XMLTree(parsing: Array(AnyIterator { readLine(strippingNewline: false) }.joined().utf8))
         let live: CIBReading? = try? await cluster.read()
         let cib: CIBReading = try live ?? CIBReading(XMLTree(parsing: KernelFile.read(Self.savedCIB, limit: 1 << 28)))
-        guard let (guest, name) = guest(DomainHardware(xml), in: cib) else { return nil }
+        guard let (guest, names) = guest(DomainHardware(xml), in: cib) else { return nil }
         let placement: GuestPlacement = GuestPlacement(of: guest.id, in: cib)
         guard placement.isExclusive else { return nil }
-        let isOrdered: Bool = !isMigration && name == domain && Self.agentStarts(guest.id)
+        let name: String = names.contains(domain) ? domain : names[0]
+        let isOrdered: Bool = name == domain && Self.agentStarts(guest.id)
         guard live != nil || !isOrdered else { return nil }
         let local: String = live == nil ? "this node" : try await cluster.localName()
         let control: StartGuard.Control =
             isOrdered ? .starts : live == nil ? .unknown : try await control(of: guest.id, on: local, placement)
         let rule: StartGuard = StartGuard(
             guest: name, resource: guest.id, domain: domain, local: local, control: control)
-        guard !isMigration else { return rule.refusalToReceive }
-        return await rule.refusalToStart { await answers(about: name, placement, local: local) }
+        func ask() async -> [String: StartGuard.Answer] {
+            var found: [String: StartGuard.Answer] = await answers(
+                of: placement.rivals(of: local, isOrdered: isOrdered), about: names, placement)
+            if RunningGuests().names?.contains(where: { $0 != domain && names.contains($0) }) == true {
+                found[local] = .runs
+            }
+            return found
+        }
+        return await isMigration && !isOrdered ? rule.refusalToReceive(ask: ask) : rule.refusalToStart(ask: ask)
     }
 
-    private func guest(_ hardware: DomainHardware, in cib: CIBReading) -> (ManagedGuest, name: String)? {
-        let all: [(ManagedGuest, name: String)] = ManagedGuest.all(in: cib).map { guest in
-            let recorded: String? = DiskRecord(of: guest, in: cib).domain
-            return (guest, recorded ?? GuestFiles.domainName(in: guest.definitionFile) ?? guest.domainNames[0])
+    /// - Returns: with the guest, the name in its definition and the one under which it last ran.
+    private func guest(_ hardware: DomainHardware, in cib: CIBReading) -> (ManagedGuest, names: [String])? {
+        let all: [(ManagedGuest, names: [String])] = ManagedGuest.all(in: cib).map { guest in
+            let names: [String] = [
+                GuestFiles.domainName(in: guest.definitionFile), DiskRecord(of: guest, in: cib).domain,
+            ]
+            .compactMap(\.self).removingDuplicates
+            return (guest, names.isEmpty ? guest.domainNames : names)
         }
         let disks: Set<String> = Set(hardware.disks.filter { hardware.parts[$0.key]?.isShareable != true }.values)
-        return all.first { $0.name == domain }
+        return all.first { $0.names[0] == domain } ?? all.first { $0.names.contains(domain) }
             ?? all.first { DiskRecord(of: $0.0, in: cib).disks?.values.contains(where: disks.contains) == true }
     }
 
     private func control(of id: String, on local: String, _ placement: GuestPlacement) async throws
         -> StartGuard.Control
     {
-        if isMigration
+        if isMigration, placement.isBeingMigrated(to: local) { return .migrates }
+        let isFollowed: Bool =
+            isMigration
             ? placement.isMigrating(to: local) || !placement.recordsMigrations : placement.isSettled(on: local)
-        {
-            return .expects
-        }
+        if isFollowed { return .expects }
         guard let state: ResourceView = try await cluster.resources().first(where: { $0.id == id }), state.managed
         else {
             return .none
         }
-        if isMigration, try await awaitsRecord(of: id, on: local) { return .expects }
+        if isMigration, try await awaitsRecord(of: id, on: local) { return .migrates }
         let isDisabled: Bool = placement.isDisabled && state.nodes.isEmpty
         return isDisabled ? .keepsStopped : .keepsElsewhere
     }
@@ -89,27 +102,37 @@ package struct LibvirtHook {
         let deadline: ContinuousClock.Instant = .now + Self.recordDeadline
         while true {
             let isIdle: Bool = (try? await cluster.isIdle()) == true
-            if GuestPlacement(of: id, in: try await cluster.read()).isMigrating(to: local) { return true }
+            if GuestPlacement(of: id, in: try await cluster.read()).isBeingMigrated(to: local) { return true }
             guard !isIdle, .now < deadline else { return false }
             try await Task.sleep(for: .milliseconds(200))
         }
     }
 
-    private func answers(about name: String, _ placement: GuestPlacement, local: String) async -> [String: StartGuard
-        .Answer]
+    private func answers(of nodes: [String], about names: [String], _ placement: GuestPlacement) async
+        -> [String: StartGuard.Answer]
     {
-        await withTaskGroup(of: (String, StartGuard.Answer).self) { group in
-            for node in placement.rivals(of: local) {
+        await withTaskGroup(of: (String, StartGuard.Answer).self) { [isMigration] group in
+            for node in nodes {
                 var libvirt: Hypervisor = Hypervisor(remote: placement.uri(of: node))
                 libvirt.deadline = Self.peerDeadline
                 let unanswered: StartGuard.Answer = placement.isReported(on: node) ? .runs : .silent
                 group.addTask { [libvirt] in
-                    guard let running: [String] = try? await libvirt.names() else { return (node, unanswered) }
-                    return (node, running.contains(name) ? .runs : .doesNotRun)
+                    (node, (try? await Self.answer(of: libvirt, about: names, asksForJob: isMigration)) ?? unanswered)
                 }
             }
             return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
         }
+    }
+
+    /// By name, because a listing waits for every domain whose own hook is running.
+    private static func answer(of libvirt: Hypervisor, about names: [String], asksForJob: Bool) async throws
+        -> StartGuard.Answer
+    {
+        for name in names where try await libvirt.domain(name)?.isRunning == true {
+            let job: String = asksForJob ? (try? await libvirt.virsh(["domjobinfo", "--domain", name])) ?? "" : ""
+            return Hypervisor.fields(job)["Operation"] == "Outgoing migration" ? .sends : .runs
+        }
+        return .doesNotRun
     }
 
     private static func agentStarts(_ id: String) -> Bool {

@@ -6,7 +6,9 @@ struct StartGuard {
     enum Control {
         /// Its resource agent is starting it here.
         case starts
-        /// It counts the guest as running here, or is migrating it here, so it follows.
+        /// Its resource agent is migrating it here.
+        case migrates
+        /// It counts the guest as running here, or may be migrating it here, so it follows.
         case expects
         /// The guest is unmanaged.
         case none
@@ -17,8 +19,14 @@ struct StartGuard {
         case unknown
     }
 
-    /// What another node says of the guest.
-    enum Answer { case runs, doesNotRun, silent }
+    /// What a node says of the guest.
+    enum Answer {
+        case runs
+        /// It runs there, and is being migrated away.
+        case sends
+        case doesNotRun
+        case silent
+    }
 
     let guest: String
     let resource: String
@@ -28,10 +36,14 @@ struct StartGuard {
     let control: Control
 
     /// A migration leaves no second copy, but Pacemaker would start one.
-    var refusalToReceive: String? {
-        if domain == guest, [.expects, .none].contains(control) { return nil }
-        return refusal
-            ?? "\(guest) is protected by the cluster, which would not follow this migration. \(move)"
+    /// - Parameter ask: shows whether it is a migration at all. The hook can only suspect that.
+    func refusalToReceive(ask: () async -> [String: Answer]) async -> String? {
+        guard domain == guest, [.migrates, .expects, .none].contains(control) else {
+            return refusal ?? "\(guest) is protected by the cluster, which would not follow this migration. \(move)"
+        }
+        guard control != .migrates else { return nil }
+        let answers: [String: Answer] = await ask()
+        return answers.values.contains(.sends) ? nil : objection(in: answers, toleratesSilence: control == .expects)
     }
 
     /// - Parameter ask: is called only if the answers matter.
@@ -44,13 +56,16 @@ struct StartGuard {
             return
                 "\(guest) is protected by the cluster, and disabled there. To start it, run: pcs resource enable \(resource.shellWord)"
         }
-        let answers: [(key: String, value: Answer)] = await ask().sorted { $0.key < $1.key }
-        if let host: String = answers.first(where: { $0.value == .runs })?.key {
-            return "\(guest) is running on \(host), and a second copy would destroy its disks. "
+        // Pacemaker has stopped the guest on a silent node, or has had that fenced.
+        return objection(in: await ask(), toleratesSilence: control == .starts)
+    }
+
+    private func objection(in answers: [String: Answer], toleratesSilence: Bool) -> String? {
+        if let host: String = answers.filter({ [.runs, .sends].contains($0.value) }).keys.min() {
+            return "\(guest) is running on \(host), and a second writer would destroy its disks. "
                 + "To make the cluster look again, run: crm_resource --refresh --resource \(resource.shellWord)"
         }
-        // Pacemaker has stopped the guest there, or has had the node fenced.
-        guard control != .starts, let silent: String = answers.first(where: { $0.value == .silent })?.key else {
+        guard !toleratesSilence, let silent: String = answers.filter({ $0.value == .silent }).keys.min() else {
             return nil
         }
         return "\(guest) may be running on \(silent), whose libvirt does not answer. Let the cluster start it."

@@ -26,7 +26,11 @@ enum SNMPSecrets {
             options.removeValue(forKey: name).map { "\(name)=\($0)".shellWord }
         }
         guard !words.isEmpty else { return given }
-        if let file: String = given["community_file"] { _ = try SecretFile.read(file) }
+        if let file: String = given["community_file"] {
+            _ = try SecretFile.read(file)
+            // Some agents infer the protocol's version from having a community. The script replaces this one.
+            options["community"] = "private"
+        }
         // As the agent would conclude from the two passwords.
         if given["password_script"] != nil, given["snmp_priv_passwd_script"] != nil {
             options["snmp_sec_level"] = given["snmp_sec_level"] ?? "authPriv"

@@ -131,8 +131,11 @@ struct GuestUpdate {
     {
         var new: GuestRecord = record
         new.baseline = DomainMerge.baseline(of: [wanted, live ?? wanted])
+        // Only an edit makes the offer differ from the running guest.
+        let process: String? =
+            survey.defining.contains(local) ? survey.process : record.editorBaseline?[DomainMerge.processKey]?.first
         new.editorBaseline = DomainMerge.baseline(
-            offering: live == nil ? wanted : try await Hypervisor().definition(of: name), process: survey.process)
+            offering: live == nil ? wanted : try await Hypervisor().definition(of: name), process: process)
         let old: [DomainText] = texts.values.filter { $0 != wanted.text }.compactMap { try? DomainText($0) }
         if nodes.contains(where: { texts[$0] != wanted.text }) {
             let proof: DefinitionProof = DefinitionProof(

@@ -38,6 +38,16 @@ struct OutsideWorkload {
             let strays: [Alarm] = (node.strays ?? [:]).sorted(by: <).map { alarm(of: $0, named: $1, on: node.name) }
             let guests: [String] = (node.outsideGuests ?? []).filter { node.strays?.values.contains($0) != true }
             guard !guests.isEmpty else { return strays }
+            let moving: [String] = view.workload(on: node.name).map(\.id).filter { Self.storage.contains(type(of: $0)) }
+            guard moving.isEmpty else {
+                return strays + [
+                    Alarm(
+                        .guestOutsideCluster, subject: node.name, .critical,
+                        "\(node.name) runs guests outside the cluster: \(guests.listed). Moving \(moving.listed) could kill them, so "
+                            + "\(node.name) is evacuated only when it is about to stop or can corrupt data. Shut them down, or run "
+                            + "forewarn protect vm with each name there")
+                ]
+            }
             return strays + [
                 Alarm(
                     .guestOutsideCluster, subject: node.name, .warning,
@@ -55,13 +65,13 @@ struct OutsideWorkload {
         let (message, remedy): (String, String) =
             !isGuest(resource)
             ? (
-                "\(node) has the address \(name) of \(resource), but the cluster \(place). Before any cleanup, log in to \(node)",
+                "\(node) has the address \(name) of \(resource), but the cluster \(place). Remove it on \(node) before any cleanup",
                 "ip address flush to \(name.shellWord)"
             )
             : (
-                "The guest \(name) runs on \(node), but the cluster \(place). Check virsh list on each node. Two copies "
-                    + "destroy their disk, so end all but one at once with virsh destroy, and check the guest's file systems. "
-                    + "Once only one is left", refresh
+                "The guest \(name) runs on \(node), but the cluster \(place). Run virsh list on each node. If two list it, they "
+                    + "destroy its disk: end one at once with virsh destroy, and check the guest's file systems. If only one "
+                    + "lists it, the cluster has to look again", refresh
             )
         return Alarm(.runsTwice, subject: "\(node)/\(resource)", .critical, message, remedy: remedy, affects: .both)
     }
