@@ -55,11 +55,13 @@ def wait_plan(drill: Drill, node: str, code: int, *words: str, options: tuple[st
 
 
 def drain(drill: Drill, node: str, *options: str) -> None:
+    """The node must be drained afterwards, but need not be safe to power off."""
     drill.inject(" ".join(["forewarn drain", node, *options]))
     done = agent.command(node, "drain", node, "--reason", "drill", *options, timeout=2 * PATIENCE)
     for line in done.stdout.splitlines():
         say(f"    {line}")
-    drill.check(done.returncode == 0, f"the drain ended with {done.returncode}: {done.stderr}")
+    drill.check(f"{node} is drained" in done.stdout, f"the drain ended with {done.returncode}: {done.stderr}")
+    drill.check(done.returncode == int("NOT SAFE" in done.stdout), f"its exit code is {done.returncode}")
     drill.mark("drained")
 
 
