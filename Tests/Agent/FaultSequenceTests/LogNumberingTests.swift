@@ -4,7 +4,7 @@ import Testing
 /// Record IDs, sensor numbers and the log's order do not decide whether an error is new.
 @Suite struct LogNumberingTests {
     private enum Change: CaseIterable {
-        case sensorsMove, idsShift, logWraps, orderChanges, orderAndIDsChange
+        case sensorsMove, idsShift, logWraps, orderChanges, orderAndIDsChange, clockIsReset
     }
 
     private static let capacity = 20
@@ -48,16 +48,20 @@ import Testing
         let entryLimit = seed % 3 == 0 ? 7 : Int.max
         try watch.look(times: 5, entryLimit: entryLimit)
         watch.clear()
-        for _ in 0..<6 {
-            let (change, outage, hasError) = (Change.allCases[draw(5)], draw(3), draw(3) == 0)
+        for step in 0..<6 {
+            let (change, outage, hasError) = (Change.allCases[draw(Change.allCases.count)], draw(3), draw(3) == 0)
             story.append("\(change), \(["no", "daemon", "node"][outage]) outage\(hasError ? ", error" : "")")
             watch.wait(seconds: [1, 7200][draw(2)])
             if change == .logWraps { for _ in 0..<draw(Self.capacity) { board.log(isError: false) } }
+            // The BMC loses its time, logs under its default date, and is set again before the next look.
+            let time = board.clock
+            if change == .clockIsReset { board.clock = 946_684_830 + .init(draw(10) * 6 + step) }
             board.log(isError: hasError, sensor: UInt8(9 + draw(4)))
+            if change == .clockIsReset { board.clock = time }
             switch change {
             case .sensorsMove: board.moveSensors(from: UInt8(9 + draw(4)))
             case .idsShift: board.numberAnew()
-            case .logWraps: break
+            case .logWraps, .clockIsReset: break
             case .orderChanges, .orderAndIDsChange:
                 board.shuffle(using: &random)
                 if change == .orderAndIDsChange { board.numberAnew() }

@@ -128,7 +128,7 @@ struct SELChronology: Sendable {
             if isAtMark { atMark += 1 }
             if isKnown[index] { return .history }
             let isFurther: Bool = isAtMark && atMark > since.latestCount ?? .max
-            if isListing, !isFurther, let time: Int64 = entry.timestamp, since.covers(time, at: now) { return .history }
+            if isListing, !isFurther, since.covers(entry, at: now) { return .history }
             let wasUnreadable: Bool = next?.unreadable.contains(entry.recordID) == true
             let isInFront: Bool = index < lastKnown || entry.isInserted == true
             if isLinked, !isInFront, !wasUnreadable { return .new }
@@ -156,6 +156,7 @@ struct SELChronology: Sendable {
             (moved.latest, moved.latestCount) = (newest.time, max(before, newest.count))
         }
         moved.earliest = (entries.map(\.timestamp) + [moved.earliest]).compactMap(\.self).min()
+        moved.rememberEarliest(of: entries)
         moved.unreadable.removeAll(where: ids.contains)
         next = moved
     }

@@ -51,6 +51,8 @@ package struct SELMark: Codable, Equatable, Sendable {
     /// Some records of an earlier look stay, in case the BMC showed only a part of its log.
     static let recordLimit: Int = 12
 
+    private static let printLimit: Int = 32
+
     var guid: String?
     var clocks: Clocks
     /// The last ones that were read, in the log's order.
@@ -61,14 +63,38 @@ package struct SELMark: Codable, Equatable, Sendable {
     var latestCount: Int?
     /// The earliest.
     var earliest: Int64?
+    /// Those of the entries with the earliest dates, sorted. A clock that is reset again passes these dates again, so there
+    /// only the entry itself tells whether it has been read.
+    private(set) var earliestPrints: [Int64]?
     /// IDs of records that stood in the log and could not be read.
     var unreadable: [Int] = []
 
     package var lastRecordID: Int? { records.last?.id }
 
+    mutating func rememberEarliest(of entries: [SELEntry]) {
+        earliestPrints = Array(
+            Set((earliestPrints ?? []) + entries.compactMap(Self.print)).sorted().prefix(Self.printLimit))
+    }
+
+    /// The date and the event's three bytes, which no renumbering changes, as one number that sorts by date.
+    private static func print(of entry: SELEntry) -> Int64? {
+        entry.timestamp.map { time in
+            (entry.eventData ?? []).prefix(3).reversed().enumerated().reduce(time << 24) {
+                $0 | Int64($1.element & 0xFF) << (8 * $1.offset)
+            }
+        }
+    }
+
     /// Whether the BMC's clock puts an entry among those that had been read. A date before all of them is a clock that was reset.
-    func covers(_ time: Int64, at now: Clocks) -> Bool {
-        guard let latest, time <= latest, time >= earliest ?? .min else { return false }
+    func covers(_ entry: SELEntry, at now: Clocks) -> Bool {
+        guard let time: Int64 = entry.timestamp, let latest, time <= latest, time >= earliest ?? .min else {
+            return false
+        }
+        if let prints: [Int64] = earliestPrints, let print: Int64 = Self.print(of: entry), !prints.contains(print),
+            prints.count < Self.printLimit || print < prints.last ?? .min
+        {
+            return false
+        }
         return !clocks.passed(time, until: now) || clocks.hasRunOn(from: latest, until: now)
     }
 }
