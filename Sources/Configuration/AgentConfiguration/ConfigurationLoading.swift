@@ -54,6 +54,11 @@ extension Configuration {
             let problem = ConfigurationProblem(position: sources.position(of: ["version"]), message: message)
             throw ConfigurationError(file: file, problems: [problem])
         }
+        guard ConfigurationValue.table(document).largestTable <= ConfigurationValue.keyLimit else {
+            let message: String =
+                "A section has more than \(ConfigurationValue.keyLimit) keys, and no section takes that many. Check that this is Forewarn's configuration."
+            throw ConfigurationError(file: file, problems: [ConfigurationProblem(position: .start, message: message)])
+        }
         let retirements: [String] = RetiredSetting.all.filter { $0.apply(to: &document) }.map(\.warning)
         let overrides = document.removeValue(forKey: OverrideReader.section)
         let channels = document.removeValue(forKey: ChannelKeys.section)

@@ -9,6 +9,18 @@ enum ConfigurationValue: Equatable, Sendable {
     /// A date, time or date-time: no key takes one.
     case moment
 
+    /// Of one table. Each unknown key is compared with all known ones, for a suggestion.
+    static let keyLimit: Int = 200
+
+    /// The most keys that any table in it has.
+    var largestTable: Int {
+        switch self {
+        case .table(let table): table.values.map(\.largestTable).reduce(table.count, max)
+        case .list(let values): values.map(\.largestTable).reduce(0, max)
+        default: 0
+        }
+    }
+
     /// What a person calls the type.
     var typeName: String {
         switch self {
