@@ -20,7 +20,7 @@ package struct ClusterDocument: Codable, Equatable, Sendable {
     package var nodes: [NodeDocument]
     package var resources: [ResourceDocument]
     /// What the CIB shows to be in the way of failover; nil for nothing.
-    package var faults: [ReadinessCheck]?
+    package var faults: [Check]?
     /// "preferences", or "node-health" until setup has converted the cluster; nil while it is unreachable.
     package var placement: String?
     /// Forewarn's location constraints; nil for none.
@@ -163,6 +163,10 @@ package struct ResourceDocument: Codable, Equatable, Sendable {
     package var workload: Bool
     /// Its target-role is Stopped. nil is no.
     package var disabled: Bool?
+    /// The database or guest that it is only a part of; nil for none.
+    package var helps: String?
+    /// The clone that it is an instance of.
+    package var clone: String?
 
     package init(_ resource: ResourceView) {
         id = resource.id
@@ -172,6 +176,11 @@ package struct ResourceDocument: Codable, Equatable, Sendable {
         managed = resource.managed
         failed = resource.failed
         workload = resource.isWorkload || resource.followsReplica == true
-        disabled = resource.isOff
+        (disabled, helps, clone) = (resource.isOff, resource.helps, resource.clone)
     }
+}
+
+extension ClusterDocument {
+    /// The database or guest that a resource is only a part of.
+    func service(helpedBy id: String) -> String? { resources.first { $0.id == id }?.helps }
 }

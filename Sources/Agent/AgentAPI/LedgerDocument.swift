@@ -1,3 +1,5 @@
+package import HealthModel
+
 /// What `GET /v1/ledger` answers: what was decided, and what it was worth.
 package struct LedgerDocument: Codable, Equatable, Sendable {
     package static let currentSchema = "forewarn.ledger/1"
@@ -14,8 +16,8 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
         package var outcome: String?
         /// "true", "false" or nil: nobody said yet.
         package var verdict: String?
-        /// Where the ladder was to end, what was measured, and the questions of the gate that were answered yes; nil in entries
-        /// of earlier versions.
+        /// Where the ladder was to end, what was measured, and the questions of the gate that were answered yes; nil if they
+        /// were not recorded.
         package var rung: String?
         package var evidence: [String]?
         package var gate: [String]?
@@ -69,7 +71,7 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
 
     package var schema: String
     package var node: String
-    package var mode: String
+    package var mode: AgentMode
     /// Seconds since 1970, now.
     package var wall: Int64
     /// Evacuations, oldest first.
@@ -87,7 +89,8 @@ package struct LedgerDocument: Codable, Equatable, Sendable {
     package var timeline: TimelineDocument?
 
     package init(
-        node: String, mode: String, wall: Int64, entries: [Entry], withoutMove: [Entry], rules: [Rule], waiting: Int?,
+        node: String, mode: AgentMode, wall: Int64, entries: [Entry], withoutMove: [Entry], rules: [Rule],
+        waiting: Int?,
         forgotten: Int?,
         forgottenUntil: Int64?
     ) {

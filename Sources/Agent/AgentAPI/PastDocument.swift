@@ -16,7 +16,7 @@ package struct PastDocument: Codable, Equatable, Sendable {
         /// Seconds since 1970: when it was found first, and when enough readings agreed.
         package var firstSeen: Double
         package var confirmedAt: Double?
-        /// Points that it took from the score; nil in what earlier versions wrote.
+        /// Points that it took from the score; nil if the journal does not say.
         package var penalty: Int?
 
         package init(

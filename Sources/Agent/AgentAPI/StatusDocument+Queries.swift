@@ -11,7 +11,7 @@ extension StatusDocument {
         let places: [[String]: [ResourceDocument]] = Dictionary(
             grouping: cluster.resources.filter { $0.workload && $0.disabled != true }, by: \.nodes)
         return places.map { nodes, resources in
-            let ids: [String] = resources.map(\.id).removingDuplicates
+            let ids: [String] = resources.map(\.id).withoutHelpers(cluster.service)
             let names: String =
                 ids.prefix(5).joined(separator: ", ") + (ids.count > 5 ? " and \(ids.count - 5) more" : "")
             return nodes.isEmpty
@@ -35,7 +35,7 @@ extension StatusDocument {
 
     /// What the last decision would have moved, if it passed every check and only the mode stopped it.
     package var unmadeMoves: String? {
-        guard AgentMode(rawValue: mode) != .act, decision.gate.allSatisfy({ $0.verdict == .yes }) else { return nil }
+        guard mode != .act, decision.gate.allSatisfy({ $0.verdict == .yes }) else { return nil }
         return decision.gate.first { $0.question == .everythingMoves }.map {
             String($0.evidence.trimmingPrefix("crm_simulate: "))
         }

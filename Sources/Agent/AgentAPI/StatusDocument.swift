@@ -8,7 +8,7 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var schema: String
     package var node: String
     /// "shadow" or "act".
-    package var mode: String
+    package var mode: AgentMode
     package var health: NodeHealth
     /// nil while the health is unknown for want of a full pass.
     package var score: Int?
@@ -70,7 +70,7 @@ package struct StatusDocument: Codable, Equatable, Sendable {
     package var rehearsal: String?
 
     package init(
-        node: String, mode: String, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],
+        node: String, mode: AgentMode, health: NodeHealth, score: Int?, rung: Rung, wanted: Rung, peer: [PeerDocument],
         assessment: AssessmentDocument, cluster: ClusterDocument, fencing: [FencingDocument],
         decision: DecisionDocument, alarms: [String], hold: HoldDocument? = nil,
         fencingTests: [FencingTestDocument]? = nil, notices: [String]? = nil, overrides: [OverrideDocument]? = nil
@@ -126,7 +126,7 @@ package struct PeerDocument: Codable, Equatable, Sendable {
     /// What it last said of itself; unknown unless it is fresh.
     package var health: NodeHealth
     package var score: Int?
-    package var mode: String?
+    package var mode: AgentMode?
     package var rung: Rung?
     package var ageMilliseconds: Int64?
     /// Why it is not fresh, one sentence.
@@ -145,7 +145,7 @@ package struct PeerDocument: Codable, Equatable, Sendable {
     package var notifies: Bool?
 
     package init(
-        node: String, freshness: Freshness, health: NodeHealth, score: Int?, mode: String?, rung: Rung?,
+        node: String, freshness: Freshness, health: NodeHealth, score: Int?, mode: AgentMode?, rung: Rung?,
         ageMilliseconds: Int64?, message: String?, held: Bool? = nil
     ) {
         self.node = node

@@ -87,7 +87,7 @@ package struct StatusMessage: Encodable {
         -> [StatusMessage]
     {
         var messages: [StatusMessage] = []
-        if let crash: CrashReport = node.crash, !node.online, crash.state != .pending {
+        if let crash: CrashReport = node.crash, !node.online, !crash.isOpen {
             messages.append(StatusMessage(crash.state == .fault ? .critical : .note, "\(node.name): \(crash.text)"))
         }
         if let step: NextStep = NextSteps(status: status).step(ofRejoinOn: node), step.kind == .person,
@@ -159,7 +159,7 @@ package struct StatusMessage: Encodable {
             "Notifications\(mute.part.map { " about \($0)" } ?? "") are muted until \(CivilDate.text(mute.until)) UTC (\(mute.reason), by \(mute.owner)). Run forewarn unmute to end that."
         }
         notes += (status.acknowledgements ?? []).map(\.note)
-        if protection.state == .monitoringOnly, AgentMode(rawValue: status.mode) == .act {
+        if protection.state == .monitoringOnly, status.mode == .act {
             notes.append(
                 "Pacemaker still fails over after a crash. On the node that is not in mode act, forewarn status says why."
             )

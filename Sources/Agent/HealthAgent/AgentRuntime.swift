@@ -364,6 +364,8 @@ package actor AgentRuntime {
             case .revision: return .revision(try await actuators.voice.revision())
             case .preview(let change): return .preview(try await actuators.hand.preview(change))
             case .state(let statement, _): return Reply(statements: try await actuators.voice.state(statement))
+            case .repair(let decision): return .outcome(try await actuators.hand.perform(.repair(decision.repair)))
+            case .upkeep: return .outcome(try await actuators.hand.perform(.upkeep))
             case .save(let state): return await store.write(state)
             case .perform(let action, _):
                 guard let verb = ActuatorVerb(action) else {

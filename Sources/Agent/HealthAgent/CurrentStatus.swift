@@ -9,7 +9,7 @@ struct CurrentStatus {
     /// Reading a change starts the actuator's crash check, whose result only the next round sees. A third covers the
     /// short transition that follows most changes.
     private static let rounds: Int = 3
-    private static let unconfirmed: ReadinessCheck = ReadinessCheck(
+    private static let unconfirmed: Check = Check(
         .cluster, .unknown, affects: .both, "the cluster did not answer in time",
         remedy: "If that lasts, check systemctl status pacemaker forewarn-actuator.")
 

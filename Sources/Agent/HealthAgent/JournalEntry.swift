@@ -33,6 +33,7 @@ package struct JournalEntry: Equatable, Sendable {
         package static let hold = Kind(rawValue: "hold")
         package static let ack: Kind = Kind(rawValue: "ack")
         package static let mute: Kind = Kind(rawValue: "mute")
+        package static let repair: Kind = Kind(rawValue: "repair")
         package static let rehearsal: Kind = Kind(rawValue: "rehearsal")
     }
 

@@ -17,6 +17,7 @@ struct JournalRecorder {
     private var writeError: String?
     /// An action that keeps failing in the same way is journalled once.
     private var lastFailure: [String]?
+    private var failedRepair: RepairDecision?
 
     init(_ journal: any JournalPort, logger: Logger) {
         self.journal = journal
@@ -64,6 +65,7 @@ struct JournalRecorder {
             unexplainedSince = decision.decidedAt
             return [note]
         case .finished(let action, let outcome): return finished(action, outcome)
+        case .repaired(let decision, let outcome): return repaired(decision, outcome)
         case .abandoned(let action):
             let message: String = "\(action.kind.word): not started, because an operator command or a reload came first"
             return [Note(kind: .refused, message: message, detail: ["verb": .string(action.kind.word)])]
@@ -102,6 +104,20 @@ struct JournalRecorder {
             default: outcome.status == .refused ? .refused : .action
             }
         return [Self.note(kind, action, outcome)]
+    }
+
+    private mutating func repaired(_ decision: RepairDecision, _ outcome: ActionOutcome) -> [Note] {
+        defer { failedRepair = outcome.succeeded ? nil : decision }
+        guard outcome.succeeded || decision != failedRepair, decision.repair != .recordRejoin(nil) else { return [] }
+        return [
+            Note(
+                kind: .repair, message: "\(decision.repair.word): \(decision.reason). \(outcome.message)",
+                detail: [
+                    "verb": .string(decision.repair.word), "value": .string(decision.repair.node ?? ""),
+                    "reason": .string(decision.reason), "status": .string(outcome.status.rawValue),
+                    "outcome": .string(outcome.message),
+                ])
+        ]
     }
 
     private static func note(_ kind: JournalEntry.Kind, _ action: Action, _ outcome: ActionOutcome) -> Note {

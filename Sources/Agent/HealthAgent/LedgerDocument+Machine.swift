@@ -7,7 +7,7 @@ extension LedgerDocument {
     package init(_ machine: AgentStateMachine, wall: Double) {
         let ledger: DecisionLedger = machine.ledger
         self.init(
-            node: machine.node, mode: machine.mode.rawValue, wall: Int64(wall),
+            node: machine.node, mode: machine.mode, wall: Int64(wall),
             entries: ledger.entries.map(\.document), withoutMove: ledger.withoutMove.map(\.document),
             rules: ledger.tallies.sorted { $0.key < $1.key }.map { rule, tally in
                 LedgerDocument.Rule(

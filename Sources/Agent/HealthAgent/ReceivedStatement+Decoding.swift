@@ -66,7 +66,7 @@ extension ReceivedStatement {
     private static func isPlausible(_ statement: PeerStatement) -> Bool {
         let words =
             [
-                statement.boot, statement.mode, statement.intent?.nonce, statement.powerOff?.nonce,
+                statement.boot, statement.mode.rawValue, statement.intent?.nonce, statement.powerOff?.nonce,
                 statement.moved?.nonce, statement.relayed?.nonce,
             ] + (statement.environment ?? [])
         return [statement.score, statement.scoreWithoutBMC].allSatisfy { (0...100).contains($0 ?? 0) }
@@ -83,7 +83,7 @@ extension PeerStatement {
     var printable: PeerStatement {
         var word = self
         word.boot = Printable.clean(boot, limit: 64)
-        word.mode = Printable.clean(mode, limit: 64)
+        word.mode = AgentMode(rawValue: Printable.clean(mode.rawValue, limit: 64))
         word.why = why.map { Printable.clean($0, limit: PeerStatement.longestWhy) }
         word.release = release.map { Printable.clean($0, limit: 64) }
         word.version = version.map { Printable.clean($0, limit: 64) }

@@ -19,7 +19,7 @@ struct StatusBuilder {
         // Judged anew: a probe that fell silent a moment ago must not look fresh.
         let current = assessor.assess(at: now)
         var status: StatusDocument = StatusDocument(
-            node: localNode, mode: machine.mode.rawValue, health: current.health, score: current.score?.points,
+            node: localNode, mode: machine.mode, health: current.health, score: current.score?.points,
             rung: engine.state.held, wanted: decision?.wanted ?? engine.state.held,
             peer: (machine.cluster.lastView?.peers ?? []).map { peer($0.name, reason: peerReasons[$0.name]) },
             assessment: AssessmentDocument(

@@ -127,7 +127,7 @@ package struct NodeRecords: Codable, Sendable {
             revision += 1
         }
         for node in view.nodes {
-            guard let report: CrashReport = node.crash, report.state != .pending,
+            guard let report: CrashReport = node.crash, !report.isOpen,
                 let index: Int = fencings?.lastIndex(where: { $0.node == node.name && $0.time == report.fencedAt }),
                 fencings?[index].cause != report.text
             else { continue }

@@ -6,7 +6,7 @@ package import HealthPolicy
 ///
 /// `handle` applies the event and then advances whatever can proceed. These rules hold in any order of events:
 /// - an action is in the state file, or that write has failed, before it is requested;
-/// - at most one cluster mutation and one statement are in flight;
+/// - at most one cluster mutation, one repair and one statement are in flight;
 /// - a reply that nothing waits for any more is ignored;
 /// - `hold`, `clear` and reloads take effect at once, and cancel an action that has not been requested yet;
 /// - heartbeats continue while an evaluation is stuck, and then report unknown health.
@@ -15,6 +15,7 @@ package struct AgentStateMachine {
     package struct Hooks {
         package var step: (inout DecisionEngine, DecisionInput) -> Decision = { $0.step($1) }
         package var planInput: (DecisionInput) -> DecisionInput = { $0 }
+        package var repairInput: (RepairPolicy.Input) -> RepairPolicy.Input = { $0 }
 
         package init() {}
     }
@@ -60,6 +61,7 @@ package struct AgentStateMachine {
     private var quiet: QuietPeriod = QuietPeriod()
     private var powerOffs: PowerOffAlarms
     private var standalone: StandaloneWatch = StandaloneWatch()
+    private var repairs: RepairLane
     private var memo: ShadowMemo?
     private var commands: CommandQueue = CommandQueue()
 
@@ -91,6 +93,7 @@ package struct AgentStateMachine {
         startup = StartupGuard(state, release: run.release, at: now.instant)
         verdicts = VerdictTracker(state.verdict)
         powerOffs = PowerOffAlarms(state.decision.fenced)
+        repairs = RepairLane(startedAt: Int64(now.wall))
         evaluatedAt = now.instant
         moment = now
     }
@@ -200,7 +203,7 @@ package struct AgentStateMachine {
     private var watchInterval: Duration? {
         if settings.isStandalone { return nil }
         // A real fault of a peer must not wait for a heartbeat.
-        if rehearsal.fault != nil { return settings.watchInterval }
+        if rehearsal.fault != nil || RepairLane.isExamining(cluster.view) { return settings.watchInterval }
         if cluster.isReachable, pending == nil {
             switch decision?.step {
             case .wait where !engine.state.fenced.contains { $0.succeeded && !$0.standbyLifted }: return nil
@@ -280,6 +283,10 @@ package struct AgentStateMachine {
             activity.command?.received(reply, &cluster, at: moment.instant, &out)
         } else if let awaited = pending?.requestID, awaited == id {
             finishAction(reply.outcome(at: now))
+        } else if let awaited = repairs.pendingID, awaited == id {
+            guard repairs.received(reply, at: now, &out) else { return }
+            cluster.markOutdated()
+            out.add(.wakeSoon)
         } else if let since = channel.revisionRequested(as: id) {
             cluster.revisionChecked(reply, askedAt: since)
             channel.endHeartbeat(&out)
@@ -347,6 +354,7 @@ package struct AgentStateMachine {
             activity.evaluation?.phase = .closing
         case .closing:
             guard persistence.isSettled else { return false }
+            advanceRepairs()
             (activity, evaluatedAt) = (.idle, now)
             out.add(.evaluated)
         }
@@ -413,6 +421,20 @@ package struct AgentStateMachine {
         if !next.wanted.isEvacuation { persistence.evacuationNotWanted() }
         updateLedger(input) { $0.decided(next) }
         out.record(.decided(next, carriedOut: carriedOut))
+    }
+
+    private mutating func advanceRepairs() {
+        guard let view: ClusterView = cluster.view, view.repairs != nil else { return }
+        let input: RepairPolicy.Input = RepairPolicy.Input(
+            view: view, mode: mode, isHeld: engine.state.hold != nil,
+            isFit: [.green, .yellow].contains(assessment.health)
+                && statement(of: engine, input(at: moment)).corrupts != true,
+            peers: cluster.statements.all.reduce(into: [:]) {
+                $0[$1.node] = $1.node == node ? nil : cluster.statements.statement(of: $1.node)
+            },
+            now: now, wall: Int64(moment.wall))
+        let isFresh: Bool = view.observedAt.age(at: now) <= view.timeToLive(atLeast: settings.decision.viewTimeToLive)
+        if repairs.advance(hooks.repairInput(input), isFresh: isFresh, &out) { cluster.markOutdated() }
     }
 
     // MARK: - Actions
@@ -531,10 +553,9 @@ package struct AgentStateMachine {
     private func statement(of engine: DecisionEngine, _ input: DecisionInput) -> PeerStatement {
         var statement: PeerStatement = engine.statement(input, mode: mode, sequence: 0)
         statement.cannotFence = fencing.unable
-        if let notifiesUntil, input.now < notifiesUntil, cluster.lastView?.hasSeveralPeers == true {
+        if let notifiesUntil, input.now < notifiesUntil {
             statement.notifies = true
         }
-        if modes.isClusterOnNodeHealth { statement.prefers = true }
         statement.release = PeerStatement.compatibilityLevel
         statement.version = run.release == statement.release ? nil : run.release
         return statement

@@ -25,6 +25,8 @@ package enum Request: Sendable {
     /// Writes our statement and reads all back. The action is the one that this statement carries out.
     case state(PeerStatement, Action?)
     case perform(Action, byOperator: Bool)
+    case repair(RepairDecision)
+    case upkeep
     case save(AgentState)
 }
 
@@ -44,6 +46,7 @@ package enum Record: Sendable {
     case finished(Action, ActionOutcome)
     /// An operator's command or a reload came between the decision and the request.
     case abandoned(Action)
+    case repaired(RepairDecision, ActionOutcome)
     case operatorActed(Action, ActionOutcome)
     case hold(DecisionState.OperatorHold?)
     case holdExpired(DecisionState.OperatorHold)

@@ -59,7 +59,7 @@ struct NodeAlarms {
 
     var fullEventLog: Alarm? {
         let isFull: Bool = assessment.findings.contains {
-            $0.rule == "bmc.log-overflow" && $0.confidence == .confirmed && $0.severity > .advisory
+            $0.rule == RuleName.logOverflow && $0.confidence == .confirmed && $0.severity > .advisory
         }
         guard isFull else { return nil }
         return Alarm(

@@ -21,7 +21,7 @@ extension PeerStatement {
         if let reason = powerOff?.reason {
             word.powerOff?.reason = StatementReason.plain(reason, limit: PeerStatement.longestReason)
             // A node that asks for its power-off is no target anyway.
-            (word.critical, word.unaffected, word.version, word.prefers) = (nil, nil, nil, nil)
+            (word.critical, word.unaffected, word.version) = (nil, nil, nil)
             (word.relayed, word.notifies, word.link, word.scoreWithoutBMC, word.hostsUPS) = (nil, nil, nil, nil, nil)
             // There is room for only one of the two.
             word.why =

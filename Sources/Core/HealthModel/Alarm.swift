@@ -32,7 +32,7 @@ package struct Alarm: Codable, Equatable, Sendable {
     /// The shell command that `message` ends with; nil if no single command is the remedy.
     package var remedy: String?
     /// What a critical alarm prevents; nil for evacuation alone.
-    package var affects: ReadinessCheck.Effect?
+    package var affects: Check.Effect?
     /// `message` without the findings that cause it, where their own messages name them; nil if that is the same.
     package var brief: String?
 
@@ -42,11 +42,11 @@ package struct Alarm: Codable, Equatable, Sendable {
     /// `message` without the remedy.
     package var cause: String { remedy.map { String(message.dropLast(Self.ending($0).count)) + "." } ?? message }
 
-    private static func ending(_ remedy: String) -> String { "; run `\(remedy)`" }
+    static func ending(_ remedy: String) -> String { "; run `\(remedy)`" }
 
     package init(
         _ code: Code, subject: String = "", _ severity: Severity, _ message: String, remedy: String? = nil,
-        affects: ReadinessCheck.Effect? = nil
+        affects: Check.Effect? = nil
     ) {
         self.code = code
         self.subject = subject

@@ -11,6 +11,8 @@ package struct AlarmFacts: Sendable {
         case consequence
         /// It is expected on a node that has left the cluster.
         case outsideCluster
+        /// An operator's move raises it for as long as that runs.
+        case duringMoves
     }
 
     package let title: String
@@ -89,7 +91,8 @@ package struct AlarmFacts: Sendable {
         .lastNodeServing: AlarmFacts(
             "the last serving node is unhealthy", "Bring the peer back with forewarn recover.", [.needsHealth]),
         .leftoverConstraint: AlarmFacts(
-            "a leftover constraint prevents failover", "Run forewarn doctor, and the command that it prints."),
+            "a leftover constraint prevents failover", "Run forewarn doctor, and the command that it prints.",
+            [.duringMoves]),
         .migrationFailed: AlarmFacts("a live migration has failed", "Repair the target, then run forewarn status."),
         .migrationUnsafe: AlarmFacts("a failed migration would stop a guest", "Run forewarn doctor.", [.shared]),
         .nodeHealth: AlarmFacts(

@@ -27,7 +27,7 @@ struct ModelReader {
         let preferences: [PreferenceView] = model.preferences.map {
             PreferenceView(id: PreferenceView.idPrefix + $0.owner, from: $0.owner, to: $0.node, resources: [$0.service])
         }
-        let faults: [ReadinessCheck] = view.serving.count > 1 ? view.serving.compactMap { crashFault(of: $0.name) } : []
+        let faults: [Check] = view.serving.count > 1 ? view.serving.compactMap { crashFault(of: $0.name) } : []
         view.preferences = preferences.isEmpty ? nil : preferences
         (view.guests, view.faults) = (guests.isEmpty ? nil : guests, faults.isEmpty ? nil : faults)
         return view
@@ -48,16 +48,16 @@ struct ModelReader {
     }
 
     /// As the actuator's `CrashCheck`.
-    private func crashFault(of node: String) -> ReadinessCheck? {
+    private func crashFault(of node: String) -> Check? {
         guard model.quorate, !model.maintenance, model.services.contains(where: { $0.at == node }) else { return nil }
         var crashed: ClusterModel = model
         crashed.remove(node)
         let lost: [String] = zip(model.services, crashed.placement()).filter { $0.at == node && $1.at == nil }.map(
             \.0.id)
         guard !lost.isEmpty else { return nil }
-        return ReadinessCheck(
+        return Check(
             .crash, subject: node, affects: .both, "\(lost.listed) cannot fail over from \(node)",
-            remedy: ReadinessCheck.seeDoctor)
+            remedy: .doctor)
     }
 
     private func attributes(of node: ClusterModel.Node) -> [String: String] {

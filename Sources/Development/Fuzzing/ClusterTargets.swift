@@ -19,7 +19,7 @@ enum ClusterTargets {
         },
         FuzzTarget("cluster-values", texts: ["P1DT2H3M4S", "90min", "2026-03-04 09:10:01.5 +01:00", "-INFINITY"]) {
             _ = (ClusterTime.duration($0), FenceHistory.seconds(of: $0), StandbyMark(attributeValue: $0))
-            _ = (HealthOptions.score($0), ClusterTime.interval($0))
+            _ = (Score.points($0), ClusterTime.interval($0))
             _ = FencingHint(line: $0, at: MonotonicInstant(nanoseconds: 1))
         },
     ]

@@ -186,7 +186,7 @@ extension Checker {
     mutating func said(_ statement: PeerStatement, _ agent: NodeAgent, _ world: Simulation) {
         guard violation == nil else { return }
         let texts = [
-            statement.powerOff?.reason, statement.powerOff?.nonce, statement.intent?.nonce, statement.mode,
+            statement.powerOff?.reason, statement.powerOff?.nonce, statement.intent?.nonce, statement.mode.rawValue,
             statement.why,
         ]
         require(

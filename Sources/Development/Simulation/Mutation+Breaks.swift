@@ -7,7 +7,7 @@ extension Mutation {
             .readsGarbageAsHealthy, .confirmsAtOnce, .believesNonsense, .startsWithoutFullPass, .saysGreen,
             .ignoresPeerSilence:
             ["I2"]
-        case .ignoresMaintenance, .ignoresHold, .ignoresPeerHold, .forgetsHoldAtRestart, .liftsForeignStandby: ["I6"]
+        case .ignoresMaintenance, .ignoresHold, .ignoresPeerHold, .forgetsHoldAtRestart, .liftsForeignStandby, .rejoinsOnHold, .restartsOnHold: ["I6"]
         case .ignoresTransition, .ignoresInterval, .ignoresBudget, .ignoresUrgentBudget, .forgetsMovesAtRestart,
             .forgetsThatItForgets,
             .skipsDwell, .announcesToNobody, .announcesBlindly:
@@ -32,7 +32,7 @@ extension Mutation {
         case .hasNoAlert, .takesDivergedForCurrent: ["equal copies", "I10", "I11"]
         case .takesUnmeasuredForCurrent: ["equal copies", "I11"]
         case .reportsOldView, .hidesOutageInTransition: ["I11"]
-        case .undecided: ["I9"]
+        case .undecided, .rejoinsInShadow, .restartsInShadow: ["I9"]
         }
     }
 

@@ -30,6 +30,8 @@ package enum Mutation: String, CaseIterable, Sendable {
     case keepsPreferences, dropsNeededPreferences
     // Progress.
     case findsNoTarget
+    // Repairs.
+    case rejoinsInShadow, rejoinsOnHold, restartsInShadow, restartsOnHold
     // Database histories.
     case hasNoSuccession, hasNoAlert, takesDivergedForCurrent, reportsOldView, hidesOutageInTransition
     case trustsOldConfiguration, distrustsRebootLate, neverTrustsReboot, takesUnmeasuredForCurrent
@@ -97,6 +99,9 @@ package enum Mutation: String, CaseIterable, Sendable {
         case .cleansUpOnExit: [.agentCrash]
         case .tellsTheSecret: [.memoryError]
         case .undecided, .findsNoTarget, .keepsPreferences, .dropsNeededPreferences: [.overheating]
+        case .rejoinsInShadow, .rejoinsOnHold: [.hold]
+        case .restartsInShadow: [.nodeCrash]
+        case .restartsOnHold: [.hold, .nodeCrash]
         case .missesLostAttribute: [.attributesLost, .overheating]
         case .hasNoSuccession, .hasNoAlert, .takesDivergedForCurrent, .trustsOldConfiguration, .neverTrustsReboot,
             .distrustsRebootLate, .reportsOldView, .hidesOutageInTransition, .takesUnmeasuredForCurrent,

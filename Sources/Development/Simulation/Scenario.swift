@@ -19,6 +19,8 @@ struct Scenario: Sendable {
     var stickiness: Int { nodes == 2 && seed % 13 < 3 ? 0 : Simulation.stickiness }
     var hasUPS: Bool = false
     var mode: AgentMode
+    /// Every fault leaves the database copies in need of a rejoin, and fenced nodes are examined.
+    var hasRepairs: Bool = false
     var faults: [Fault]
 
     /// A set of intervals: the shipped defaults, the same shortened, and the lab's.
@@ -67,6 +69,7 @@ struct Scenario: Sendable {
         resources = nodes == 2 ? random.int(1...2) : nodes > 3 ? 4 : 2
         replicated = random.chance(focus.contains(.resync) ? 60 : 30)
         mode = focus.isEmpty && random.chance(8) ? .shadow : .act
+        hasRepairs = focus.isEmpty && (seed % 4 == 3 || mode == .shadow)
         faults = []
         // A run of this many steps takes about this long.
         let share = max(1, 2 * steps / 2000 / nodes)

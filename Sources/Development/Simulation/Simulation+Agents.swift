@@ -74,6 +74,7 @@ extension Simulation {
         var hooks: AgentStateMachine.Hooks = AgentStateMachine.Hooks()
         if let mutation, mutation != .undecided {
             (hooks.step, hooks.planInput) = (mutation.decide, mutation.opened)
+            hooks.repairInput = mutation.repairInput
             return hooks
         }
         hooks.step = { [unowned self] engine, input in

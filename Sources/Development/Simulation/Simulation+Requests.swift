@@ -23,6 +23,10 @@ extension Simulation {
             checker.nodes[node].previewedAt = sides[node].cib.maintenance || !sides[node].quorate ? -1 : changes
             let reply: Reply = preview.map { .preview(mutation?.preview($0, agent, self) ?? $0) } ?? Self.timeout
             agent.schedule(.reply(id, reply), after: delay(60...140, node))
+        case .repair(let decision):
+            checker.requested(decision.repair, agent, self)
+            agent.schedule(.completed(id, request), after: delay(30...180, node))
+        case .upkeep: agent.schedule(.reply(id, .outcome(ActionOutcome(status: .confirmed, message: "", finishedAt: instant(node)))), after: .millisecond)
         case .save: agent.schedule(.completed(id, request), after: random.milliseconds(1...10))
         case .state(let written, let action):
             if let action { checker.requested(action, agent, self) }
@@ -75,7 +79,8 @@ extension Simulation {
             checker.heard(texts, node)
             return .statements(received(texts, by: agent))
         case .perform(let action, _): return .outcome(outcome(of: action, agent))
-        case .observe, .revision, .preview: return Self.timeout
+        case .repair(let decision): return .outcome(perform(decision.repair, on: node))
+        case .observe, .revision, .preview, .upkeep: return Self.timeout
         }
     }
 

@@ -72,6 +72,7 @@ extension Simulation {
         view.preferences = side.cib.preferences.map {
             PreferenceView(id: "", from: $0.owner, to: $0.node, resources: [$0.service])
         }
+        if scenario.hasRepairs { describeRepairs(in: &view, from: node) }
         return (view, facts)
     }
 

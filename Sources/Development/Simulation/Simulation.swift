@@ -40,6 +40,10 @@ final class Simulation {
     /// The heat of the room, as it really is.
     var roomHotSince: SimulatedTime?
     var roomHotUntil: SimulatedTime?
+    /// By node. They end with its boot.
+    var repairs: [Int: SimulatedRepairs] = [:]
+    /// When each fencing completed, in seconds since 1970, by its start.
+    var fencingTimes: [SimulatedTime: Int64] = [:]
     var ups: SimulatedUPS = SimulatedUPS()
     /// The nonces of the power-offs that were requested for heat or mains power.
     var shedRequests: Set<String> = []

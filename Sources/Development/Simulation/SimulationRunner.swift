@@ -79,9 +79,11 @@ package enum SimulationRunner {
     }
 
     private static func scenario(_ seed: UInt64, _ options: Options, _ mutation: Mutation? = nil) -> Scenario {
-        Scenario(
+        var scenario: Scenario = Scenario(
             seed: seed, nodes: options.nodes == 0 ? size(seed) : options.nodes, steps: options.steps,
             focus: mutation?.focus ?? [], profile: mutation?.profile)
+        mutation?.prepare(&scenario)
+        return scenario
     }
 
     /// Seven in ten are pairs.

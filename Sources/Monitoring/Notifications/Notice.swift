@@ -31,7 +31,7 @@ struct Notice: Codable, Equatable, Sendable {
         case unobserved
         /// It has returned soon after it was resolved.
         case flapping
-        /// Its evacuation, fencing or rebuild goes as planned.
+        /// Its evacuation, fencing or rebuild goes as planned, or the cluster is unprotected for another cause that needs nobody.
         case progress
     }
 
@@ -69,6 +69,8 @@ struct Notice: Codable, Equatable, Sendable {
     var isRehearsal: Bool?
     /// It is real, but began during a rehearsal, which may have caused it. nil is no.
     var duringRehearsal: Bool?
+    /// Of a fencing. nil is no.
+    var hasFailed: Bool?
 
     init(
         _ kind: Kind, key: String, _ severity: Severity, node: String, component: String = "", summary: String,
@@ -100,6 +102,9 @@ struct Notice: Codable, Equatable, Sendable {
     static func id(_ kind: Kind, key: String) -> String { Printable.clean("\(kind.rawValue)/\(key)") }
 
     static func timestamp(_ time: Int64) -> String { Date(timeIntervalSince1970: Double(time)).formatted(.iso8601) }
+
+    /// For the message as a whole. The loss of protection stays critical until it ends, but not every update of it is a page.
+    var urgency: Severity { change == .progress && ProtectionProblems.isLoss(id) ? .warning : severity }
 
     var headline: String {
         (isRehearsal == true ? "REHEARSAL: " : "") + statement

@@ -208,6 +208,10 @@ struct NotifierState: Codable, Sendable {
             status.node = node
             return EventTracker.current(queued, latest.ledger, status, peers)
         }
+        // The end of an earlier loss of protection is no longer true.
+        if queued.state == .resolved, ProtectionProblems.isLoss(queued.id), problems.active[queued.id] != nil {
+            return nil
+        }
         guard queued.state != .resolved, let active: Notice = problems.active[queued.id],
             active.startedAt == queued.startedAt
         else { return queued }

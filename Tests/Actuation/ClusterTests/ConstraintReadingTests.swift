@@ -65,10 +65,10 @@ import Testing
         func apart(_ sets: String) throws -> [String?] {
             try constraints(group, "<rsc_colocation id='c' score='-INFINITY'>\(sets)</rsc_colocation>").map(\.other)
         }
-        #expect(try apart(set(true)) == ["db", "app"])
+        #expect(try apart(set(true)) == ["app", "db"])
         #expect(try apart(set(false)) == [])
         let web = "<resource_set id='t'><resource_ref id='web'/></resource_set>"
-        #expect(try apart(set(false) + web) == ["web", "web", "app"])
+        #expect(try apart(set(false) + web) == ["web", "app", "web", "db"])
         let bans = try constraints(group, "<rsc_location id='l' node='b' score='-INFINITY'>\(set(true))</rsc_location>")
         #expect(bans.map(\.resources) == [["app"], ["db"]] && bans.allSatisfy { $0.kind == .ban })
     }
@@ -92,10 +92,44 @@ import Testing
         #expect(try constraints("<primitive id=\"app\" class=\"ocf\" type=\"Dummy\">\(mild)</primitive>", "").isEmpty)
     }
 
+    /// The file system and the database both follow an address, and the file system starts first.
+    @Test(arguments: [("/srv/data/pg", "none", false), ("/srv/database", "none", true), ("/srv/data/pg", "sync", true)])
+    func aMountBesideADatabaseHoldsOnlyWhatIsUnderIt(data: String, replication: String, hasReplica: Bool) throws {
+        func primitive(_ id: String, _ type: String, _ parameters: [String: String] = [:]) -> String {
+            let pairs = parameters.map { "<nvpair name='\($0)' value='\($1)'/>" }.joined()
+            return
+                "<primitive id='\(id)' type='\(type)'><instance_attributes>\(pairs)</instance_attributes></primitive>"
+        }
+        let text = """
+            <cib><configuration><resources>\(primitive("ip", "IPaddr2"))\(primitive("fs", "Filesystem", ["directory": "/srv/data"]))
+            \(primitive("db", "pgsql", ["pgdata": data, "rep_mode": replication]))</resources><constraints>
+            <rsc_colocation id="a" rsc="fs" with-rsc="ip" score="INFINITY"/><rsc_order id="o" first="fs" then="db"/>
+            <rsc_colocation id="b" rsc="db" with-rsc="ip" score="INFINITY"/></constraints></configuration></cib>
+            """
+        #expect(
+            try ReplicationReading.resources(in: CIBReading(XMLTree(parsing: Array(text.utf8)))).isEmpty != hasReplica)
+    }
+
+    @Test(arguments: [
+        ("first='daemon' then='vm'", true), ("first='daemon' then='vm' symmetrical='false'", false),
+        ("first='daemon' then='vm' kind='Optional'", false),
+        ("first='vm' first-action='stop' then='daemon' symmetrical='false'", true),
+    ])
+    func aGuestHasToStopBeforeItsLibvirt(order: String, isSafe: Bool) throws {
+        let text = """
+            <cib><configuration><resources><primitive id="vm" class="ocf" type="VirtualDomain"/>
+            <clone id="all"><primitive id="daemon" class="systemd" type="libvirtd"/></clone></resources>
+            <constraints><rsc_order id="o" \(order)/></constraints></configuration></cib>
+            """
+        #expect(try LocalNeeds(cib: CIBReading(XMLTree(parsing: Array(text.utf8)))).faults.isEmpty == isSafe)
+    }
+
     /// The usual pair: a database on a file system on a device that DRBD replicates. It has no answer of its own to give.
     @Test(
         arguments: [
-            ("group", []), ("colocation", []), ("set", []), ("chain", []), ("alone", ["mysql"]), ("apart", ["mysql"]),
+            ("group", []), ("colocation", []), ("set", []), ("chain", []), ("followed", ["mysql"]),
+            ("followed and ordered", []),
+            ("alone", ["mysql"]), ("apart", ["mysql"]),
         ] as [(String, [String])])
     func aDatabaseComesAlongWithItsFileSystem(way: String, judged: [String]) throws {
         let fs = #"<primitive id="fs" class="ocf" provider="heartbeat" type="Filesystem"/>"#
@@ -107,11 +141,14 @@ import Testing
                 + #"<resource_ref id="mysql"/></resource_set></rsc_colocation>"#,
             "chain": #"<rsc_colocation id="c" rsc="mysql" with-rsc="vip" score="INFINITY"/>"#
                 + #"<rsc_colocation id="d" rsc="vip" with-rsc="fs" score="INFINITY"/>"#,
+            "followed": #"<rsc_colocation id="c" rsc="fs" with-rsc="mysql" score="INFINITY"/>"#,
+            "followed and ordered":
+                #"<rsc_colocation id="c" rsc="fs" with-rsc="mysql" score="INFINITY"/><rsc_order id="o" first="fs" then="mysql"/>"#,
             "apart": #"<rsc_colocation id="c" rsc="mysql" with-rsc="fs" score="-INFINITY"/>"#,
         ]
         let text = """
             <cib><configuration><crm_config/><nodes/><resources>
-            \(way == "group" ? "<group id=\"g\">\(fs)\(mysql)</group>" : fs + mysql)</resources>
+            \(way == "group" ? "<group id=\"g\">\(fs)\(mysql)</group>" : fs + mysql)<primitive id="vip"/></resources>
             <constraints>\(bound[way] ?? "")</constraints></configuration><status/></cib>
             """
         let found = ReplicationReading.resources(in: try CIBReading(try XMLTree(parsing: Array(text.utf8))))

@@ -28,7 +28,9 @@ import Testing
         init(_ resources: String, constraints: String = "") async throws {
             runner = Counting(try await FileCluster(resources, constraints: constraints))
             watch = CrashWatch(runner: runner, clock: Fixture.clock, patience: .seconds(600))
-            reader = ClusterReader(runner: runner, now: Fixture.clock.now, hasQuorumDevice: { false }, crashes: watch)
+            reader = ClusterReader(
+                runner: runner, now: Fixture.clock.now, hasQuorumDevice: { false }, watches: NodeWatches(crashes: watch)
+            )
         }
 
         func faults(_ code: CheckCode = .crash) async throws -> [String] {
@@ -125,7 +127,7 @@ import Testing
         let (watch, cib) = (
             CrashWatch(runner: stage.runner, clock: clock), try await ClusterAccess(runner: stage.runner).read()
         )
-        for (elapsed, verdicts) in [(0, [ReadinessCheck.Verdict.unknown]), (29, [.unknown]), (30, [.failed, .failed])] {
+        for (elapsed, verdicts) in [(0, [Check.Verdict.unknown]), (29, [.unknown]), (30, [.failed, .failed])] {
             seconds.withLock { $0 = elapsed }
             _ = await watch.observe(view, cib)
             _ = await watch.check()

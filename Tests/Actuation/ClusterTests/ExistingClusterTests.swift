@@ -130,7 +130,7 @@ import Testing
                 <rsc_location id='l' rsc='p' node='b' score='-INFINITY'/>
                 """)
         let together = try await cluster.reader.observe().constraints.filter { $0.kind == .together }
-        #expect(together.map { $0.resources.joined() + ($0.other ?? "") } == ["sq", "qp", "pr", "qr"])
+        #expect(together.map { $0.resources.joined() + ($0.other ?? "") } == ["sq", "qp", "pr"])
         #expect(try await cluster.preview(.standby(node: "a")).after.filter { $0.node != nil }.map(\.resource) == ["r"])
     }
 

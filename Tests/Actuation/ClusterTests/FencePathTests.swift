@@ -78,7 +78,7 @@ import Testing
         let paths = try await paths("wrongpw")
         let path = try path("node-a", paths)
         #expect(!path.proved && path.node == nil)
-        #expect(path.evidence.contains("its start on node-b failed with rc 1"))
+        #expect(path.evidence.contains("its start on node-b failed."))
         #expect(try self.path("node-b", paths).proved)
     }
 
@@ -92,7 +92,7 @@ import Testing
         let path = try path("node-a", paths)
         #expect(!path.proved)
         // Pacemaker puts it there by itself where no constraint forbids it, and the gate then stays shut: say the way out.
-        #expect(path.isUnverified == true && path.commands?.first?.contains("pcmk_list_action") == true)
+        #expect(path.isUnverified == true && path.repairs?.first?.text.contains("pcmk_list_action") == true)
     }
 
     @Test func anOfflineNodeProvesNothing() async throws {
@@ -107,7 +107,7 @@ import Testing
         let paths = try await paths("healthy") { failMonitor(of: "fence-a", in: $0) }
         let path = try path("node-a", paths)
         #expect(!path.proved)
-        #expect(path.evidence.contains("its last monitor on node-b failed with rc 1"))
+        #expect(path.evidence.contains("its last monitor on node-b failed."))
     }
 
     private func failMonitor(of device: String, in text: String) -> String {

@@ -82,7 +82,9 @@ final class GuestPair {
         }
     }
 
-    var reader: ClusterReader { ClusterReader(runner: cluster, now: Fixture.clock.now, guests: watches["a"]) }
+    var reader: ClusterReader {
+        ClusterReader(runner: cluster, now: Fixture.clock.now, watches: NodeWatches(guests: watches["a"]))
+    }
 
     /// Whether "b" can take the guest.
     func verdict(_ id: String = "vm", seenOn node: String = "a") async -> String {

@@ -24,7 +24,7 @@ import Testing
         try await cluster.settle("--op-fail vm_migrate_to_0@a=1")
         let guest = try #require(await cluster.reader.observe().guests?.first)
         #expect(guest.unsafeMigrationRemedy == nil)
-        #expect(guest.failedMigration == "migrate_to failed with exit code 1")
+        #expect(guest.failedMigration == "migrate_to failed")
     }
 
     @Test func inheritedSettingsAgreeWithTheScheduler() async throws {

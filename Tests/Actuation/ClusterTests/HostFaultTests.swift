@@ -5,7 +5,7 @@ import Testing
 @testable import Cluster
 
 struct HostFaultTests {
-    func checks(_ value: String, online: [String]) throws -> [ReadinessCheck] {
+    func checks(_ value: String, online: [String]) throws -> [Check] {
         let text = """
             <cib><configuration><crm_config/><nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources/>
             <constraints/></configuration><status><node_state id="1" uname="a"><transient_attributes id="1">

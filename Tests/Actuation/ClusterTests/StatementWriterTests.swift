@@ -98,7 +98,7 @@ import Testing
 
     @Test func refusesWhatIsTooLongOrNotASCII() throws {
         var long = Self.statement
-        long.mode = String(repeating: "x", count: 1_024)
+        long.mode = AgentMode(rawValue: String(repeating: "x", count: 1_024))
         var foreign = Self.statement
         foreign.mode = "schräg"
         for statement in [long, foreign] {

@@ -84,6 +84,14 @@ import Testing
         #expect(again["v"] == value)
         #expect(again.text == value)
     }
+
+    @Test func tooManyAttributesAreRefusedBeforeParsing() throws {
+        func element(_ count: Int) -> [UInt8] {
+            Array("<a \((0..<count).map { "n\($0)='>=\"='" }.joined(separator: " "))/>".utf8)
+        }
+        #expect(try XMLTree(parsing: element(1000)).attributes.count == 1000)
+        #expect(throws: XMLTreeError.self) { try XMLTree(parsing: element(1001)) }
+    }
 }
 
 extension XMLTree {

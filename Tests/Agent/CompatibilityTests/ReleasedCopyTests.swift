@@ -81,7 +81,7 @@ import Testing
         let files = try ReleasedFiles(release)
         let node: String = try roles("rewinding", in: files).other
         let cib: CIBReading = try files.cib("copies/rewinding.xml")
-        let ids: [String] = cib.section("constraints").compactMap { $0["id"] }
+        let ids: [String] = cib.constraints.ids
         #expect(ids.contains("\(ClusterAccess.rejoinBanPrefix)pg-\(node)"))
         #expect(CopyNeeds(cib).all == [CopyNeeds.Need(resource: "pg", node: node, isAutomatic: true)])
     }

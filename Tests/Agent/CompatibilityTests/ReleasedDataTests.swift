@@ -94,7 +94,7 @@ import Testing
         let files = try ReleasedFiles(release)
         let statement = try ReleasedFiles.whole(PeerStatement.self, files.data("statement.json"))
         #expect(statement.release == "0.1.0" && statement.version ?? "0.1.0" == release)
-        let isSupported: Bool = ReleasedFiles.since("0.4.0").contains(release)
+        let isSupported: Bool = ReleasedFiles.since("0.5.0").contains(release)
         #expect(statement.incompatibleVersion == (isSupported ? nil : release))
         // Answers are not stored, and no program talks to a daemon of an unsupported release.
         guard isSupported else { return }

@@ -60,7 +60,7 @@ import Testing
             await stage.alarmCodes.contains("node-health") && status.alarms.contains { $0.contains("forewarn setup") })
         #expect(
             stage.cluster.verbs.allSatisfy { verb in ["observe", "preview", "say"].contains { verb.hasPrefix($0) } })
-        #expect(stage.cluster.ownStatement?.mode == "shadow" && stage.cluster.ownStatement?.prefers == true)
+        #expect(stage.cluster.ownStatement?.mode == "shadow")
 
         stage.cluster.change { $0.usesNodeHealth = false }
         await stage.pass(.seconds(30))

@@ -208,7 +208,7 @@ import Testing
         let next = await AgentStage(mode: mode, store: stage.store, clock: stage.clock, cluster: stage.cluster)
         next.judge.say(.red, [Judge.heat(.corruptsData)])
         await next.settle()
-        #expect(next.cluster.ownStatement?.mode == mode.rawValue && next.cluster.ownStatement?.powerOff == nil)
+        #expect(next.cluster.ownStatement?.mode == mode && next.cluster.ownStatement?.powerOff == nil)
         #expect(next.cluster.marks["a"] != nil, "the peer serves")
         next.cluster.change {
             $0.peer = nil

@@ -104,7 +104,7 @@ import Testing
         try write("mode = \"\(to.rawValue)\"\nscore_margin = 30\n[bmc]\npoll_interval = \"5s\"")
         await keeper.reload()
         let status = await stage.loop.status()
-        #expect(status.mode == then.rawValue)
+        #expect(status.mode == then)
         #expect(status.alarms.contains { $0.contains("changes in [bmc];") && $0.contains("restart") })
         #expect(await keeper.summary.document["policy"]?["score_margin"] != .integer(30))
     }
@@ -175,11 +175,13 @@ import Testing
         }
         await stage.pass(.seconds(30))
         #expect(await serviceInTheHeat(stage) == service)
-        #expect(await stage.loop.status().mode == mode.rawValue)
+        #expect(await stage.loop.status().mode == mode)
     }
 
     @Test(
-        arguments: [(nil, false), ("0.2.0", false), ("0.3.0", false), ("0.4.0", true), ("0.10.0", true)]
+        arguments: [
+            (nil, false), ("0.2.0", false), ("0.3.0", false), ("0.4.0", false), ("0.5.0", true), ("0.10.0", true),
+        ]
             as [(String?, Bool)])
     func aPeerThatIsTooOldIsAMismatch(version: String?, acts: Bool) async {
         let stage = await AgentStage()

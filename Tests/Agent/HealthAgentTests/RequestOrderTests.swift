@@ -55,7 +55,7 @@ import Testing
             case .preview(let change): .preview(try await cluster.preview(change))
             case .state(let statement, _): Reply(statements: try await cluster.state(statement))
             case .perform(let action, _): .outcome(try await cluster.perform(try #require(ActuatorVerb(action))))
-            case .save: .saved
+            case .save, .repair, .upkeep: .saved
             }
         }
     }

@@ -39,7 +39,7 @@ import Testing
             return
         }
         let shown = [
-            word.boot, word.mode, word.why, word.environment?.first, word.moved?.nonce, word.intent?.nonce,
+            word.boot, word.mode.rawValue, word.why, word.environment?.first, word.moved?.nonce, word.intent?.nonce,
             word.powerOff?.nonce, word.powerOff?.reason,
         ]
         for text in shown {

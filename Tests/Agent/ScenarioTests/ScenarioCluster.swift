@@ -82,7 +82,7 @@ struct ScenarioPort {
         case .preview: "preview"
         // They share a connection.
         case .state, .revision: "statement"
-        case .perform: "action"
+        case .perform, .repair, .upkeep: "action"
         case .save: "save"
         }
     }
@@ -128,6 +128,7 @@ struct ScenarioPort {
                 return .statements(
                     model.nodes.filter { $0.statement != nil }.map { cluster.decoded($0.statement, of: $0.name) })
             }
+        case .repair, .upkeep: return .failed(RequestFailure(code: "bad-request", message: "This cluster has no repairs."))
         case .perform(let action, _): return perform(action, finishedAt: arriving)
         }
     }

@@ -70,7 +70,7 @@ extension World {
         case "score": return compare(status.score.map { "\($0)" } ?? "none")
         case "rung": return compare(status.rung.rawValue)
         case "wants": return compare(status.wanted.rawValue)
-        case "mode": return compare(status.mode)
+        case "mode": return compare(status.mode.rawValue)
         case "complete": return compare(status.assessment.complete ? "yes" : "no")
         case "finding":
             return findings.contains { $0.rule == rest && $0.confidence == .confirmed } ? nil : "there is \(named)"

@@ -44,7 +44,7 @@ import Testing
         func step(_ change: (inout StatusDocument) -> Void) -> String {
             let status = pair {
                 $0.cluster.faults = [
-                    ReadinessCheck(.replication, subject: "db", affects: .both, "no replica", awaits: "b")
+                    Check(.replication, subject: "db", affects: .both, "no replica", awaits: "b")
                 ]
                 change(&$0)
             }
@@ -111,7 +111,7 @@ import Testing
         expect("not ready", "not ready") { ($0.peer[0].freshness, $0.cluster.resources[0].failed) = (.stale, true) }
         expect("not ready", "not ready") { $0.fencing[0].proved = false }
         expect("not ready", "ready") {
-            $0.cluster.faults = [ReadinessCheck(.requires, affects: .crashRecovery, "fs starts early")]
+            $0.cluster.faults = [Check(.requires, affects: .crashRecovery, "fs starts early")]
         }
         expect("not ready", "not ready") {
             let way = FencingTest.Way(device: "fence-b", level: nil, failure: nil)

@@ -18,7 +18,7 @@ extension SavedPair {
     func expectSoundAdvice() async throws -> [String] {
         let before = try await doctor().results
         let failures = before.filter { $0.status == .fail }.problems
-        var followed: [Diagnosis] = []
+        var followed: [Check] = []
         for finding in before {
             let commands = finding.commands.filter { Self.editing.contains(where: $0.hasPrefix) }
             guard !commands.isEmpty, !followed.contains(where: { $0.commands == finding.commands }) else { continue }
@@ -26,14 +26,16 @@ extension SavedPair {
             let copy = try SavedPair(document: TextFile.read(path))
             try await copy.shell((commands + ["settle"]).joined(separator: "\n"))
             let after = try await copy.doctor().results
-            let same = after.filter { $0.check == finding.check && $0.subject == finding.subject }
-            #expect(same.problems == [] && same.allSatisfy(\.settings.isEmpty), "\(commands) left \(same.map(\.text))")
+            let same = after.filter { $0.code == finding.code && $0.subject == finding.subject }
+            #expect(
+                same.problems == [] && same.allSatisfy(\.remedy.settings.isEmpty),
+                "\(commands) left \(same.map(\.text))")
             #expect(
                 after.filter { $0.status == .fail }.problems.allSatisfy(failures.contains),
                 "\(commands): \(after.problems)")
-            for good in before where good.isGood && ["crash", "evacuation", "fencing"].contains(good.check) {
+            for good in before where good.isGood && ["crash", "evacuation", "fencing"].contains(good.code) {
                 #expect(
-                    after.contains { $0.isGood && $0.check == good.check && $0.subject == good.subject },
+                    after.contains { $0.isGood && $0.code == good.code && $0.subject == good.subject },
                     "\(commands) broke: \(good.text)")
             }
         }

@@ -282,7 +282,7 @@ import Testing
         #expect(kind.words.isEmpty || texts.contains { $0.contains(kind.words) }, "\(texts)")
         try await pair.expectSoundAdvice()
         // The daemon, which runs no simulation, comes to the same conclusion about crash recovery.
-        let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
+        let view = try await SchedulerRun(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
         var document = ClusterDocument(view, unchangedAt: nil, at: view.observedAt)
         document.transition = .idle
         let readiness = ClusterReadiness(document)
@@ -297,7 +297,7 @@ import Testing
             "no_devices; crm_attribute -n have-watchdog -v yes; crm_attribute -n stonith-watchdog-timeout -v 10")
         let report = try await pair.doctor()
         #expect(report.exitCode(isStrict: false) == 3 && report.crashRecovery == .unknown, "\(report.results.problems)")
-        let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(
+        let view = try await SchedulerRun(.nothing, on: pair.read(), runner: pair).view(
             from: "node-a", hasQuorumDevice: true)
         #expect(FencingVerdict(of: "node-a", paths: view.fencePaths).state == .verified)
     }
@@ -319,7 +319,7 @@ import Testing
 
     @Test func theOutageIsTheSumOfItsPhases() async throws {
         func outage(_ script: String) async throws -> [String] {
-            try await cluster(script).doctor().results.filter { $0.check == "outage" }.map(\.text)
+            try await cluster(script).doctor().results.filter { $0.code == "outage" }.map(\.text)
         }
         let plain = try await outage("true")
         #expect(plain[0].contains("after 8 to 16 s") && plain[0].contains("29 s longer"))

@@ -60,8 +60,8 @@ struct DiskFollowerTests {
         ).follow()
     }
 
-    private func place(after event: Rehearsal.Event = .nothing) async throws -> String? {
-        try await Rehearsal(event, on: pair.read(), runner: pair).after.first { $0.resource == "vm" }?.node
+    private func place(after event: SchedulerRun.Event = .nothing) async throws -> String? {
+        try await SchedulerRun(event, on: pair.read(), runner: pair).after.first { $0.resource == "vm" }?.node
     }
 
     private func writable(_ disks: Disks) throws -> [String: String] {
@@ -158,10 +158,10 @@ struct DiskFollowerTests {
         let outside: [String] = try #require(try guests.outside(pair.read(), on: "node-b"))
         #expect(outside == ["b ü.r", "shop"])
         try pair.set(RunningGuests.attribute, RunningGuests.text(of: outside), on: "node-b")
-        let view: ClusterView = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
+        let view: ClusterView = try await SchedulerRun(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
         #expect(view.nodes.map(\.outsideGuests) == [nil, outside])
         #expect(
-            try await pair.doctor().results.contains { $0.check == "guest-outside-cluster" && $0.text.contains("shop") }
+            try await pair.doctor().results.contains { $0.code == "guest-outside-cluster" && $0.text.contains("shop") }
         )
     }
 }

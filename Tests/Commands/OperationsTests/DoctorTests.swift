@@ -114,7 +114,7 @@ import Testing
 
     @Test func aFailedLiveTestOverridesTheRecordedMonitor() async throws {
         let pair = try await correctPair()
-        let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
+        let view = try await SchedulerRun(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
         let way = FencingTest.Way(device: "fence-node-b", level: nil, failure: "wrong password")
         let test = FencingTest(target: "node-b", testedAt: view.observedAt, ways: [way])
         let examination = ClusterExamination(
@@ -123,8 +123,8 @@ import Testing
     }
 
     @Test func aHoldPausesOnlyTheEvacuation() {
-        let hold = ReadinessCheck("readiness", affects: .evacuation, isPlanned: true, "a is on hold")
-        let report = DoctorReport([Diagnosis(hold)])
+        let hold = Check("readiness", affects: .evacuation, isPlanned: true, "a is on hold")
+        let report = DoctorReport([hold])
         #expect(report.exitCode(isStrict: false) == 0)
         #expect(
             report.lines(on: .plain).prefix(2) == [

@@ -43,7 +43,7 @@ struct GuestAuditTests {
             hypervisor: Hypervisor(remote: "test://\(pair.directory)/node.xml"))
         let audit = GuestAudit(facts, in: cib, of: node)
         let faults = audit.diagnoses.filter { $0.status == .fail }.compactMap {
-            HostFault(check: $0.check, subject: $0.subject)
+            HostFault(check: $0.code, subject: $0.subject)
         }
         try pair.set(GuestChecks.attribute, audit.checks.text, on: node)
         try pair.set(HostFault.attribute, HostFault.text(of: faults), on: node)
@@ -94,7 +94,7 @@ struct GuestAuditTests {
     @Test func everyRequestIsANewReasonToCheck() async throws {
         let pair = try await pair("")
         func reasons() async throws -> Set<String>? {
-            let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-b")
+            let view = try await SchedulerRun(.nothing, on: pair.read(), runner: pair).view(from: "node-b")
             return try GuestLayout(cib: pair.read(), view: view)?.reasonsToCheckHost
         }
         #expect(try await reasons()?.contains("vm") == true)

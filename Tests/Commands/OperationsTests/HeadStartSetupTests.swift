@@ -1,4 +1,5 @@
 import Cluster
+import HealthModel
 import Testing
 
 @testable import Operations

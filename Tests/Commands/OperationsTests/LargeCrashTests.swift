@@ -33,7 +33,7 @@ import Testing
                 + "<rsc_location id='second' rsc='data' role='Promoted' node='node-b' score='10'/>")
         try await pair.shell("crm_attribute -n stonith-enabled -v true; \(change)")
         let recorder = Recorder(pair)
-        let result = try await Rehearsal(.crash(node: "node-a"), on: pair.read(), runner: recorder)
+        let result = try await SchedulerRun(.crash(node: "node-a"), on: pair.read(), runner: recorder)
         let places = result.after.filter { !$0.resource.hasPrefix("pad") }.map {
             "\($0.resource) \($0.role)@\($0.node ?? "")"
         }

@@ -16,7 +16,7 @@ import Testing
 
     @Test func aLackOfRoomIsNamedOnceAndNotConfusedWithABan() async throws {
         let cluster = try await configured(adding: "c")
-        #expect(try await cluster.doctor().first { $0.check == "capacity" }?.status == .skip)
+        #expect(try await cluster.doctor().first { $0.code == "capacity" }?.status == .skip)
         try await cluster.file.shell(
             """
             crm_attribute -n placement-strategy -v utilization; crm_resource -r svc -z -p cpu -v 4
@@ -25,7 +25,7 @@ import Testing
         let rows = try await cluster.doctor()
         #expect(rows.problems == ["fail capacity node-a"] && rows.contains { $0.text.contains("no room for svc") })
         try await cluster.file.shell("crm_attribute -N node-c -z -n cpu -v 4; settle")
-        #expect(try await cluster.doctor().first { $0.check == "capacity" }?.status == .ok)
+        #expect(try await cluster.doctor().first { $0.code == "capacity" }?.status == .ok)
         #expect(try await cluster.doctor(excluded: ["node-b"]).problems == [])
         #expect(try await cluster.doctor(excluded: ["node-c"]).problems == ["fail evacuation node-a"])
         try await cluster.file.shell(
@@ -39,7 +39,7 @@ import Testing
         try await cluster.file.shell("settle -d node-c")
         let rows = try await cluster.doctor()
         #expect(rows.problems.map { $0.dropFirst(5) } == ["node node-c"])
-        #expect(rows.contains { $0.check == "crash" && $0.isGood } == (more != "c"))
+        #expect(rows.contains { $0.code == "crash" && $0.isGood } == (more != "c"))
     }
 
     @Test func aPairIsToldOfTheDeviceOfARemovedNode() async throws {
@@ -57,14 +57,14 @@ import Testing
     }
 
     @Test func nodesWithoutADeviceShareOneRow() async throws {
-        let rows = try await SavedCluster(adding: "c").doctor().filter { $0.check == "fence-device" }
+        let rows = try await SavedCluster(adding: "c").doctor().filter { $0.code == "fence-device" }
         #expect(rows.count == 1 && rows.allSatisfy { $0.text.hasSuffix("applies to node-b, node-c.") })
     }
 
     @Test func sixteenNodesGetNoAdviceForPairs() async throws {
         let report = try await configured(adding: "cdefghijklmnop").file.doctor()
         #expect(report.results.problems == ["warn second-level "])
-        #expect(report.results.count { $0.check == "crash" } == 16)
+        #expect(report.results.count { $0.code == "crash" } == 16)
         #expect(try !["both nodes", "the other node", "pair", "delay"].contains(where: report.json().contains))
     }
 

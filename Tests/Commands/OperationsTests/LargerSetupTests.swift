@@ -70,7 +70,7 @@ import Testing
         #expect(try await cluster.doctor(agentless: ["node-c"]).problems == [])
         try await cluster.add("d")
         #expect(try cluster.hosts() == "a:b b:a c:ab")
-        let after = try await Rehearsal(.crash(node: "node-b"), on: cluster.file.read(), runner: cluster.file).after
+        let after = try await SchedulerRun(.crash(node: "node-b"), on: cluster.file.read(), runner: cluster.file).after
         #expect(Set(after.filter(\.isFenceDevice).compactMap(\.node)) == ["node-a"])
     }
 

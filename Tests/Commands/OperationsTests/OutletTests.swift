@@ -1,5 +1,6 @@
 import AgentConfiguration
 import Cluster
+import HealthModel
 import LinuxAccess
 import PowerControl
 import Testing
@@ -116,14 +117,14 @@ import Testing
                 try await strip.request([1], ["iport=1"]).verify(in: pair.fencing())
             }
             try await pair.rerun { $0.outlets = try strip.request([9]).outlets }
-            let rows: [Diagnosis] = await OutletCheck(fencing: try pair.fencing()).liveDiagnoses(
+            let rows: [Check] = await OutletCheck(fencing: try pair.fencing()).liveDiagnoses(
                 of: try pair.read().onlineMembers, from: "node-b"
             ) { _ in 2 }
             #expect(rows.problems == ["fail outlets node-a", "fail outlets node-a"])
             await expectError("not drained") {
                 try await CablingTest.outlets(
                     of: "node-a", in: pair.read(),
-                    view: Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: ""))
+                    view: SchedulerRun(.nothing, on: pair.read(), runner: pair).view(from: ""))
             }
         }
     }

@@ -11,7 +11,7 @@ struct PlacementTrial {
     let pair: SavedPair
 
     private func busiest() async throws -> (node: String, view: ClusterView) {
-        let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "")
+        let view = try await SchedulerRun(.nothing, on: pair.read(), runner: pair).view(from: "")
         return (
             try #require(
                 view.nodes.map(\.name).max { view.workloadNames(on: $0).count < view.workloadNames(on: $1).count }),
@@ -39,7 +39,7 @@ struct PlacementTrial {
         }
         let undone = try PlacementCleanup(undoing: installed).result()
         let workload = DecisionEngine.workload(on: node, in: view)
-        var events: [Rehearsal.Event] = [.nothing, .crash(node: node), .change(.standby(node: node))]
+        var events: [SchedulerRun.Event] = [.nothing, .crash(node: node), .change(.standby(node: node))]
         events += workload.prefix(1).map { .attribute("fail-count-\($0.id)#start_0", value: "INFINITY", node: node) }
         events += workload.filter { $0.role == "Promoted" }.flatMap { primary in
             ["5", "-9000"].map { .attribute("master-\(primary.id)", value: $0, node: node) }
@@ -54,7 +54,7 @@ struct PlacementTrial {
         for event in events {
             var results: [Set<String>] = []
             for cib in [original, installed, undone] {
-                let after = try await Rehearsal(event, on: cib, runner: pair).after
+                let after = try await SchedulerRun(event, on: cib, runner: pair).after
                 results.append(
                     Set(after.filter { !$0.isFenceDevice }.map { "\($0.resource) \($0.role) \($0.node ?? "-")" }))
             }
@@ -66,7 +66,7 @@ struct PlacementTrial {
     /// - Returns: false if the scheduler's list of actions does not show where the resources end up.
     func compareListedActions(_ name: Comment) async throws -> Bool {
         let (cib, request) = (try pair.read(), PreviewRequest.standby(node: try await busiest().node))
-        let executed = try await Rehearsal(.change(request), on: cib, runner: pair)
+        let executed = try await SchedulerRun(.change(request), on: cib, runner: pair)
         let listed = try await PlacementSimulator(runner: pair, now: MonotonicClock.now).simulate(
             PreviewEdit.apply(request, to: cib), executes: false)
         guard let after = ScheduledActions.outcome(of: listed, from: executed.before, in: cib) else { return false }
@@ -78,13 +78,13 @@ struct PlacementTrial {
 
     /// Releases 0.1.0 and 0.2.0 configured node health.
     func expectAnEarlierSetupToBeReverted(byUndo undoes: Bool) async throws {
-        let event = Rehearsal.Event.attribute("pingd", value: "0", node: "node-a")
+        let event = SchedulerRun.Event.attribute("pingd", value: "0", node: "node-a")
         let (options, expected, resting) = try await (pair.read().options, pair.places(event), pair.places())
         var earlier = CIBDraft(try pair.read())
         for (name, value) in [("strategy", "progressive"), ("base", "100000"), ("red", "-20000"), ("yellow", "-500")] {
             earlier.apply(ClusterSetting(.option, "node-health-\(name)", value))
         }
-        if HealthOptions.score(try pair.read().resourceDefault("resource-stickiness") ?? "0") <= 500 {
+        if Score.points(try pair.read().resourceDefault("resource-stickiness") ?? "0") <= 500 {
             earlier.apply(ClusterSetting(.resourceDefault, "resource-stickiness", "1000"))
         }
         try PrivateFile.replace(pair.path, with: earlier.tree.document)

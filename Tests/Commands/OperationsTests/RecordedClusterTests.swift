@@ -15,6 +15,7 @@ struct RecordedClusterTests {
     static let cases = RecordedData.folder + "/../cases/doctor"
     static let workloads = RecordedData.folder + "/../cases/workloads"
     static let fresh = RecordedData.folder + "/../cases/fresh-clusters"
+    static let causes = RecordedData.folder + "/../cases/cluster-causes"
     static let architectures = RecordedData.folder + "/../data-cib/architectures"
 
     static func files(in folder: String) -> [String] {
@@ -44,10 +45,12 @@ struct RecordedClusterTests {
         #expect(row[2].isEmpty || findings.contains { $0.text.contains(row[2]) }, "\(findings.map(\.text))")
     }
 
-    @Test(arguments: files(in: workloads) + files(in: fresh)) func aWorkloadHasItsExpectedResult(path: String)
+    @Test(arguments: files(in: workloads) + files(in: fresh) + files(in: causes)) func aWorkloadHasItsExpectedResult(
+        path: String
+    )
         async throws
     {
-        let folder = path.hasPrefix(Self.fresh) ? Self.fresh : Self.workloads
+        let folder = try #require([Self.fresh, Self.causes, Self.workloads].first(where: path.hasPrefix))
         let table = String(decoding: try TextFile.read(folder + "/expected.csv"), as: UTF8.self)
         let line = try #require(
             table.split(whereSeparator: \.isNewline).first { path.hasSuffix("/" + $0.prefix { $0 != "," }) })
@@ -56,7 +59,7 @@ struct RecordedClusterTests {
         let text = report.lines(on: .plain).joined(separator: "\n")
         #expect(row.1.split(separator: "|").contains("\(report.exitCode(isStrict: false))"), "\(text)")
         let findings = report.results.filter { [.fail, .warn].contains($0.status) }
-        #expect(row.2.isEmpty || findings.contains { $0.text.contains(row.2) || $0.check.rawValue == row.2 }, "\(text)")
+        #expect(row.2.isEmpty || findings.contains { $0.text.contains(row.2) || $0.code.rawValue == row.2 }, "\(text)")
         let forbidden = row.3 ?? row.4 ?? ""
         #expect(forbidden.isEmpty || !text.contains(forbidden), "\(text)")
     }
@@ -64,7 +67,7 @@ struct RecordedClusterTests {
     @Test(arguments: files(in: architectures)) func aHealthyClusterRecoversFromACrash(path: String) async throws {
         let report = try await cluster(path).doctor()
         #expect(report.crashRecovery == .ready, "\(report.results.problems)")
-        let fencing = report.results.filter { $0.check == "fencing" }
+        let fencing = report.results.filter { $0.code == "fencing" }
         #expect(fencing.count >= 2 && fencing.problems == [])
     }
 

@@ -71,7 +71,7 @@ struct RecordedPlacementTests {
         let pair = try await cluster("\(Self.cases)/evacuation/\(input.0).xml")
         let found = try await PlacementTrial(pair: pair).outlook()
         #expect(found.route == input.1 && found.evidence.contains(input.2))
-        let row = try await pair.doctor().results.first { $0.check == "evacuation" && $0.subject == "node-a" }
+        let row = try await pair.doctor().results.first { $0.code == "evacuation" && $0.subject == "node-a" }
         #expect(row?.isGood == (input.1 != .blocked))
     }
 

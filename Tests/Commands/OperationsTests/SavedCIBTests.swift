@@ -15,7 +15,7 @@ import Testing
         cib, configuration, "[root@a ~]# cibadmin -Q >&1\n\(cib)\n[root@a ~]# ", "<?xml version='1.0'?>\n\(cib)",
     ])
     func theCIBIsFoundInWhatWasSaved(text: String) throws {
-        #expect(try SavedCIB.parse(Array(text.utf8), name: "f").primitives.map { $0["id"] } == ["web"])
+        #expect(try SavedCIB.parse(Array(text.utf8), name: "f").primitives.map { $0.id } == ["web"])
     }
 
     @Test func anErrorNamesTheLineOfTheFile() {

@@ -81,10 +81,10 @@ struct SavedCluster {
     }
 
     /// Without the warning that BMCs are the only way to fence.
-    func doctor(agentless: Set<String> = [], excluded: Set<String> = []) async throws -> [Diagnosis] {
+    func doctor(agentless: Set<String> = [], excluded: Set<String> = []) async throws -> [Check] {
         try await ClusterExamination(
             survival: SurvivalCheck(file.read()), runner: file, isLive: true, agentless: agentless, excluded: excluded
         )
-        .diagnoses().filter { $0.check != "second-level" }
+        .diagnoses().filter { $0.code != "second-level" }
     }
 }

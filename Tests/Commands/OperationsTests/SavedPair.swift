@@ -151,8 +151,8 @@ final class SavedPair: CommandRunner {
     }
 
     /// The workload after an event, as "resource@node".
-    func places(_ event: Rehearsal.Event = .nothing) async throws -> [String] {
-        try await Rehearsal(event, on: read(), runner: self).after.filter(\.isWorkload).map {
+    func places(_ event: SchedulerRun.Event = .nothing) async throws -> [String] {
+        try await SchedulerRun(event, on: read(), runner: self).after.filter(\.isWorkload).map {
             "\($0.resource)@\($0.node ?? "")"
         }
     }
@@ -162,8 +162,8 @@ final class SavedPair: CommandRunner {
     }
 }
 
-extension [Diagnosis] {
+extension [Check] {
     var problems: [String] {
-        filter { [.fail, .warn].contains($0.status) }.map { "\($0.status) \($0.check) \($0.subject)" }
+        filter { [.fail, .warn].contains($0.status) }.map { "\($0.status) \($0.code) \($0.subject)" }
     }
 }

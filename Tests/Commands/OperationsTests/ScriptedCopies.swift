@@ -1,8 +1,8 @@
-import Cluster
 import HealthModel
 import HealthTestKit
 import LinuxAccess
 
+@testable import Cluster
 @testable import Operations
 
 /// A copy in a temporary folder that has diverged from its primary. Every data file says whose data it is.
@@ -42,7 +42,9 @@ struct ScriptedCopy: Sendable {
         let pairs = parameters.map { XMLTree("nvpair", ["name": $0, "value": $1]) }
         let primitive = XMLTree(
             "primitive", ["id": "pg", "type": "pgsql"], [XMLTree("instance_attributes", [:], pairs)])
-        guard let layout = PostgresLayout(primitive) else { throw OperationsError("no layout") }
+        guard let layout = Resource(primitive, defaults: []).flatMap(PostgresLayout.init) else {
+            throw OperationsError("no layout")
+        }
         copy = PostgresCopy(layout, host: host)
     }
 

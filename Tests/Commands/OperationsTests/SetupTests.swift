@@ -1,5 +1,6 @@
 import AgentConfiguration
 import Cluster
+import HealthModel
 import LinuxAccess
 import PowerControl
 import Testing
@@ -101,9 +102,9 @@ import Testing
         let pair = try await SavedPair(SavedPair.service)
         for node in ["a", "b"] { try await pair.setUp(on: node) }
         try await pair.shell(edit)
-        let device = try pair.read().primitives.filter { expected.contains($0["id"] ?? "") }.map(\.serialised)
+        let device = try pair.read().primitives.filter { expected.contains($0.id) }.map(\.element.serialised)
         #expect(try await undo(pair) == expected)
-        #expect(try pair.read().primitives.filter { $0["class"] == "stonith" }.map(\.serialised) == device)
+        #expect(try pair.read().primitives.filter { $0.agent.isFenceDevice }.map(\.element.serialised) == device)
         #expect(try pair.configuration().contains("fence-node-a-place") == !expected.isEmpty)
     }
 

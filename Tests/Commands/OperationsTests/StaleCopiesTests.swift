@@ -93,7 +93,7 @@ struct StaleCopiesTests {
         let cib: CIBReading = try await StaleCopies(local: local, cluster: cluster, run: run, pause: { pauses += 1 })
             .outdate(in: pair.read()) { _ in }
         let found: HostFindings = await HostFindings(node: local, diagnoses: DRBDCheck(run: run).diagnoses(cib))
-        let faults: [HostFault] = found.failures.compactMap { HostFault(check: $0.check, subject: $0.subject) }
+        let faults: [HostFault] = found.failures.compactMap { HostFault(check: $0.code, subject: $0.subject) }
         #expect(HostFault.text(of: faults) == (isRefused && isBanned ? "drbd-fencing:web" : ""))
         #expect(pauses <= 3)
     }

@@ -27,11 +27,11 @@ import Testing
     }
 
     private func view(_ pair: SavedPair) async throws -> ClusterView {
-        try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-b")
+        try await SchedulerRun(.nothing, on: pair.read(), runner: pair).view(from: "node-b")
     }
 
-    private func promoted(_ pair: SavedPair, after event: Rehearsal.Event = .nothing) async throws -> [String] {
-        try await Rehearsal(event, on: pair.read(), runner: pair).after.filter { $0.role == "Promoted" }.compactMap(
+    private func promoted(_ pair: SavedPair, after event: SchedulerRun.Event = .nothing) async throws -> [String] {
+        try await SchedulerRun(event, on: pair.read(), runner: pair).after.filter { $0.role == "Promoted" }.compactMap(
             \.node)
     }
 

@@ -47,8 +47,8 @@ import Testing
         SurvivalCheck(try CIBReading(XMLTree(parsing: document)))
     }
 
-    private func commands(_ rows: [Diagnosis]) -> [String] {
-        rows.filter { !["second-level", "switch-restart"].contains($0.check) }.flatMap(\.commands)
+    private func commands(_ rows: [Check]) -> [String] {
+        rows.filter { !["second-level", "switch-restart"].contains($0.code) }.flatMap(\.commands)
     }
 
     @Test func theAdviceUsesTheOptionNameInEffect() throws {
@@ -71,8 +71,8 @@ import Testing
         var check = try check(document)
         check.busiest = busiest
         check.usesQuorumDevice = qdevice
-        return check.rows(for: "node-a").filter { $0.check == "fencing-delays" }
-            .flatMap { [$0.status.rawValue] + $0.settings.map { "\($0.name)=\($0.value)" } }
+        return check.rows(for: "node-a").filter { $0.code == "fencing-delays" }
+            .flatMap { [$0.status.rawValue] + $0.remedy.settings.map { "\($0.name)=\($0.value)" } }
     }
 
     @Test func theFixedDelayGoesToTheNodeThatRunsLess() throws {
@@ -121,7 +121,7 @@ import Testing
         #expect(try advice(half) == ["ok", "stonith-timeout=90s", "priority-fencing-delay=24s"])
         var unasked = try check(slow)
         unasked.totem = TotemTimes("quorum {\ndevice {\n}\n}\n")
-        #expect(unasked.rows(for: "node-a").flatMap(\.settings) == [])
+        #expect(unasked.rows(for: "node-a").flatMap(\.remedy.settings) == [])
     }
 
     @Test func aQuorumDeviceNeedsNoDelayUnlessQuorumIsIgnored() throws {
@@ -157,7 +157,7 @@ import Testing
     @Test func aBMCThatNobodyEnrolledIsNamed() throws {
         func isNamed(_ document: [UInt8]) throws -> Bool {
             try check(document).rows(for: "node-b").contains {
-                !$0.isGood && $0.check == "enrolment" && $0.subject == "fence-node-b"
+                !$0.isGood && $0.code == "enrolment" && $0.subject == "fence-node-b"
             }
         }
         #expect(try !isNamed(configuration()))
@@ -212,7 +212,7 @@ import Testing
 
     private func watchdogRows(
         _ settings: String, options: [String: String] = [:], corosync: String = "", disk: [UInt8]? = nil
-    ) throws -> [Diagnosis] {
+    ) throws -> [Check] {
         var check = try check(
             configuration(
                 options: options.merging(["have-watchdog": "true", "priority-fencing-delay": "8s"]) { $1 }, delay: "3s",
@@ -221,7 +221,7 @@ import Testing
         check.totem = TotemTimes(corosync)
         check.watchdogs = ["watchdog0"]
         for device in check.sbd?.devices ?? [] { check.disks[device] = disk.flatMap { SBDDisk($0) } }
-        return Array(check.rows(for: "node-a").filter { $0.check != "switch-restart" }.dropFirst(2))
+        return Array(check.rows(for: "node-a").filter { $0.code != "switch-restart" }.dropFirst(2))
     }
 
     @Test func sbdWithoutADiskNeedsAThirdVoteAndTime() throws {

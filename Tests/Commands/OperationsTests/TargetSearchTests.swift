@@ -160,7 +160,7 @@ import Testing
             crm_attribute -n placement-strategy -v balanced; crm_attribute -N node-a -z -n cpu -v 9; crm_resource -r svc -z -p cpu -v 2
             """)
         try cluster.set("fail-count-svc#start_0", "INFINITY", on: "node-b")
-        let view = try await Rehearsal(.nothing, on: cluster.read(), runner: cluster).view(
+        let view = try await SchedulerRun(.nothing, on: cluster.read(), runner: cluster).view(
             from: "node-a", hasQuorumDevice: false)
         #expect(view.resources[0].notAllowedOn == ["node-c"] && view.resources[0].failedOn == ["node-b"])
         #expect(view.resources[0].utilization == ["cpu": 2] && view.local?.capacity == ["cpu": 9])

@@ -97,7 +97,7 @@ import Testing
     @Test func theRealPlannerMovesOnlyWhatDoesNotNeedAStaleReplica() async throws {
         let pair = try await cluster(
             "database redis; new ip pacemaker:Dummy; follow ip Promoted; new job pacemaker:Dummy; with job ip")
-        let view = try await Rehearsal(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
+        let view = try await SchedulerRun(.nothing, on: pair.read(), runner: pair).view(from: "node-a")
         #expect(view.replicated.map { $0.dependents?.sorted() } == [["data", "db", "ip", "job"]])
         try await pair.carryOut(
             .move(node: "node-a", level: .evacuate, limits: MoveLimits(barred: ["data": ["node-b"]])))

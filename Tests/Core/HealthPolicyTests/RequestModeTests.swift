@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test(arguments: ["shadow", "advise"])
-    func anotherModeAsksForNothing(mode: String) {
+    func anotherModeAsksForNothing(mode: AgentMode) {
         var world = asking()
         world.a.mode = mode
         world.a.speak(&world.pair, at: world.now)
@@ -32,7 +32,7 @@ import Testing
 
     /// An agent of an earlier version said it in every mode.
     @Test(arguments: ["shadow", "advise", ""])
-    func aRequestInAnotherModeIsRefused(mode: String) {
+    func aRequestInAnotherModeIsRefused(mode: AgentMode) {
         var world = asking()
         world.pair.statements["node-a"]?.mode = mode
         let decision = world.b.run(&world.pair, at: world.now)

@@ -10,7 +10,7 @@ struct SimulatedAgent: Sendable {
     var assessment: Assessment
     var boot = "boot-1"
     /// What its statement says of it: it acts all the same.
-    var mode = "act"
+    var mode: AgentMode = "act"
     /// Its actuator refuses every level.
     var isRefused = false
     private(set) var performed: [Action] = []

@@ -12,6 +12,18 @@ import Testing
         }
     }
 
+    /// Whoever edits the CIB may look for the element to edit. What a constraint or a resource means is read in `CIB` alone.
+    @Test func noCheckReadsResourcesOrConstraintsAsXML() throws {
+        for file in try SourceTree.read("Sources").files where !file.path.contains("/Cluster/CIB/") {
+            let isCheck = ["/Cluster/Checks/", "/Cluster/Reading/", "/Cluster/Repairs/", "/Doctor/"].contains(
+                where: file.path.contains)
+            let words =
+                [#"["with-rsc"]"#, #"["sequential"]"#, #"["promotable"]"#]
+                + (isCheck ? [#"section("constraints")"#, #"section("resources")"#] : [])
+            #expect(!file.lines.contains { line in words.contains(where: line.contains) }, "\(file.path)")
+        }
+    }
+
     /// Pacemaker's commands run in one place. Beside it only the fence agent's password script and
     /// `PacemakerWitness` and, in C, the children of `forewarn-probe` are started. `stonith_admin --confirm` declares a
     /// node safely down without switching it off and is spelled only in the advice for operators.
@@ -19,7 +31,7 @@ import Testing
         for file in try SourceTree.read("Sources").files {
             let text = file.lines.filter { !$0.drop(while: { $0 == " " }).hasPrefix("//") }.joined(separator: "\n")
             #expect(
-                !text.contains("--confirm") || file.path.hasSuffix("HealthModel/ManualFencing.swift"), "\(file.path)")
+                !text.contains("--confirm") || file.path.hasSuffix("ClusterFacts/ManualFencing.swift"), "\(file.path)")
             #expect(file.target != "Cluster" || !text.contains("ManualFencing"), "\(file.path)")
             #expect(!text.contains("/dev/watchdog"), "\(file.path)")
             if file.target != "Cluster" && file.target != "HealthTestKit" {

@@ -3,7 +3,7 @@ import FoundationEssentials
 /// The sources of this package as text: what imports what, and how long it is.
 struct SourceTree {
     struct File {
-        /// Relative to the package: "Sources/Actuation/Cluster/XMLTree.swift".
+        /// Relative to the package: "Sources/Actuation/Cluster/CIB/XMLTree.swift".
         var path: String
         var target: String
         var lines: [Substring]

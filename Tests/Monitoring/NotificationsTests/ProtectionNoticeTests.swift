@@ -6,7 +6,7 @@ import Testing
 
 /// Outages and losses of protection, at the shipped timings.
 @Suite struct ProtectionNoticeTests {
-    private let ban = ReadinessCheck(.crash, subject: "a", affects: .both, "app cannot fail over from a")
+    private let ban = Check(.crash, subject: "a", affects: .both, "app cannot fail over from a")
 
     private func protectedPair() throws -> Stage {
         var stage = try Stage()
@@ -95,9 +95,9 @@ import Testing
         stage.status.cluster.faults = [ban]
         #expect(headlines(&stage) == ["CRITICAL a: not protected: app cannot fail over from a"])
         (stage.status.cluster.nodes[1].standby, stage.status.cluster.faults) = (true, nil)
-        #expect(headlines(&stage) == [])
+        #expect(headlines(&stage) == ["UPDATE a: not protected: b is in standby"])
         stage.status.cluster.nodes[1].standby = false
-        #expect(headlines(&stage) == ["RESOLVED a: not protected: app cannot fail over from a"])
+        #expect(headlines(&stage) == ["RESOLVED a: the loss of protection has ended"])
     }
 
     @Test(arguments: [(Finding.Consequence.none, "moves this node's services away."), (.corruptsData, "powered off")])
@@ -121,13 +121,68 @@ import Testing
     @Test func aHoldIsAWarningAndTheDwellIsNothing() throws {
         var stage = try protectedPair()
         stage.status.hold = HoldDocument(owner: "root", reason: "test", ageMilliseconds: 0, remainingMilliseconds: nil)
-        #expect(headlines(&stage) == ["WARNING a: not protected: a is on hold"])
+        #expect(headlines(&stage) == ["WARNING a: protection is paused: a is on hold"])
         (stage.status.hold, stage.status.recovering) = (nil, ["a"])
-        #expect(headlines(&stage) == ["RESOLVED a: not protected: a is on hold"])
+        #expect(headlines(&stage) == ["RESOLVED a: protection is paused: a is on hold"])
         #expect(
             stage.status.protection?.outlook?.line
                 == "Crash recovery: ready. Evacuation: paused until a has been healthy for long enough.")
         #expect(stage.status.protection?.isProtected == true)
+    }
+
+    @Test func aRepairDoesNotHideACauseThatNeedsAPerson() throws {
+        var stage = try protectedPair()
+        stage.status.cluster.faults = [Check(.replication, subject: "db", affects: .both, "no replica", awaits: "b")]
+        stage.status.cluster.nodes[1].rejoin = RejoinRecord(.running)
+        #expect(headlines(&stage) == [] && stage.status.protection?.next?.text.hasSuffix("nothing to do.") == true)
+        stage.status.fencing[1].proved = false
+        #expect(headlines(&stage) == ["CRITICAL a: not protected: b cannot be fenced"])
+        #expect(stage.status.protection?.next?.kind == .person)
+        #expect(stage.status.protection?.reasons.contains { $0.message.contains("nothing to do") } == false)
+    }
+
+    @Test func anUnrelatedCriticalFaultDoesNotHideTheLoss() throws {
+        var stage = try protectedPair()
+        stage.status.alarmDetails = [Alarm(.stateUnwritable, .critical, "disk full")]
+        #expect(headlines(&stage).count == 1)
+        stage.status.cluster.faults = [ban]
+        #expect(headlines(&stage) == ["CRITICAL a: not protected: app cannot fail over from a"])
+    }
+
+    @Test func aRepairThatFailsPagesAgainAndOneThatRunsDoesNot() throws {
+        var stage = try protectedPair()
+        stage.status.cluster.faults = [Check(.replication, subject: "db", affects: .both, "no replica", awaits: "b")]
+        for (state, severity) in [(nil, "critical"), (RejoinRecord.State.running, "warning"), (.failed, "critical")] {
+            stage.status.cluster.nodes[1].rejoin = state.map { RejoinRecord($0, "No space left.") }
+            stage.status.protection = Protection(stage.status)
+            #expect(stage.run().map(\.severity) == [severity])
+        }
+    }
+
+    @Test func aSlowMovePagesOnlyIfItGetsNowhere() throws {
+        var stage = try protectedPair()
+        (stage.status.cluster.faults, stage.status.cluster.transition) = ([ban], .active)
+        #expect(headlines(&stage, 250) == [])
+        #expect(headlines(&stage) == ["CRITICAL a: not protected: app cannot fail over from a"])
+    }
+
+    @Test(arguments: [("0", 0), ("b", 1)]) func oneNodeOfAPairReportsTheLoss(peer: String, count: Int) throws {
+        var stage = try protectedPair()
+        (stage.status.peer[0].node, stage.status.cluster.nodes[1].name, stage.status.fencing[1].target) = (
+            peer, peer, peer
+        )
+        (stage.status.peer[0].notifies, stage.status.cluster.faults) = (true, [ban])
+        #expect(headlines(&stage).count == count)
+    }
+
+    @Test func aDatabaseIsNamedWithoutItsAddress() throws {
+        var stage = try protectedPair()
+        stage.status.cluster.resources[1].helps = "app"
+        #expect(stage.status.placement == "app runs on a.")
+        stage.status.cluster.resources[1].nodes = []
+        #expect(headlines(&stage) == ["CRITICAL a: vip is not running"])
+        stage.status.cluster.resources[0].nodes = []
+        #expect(Protection(stage.status).reasons.map(\.subject) == ["app"])
     }
 
     @Test func statusLeadsWithTheStoppedService() throws {

@@ -36,9 +36,9 @@ import Testing
         case .cause where !peer.online && !peer.unclean:
             peer.crash = CrashReport(fencedAt: peer.lastFencing?.completed ?? 0, .fault, "CPU2 has failed.")
         case .boot where !peer.unclean: peer.online = true
-        case .ban: cluster.faults = [ReadinessCheck(.crash, subject: "a", affects: .both, "db is banned from b")]
+        case .ban: cluster.faults = [Check(.crash, subject: "a", affects: .both, "db is banned from b")]
         case .losesReplica:
-            cluster.faults = [ReadinessCheck(.replication, subject: "db", affects: .both, "no replica", awaits: "b")]
+            cluster.faults = [Check(.replication, subject: "db", affects: .both, "no replica", awaits: "b")]
         case .rejoins where peer.online: peer.rejoin = RejoinRecord(.running)
         case .asks where peer.online: peer.rejoin = RejoinRecord(.asks, "Discard?")
         case .repaired: (cluster.faults, peer.rejoin) = (nil, nil)
@@ -62,21 +62,29 @@ import Testing
         if notice.kind == .peer, peer.crash != nil, !peer.online {
             #expect(text.contains("CPU2") && !text.contains("state: green"), context)
         }
+        let needsPerson = reasons.contains { $0.next?.kind == .person }
+        #expect(!text.contains("nothing to do") || !needsPerson, context)
         if notice.kind == .alarm {
-            #expect(
-                reasons.contains { $0.message.hasPrefix(notice.evidence[0]) && $0.next?.text == notice.advice }, context
-            )
+            let advice = [reasons.first { $0.message.hasPrefix(notice.evidence[0]) }?.next, Protection(status).next]
+            #expect(advice[0] != nil && advice.contains { $0?.text == notice.advice }, context)
         }
     }
 
     @Test(arguments: UInt64(1)...200) func everyMessageAgreesWithTheStatus(seed: UInt64) throws {
         var (random, stage, steps) = (SeededGenerator(state: seed), try pair(), [String]())
+        var isLossSent = false
         for _ in 0..<25 {
             let change = try #require(Change.allCases.randomElement(using: &random))
             let seconds = try #require([2, 4, 20, 40, 130].randomElement(using: &random))
             apply(change, to: &stage)
             steps.append("\(change) \(seconds)")
             for message in stage.run(Int64(seconds)) {
+                for notice in message.notifications where ProtectionProblems.isLoss(notice.id) {
+                    if notice.state == .resolved {
+                        #expect(isLossSent && stage.status.protection?.isProtected == true, "\(steps)")
+                    }
+                    isLossSent = notice.state != .resolved
+                }
                 for notice in message.notifications where notice.state != .resolved && notice.kind != .channel {
                     if message.text.contains(notice.text) { check(notice, stage.status, "\(steps): \(notice.text)") }
                 }
@@ -88,8 +96,8 @@ import Testing
         var stage = try pair()
         for (change, headlines) in [
             (Change.rejoins, []), (.losesReplica, []), (.asks, ["CRITICAL a: not protected: no replica"]),
-            (.ban, ["CRITICAL a: not protected: db is banned from b", "RESOLVED a: not protected: no replica"]),
-            (.repaired, ["RESOLVED a: not protected: db is banned from b"]),
+            (.ban, ["CRITICAL a: not protected: db is banned from b, worse than before"]),
+            (.repaired, ["RESOLVED a: the loss of protection has ended"]),
             (.ban, ["CRITICAL a: not protected: db is banned from b"]),
         ] {
             apply(change, to: &stage)

@@ -27,7 +27,7 @@ package struct ClusterGuests {
     private let guests: [Guest]
 
     package init(from node: String, in cib: CIBReading, runner: any CommandRunner) async throws(ClusterError) {
-        view = try await Rehearsal(.nothing, on: cib, runner: runner).view(from: node)
+        view = try await SchedulerRun(.nothing, on: cib, runner: runner).view(from: node)
         reading = GuestReading(cib: cib, resources: view.resources)
         layout = GuestLayout(cib: cib, view: view)
         guests = layout?.guests.filter { $0.isQEMU && $0.migrates } ?? []
@@ -60,8 +60,8 @@ package struct ClusterGuests {
 
     /// The cluster's floating addresses.
     var addresses: [String] {
-        reading.cib.primitives.filter { $0["type"]?.hasPrefix("IPaddr") == true }.compactMap {
-            CIBReading.parameters(of: $0)["ip"].flatMap(InternetAddress.parse).flatMap(InternetAddress.text)
+        reading.cib.primitives.filter { $0.agent.isAddress }.compactMap {
+            $0.parameters[$0.agent.addressParameter ?? ""].flatMap(InternetAddress.parse).flatMap(InternetAddress.text)
         }
     }
 

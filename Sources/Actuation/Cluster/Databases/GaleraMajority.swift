@@ -3,12 +3,12 @@ internal import HealthModel
 /// Galera stops when it loses half of its members at once, which Pacemaker's scheduler cannot foresee (I11).
 struct GaleraMajority {
     let cib: CIBReading
-    let graph: ResourceGraph
     let view: ClusterView
 
-    var faults: [ReadinessCheck] {
-        cib.primitives.filter { $0["type"] == "galera" }.compactMap { primitive in
-            guard let id = primitive["id"], !graph.isExpendable(id, in: cib) else { return nil }
+    var faults: [Check] {
+        cib.primitives.filter { $0.type == "galera" }.compactMap { primitive in
+            let id: String = primitive.id
+            guard !cib.graph.isExpendable(id) else { return nil }
             let members: [String] = view.resources.filter { $0.id == id && $0.role == "Promoted" }.flatMap(\.nodes)
             guard members.count == 2, !hasThirdVote(primitive, members) else { return nil }
             let isDrained: Bool = view.nodes.contains {
@@ -22,13 +22,13 @@ struct GaleraMajority {
                 cib.transientAttributes(of: $0.name).keys.contains { $0.hasPrefix("fail-count-\(id)#") }
             }
             let command: String? = (absent ?? others.first).map { start(id, on: $0) }
-            return ReadinessCheck(
+            return Check(
                 .replication, subject: id, affects: .crashRecovery, isPlanned: isDrained,
                 "a crash of \(members[0]) or \(members[1]) would stop \(id)",
                 detail: "Galera needs a majority of its members, and only those two are running",
                 remedy: command.map { "To start a third, run \($0)." }
                     ?? "Add an arbitrator (garbd), or set the agent's two_node_mode.",
-                commands: command.map { [$0] } ?? [], awaits: absent?.name,
+                commands: command.map { [ShellCommand($0)] } ?? [], awaits: absent?.name,
                 isPassing: absent == nil && !others.isEmpty && !hasFailed)
         }
     }
@@ -41,11 +41,11 @@ struct GaleraMajority {
     }
 
     /// An arbitrator on another machine shows only in the size that ocf:forewarn:replica-lag measures.
-    private func hasThirdVote(_ primitive: XMLTree, _ members: [String]) -> Bool {
+    private func hasThirdVote(_ primitive: Resource, _ members: [String]) -> Bool {
         guard !cib.hasSeveralPeers else {
             return view.resources.contains { $0.agent.hasSuffix(":garbd") && !$0.nodes.isEmpty }
         }
-        return PacemakerBoolean.holds(CIBReading.parameters(of: primitive)["two_node_mode"])
-            || !members.contains { cib.transientAttributes(of: $0)["\(primitive["id"] ?? "")-cluster-size"] == "2" }
+        return PacemakerBoolean.holds(primitive.parameters["two_node_mode"])
+            || !members.contains { cib.transientAttributes(of: $0)["\(primitive.id)-cluster-size"] == "2" }
     }
 }

@@ -10,12 +10,11 @@ struct PrimaryHandover: Sendable {
     /// - Returns: whether the drain's ban may have been written.
     func begin(on node: String) async throws(ClusterError) -> Bool {
         let cib: CIBReading = try CIBReading(try await runner.document(CIBReading.command))
-        let clones: [(id: String, primitive: String)] = cib.section("resources").compactMap { clone in
-            guard ["clone", "master"].contains(clone.name), let id: String = clone["id"],
-                let primitive: XMLTree = clone.child("primitive"),
-                DatabaseKind(type: primitive["type"])?.handsOverFirst == true
+        let clones: [(id: String, primitive: String)] = cib.resources.topLevel.compactMap { clone in
+            guard clone.kind == .clone, let primitive: Resource = clone.children.first,
+                primitive.agent.database?.handsOverFirst == true
             else { return nil }
-            return primitive["id"].map { (id, $0) }
+            return (clone.id, primitive.id)
         }
         guard !clones.isEmpty, cib.nodeEntry(node) != nil else { return false }
         let monitor: MonitorReading = try await read()

@@ -16,16 +16,12 @@ package struct SuccessionRecord {
 
     /// nil unless `resource` is a primitive in a clone that has one primary.
     package init?(of resource: String, in cib: CIBReading) {
-        let parent: XMLTree? = cib.section("resources").first {
-            ["clone", "master"].contains($0.name) && $0.descendants("primitive").contains { $0["id"] == resource }
-        }
-        guard let parent, let clone = parent["id"],
-            CIBReading.meta("promoted-max", of: parent) ?? CIBReading.meta("master-max", of: parent) ?? "1" == "1"
+        guard let primitive: Resource = cib.resources[resource], primitive.kind == .primitive,
+            let parent: Resource = cib.resources[primitive.unit], parent.kind == .clone, parent.promotedMax == 1
         else { return nil }
-        (self.resource, self.clone, self.cib) = (resource, clone, cib)
-        let primitive: XMLTree? = parent.descendants("primitive").first { $0["id"] == resource }
-        kind = DatabaseKind(type: primitive?["type"])
-        isGuarded = primitive?["provider"] == DatabaseKind.guardProvider
+        (self.resource, self.clone, self.cib) = (resource, parent.id, cib)
+        kind = primitive.agent.database
+        isGuarded = primitive.agent.provider == DatabaseKind.guardProvider
         succession.generation = Generation(text: cib.options[generationName])
         let ban: XMLTree? = cib.section("constraints").first { $0["id"] == id }
         succession.lastPrimary = ban?.descendants("expression").first { $0["attribute"] == "#uname" }?["value"]
@@ -45,15 +41,15 @@ package struct SuccessionRecord {
 
     /// Those that name a last primary.
     package static func all(in cib: CIBReading) -> [SuccessionRecord] {
-        cib.section("constraints").compactMap { $0["id"] }.filter { $0.hasPrefix(idPrefix) }.compactMap {
+        cib.constraints.ids.filter { $0.hasPrefix(idPrefix) }.compactMap {
             SuccessionRecord(of: String($0.dropFirst(idPrefix.count)), in: cib)
         }
     }
 
     /// Those for which Forewarn has a resource agent, whether they run under it or not.
     package static func databases(in cib: CIBReading) -> [SuccessionRecord] {
-        cib.primitives.filter { DatabaseKind(type: $0["type"])?.isGuarded == true }.compactMap {
-            SuccessionRecord(of: $0["id"] ?? "", in: cib)
+        cib.primitives.filter { $0.agent.database?.isGuarded == true }.compactMap {
+            SuccessionRecord(of: $0.id, in: cib)
         }
     }
 
@@ -61,7 +57,7 @@ package struct SuccessionRecord {
     var followingAttribute: String { "\(resource)-promotable" }
     var lagAttribute: String { resource + ReplicaLag.suffix }
     private var id: String { Self.idPrefix + resource }
-    private var hasStartBan: Bool { cib.section("constraints").contains { $0["id"] == "\(id)-alone" } }
+    private var hasStartBan: Bool { cib.constraints.location("\(id)-alone") != nil }
 
     package var instances: [String: Succession.Instance] {
         cib.memberNames.reduce(into: [:]) { $0[$1] = instance(on: $1) }
@@ -69,11 +65,7 @@ package struct SuccessionRecord {
 
     /// A lag resource is configured for it, and not disabled.
     var isMeasured: Bool {
-        let graph: ResourceGraph = ResourceGraph(cib)
-        return cib.primitives.contains {
-            ["pgsql-lag", "replica-lag"].contains($0["type"]) && CIBReading.parameters(of: $0)["resource"] == resource
-                && graph.meta("target-role", of: $0, in: cib)?.lowercased() != "stopped"
-        }
+        cib.primitives.contains { $0.agent.measuresLag && $0.parameters["resource"] == resource && !$0.isDisabled }
     }
 
     package var primary: String? { instances.first { $0.value == .promoted }?.key }
@@ -190,7 +182,7 @@ package struct SuccessionRecord {
         case ("promote", _), ("demote", _), ("start", "0"), ("monitor", "0"): return .unpromoted
         default:
             let failures: String? = cib.transientAttributes(of: node)["fail-count-\(resource)#start_0"]
-            return HealthOptions.score(failures ?? "0") >= HealthOptions.infinity ? .unstartable : .stopped
+            return Score.points(failures ?? "0") >= Score.infinity ? .unstartable : .stopped
         }
     }
 }

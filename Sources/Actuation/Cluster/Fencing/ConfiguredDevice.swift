@@ -1,4 +1,4 @@
-internal import HealthModel
+package import HealthModel
 
 /// A fence device in the cluster's configuration, read as Pacemaker's fencer reads it.
 package struct ConfiguredDevice: Sendable {
@@ -33,7 +33,7 @@ package struct ConfiguredDevice: Sendable {
         guard element.name != "status" else { return [] }
         guard element.name != "primitive" || element["class"] == "stonith" else { return [] }
         let isResource: Bool = ["primitive", "group", "clone"].contains(element.name)
-        let role: String? = isResource ? CIBReading.meta("target-role", of: element) : nil
+        let role: String? = isResource ? Resource.meta(of: element)["target-role"] : nil
         let isEnabled: Bool = role.map { $0.lowercased() != "stopped" } ?? isEnabled
         guard element.name == "primitive" else {
             return element.children.flatMap { devices(in: $0, isEnabled: isEnabled) }
@@ -45,12 +45,12 @@ package struct ConfiguredDevice: Sendable {
         guard let id = primitive["id"], let type = primitive["type"] else { return nil }
         (self.id, self.type, self.isEnabled) = (id, type, isEnabled)
         kind = FenceAgentKind(type: type)
-        needsUnfencing = CIBReading.meta("provides", of: primitive)?.lowercased() == "unfencing"
+        needsUnfencing = Resource.meta(of: primitive)["provides"]?.lowercased() == "unfencing"
         hasRecurringMonitor = primitive.descendants("op").contains {
             $0["name"] == "monitor" && ClusterTime.interval($0["interval"] ?? "0") != .zero
                 && PacemakerBoolean.holds($0["enabled"] ?? "true")
         }
-        if type == "fence_forewarn", let time = CIBReading.meta("forewarn-power-off-ms", of: primitive) {
+        if type == "fence_forewarn", let time = Resource.meta(of: primitive)["forewarn-power-off-ms"] {
             powerOffTime = UInt32(time).map { .milliseconds($0) }
         }
         // Only the scheduler knows whether a set with a rule applies.
@@ -122,7 +122,7 @@ package struct ConfiguredDevice: Sendable {
     }
 
     /// The commands that undo `hidesTargets`.
-    package var listRepair: [String] {
+    package var listRepair: [ShellCommand] {
         guard hidesTargets else { return [] }
         guard ownList.isEmpty || hostCheck != nil else {
             return [ClusterSetting(.parameter(of: id), "pcmk_host_list", ownList.joined(separator: " ")).command]

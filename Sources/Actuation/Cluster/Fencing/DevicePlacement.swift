@@ -10,17 +10,16 @@ struct DevicePlacement {
     init(_ cib: CIBReading, devices: Set<String>, at now: Date) {
         base = cib.health.strategy == "progressive" ? cib.health.base ?? 0 : 0
         // A health base gives every resource a score on every node.
-        isOptIn = !PacemakerBoolean.holds(cib.options["symmetric-cluster"] ?? "true") && base == 0
-        let index: ResourceIndex = ResourceIndex(cib)
+        isOptIn = !cib.isSymmetric && base == 0
         var scores: [String: [String: Int]] = [:]
-        for location in cib.section("constraints") where location.name == "rsc_location" {
-            let subjects: Set<String> = devices.intersection(index.subjects(of: location).flatMap(index.members))
+        for location in cib.constraints.locations {
+            let subjects: Set<String> = devices.intersection(location.resources.flatMap(cib.resources.members))
             guard !subjects.isEmpty else { continue }
-            for (node, points) in ConstraintReading.places(of: location, in: cib, at: now) {
+            for (node, points) in cib.nodes.places(of: location, at: now) {
                 for device in subjects {
                     let sum: Int = scores[device]?[node] ?? 0
-                    let isBanned: Bool = min(sum, points) <= -HealthOptions.infinity
-                    scores[device, default: [:]][node] = isBanned ? -HealthOptions.infinity : sum + points
+                    let isBanned: Bool = min(sum, points) <= -Score.infinity
+                    scores[device, default: [:]][node] = isBanned ? -Score.infinity : sum + points
                 }
             }
         }
@@ -28,6 +27,6 @@ struct DevicePlacement {
     }
 
     func allows(_ device: String, on node: String) -> Bool {
-        scores[device]?[node].map { $0 > -HealthOptions.infinity && $0 + base >= 0 } ?? !isOptIn
+        scores[device]?[node].map { $0 > -Score.infinity && $0 + base >= 0 } ?? !isOptIn
     }
 }

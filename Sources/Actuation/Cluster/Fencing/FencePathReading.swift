@@ -6,7 +6,7 @@ struct FencePathReading {
         case proved(String)
         /// It may well work, but nothing would notice if it did not.
         case untested(String)
-        case broken(String, commands: [String]? = nil)
+        case broken(String, commands: [ShellCommand]? = nil)
     }
 
     let cib: CIBReading
@@ -39,9 +39,9 @@ struct FencePathReading {
         case .proved(let evidence): (path.proved, path.evidence) = (true, evidence)
         case .untested(let reason):
             path.evidence = "\(way.id) is not verified to fence \(target): \(reason)."
-            (path.isUnverified, path.commands) = (true, way.device.flatMap { testing($0, for: target) })
+            (path.isUnverified, path.repairs) = (true, way.device.flatMap { testing($0, for: target) })
         case .broken(let reason, let commands):
-            (path.evidence, path.commands) = ("\(way.id) is not verified to fence \(target): \(reason).", commands)
+            (path.evidence, path.repairs) = ("\(way.id) is not verified to fence \(target): \(reason).", commands)
         }
         return path
     }
@@ -50,10 +50,11 @@ struct FencePathReading {
         let (id, target): (String, String) = (device.id, path.target)
         if let disproof: String = device.disproof(for: target) {
             let node: String = target.shellWord
-            return .broken(disproof, commands: ["forewarn bmc reset   # on \(node)", "forewarn test-fence \(node)"])
+            return .broken(
+                disproof, commands: [ShellCommand("forewarn bmc reset", on: node), "forewarn test-fence \(node)"])
         }
         if let stray = device.strayMonitor(for: target) { return .untested(stray) }
-        let cleanup: [String] = ["crm_resource --cleanup --resource \(id.shellWord)"]
+        let cleanup: [ShellCommand] = ["crm_resource --cleanup --resource \(id.shellWord)"]
         let instances: [ResourceView] = monitor.resources.filter { $0.id == id && !$0.nodes.isEmpty }
         guard let instance = instances.first(where: { !$0.nodes.contains(target) }) ?? instances.first,
             let node = instance.nodes.first(where: { $0 != target }) ?? instance.nodes.first
@@ -77,8 +78,7 @@ struct FencePathReading {
         path.since = history.since
         let verb: String = history.newest["operation"] ?? "operation"
         guard history.succeeded else {
-            let code: String = history.newest["rc-code"] ?? "unknown"
-            return .broken("its last \(verb) on \(node) failed with rc \(code)", commands: cleanup)
+            return .broken("its last \(verb) on \(node) failed", commands: cleanup)
         }
         if let gap = gap(in: history, of: device, isOnTarget: node == target) { return .untested(gap) }
         let pace: String = history.interval.map { " (it runs every \($0 / 1000) s)" } ?? ""
@@ -97,7 +97,7 @@ struct FencePathReading {
     }
 
     /// Commands that let the device be tested. They never ban it: the fencer of that node could then not use it.
-    private func testing(_ device: ConfiguredDevice, for target: String) -> [String]? {
+    private func testing(_ device: ConfiguredDevice, for target: String) -> [ShellCommand]? {
         guard !device.canBeTested, device.strayMonitor(for: target) == nil else { return nil }
         guard device.testSettings.isEmpty else { return device.testSettings.map(\.command) }
         let operation: XMLTree = XMLTree(
@@ -110,8 +110,7 @@ struct FencePathReading {
     private func failure(of id: String, besides target: String? = nil) -> String? {
         for node in monitor.nodes where node.name != target {
             guard let history = DeviceHistory(of: id, on: node.name, in: cib), !history.succeeded else { continue }
-            return "its \(history.newest["operation"] ?? "start") on \(node.name) failed with rc "
-                + "\(history.newest["rc-code"] ?? "unknown")"
+            return "its \(history.newest["operation"] ?? "start") on \(node.name) failed"
         }
         return nil
     }

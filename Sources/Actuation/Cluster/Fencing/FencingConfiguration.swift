@@ -59,7 +59,7 @@ package struct FencingConfiguration: Sendable {
     package var mayWithdraw: Bool {
         nodes.count == 2 && !runsSBD
             && nodes.allSatisfy { attempts(on: $0).map { $0.device?.headStart != nil } == [true] }
-            && !cib.primitives.contains { $0["type"] == "controld" }
+            && !cib.primitives.contains { $0.type == "controld" }
     }
 
     // MARK: - Ways

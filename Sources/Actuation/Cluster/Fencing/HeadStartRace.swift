@@ -1,4 +1,4 @@
-internal import HealthModel
+package import HealthModel
 
 /// The race of a pair whose fence agents do the waiting, with their option `head_start`.
 ///

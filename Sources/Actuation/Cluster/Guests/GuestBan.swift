@@ -12,10 +12,7 @@ struct GuestBan: Sendable {
     static func candidates(on node: String, _ standby: PlacementPreview, _ cib: CIBReading) -> [String] {
         let guests: Set<String> = guests(in: cib)
         guard !guests.isEmpty, standby.leaving.contains(where: { $0.node == node && !$0.isWorkload }) else { return [] }
-        let named: [String] = constraints(in: cib).filter { $0.name == "rsc_order" }.flatMap { order in
-            [order["then"]].compactMap(\.self) + order.descendants("resource_ref").compactMap { $0["id"] }
-        }
-        let ordered: Set<String> = guests.intersection(named.flatMap(ResourceIndex(cib).members))
+        let ordered: Set<String> = guests.intersection(cib.constraints.orderings.map(\.then).flatMap(cib.resources.members))
         return standby.before.filter { $0.node == node && ordered.contains($0.resource) }.map(\.resource)
     }
 
@@ -69,7 +66,7 @@ struct GuestBan: Sendable {
     }
 
     private static func guests(in cib: CIBReading) -> Set<String> {
-        Set(cib.primitives.filter { $0["type"] == "VirtualDomain" }.compactMap { $0["id"] })
+        Set(cib.primitives.filter { $0.agent.isGuest }.map(\.id))
     }
 
     private static func constraints(in cib: CIBReading) -> [XMLTree] {

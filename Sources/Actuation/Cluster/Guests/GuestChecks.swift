@@ -67,7 +67,7 @@ package struct GuestChecks: Equatable, Sendable {
     }
 
     /// - Parameter checks: by node.
-    static func disagreements(of id: String, among checks: [String: GuestChecks]) -> ReadinessCheck? {
+    static func disagreements(of id: String, among checks: [String: GuestChecks]) -> Check? {
         let files: [(key: String, value: [String])] = checks.compactMapValues { $0.entries[id]?.sections }
             .filter { $0.value.count == Section.allCases.count }.sorted { $0.key < $1.key }
         guard let first = files.first, let other = files.first(where: { $0.value != first.value }) else { return nil }
@@ -75,7 +75,7 @@ package struct GuestChecks: Equatable, Sendable {
             first.value[$0.offset] != other.value[$0.offset]
         }
         .map(\.element.rawValue)
-        return ReadinessCheck(
+        return Check(
             .guestDefinition, subject: id, affects: .crashRecovery,
             "the definitions of \(id) on \(first.key) and \(other.key) differ in \(sections.listed)",
             remedy:

@@ -49,17 +49,14 @@ struct GuestLayout: Sendable {
             let checks: GuestChecks = GuestChecks(of: source, in: cib)
             unsafeToRestart.formUnion(own.map(\.id).filter { checks.entries[$0]?.hasUnsavedDisks == true })
         }
-        for primitive in cib.primitives where primitive["type"] == "Filesystem" {
-            mounts[primitive["id"] ?? ""] = CIBReading.parameters(of: primitive)["directory"]?.split(separator: "/")
+        for primitive in cib.primitives where primitive.type == "Filesystem" {
+            mounts[primitive.id] = primitive.parameters["directory"]?.split(separator: "/")
         }
-        let index = ResourceIndex(cib)
-        ties = Set(view.resources.compactMap(\.group)).map { Set(index.members(of: $0)) }
-        for constraint in cib.tree.element(at: ["configuration", "constraints"])?.children ?? []
-        where ["rsc_colocation", "rsc_order"].contains(constraint.name) && constraint["score"]?.first != "-" {
-            let named = ["rsc", "with-rsc", "first", "then"].compactMap { constraint[$0] }
-            let listed = constraint.descendants("resource_ref").compactMap { $0["id"] }
-            ties.append(Set((named + listed).flatMap(index.members)))
-        }
+        ties = Set(view.resources.compactMap(\.group)).map { Set(cib.resources.members(of: $0)) }
+        let links: [(id: String, ends: [String])] =
+            cib.constraints.colocations.filter { $0.score > 0 }.map { ($0.id, [$0.dependent, $0.primary]) }
+            + cib.constraints.orderings.map { ($0.id, [$0.first, $0.then]) }
+        ties += Dictionary(grouping: links, by: \.id).values.map { Set($0.flatMap(\.ends).flatMap(cib.resources.members)) }
     }
 
     /// A guest that has not been checked here; one that has moved, because libvirt then deletes the source's TPM state;

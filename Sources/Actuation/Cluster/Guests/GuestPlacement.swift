@@ -4,22 +4,22 @@ internal import HealthModel
 package struct GuestPlacement {
     private let id: String
     private let guest: Guest?
-    private let primitive: XMLTree
+    private let primitive: Resource?
     private let cib: CIBReading
 
     package init(of id: String, in cib: CIBReading) {
         (self.id, self.cib) = (id, cib)
-        primitive = cib.primitives.first { $0["id"] == id } ?? XMLTree(name: "primitive")
+        primitive = cib.resources[id]
         guest = GuestReading(cib: cib, resources: []).configured.first { $0.id == id }
     }
 
     /// It is a single guest of the local QEMU driver. The instances of a clone are meant to run side by side.
     package var isExclusive: Bool {
-        guest?.isQEMU == true && ResourceGraph(cib).ancestors[id]?.contains { $0.name != "group" } != true
+        guest?.isQEMU == true && primitive?.isInstance != true
     }
 
     package var isDisabled: Bool {
-        ResourceGraph(cib).meta("target-role", of: primitive, in: cib)?.lowercased() == "stopped"
+        primitive?.isDisabled == true
     }
 
     package func uri(of node: String) -> String { guest?.uri(of: node) ?? "" }

@@ -40,7 +40,7 @@ struct GuestReading {
         resources.contains { $0.agent.hasSuffix(":VirtualDomain") } ? configured : []
     }
 
-    var configured: [Guest] { section("resources").flatMap { guests(in: $0, parents: []) } }
+    var configured: [Guest] { cib.primitives.filter { $0.agent.isGuest && cib.resources[$0.unit]?.kind != .bundle }.map(guest) }
 
     /// The newest record of a node's operations that start, stop or move the resource.
     func lastAction(of id: String, on node: String) -> XMLTree? {
@@ -48,46 +48,33 @@ struct GuestReading {
         return cib.operations(of: id, on: node).filter { $0["operation"] != "monitor" }.max { order($0) < order($1) }
     }
 
-    private func section(_ name: String) -> [XMLTree] { cib.tree.element(at: ["configuration", name])?.children ?? [] }
-
-    private func guests(in element: XMLTree, parents: [XMLTree]) -> [Guest] {
-        let lineage = [element] + parents
-        if ["group", "clone"].contains(element.name) {
-            return element.children.flatMap { guests(in: $0, parents: lineage) }
-        }
-        guard element.name == "primitive", element["type"] == "VirtualDomain", let id = element["id"] else { return [] }
-        let rules = RuleContext(resource: element)
-        func inherited(_ name: String, from kind: String = "instance_attributes") -> String? {
-            lineage.compactMap { rules.value(of: name, in: $0.children(kind)) }.first
-        }
+    private func guest(_ primitive: Resource) -> Guest {
+        let id: String = primitive.id
+        let given: [String: String] = primitive.parameters
         var guest = Guest(
-            view: GuestView(resource: id), config: inherited("config"),
-            isQEMU: [nil, "qemu:///system", "qemu+unix:///system"].contains(inherited("hypervisor")),
-            startsResources: PacemakerBoolean.holds(inherited("start_resources")),
-            copiesStorage: inherited("migrate_options")?.contains("--copy-storage") == true)
-        guest.priority = HealthOptions.score(
-            inherited("priority", from: "meta_attributes") ?? rules.value(of: "priority", in: section("rsc_defaults"))
-                ?? "0")
-        guest.ignoresLocalImages = guest.copiesStorage || inherited("migrate_options")?.contains("--unsafe") == true
+            view: GuestView(resource: id), config: given["config"],
+            isQEMU: [nil, "qemu:///system", "qemu+unix:///system"].contains(given["hypervisor"]),
+            startsResources: PacemakerBoolean.holds(given["start_resources"]),
+            copiesStorage: given["migrate_options"]?.contains("--copy-storage") == true)
+        guest.priority = Score.points(primitive.meta["priority"] ?? "0")
+        guest.ignoresLocalImages = guest.copiesStorage || given["migrate_options"]?.contains("--unsafe") == true
         let (transport, user): (String, String) = (
-            inherited("migration_transport") ?? "", inherited("migration_user") ?? ""
+            given["migration_transport"] ?? "", given["migration_user"] ?? ""
         )
         guest.remoteURI =
-            inherited("remoteuri")
+            given["remoteuri"]
             ?? "qemu\(transport.isEmpty ? "" : "+")\(transport)://\(user)\(user.isEmpty ? "" : "@")%n/system"
-        if inherited("remoteuri") == nil { guest.networkSuffix = inherited("migration_network_suffix") ?? "" }
-        let allowed =
-            inherited("allow-migrate", from: "meta_attributes")
-            ?? rules.value(of: "allow-migrate", in: section("rsc_defaults"))
-        let blocks = OperationSettings("migrate_to", of: element, in: cib).value("on-fail")?.lowercased() == "block"
+        if given["remoteuri"] == nil { guest.networkSuffix = given["migration_network_suffix"] ?? "" }
+        let allowed = primitive.meta["allow-migrate"]
+        let blocks = OperationSettings("migrate_to", of: primitive, in: cib).value("on-fail")?.lowercased() == "block"
         if PacemakerBoolean.holds(allowed) {
             guest.view.migrationTimeout = ["migrate_to", "migrate_from"]
-                .map { OperationSettings($0, of: element, in: cib).timeout }
+                .map { OperationSettings($0, of: primitive, in: cib).timeout }
                 .reduce(.zero, +)
-            if !blocks { guest.view.unsafeMigrationRemedy = remedy(for: element) }
+            if !blocks { guest.view.unsafeMigrationRemedy = remedy(for: primitive) }
         }
         locate(&guest, blocksOnFailure: blocks)
-        return [guest]
+        return guest
     }
 
     /// During a migration and after a failed one, Pacemaker lists the guest as active on both nodes.
@@ -101,11 +88,11 @@ struct GuestReading {
             record["operation"] == "migrate_to", record["op-status"] != "-1", record["rc-code"] != "0"
         else { return }
         let reason = Printable.clean(record["exit-reason"] ?? "")
-        let ending = record["op-status"] == "2" ? "timed out" : "failed with exit code \(record["rc-code"] ?? "?")"
+        let ending = record["op-status"] == "2" ? "timed out" : "failed"
         guest.view.failedMigration = reason.isEmpty ? "migrate_to \(ending)" : reason
     }
 
-    private func remedy(for primitive: XMLTree) -> String {
+    private func remedy(for primitive: Resource) -> String {
         let migration: OperationSettings = OperationSettings("migrate_to", of: primitive, in: cib)
         // Pacemaker's default of 20 s is too short for most guests.
         let needsTimeout: Bool = migration.definition == nil && migration.value("timeout") == nil

@@ -39,19 +39,22 @@ package actor GuestWatch {
     /// Takes the guests of a new observation and returns them with their readiness.
     func observe(_ layout: GuestLayout?) -> [GuestView]? {
         self.layout = layout
-        let own: [Guest] = layout?.guests.filter { $0.source == layout?.view.localNode } ?? []
-        abort?.update(reasons: Set(own.filter { $0.view.failedMigration != nil }.map(\.id)))
-        check?.update(reasons: layout?.reasonsToCheckHost ?? [])
         if layout != nil { wakeUps.continuation.yield() }
         return guests
     }
 
-    /// Added to the CIB's revision, so that an idle daemon notices a change of readiness.
-    static func revisionSuffix(of guests: [GuestView]?) -> String {
-        let verdicts = (guests ?? []).flatMap { guest in
+    /// Starts root's services for a failed migration, and for a guest that has to be checked.
+    func keepUp() {
+        let own: [Guest] = layout?.guests.filter { $0.source == layout?.view.localNode } ?? []
+        abort?.update(reasons: Set(own.filter { $0.view.failedMigration != nil }.map(\.id)))
+        check?.update(reasons: layout?.reasonsToCheckHost ?? [])
+    }
+
+    /// Changes with the guests' readiness.
+    var state: String {
+        (guests ?? []).flatMap { guest in
             guest.readiness.filter { $0.value != .ready }.map { "\(guest.resource) \($0.key) \($0.value)" }
-        }
-        return verdicts.isEmpty ? "" : " guests " + ShortDigest.of(verdicts.sorted().joined())
+        }.sorted().joined()
     }
 
     var guests: [GuestView]? {

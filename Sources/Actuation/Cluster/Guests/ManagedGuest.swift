@@ -14,18 +14,18 @@ package struct ManagedGuest {
 
     package let id: String
     package let definitionFile: String
-    private let primitive: XMLTree
+    private let primitive: Resource
     private let cib: CIBReading
 
     package static func all(in cib: CIBReading) -> [ManagedGuest] {
-        cib.primitives.filter { $0["type"] == "VirtualDomain" }.map {
+        cib.primitives.filter { $0.agent.isGuest }.map {
             ManagedGuest(
-                id: $0["id"] ?? "", definitionFile: CIBReading.parameters(of: $0)["config"] ?? "", primitive: $0,
+                id: $0.id, definitionFile: $0.parameters["config"] ?? "", primitive: $0,
                 cib: cib)
         }
     }
 
-    package subscript(note: Note) -> String? { CIBReading.meta(note.rawValue, of: primitive) }
+    package subscript(note: Note) -> String? { primitive.ownMeta[note.rawValue] }
 
     /// Until its name is recorded, the likely ones.
     package var domainNames: [String] {

@@ -23,31 +23,34 @@ package actor OutsideGuestWatch {
         joined = check
     }
 
-    /// Added to the CIB's revision, so that an idle daemon notices a new guest or address.
-    var revisionSuffix: String {
+    /// Changes with a new guest or address.
+    var state: String {
         let addresses: [String] = strays.addresses.isEmpty ? [] : HostAddresses.read().filter(strays.addresses.contains)
         let names: [String] = (running.names ?? []) + addresses + (strays.isDue(at: MonotonicClock.now()) ? ["/"] : [])
-        return names.isEmpty ? "" : " running " + ShortDigest.of(names.joined(separator: "/"))
+        return names.joined(separator: "/")
     }
 
-    /// Adds this node's report to the view. A write that fails is repeated at the next observation.
-    func report(in observed: ClusterView, _ cib: CIBReading) async -> ClusterView {
+    /// The view with this node's own report.
+    func describing(_ observed: ClusterView, _ cib: CIBReading) -> ClusterView {
         var view: ClusterView = observed
-        let (local, isMember): (String, Bool) = (
-            view.localNode, view.local?.online == true && view.local?.pending == false
-        )
-        joined.update(reasons: isMember ? [local] : [])
-        guard isMember, let index: Int = view.nodes.firstIndex(where: { $0.name == local }) else { return view }
+        let local: String = view.localNode
+        guard view.isMember, let index: Int = view.nodes.firstIndex(where: { $0.name == local }) else { return view }
         strays.look(
             at: cib, from: local, isIdle: view.transition == .idle, guests: running.names ?? [],
             addresses: HostAddresses.read, at: MonotonicClock.now())
         view.nodes[index].strays = strays.confirmed.isEmpty ? nil : strays.confirmed.mapValues { Printable.clean($0) }
-        try? await running.publish(in: cluster, as: local, cib)
-        try? await cluster.publish(StrayWatch.attribute, as: strays.text, of: local, in: cib)
         if let guests: [String] = running.outside(cib, on: local) {
             view.nodes[index].outsideGuests = guests.map { Printable.clean($0) }
         }
         return view
+    }
+
+    /// Publishes the report. A write that fails is repeated at the next upkeep.
+    func keepUp(_ view: ClusterView, _ cib: CIBReading) async {
+        joined.update(reasons: view.isMember ? [view.localNode] : [])
+        guard view.isMember else { return }
+        try? await running.publish(in: cluster, as: view.localNode, cib)
+        try? await cluster.publish(StrayWatch.attribute, as: strays.text, of: view.localNode, in: cib)
     }
 
     func follow(_ statement: PeerStatement) {

@@ -1,3 +1,4 @@
+internal import HealthModel
 internal import LinuxAccess
 internal import Logging
 
@@ -14,11 +15,12 @@ struct ServiceSignal: Sendable {
         (self.service, self.logger) = (service, logger)
     }
 
-    var isRequested: Bool { FileName.exists(path) }
-    /// systemd keeps the service's runtime directory for exactly as long as it runs.
-    var isRunning: Bool { FileName.exists("/run/forewarn-\(service)") }
-    /// In this order, because the directory appears before the request is removed.
-    var isActive: Bool { isRequested || isRunning }
+    var state: RepairFacts.Service {
+        // In this order, because the directory appears before the request is removed.
+        let isRequested: Bool = FileName.exists(path)
+        // systemd keeps the service's runtime directory for exactly as long as it runs.
+        return FileName.exists("/run/forewarn-\(service)") ? .running : isRequested ? .requested : .idle
+    }
 
     /// Takes back a request that the service has not seen.
     func withdraw() { try? FileName.remove(path) }
@@ -26,12 +28,13 @@ struct ServiceSignal: Sendable {
     /// Starts the service if one of the reasons is new.
     mutating func update(reasons: Set<String>) {
         defer { known = reasons }
-        if !reasons.isSubset(of: known) { start() }
+        guard !reasons.isSubset(of: known) else { return }
+        do { try request() } catch { logger.error("\(error.message)") }
     }
 
-    func start() {
+    func request() throws(ClusterError) {
         do { try PrivateFile.replace(path, with: []) } catch {
-            logger.error("forewarn-\(service).service cannot be started: \(error)")
+            throw ClusterError(.commandFailed, "forewarn-\(service).service cannot be started: \(error)")
         }
     }
 }

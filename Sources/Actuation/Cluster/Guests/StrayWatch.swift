@@ -23,7 +23,7 @@ struct StrayWatch {
         at cib: CIBReading, from node: String, isIdle: Bool, guests: [String], addresses own: () -> [String],
         at now: MonotonicInstant
     ) {
-        let configured: [String: String] = Self.addresses(in: cib.section("resources"))
+        let configured: [String: String] = Self.addresses(in: cib.primitives)
         addresses = Set(configured.values)
         let present: [String] = configured.isEmpty ? [] : own()
         var found: [String: String] = configured.filter { _, address in
@@ -45,14 +45,13 @@ struct StrayWatch {
     }
 
     /// Without those that are meant to be on every node: of a clone, or on the loopback device behind a load balancer.
-    private static func addresses(in resources: [XMLTree]) -> [String: String] {
+    private static func addresses(in resources: [Resource]) -> [String: String] {
         resources.reduce(into: [:]) { found, resource in
-            if resource.name == "group" { found.merge(addresses(in: resource.children)) { $1 } }
-            guard resource.name == "primitive", let id: String = resource["id"],
+            guard !resource.isInstance,
                 let address: [UInt8] = AddressReading.address(of: resource)?.address,
-                !PacemakerBoolean.holds(CIBReading.parameters(of: resource)["lvs_support"])
+                !PacemakerBoolean.holds(resource.parameters["lvs_support"])
             else { return }
-            found[id] = InternetAddress.text(address)
+            found[resource.id] = InternetAddress.text(address)
         }
     }
 

@@ -134,7 +134,7 @@ struct EvacuationPlanner {
             }
         }
         for resource in result.restarts ?? [] where units.unit(of: resource).map({ staying[$0] != nil }) == true {
-            for unit in units.units(ResourceGraph(trial.cib).requirements(of: resource))
+            for unit in units.units(trial.cib.graph.requirements(of: resource))
             where moving.contains(unit) && staying[unit] == nil {
                 leave(unit, "moving it would restart \(resource), which stays")
             }
@@ -150,22 +150,22 @@ struct EvacuationPlanner {
     }
 
     private func blocker(of unit: String) -> String? {
-        let members: [XMLTree] = units.primitives(of: unit)
+        let members: [Resource] = units.primitives(of: unit)
         let peers: [String] = trial.cib.memberNames.filter {
             $0 != source && (!trial.cib.hasSeveralPeers || rules.accepts(unit, on: $0))
         }
         guard !peers.isEmpty else { return "no node is eligible for it (forewarn explain)" }
         let found: [String] = peers.compactMap { node in
-            members.lazy.compactMap { trial.blockers.blockers(of: $0["id"] ?? "", on: node).first?.text }.first
+            members.lazy.compactMap { trial.blockers.blockers(of: $0.id, on: node).first?.text }.first
         }
         let causes: String? = found.isEmpty ? nil : found.prefix(4).joined(separator: ", and ")
         guard found.count < peers.count else { return causes }
         if units.isPromotable(unit) { return "no replica can be promoted (crm_mon -1A)" }
         let needsRoom: Bool =
             trial.cib.options["placement-strategy"] ?? "default" != "default"
-            && members.contains { $0.child("utilization") != nil }
+            && members.contains { $0.element.child("utilization") != nil }
         let nodes: String = trial.cib.hasSeveralPeers ? "no eligible node" : "no other node"
-        if members.contains(where: { trial.memory.needs[$0["id"] ?? ""] != nil }) {
+        if members.contains(where: { trial.memory.needs[$0.id] != nil }) {
             return "\(nodes) has the free memory\(needsRoom ? " and capacity" : "") for it"
         }
         return needsRoom ? "\(nodes) has the capacity for it (crm_simulate -LU)" : causes

@@ -13,17 +13,12 @@ struct FiniteNeeds {
     init(_ cib: CIBReading, _ units: ResourceUnits, source: String) {
         (self.cib, self.units, self.source) = (cib, units, source)
         connectivity = PlacementBlockers.connectivityAttributes(in: cib)
-        let index: ResourceIndex = ResourceIndex(cib)
-        for location in cib.operatorLocations {
-            let finite: [XMLTree] = location.children("rule").filter {
-                abs(HealthOptions.score($0["score"] ?? "")) < HealthOptions.infinity
-            }
+        for location in cib.constraints.locations where location.isOperators {
+            let finite: [Location.Rule] = location.rules.filter { abs($0.score) < Score.infinity }
             let names: [String] =
-                finite.compactMap { $0["score-attribute"] }
-                + finite.flatMap { $0.descendants("expression") }.compactMap { $0["attribute"] }.filter(
-                    connectivity.contains)
+                finite.compactMap(\.scoreAttribute) + finite.flatMap(\.tests).map(\.attribute).filter(connectivity.contains)
             guard !names.isEmpty else { continue }
-            for unit in units.units(index.subjects(of: location).flatMap(index.members)) {
+            for unit in units.units(location.resources) {
                 attributes[unit, default: []].formUnion(names)
             }
         }

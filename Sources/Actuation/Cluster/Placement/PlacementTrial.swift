@@ -18,13 +18,13 @@ final class PlacementTrial {
     let existing: [Preference]
     var memory: GuestMemory = GuestMemory()
     private(set) lazy var blockers: PlacementBlockers = PlacementBlockers(
-        cib: cib, graph: ResourceGraph(cib), constraints: ConstraintReading.constraints(in: cib, at: Date()))
+        cib: cib, constraints: ConstraintReading.constraints(in: cib, at: Date()))
     private(set) lazy var needs: FiniteNeeds = FiniteNeeds(cib, units, source: node)
     let run: (XMLTree) async throws(ClusterError) -> PlacementPreview
 
     init(_ cib: CIBReading, node: String, run: @escaping (XMLTree) async throws(ClusterError) -> PlacementPreview) {
         (self.cib, self.node, self.run) = (cib, node, run)
-        units = ResourceUnits(cib)
+        units = cib.units
         constraints = PreferenceConstraints(cib)
         existing = constraints.preferences(of: node)
     }

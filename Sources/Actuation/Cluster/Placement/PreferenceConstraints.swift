@@ -44,7 +44,7 @@ package struct PreferenceConstraints {
             return view.resources.map {
                 Preference(
                     resource: $0, node: view.to, isForPromotion: rule["role"] != nil,
-                    score: HealthOptions.score(rule["score"] ?? ""), conditions: conditions)
+                    score: Score.points(rule["score"] ?? ""), conditions: conditions)
             }
         }
     }
@@ -59,7 +59,7 @@ package struct PreferenceConstraints {
             shared.resource = preference.resource.map { _ in "" }
             return shared
         }
-        let known: [String] = cib.section("resources").compactMap { $0["id"] }
+        let known: [String] = cib.resources.topLevel.map(\.id)
         let ordered: [(shared: Preference, pattern: String)] = groups.map { shared, members in
             (shared, shared.resource == nil ? "!" + Self.pattern(known) : Self.pattern(members.compactMap(\.resource)))
         }.sorted { ($0.0.node, $1.0.score, $1.1) < ($1.0.node, $0.0.score, $0.1) }

@@ -30,7 +30,7 @@ struct PreferenceRules {
         (self.cib, self.units, self.source) = (cib, units, source)
         needs = FiniteNeeds(cib, units, source: source)
         families = units.families(
-            among: active.union(units.elements.keys.filter { !units.isCloned($0) }).subtracting(units.replicaFollowers))
+            among: active.union(units.all.filter { !units.isCloned($0) }).subtracting(units.replicaFollowers))
         attributes = (cib.nodeNames + (cib.tree.child("status")?.children ?? []).compactMap { $0["uname"] }).reduce(
             into: [:]) {
                 $0[$1] = cib.permanentAttributes(of: $1).merging(cib.transientAttributes(of: $1)) { $1 }
@@ -51,7 +51,7 @@ struct PreferenceRules {
     /// Whether a preference can place the unit at all. A location does not reach a role inside a bundle.
     func canSteer(_ unit: String) -> Bool {
         !family(unit).contains {
-            units.mustStopToDemote($0) || units.elements[$0]?.name == "bundle" && units.isPromotable($0)
+            units.mustStopToDemote($0) || cib.resources[$0]?.kind == .bundle && units.isPromotable($0)
         }
     }
 
@@ -109,7 +109,7 @@ struct PreferenceRules {
 
     /// For a database that has no primary, so that no score is known to stand for a current replica.
     func promotionTieBreaks(for unit: String) -> [Preference] {
-        guard canSteer(unit), let agent = units.primitives(of: unit).first?["id"] else { return [] }
+        guard canSteer(unit), let agent = units.primitives(of: unit).first?.id else { return [] }
         return candidates.keys.filter { allows(unit, on: $0) }.map {
             Preference(
                 resource: unit, node: $0, isForPromotion: true, score: Preference.tieBreak,
@@ -130,7 +130,7 @@ struct PreferenceRules {
             && family(unit).allSatisfy { member in
                 (locations[member]?[node]?.allSatisfy { $0 >= 0 } ?? cib.isSymmetric)
                     && !units.ties.contains {
-                        $0.dependent == member && $0.score < 0 && $0.score > -HealthOptions.infinity
+                        $0.dependent == member && $0.score < 0 && $0.score > -Score.infinity
                     }
             }
     }
@@ -146,10 +146,10 @@ struct PreferenceRules {
     private func promotionConditions(of unit: String, on node: String, like model: String?) -> [Preference.Condition]? {
         var found: [Preference.Condition] = []
         for clone in family(unit) where units.isPromotable(clone) {
-            let names: [String] = units.primitives(of: clone).map { "master-\($0["id"] ?? "")" }
+            let names: [String] = units.primitives(of: clone).map { "master-\($0.id)" }
             let scores: [(key: String, value: String)] = (attributes[model ?? ""] ?? [:])
                 .filter { names.contains(String($0.key.prefix { $0 != ":" })) }.sorted(by: <)
-            guard !scores.isEmpty, scores.allSatisfy({ HealthOptions.score($0.value) > 0 }) else { return nil }
+            guard !scores.isEmpty, scores.allSatisfy({ Score.points($0.value) > 0 }) else { return nil }
             found += scores.map(Self.atLeast)
         }
         // Some agents store their score permanently. The level does not survive a reboot.
@@ -181,10 +181,9 @@ struct PreferenceRules {
     }
 
     private mutating func readLocations() {
-        let index: ResourceIndex = ResourceIndex(cib)
-        for location in cib.operatorLocations {
-            let places: [(node: String, points: Int)] = ConstraintReading.places(of: location, in: cib, at: Date())
-            for unit in units.units(index.subjects(of: location).flatMap(index.members)) {
+        for location in cib.constraints.locations where location.isOperators {
+            let places: [(node: String, points: Int)] = cib.nodes.places(of: location, at: Date())
+            for unit in units.units(location.resources) {
                 for (node, points) in places {
                     locations[unit, default: [:]][node, default: []].append(points)
                 }

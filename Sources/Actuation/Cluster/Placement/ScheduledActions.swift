@@ -8,7 +8,7 @@ enum ScheduledActions {
 
     /// - Returns: nil unless every action is a plain move, stop, promotion or demotion that can run.
     static func outcome(of result: XMLTree, from before: [Placement], in cib: CIBReading) -> [Placement]? {
-        guard !cib.section("resources").contains(where: { $0.name == "bundle" }) else { return nil }
+        guard !cib.resources.topLevel.contains(where: { $0.kind == .bundle }) else { return nil }
         var after: [Placement] = before
         let places: [String?: [Int]] = Dictionary(grouping: before.indices) { before[$0].resource }
         for action in result.child("actions")?.children ?? [] {

@@ -77,7 +77,7 @@ struct TargetSearch {
             banned(unit, holdingBack: heldBack[unit]).map {
                 Preference(
                     resource: unit, node: $0, isForPromotion: trial.units.isPromotable(unit),
-                    score: -HealthOptions.infinity)
+                    score: -Score.infinity)
             }
         }
         var tree: XMLTree = trial.memory.applied(to: trial.tree(with: holding + bans), of: trial.cib)

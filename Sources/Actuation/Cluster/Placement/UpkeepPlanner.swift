@@ -23,7 +23,7 @@ struct UpkeepPlanner {
             // A marked node that has to serve gives up only those that could move data to a stale replica.
             let covered: Set<String?> = Set(wanted.map(\.resource))
             wanted += trial.existing.filter {
-                !covered.contains($0.resource) && trial.units.elements[$0.resource ?? ""] != nil
+                !covered.contains($0.resource) && trial.cib.resources[$0.resource ?? ""]?.ancestors.isEmpty == true
                     && (level.isEvacuation || $0.isForPromotion)
             }
         } else {

@@ -35,11 +35,11 @@ struct WorkloadHold {
     func preferences(coveringNew: Bool) -> [Preference] {
         let unplaced: Set<String> = units.replicaFollowers.union(
             units.ties.filter { units.isPromotable($0.primary) }.map(\.dependent))
-        let stopped: [String] = units.elements.keys.filter { unit in
+        let stopped: [String] = units.all.filter { unit in
             rules.family(unit).allSatisfy { current[$0] == nil && !units.isCloned($0) && !unplaced.contains($0) }
-                && units.primitives(of: unit).contains { $0["class"] != "stonith" }
+                && units.primitives(of: unit).contains { !$0.agent.isFenceDevice }
         }
-        let unpromoted: [String] = units.elements.keys.filter { current[$0] == nil && units.isPromotable($0) }
+        let unpromoted: [String] = units.all.filter { current[$0] == nil && units.isPromotable($0) }
         return unpromoted.flatMap { existing[$0] ?? rules.promotionTieBreaks(for: $0) }
             + (current.keys + stopped).filter(needsPreference).flatMap(preferences(of:))
             + (coveringNew ? rules.preferencesForNewResources : [])

@@ -30,9 +30,9 @@ package struct CopyNeeds {
     }
 
     /// The node whose copy all these resources wait for.
-    func awaited(by resources: [String], _ graph: ResourceGraph, _ view: ClusterView) -> String? {
+    func awaited(by resources: [String], _ view: ClusterView) -> String? {
         for record in databases
-        where resources.allSatisfy({ graph.requirements(of: $0).contains(record.resource) }) {
+        where resources.allSatisfy({ cib.graph.requirements(of: $0).contains(record.resource) }) {
             let faults: SuccessionFaults = SuccessionFaults(record: record, view: view)
             let barred: String? =
                 record.succession.lastPrimary == nil ? nil : (faults.outage ?? faults.lackOfSuccessor)?.awaits
@@ -67,18 +67,21 @@ extension CIBReading {
         PacemakerBoolean.holds(permanentAttributes(of: node)["standby"])
     }
 
-    package func isPromotable(_ unit: String) -> Bool { ResourceUnits(self).isPromotable(unit) }
-
     package static func rejoinBan(of resource: String, on node: String) -> String {
         "\(ClusterAccess.rejoinBanPrefix)\(resource)-\(node)"
     }
 
     package func hasRejoinBan(of resource: String, on node: String) -> Bool {
-        section("constraints").contains { $0["id"] == Self.rejoinBan(of: resource, on: node) }
+        constraints.location(Self.rejoinBan(of: resource, on: node)) != nil
     }
 
     package func rejoinRecord(of node: String) -> RejoinRecord? {
         RejoinRecord(attributeValue: transientAttributes(of: node)[RejoinRecord.attribute])
+    }
+
+    /// When `restart_after_crash` last powered the node on, in seconds since 1970.
+    package func lastRestart(of node: String) -> Int64? {
+        permanentAttributes(of: node)[CrashReport.restartAttribute].flatMap { Int64($0) }
     }
 
     /// The most advanced that any node has published about that fencing.

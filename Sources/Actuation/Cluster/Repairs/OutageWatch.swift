@@ -2,7 +2,7 @@ internal import HealthModel
 internal import LinuxAccess
 
 /// Turns the fencings that were withdrawn after a network outage into one record, in place of Pacemaker's failures.
-struct OutageWatch {
+struct OutageWatch: Sendable {
     private static let attribute: String = "#forewarn-outages"
     /// Seconds for which an outage is shown.
     private static let memory: Int64 = 3600
@@ -11,7 +11,7 @@ struct OutageWatch {
     let clock: ActuatorClock
 
     /// Changes when this node's fence agent records an outage, and when one expires.
-    var revisionSuffix: String { NetworkOutage.text(own) }
+    var state: String { NetworkOutage.text(own) }
 
     /// The view with the published outages, and without the failed fencings that any outage explains.
     func describing(_ observed: ClusterView, _ cib: CIBReading) -> ClusterView {

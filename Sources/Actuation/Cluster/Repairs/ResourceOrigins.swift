@@ -32,7 +32,7 @@ package struct ResourceOrigins {
                 } ?? false
             origins[unit] = node == view.localNode && wasForced ? source?.name : nil
         }
-        let configured: Set<String?> = Set(cib.section("resources").map { $0["id"] })
+        let configured: Set<String> = Set(cib.units.all)
         places = places.merging(now) { $1 }.filter { configured.contains($0.key) }
         origins = origins.filter { configured.contains($0.key) }
     }
@@ -54,7 +54,7 @@ package struct ResourceOrigins {
     }
 
     package static func places(in view: ClusterView, _ cib: CIBReading) -> [String: String] {
-        let units: ResourceUnits = ResourceUnits(cib)
+        let units: ResourceUnits = cib.units
         var nodes: [String: Set<String>] = [:]
         for resource in view.resources where resource.isWorkload && ["Started", "Promoted"].contains(resource.role) {
             if let unit: String = units.unit(of: resource.id) { nodes[unit, default: []].formUnion(resource.nodes) }

@@ -22,7 +22,8 @@ package struct Metrics {
     }
 
     private mutating func addNode(_ status: StatusDocument) {
-        out.add("info", "Version and mode of the agent.", ["version": AgentVersion.text, "mode": status.mode], 1)
+        out.add(
+            "info", "Version and mode of the agent.", ["version": AgentVersion.text, "mode": status.mode.rawValue], 1)
         if let server: Part = status.server { out.add("server_info", "Model and service tag.", Self.labels(server), 1) }
         out.add("score", "Hardware health from 0 to 100.", [:], status.score.map(Double.init))
         out.add("hold", "An operator has put the node on hold.", if: status.hold != nil)

@@ -26,7 +26,7 @@ package struct FaultResponse {
     package var operatorMoves: Bool {
         guard status.rehearsal != status.node else { return false }
         guard status.peer.isEmpty || status.peer.contains(where: { $0.health != .red }) else { return false }
-        let isAutomatic: Bool = AgentMode(rawValue: status.mode) == .act && blocks.isEmpty
+        let isAutomatic: Bool = status.mode == .act && blocks.isEmpty
         return status.standalone != true
             && (!status.cluster.reachable || (!status.workload(on: status.node).isEmpty && !isAutomatic))
     }

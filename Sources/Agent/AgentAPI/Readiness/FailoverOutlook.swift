@@ -19,9 +19,11 @@ package struct FailoverOutlook: Equatable, Sendable {
     private var pausedUntil: String?
 
     /// - Parameter acts: every agent is in mode `act`.
-    package init(_ checks: [ReadinessCheck], acts: Bool) {
-        func state(of effect: ReadinessCheck.Effect) -> State {
-            let obstacles: [ReadinessCheck] = checks.filter { $0.isObstacle && $0.affects.includes(effect) }
+    package init(_ checks: [Check], acts: Bool) {
+        func state(of effect: Check.Effect) -> State {
+            let obstacles: [Check] = checks.filter {
+                ($0.isObstacle || $0.verdict == .skipped && $0.code == .crash) && $0.affects.includes(effect)
+            }
             if obstacles.contains(where: { $0.verdict == .failed && !$0.isPlanned }) { return .notReady }
             return obstacles.isEmpty ? .ready : obstacles.contains(where: \.isPlanned) ? .paused : .unknown
         }

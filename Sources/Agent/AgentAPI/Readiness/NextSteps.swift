@@ -2,23 +2,14 @@ internal import HealthModel
 
 /// Decides the one next step for each cause of NOT PROTECTED. Every view shows what this returns.
 struct NextSteps {
-    private static let doctor: String = "forewarn doctor"
+    static let doctor: String = "forewarn doctor"
 
     let status: StatusDocument
 
-    /// The step to show first: one of Forewarn's commands, then a running repair, then anything else that needs a person.
-    static func first(of steps: [NextStep]) -> NextStep? {
-        steps.first { $0.kind == .person && $0.command?.hasPrefix("forewarn ") == true && $0.command != doctor }
-            ?? steps.first { $0.kind == .repair }
-            ?? steps.first { $0.kind == .person && $0.command != nil && $0.command != doctor } ?? steps.first {
-                $0.kind == .person
-            } ?? steps.first
-    }
-
     /// The check with its step, which also replaces its remedy and commands where they differ.
-    func resolved(_ check: ReadinessCheck) -> ReadinessCheck {
+    func resolved(_ check: Check) -> Check {
         guard check.verdict != .passed else { return check }
-        var result: ReadinessCheck = check
+        var result: Check = check
         let own: NextStep = ownStep(of: check)
         result.next = own
         guard let node = status.cluster.nodes.first(where: { $0.name == check.awaits }),
@@ -26,12 +17,12 @@ struct NextSteps {
         else { return result }
         // The check's own words say more, such as what to do if that node is lost for good.
         if step.kind == own.kind, step.command == own.command, step.node == own.node, node.rejoin == nil,
-            node.crash?.state != .fault, !check.refersToDoctor
+            node.crash?.state != .fault, !check.remedy.isDoctor
         {
             return result
         }
-        (result.next, result.remedy) = (step, step.text)
-        result.commands = step.command.map { [$0 + (step.node.map { "   # on \($0.shellWord)" } ?? "")] } ?? []
+        (result.next, result.remedy) = (step, Remedy(step.text))
+        result.remedy.commands = step.command.map { [ShellCommand($0, on: step.node)] } ?? []
         return result
     }
 
@@ -41,7 +32,7 @@ struct NextSteps {
         return switch node.rejoin {
         case nil: nil
         case let record? where record.isUnderWay:
-            NextStep(.repair, "Forewarn is rejoining the copy on \(name); there is nothing to do.")
+            NextStep(.repair, "Forewarn is rejoining the copy on \(name).")
         case let record? where record.state == .asks:
             NextStep(
                 .person, "Run \(command) on \(name), which asks before it discards data.", command: command, on: name)
@@ -53,36 +44,31 @@ struct NextSteps {
         }
     }
 
-    private func ownStep(of check: ReadinessCheck) -> NextStep {
+    private func ownStep(of check: Check) -> NextStep {
         let kind: NextStep.Kind = check.isPassing == true ? .wait : .person
-        if check.remedy.isEmpty, let alarm = status.alarmDetails.first(where: { $0.message == check.cause }) {
-            return NextStep(kind, alarm.remedy.map { "Run \($0)" } ?? alarm.facts.advice, command: alarm.remedy)
+        let (remedy, first): (Remedy, ShellCommand?) = (check.remedy, check.remedy.commands.first)
+        if check.reason == .alarm {
+            let advice: String = AlarmFacts(Alarm.Code(rawValue: check.code.rawValue)).advice
+            return NextStep(kind, first.map { "Run \($0.text)" } ?? advice, command: first?.text)
         }
-        if status.cluster.transition == .active, !check.isPlanned, check.commands.isEmpty,
-            [.crash, .resource].contains(check.code) || check.code == .readiness && check.refersToDoctor
+        if status.cluster.transition == .active, !check.isPlanned, first == nil,
+            [.crash, .resource].contains(check.code) || check.reason == .gate
         {
             return NextStep(.wait, "Pacemaker is at work. If this lasts, run \(Self.doctor).", command: Self.doctor)
         }
-        let commands: [(command: String, node: String?)] = check.commands.map(placed)
-        guard check.refersToDoctor || check.remedy.isEmpty else {
-            return NextStep(kind, check.remedy, command: commands.first?.command, on: commands.first?.node)
+        guard remedy.isDoctor || remedy.advice.isEmpty else {
+            return NextStep(kind, remedy.advice, command: first?.text, on: first?.node)
         }
-        guard let first = commands.first, commands.count <= 2 else {
-            return NextStep(kind, ReadinessCheck.seeDoctor, command: Self.doctor)
+        guard let first, remedy.commands.count <= 2 else {
+            return NextStep(kind, Remedy.doctor.advice, command: Self.doctor)
         }
-        let words: [String] = commands.map { "`\($0.command)`" + ($0.node.map { " on \($0)" } ?? "") }
+        let words: [String] = remedy.commands.map { "`\($0.text)`" + ($0.node.map { " on \($0)" } ?? "") }
         let text: String = "Run \(words.joined(separator: ", then ")). For details, run \(Self.doctor)."
-        return NextStep(kind, text, command: first.command, on: first.node)
-    }
-
-    /// Splits "COMMAND   # on NODE".
-    private func placed(_ line: String) -> (command: String, node: String?) {
-        let words: [String] = line.split(separator: "   # ").map(String.init)
-        return (words.first ?? "", status.cluster.nodes.map(\.name).first { words.last == "on \($0.shellWord)" })
+        return NextStep(kind, text, command: first.text, on: first.node)
     }
 
     /// The first thing that keeps the node, or its copy of a database, from serving. nil leaves it to the check.
-    private func step(toBringBack node: NodeDocument, for check: ReadinessCheck) -> NextStep? {
+    private func step(toBringBack node: NodeDocument, for check: Check) -> NextStep? {
         let (name, word): (String, String) = (node.name, node.name.shellWord)
         let peer: PeerDocument? = status.peer.first { $0.node == name }
         let isAboutNode: Bool = check.subject == name && [.node, .readiness].contains(check.code)
@@ -92,6 +78,12 @@ struct NextSteps {
         if status.rehearsal == name { return NextStep(.wait, "The rehearsal ends by itself.") }
         if node.unclean, status.cluster.quorate { return nil }
         guard node.online else {
+            if node.crash?.isOpen == true, node.isMarked != true, !node.isDrained {
+                let command: String = "forewarn recover \(word)"
+                return NextStep(
+                    .wait, "Forewarn is reading the event log of \(name). If that lasts, run \(command).",
+                    command: command)
+            }
             if node.isDrained, !node.wasFencedWhileDrained {
                 let text: String = "Run forewarn rejoin on \(name) when the work is done."
                 return NextStep(.person, text, command: "forewarn rejoin", on: name)
@@ -122,5 +114,21 @@ struct NextSteps {
         return NextStep(
             kind, "\(kind == .wait ? "If that lasts, run" : "Run") forewarn rejoin on \(name).",
             command: "forewarn rejoin", on: name)
+    }
+}
+
+extension NextStep {
+    /// The step to show first. Whatever needs a person comes before a running repair, and Forewarn's own commands first.
+    static func first(of checks: [Check]) -> NextStep? {
+        let steps: [NextStep] = checks.compactMap(\.next)
+        let personal: [NextStep] = steps.filter { $0.kind == .person }
+        let specific: [NextStep] = personal.filter { $0.command != nil && $0.command != NextSteps.doctor }
+        if let step: NextStep = specific.first(where: { $0.command?.hasPrefix("forewarn ") == true }) ?? specific.first
+            ?? personal.first
+        {
+            return step
+        }
+        guard let repair: NextStep = steps.first(where: { $0.kind == .repair }) else { return steps.first }
+        return NextStep(.repair, "\(repair.text.dropLast()); there is nothing to do.")
     }
 }

@@ -21,7 +21,7 @@ package struct Protection: Codable, Equatable, Sendable {
         /// The doctor check or alarm, and its node, resource or device.
         package var code: CheckCode
         package var subject: String
-        package var affects: ReadinessCheck.Effect
+        package var affects: Check.Effect
         package var next: NextStep?
     }
 
@@ -69,18 +69,15 @@ package struct Protection: Codable, Equatable, Sendable {
             return
         }
         let readiness: AgentReadiness = AgentReadiness(status)
-        let all: [ReadinessCheck] = readiness.checks.filter(\.isObstacle)
-        let lasting: [ReadinessCheck] = all.filter { !readiness.isPacing($0) }
-        // What is only outstanding comes last.
-        let obstacles: [ReadinessCheck] =
-            lasting.filter { !readiness.isPending($0) } + lasting.filter(readiness.isPending)
-        let modes: [(node: String, mode: String)] =
+        let all: [Check] = readiness.checks.filter(\.isObstacle)
+        let obstacles: [Check] = readiness.lasting(among: all)
+        let modes: [(node: String, mode: AgentMode)] =
             [(status.node, status.mode)]
             + status.peer.filter { status.peer.count == 1 || $0.freshness == .fresh && status.serves($0.node) }.map {
                 ($0.node, $0.mode ?? "unknown")
             }
         let outlook: FailoverOutlook = FailoverOutlook(
-            all, acts: modes.allSatisfy { AgentMode(rawValue: $0.mode) == .act })
+            all, acts: modes.allSatisfy { $0.mode == .act })
         (crashRecovery, evacuation) = (outlook.crashRecovery, outlook.evacuation)
         if obstacles.isEmpty, !all.isEmpty { pausedUntil = status.pacingEnd }
         if let first = obstacles.first {
@@ -91,8 +88,8 @@ package struct Protection: Codable, Equatable, Sendable {
                     message: $0.message, isPlanned: $0.isPlanned, isPending: readiness.isPending($0) ? true : nil,
                     code: $0.code, subject: $0.subject, affects: $0.affects, next: $0.next)
             }
-            next = NextSteps.first(of: obstacles.compactMap(\.next))
-        } else if let passive = modes.first(where: { AgentMode(rawValue: $0.mode) != .act }) {
+            next = NextStep.first(of: obstacles)
+        } else if let passive = modes.first(where: { $0.mode != .act }) {
             state = .monitoringOnly
             let subject: String = modes.allSatisfy { $0.mode == passive.mode } ? "a failing node" : passive.node
             summary = "\(subject) is not evacuated automatically (mode: \(passive.mode))"

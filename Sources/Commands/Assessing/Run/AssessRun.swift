@@ -120,7 +120,7 @@ package struct AssessRun {
     }
 
     private static func lacksOnlyCarrier(_ link: ComponentJudgement) -> Bool {
-        !link.findings.isEmpty && link.findings.allSatisfy { ["link.carrier-lost", "bond.down"].contains($0.rule) }
+        !link.findings.isEmpty && link.findings.allSatisfy { RuleName.lostLink.contains($0.rule) }
     }
 
     private func take(_ report: DocumentAssessment, without idle: IdleLinks, into tally: inout PathTally) {

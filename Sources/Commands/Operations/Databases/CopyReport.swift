@@ -71,7 +71,7 @@ package enum CopyReport {
         async throws -> Bool
     {
         let given: [String: String] =
-            try await cluster.read().primitives.first { $0["id"] == id }.map(CIBReading.parameters) ?? [:]
+            try await cluster.read().primitives.first { $0.id == id }.map(\.parameters) ?? [:]
         // Only MariaDB has these GTIDs.
         let server: MariaDBServer = MariaDBServer(id: id, parameters: given, host: SystemHost())
         return try await Divergence(server: server, node: node, cluster: cluster).exists(besides: primary)

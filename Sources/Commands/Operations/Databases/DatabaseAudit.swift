@@ -11,8 +11,8 @@ struct DatabaseAudit {
             + "Check the resource's parameters. For the mysql agent it needs MariaDB, at /usr/sbin/mariadbd."
     }
 
-    func diagnoses() async -> [Diagnosis] {
-        var found: [Diagnosis] = []
+    func diagnoses() async -> [Check] {
+        var found: [Check] = []
         for record in SuccessionRecord.databases(in: cib) {
             let (id, copy): (String, (any DatabaseCopy)?) = (
                 record.resource, DatabaseCopies.local(record.resource, in: cib)
@@ -20,18 +20,19 @@ struct DatabaseAudit {
             guard cib.isReplicated(id) else { continue }
             if copy == nil, [.promoted, .unpromoted].contains(record.instances[local]) {
                 let text: String = Self.unreadable(id, on: local)
-                found.append(Diagnosis(.fail, .databaseSetting, "\(id)@installation", text, affects: .crashRecovery))
+                found.append(Check(.fail, .databaseSetting, "\(id)@installation", text, affects: .crashRecovery))
             } else if !record.isGuarded {
-                found.append(Diagnosis(HostFault.stockAgent(of: id)))
+                found.append(HostFault.stockAgent(of: id))
             }
             guard let copy, cib.isConfigured(id, on: local) else { continue }
             let peers: [String] = record.instances.filter { $0 != local && [.promoted, .unpromoted].contains($1) }.keys
                 .sorted()
             found += await copy.unmetPrerequisites(on: local, peers: peers).map { diagnosis($0, of: id) }
         }
-        for primitive in cib.primitives where DatabaseKind(type: primitive["type"]) == .galera {
-            guard let id: String = primitive["id"], cib.isConfigured(id, on: local),
-                let server = MariaDBServer.installed(id: id, parameters: CIBReading.parameters(of: primitive))
+        for primitive in cib.primitives where primitive.agent.database == .galera {
+            let id: String = primitive.id
+            guard cib.isConfigured(id, on: local),
+                let server = MariaDBServer.installed(id: id, parameters: primitive.parameters)
             else { continue }
             found += await MariaDBPrerequisites(server: server).unmetForGalera().map { diagnosis($0, of: id) }
         }
@@ -45,8 +46,8 @@ struct DatabaseAudit {
         }
     }
 
-    private func diagnosis(_ unmet: Prerequisite, of id: String) -> Diagnosis {
-        Diagnosis(
+    private func diagnosis(_ unmet: Prerequisite, of id: String) -> Check {
+        Check(
             unmet.isWarning ? .warn : .fail, .databaseSetting, "\(id)@\(unmet.name)",
             "\(id) on \(local): \(unmet.text)", affects: .crashRecovery)
     }
@@ -55,6 +56,6 @@ struct DatabaseAudit {
 extension CIBReading {
     /// It is promotable, and its agent replicates it. A plain clone of a database has no primary.
     func isReplicated(_ id: String) -> Bool {
-        SuccessionRecord(of: id, in: self).map { isPromotable($0.clone) } == true
+        SuccessionRecord(of: id, in: self).map { resources[$0.clone]?.isPromotable == true } == true
     }
 }

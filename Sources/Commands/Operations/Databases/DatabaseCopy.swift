@@ -79,10 +79,10 @@ extension DatabaseCopy {
 enum DatabaseCopies {
     /// nil if the resource is no replicated database, or this node is not set up to run it.
     static func local(_ id: String, in cib: CIBReading) -> (any DatabaseCopy)? {
-        guard let primitive: XMLTree = cib.primitives.first(where: { $0["id"] == id }),
-            let kind: DatabaseKind = DatabaseKind(type: primitive["type"]), kind.isGuarded
+        guard let primitive: Resource = cib.resources[id],
+            let kind: DatabaseKind = primitive.agent.database, kind.isGuarded
         else { return nil }
-        let given: [String: String] = CIBReading.parameters(of: primitive)
+        let given: [String: String] = primitive.parameters
         return switch kind.engine {
         case .postgreSQL: PostgresLayout(primitive).flatMap { $0.isInstalled ? PostgresCopy($0) : nil }
         case .mariaDB: MariaDBServer.installed(id: id, parameters: given).map(MariaDBCopy.init)

@@ -139,19 +139,9 @@ struct DatabaseRejoin {
 extension CIBReading {
     /// False if the pgsql agent's list of nodes or a constraint by name, as in the examples, keeps the database off the node.
     func isConfigured(_ id: String, on node: String) -> Bool {
-        let given: [String: String] = primitives.first { $0["id"] == id }.map(Self.parameters) ?? [:]
-        if let listed: String = given["node_list"] {
+        if let listed: String = resources[id]?.parameters["node_list"] {
             return listed.lowercased().split(separator: " ").contains(node.lowercased()[...])
         }
-        let clone: String? = section("resources").first { $0.descendants("primitive").contains { $0["id"] == id } }?[
-            "id"]
-        return !section("constraints").contains { location in
-            let tests: [XMLTree] = location.descendants("expression")
-            return location["rsc"] == clone && location["role"] == nil && !tests.isEmpty
-                && location.children("rule").allSatisfy {
-                    $0["score"] == "-INFINITY" && $0["role"] == nil && $0["boolean-op"] != "or"
-                }
-                && tests.allSatisfy { $0["attribute"] == "#uname" && $0["operation"] == "ne" && $0["value"] != node }
-        }
+        return !isBannedByName(resources.outermost(id), on: node)
     }
 }

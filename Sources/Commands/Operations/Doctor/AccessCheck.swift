@@ -7,7 +7,7 @@ struct AccessCheck {
 
     let cib: CIBReading
 
-    func diagnoses() -> [Diagnosis] {
+    func diagnoses() -> [Check] {
         let hasRole: Bool = cib.section("acls").contains {
             [Self.user, "haclient"].contains($0["name"] ?? $0["id"]) && !$0.children("role").isEmpty
         }
@@ -17,7 +17,7 @@ struct AccessCheck {
         let target: XMLTree = XMLTree("acl_target", ["id": Self.user], [XMLTree("role", ["id": "forewarn-role"])])
         let change: XMLTree = XMLTree("configuration", [:], [XMLTree("acls", [:], [role, target])])
         return [
-            Diagnosis(
+            Check(
                 .fail, .acl, "",
                 "enable-acl is true and the user \(Self.user) has no role, so Forewarn can neither read nor change the cluster.",
                 affects: .evacuation, run: ["cibadmin --modify --xml-text \(change.serialised.shellWord)"])

@@ -11,7 +11,7 @@ struct CapacityCheck: Sendable {
     /// In a pair, the crash check reports a lack of room.
     var applies: Bool {
         cib.isLarge && cib.options["placement-strategy"] ?? "default" != "default"
-            && cib.section("resources").contains { !$0.descendants("utilization").isEmpty }
+            && cib.resources.topLevel.flatMap(\.parts).contains { !$0.element.children("utilization").isEmpty }
     }
 
     /// - Parameter lost: what the crash of `node` leaves stopped.
@@ -19,13 +19,14 @@ struct CapacityCheck: Sendable {
         guard applies, !lost.isEmpty else { return [] }
         var draft: CIBDraft = CIBDraft(cib)
         draft.apply(ClusterSetting(.option, "placement-strategy", "default"))
-        let unlimited: Rehearsal = try await Rehearsal(.crash(node: node), on: CIBReading(draft.tree), runner: runner)
+        let unlimited: SchedulerRun = try await SchedulerRun(
+            .crash(node: node), on: CIBReading(draft.tree), runner: runner)
         let anyway: [String] = loss.lost(after: unlimited.after.filter { $0.node != node })
         return lost.filter { !anyway.contains($0) }
     }
 
-    func shortage(of misfits: [String], without node: String) -> Diagnosis {
-        Diagnosis(
+    func shortage(of misfits: [String], without node: String) -> Check {
+        Check(
             .fail, .capacity, node,
             "Without \(node), the other nodes have no room for \(misfits.listed). Add capacity or lower the utilization; "
                 + "resources with a higher priority get room first.",
@@ -33,16 +34,16 @@ struct CapacityCheck: Sendable {
     }
 
     /// The result for the whole cluster, if every crash was simulated and none showed a shortage.
-    func summary(after rows: [Diagnosis]) -> [Diagnosis] {
-        guard cib.isLarge, !rows.contains(where: { $0.check == .capacity || $0.subject.isEmpty }) else { return [] }
+    func summary(after rows: [Check]) -> [Check] {
+        guard cib.isLarge, !rows.contains(where: { $0.code == .capacity || $0.subject.isEmpty }) else { return [] }
         guard applies else {
             return [
-                Diagnosis(
+                Check(
                     .skip, .capacity, "",
                     "Pacemaker assumes that everything fits on any node. To have that checked, set utilization and a placement-strategy."
                 )
             ]
         }
-        return [Diagnosis(.ok, .capacity, "", "Whichever node fails, no service stays down for lack of room.")]
+        return [Check(.ok, .capacity, "", "Whichever node fails, no service stays down for lack of room.")]
     }
 }

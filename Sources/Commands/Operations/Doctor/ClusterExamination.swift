@@ -21,11 +21,11 @@ struct ClusterExamination {
 
     private var cib: CIBReading { survival.cib }
 
-    func diagnoses() async throws -> [Diagnosis] {
-        let rest: Rehearsal
+    func diagnoses() async throws -> [Check] {
+        let rest: SchedulerRun
         var view: ClusterView
         do {
-            rest = try await Rehearsal(.nothing, on: cib, runner: runner)
+            rest = try await SchedulerRun(.nothing, on: cib, runner: runner)
             // `SurvivalCheck` checks the fencing's times, with their remedies.
             view = try rest.view(from: "", hasQuorumDevice: survival.fencing.hasQuorumDevice, checksFencingTimes: false)
         } catch {
@@ -34,31 +34,31 @@ struct ClusterExamination {
         }
         view.transition = .idle
         if cib.isLarge, survival.usesQuorumDevice == true { view.quorumDeviceVotes = true }
-        var found: [Diagnosis] = try await diagnoses(of: view, rest: rest)
+        var found: [Check] = try await diagnoses(of: view, rest: rest)
         guard cib.isLarge else { return found }
         found = Condensation.withoutConsequences(found, in: view, needsQuorum: cib.respectsQuorum)
         return Condensation.joiningNodes(found)
     }
 
-    private func diagnoses(of view: ClusterView, rest: Rehearsal) async throws -> [Diagnosis] {
-        var found: [Diagnosis] = ConfigurationCheck(cib: cib).diagnoses() + PreferenceCheck(cib: cib).diagnoses()
-        found += (ResourceWarnings(cib).all + stopTimeouts.warnings(in: cib)).map(Diagnosis.init)
+    private func diagnoses(of view: ClusterView, rest: SchedulerRun) async throws -> [Check] {
+        var found: [Check] = ConfigurationCheck(cib: cib).diagnoses() + PreferenceCheck(cib: cib).diagnoses()
+        found += (ResourceWarnings(cib).all + stopTimeouts.warnings(in: cib))
         found +=
             try QuorumCheck.policy(in: cib) + MembershipCheck(cib: cib, view: view, agentless: agentless).diagnoses()
         var survival: SurvivalCheck = survival
         survival.busiest = view.busiestNode
         found += SettingsCheck.alarms(view).map { survival.diagnosis(of: $0) }
         let cluster: ClusterReadiness = ClusterReadiness(ClusterDocument(view, unchangedAt: nil, at: view.observedAt))
-        found += survival.deviceRows + cluster.configuration.map(Diagnosis.init) + survival.outage.diagnoses()
+        found += survival.deviceRows + cluster.configuration + survival.outage.diagnoses()
         guard cib.tree.child("status")?.children("node_state").isEmpty == false else {
             let text: String = "The CIB has no status, so it does not show what runs where."
-            return found + [Diagnosis(.skip, .crash, "", text, run: ["cibadmin --query >FILE"])]
+            return found + [Check(.skip, .crash, "", text, run: ["cibadmin --query >FILE"])]
         }
         let loss: ServiceLoss = ServiceLoss(cib: cib, view: view, rest: rest.after)
-        found += (cluster.quorum + cluster.nodes.compactMap { cluster.membership(of: $0) }).map(Diagnosis.init)
+        found += (cluster.quorum + cluster.nodes.compactMap { cluster.membership(of: $0) })
         let unfenceable: [String] = survival.unfenceable
         if view.stonithEnabled { found += fencing(cluster, view).filter { !unfenceable.contains($0.subject) } }
-        if !view.maintenanceMode { found += services(cluster, loss, rest: rest.after) }
+        if !view.maintenanceMode { found += services(cluster, loss, view, rest: rest) }
         return await found + ReplicationCheck(view: view, lacksReplicationLink: lacksReplicationLink).diagnoses()
             + FailoverCheck(
                 cib: cib, view: view, loss: loss, runner: runner, onError: schedulerFailure, agentless: agentless,
@@ -67,7 +67,7 @@ struct ClusterExamination {
             + ConnectivityCheck(cib: cib, view: view, runner: runner).diagnoses()
     }
 
-    private func fencing(_ cluster: ClusterReadiness, _ view: ClusterView) -> [Diagnosis] {
+    private func fencing(_ cluster: ClusterReadiness, _ view: ClusterView) -> [Check] {
         cluster.fencing(paths: view.fencePaths) { node in
             FencingVerdict(of: node, paths: view.fencePaths, test: tests.first { $0.target == node })
         }.map { check in
@@ -76,10 +76,10 @@ struct ClusterExamination {
                 let unproved: [FencePath] = view.fencePaths.filter { $0.target == check.subject && !$0.proved }
                 let devices: [String] = unproved.map(\.device) + failures.map(\.device)
                 return devices.isEmpty
-                    ? Diagnosis(check) : Diagnosis(check).grouped(by: devices.sorted().joined(separator: " "))
+                    ? check : check.grouped(by: devices.sorted().joined(separator: " "))
             }
-            guard !failures.isEmpty else { return Diagnosis(check) }
-            return Diagnosis(
+            guard !failures.isEmpty else { return check }
+            return Check(
                 .warn, check.code, check.subject,
                 "\(check.subject) can be fenced, but not by every device: "
                     + failures.map { "\($0.device): \($0.failure ?? "")" }.joined(separator: " "))
@@ -87,15 +87,29 @@ struct ClusterExamination {
     }
 
     /// The simulated crashes say more than the daemon's guess at them, and the simulation shows what is about to start.
-    private func services(_ cluster: ClusterReadiness, _ loss: ServiceLoss, rest: [Placement]) -> [Diagnosis] {
+    private func services(_ cluster: ClusterReadiness, _ loss: ServiceLoss, _ view: ClusterView, rest: SchedulerRun)
+        -> [Check]
+    {
         (cluster.outages + cluster.impairedServices).compactMap { check in
-            guard !check.isPlanned else { return Diagnosis(check) }
-            let graph: ResourceGraph = ResourceGraph(cib)
-            let isClone: Bool = !cib.primitives.contains { $0["id"] == check.subject }
-            let recovers: Bool = rest.contains {
-                $0.node != nil && graph.isPart($0.resource, of: check.subject)
-                    && (!isClone || !$0.isCloneInstance || $0.isWorkload)
+            guard !check.isPlanned else { return check }
+            if view.resources.contains(where: { $0.id == check.subject && $0.failed && $0.blocked }) {
+                let reasons: String = loss.exitReasons(of: check.subject).prefix(3).map { " \($0)." }.joined()
+                return Check(
+                    .fail, check.code, check.subject,
+                    "\(check.subject) is blocked after a failure, and Pacemaker does nothing about it until a cleanup.\(reasons)",
+                    run: [
+                        ShellCommand(
+                            "crm_resource --cleanup --resource \(check.subject.shellWord)",
+                            note: "after repairing the cause")
+                    ])
             }
+            let isClone: Bool = !cib.primitives.contains { $0.id == check.subject }
+            let recovers: Bool =
+                rest.acted.contains { cib.resources.isPart(String($0.prefix { $0 != ":" }), of: check.subject) }
+                && rest.after.contains {
+                    $0.node != nil && cib.resources.isPart($0.resource, of: check.subject)
+                        && (!isClone || !$0.isCloneInstance || $0.isWorkload)
+                }
             let causes: [PlacementBlockers.Blocker] = recovers ? [] : loss.blockers(of: check.subject)
             let known: String = causes.map(\.text).joined()
             let reasons: [String] = loss.exitReasons(of: check.subject).filter { reason in
@@ -104,30 +118,30 @@ struct ClusterExamination {
             let details: [String] = causes.map(\.text) + reasons.prefix(3)
             let text: String = details.isEmpty ? check.cause : "\(check.summary): \(details.joined(separator: "; "))."
             guard !recovers else {
-                return Diagnosis(
+                return Check(
                     .warn, check.code, check.subject, "\(text) Pacemaker is about to recover it.", run: ["crm_mon -1rf"]
                 )
             }
-            guard !details.isEmpty else { return Diagnosis(check) }
-            return Diagnosis(
+            guard !details.isEmpty else { return check }
+            return Check(
                 .fail, check.code, check.subject, text,
-                run: causes.isEmpty ? check.commands : causes.flatMap(\.commands).removingDuplicates)
+                run: causes.isEmpty ? check.remedy.commands : causes.flatMap(\.commands).removingDuplicates)
         }
     }
 
     /// A saved CIB may come from another version of Pacemaker, whose own scheduler handles it.
-    @Sendable private func schedulerFailure(_ error: ClusterError) -> Diagnosis {
-        let guards: [String] = (BundleReading.unguarded(in: cib) ?? []).map {
-            "cibadmin --create --scope constraints --xml-text " + BundleReading.rule(for: $0).serialised.shellWord
+    @Sendable private func schedulerFailure(_ error: ClusterError) -> Check {
+        let guards: [ShellCommand] = (BundleReading.unguarded(in: cib) ?? []).map {
+            "cibadmin --create --scope constraints --xml-text \(BundleReading.rule(for: $0).serialised.shellWord)"
         }
         guard isLive || !guards.isEmpty else {
-            return Diagnosis(
+            return Check(
                 .skip, .crash, "",
                 "This machine's crm_simulate cannot handle the CIB (feature set \(cib.tree["crm_feature_set"] ?? "unknown"), schema "
                     + "\(cib.tree["validate-with"] ?? "unknown")), so failover was not checked. Run doctor on a node of that cluster. \(error)"
             )
         }
-        return Diagnosis(
+        return Check(
             .fail, .cluster, "", "Pacemaker's scheduler fails on this configuration: \(error)",
             run: guards + ["crm_verify --live-check -V"])
     }

@@ -7,14 +7,13 @@ struct ConnectivityCheck {
     let view: ClusterView
     let runner: any CommandRunner
 
-    func diagnoses() async -> [Diagnosis] {
-        var found: [Diagnosis] = []
-        let graph: ResourceGraph = ResourceGraph(cib)
+    func diagnoses() async -> [Check] {
+        var found: [Check] = []
         for attribute in PlacementBlockers.connectivityAttributes(in: cib).sorted() {
-            let rules: [XMLTree] = cib.section("constraints").filter { location in
-                location.name == "rsc_location" && location["id"]?.hasPrefix(PreferenceView.idPrefix) != true
-                    && (location.descendants("rule").contains { $0["score-attribute"] == attribute }
-                        || location.descendants("expression").contains { $0["attribute"] == attribute })
+            let rules: [Location] = cib.constraints.locations.filter { location in
+                location.isOperators
+                    && (location.rules.contains { $0.scoreAttribute == attribute }
+                        || location.testedAttributes.contains(attribute))
             }
             let connected: [String] = view.serving.map(\.name).filter {
                 Int(cib.transientAttributes(of: $0)[attribute] ?? "") ?? 0 > 0
@@ -23,19 +22,20 @@ struct ConnectivityCheck {
             for node in connected where view.resources.contains(where: { $0.isWorkload && $0.nodes.contains(node) }) {
                 // A scheduler that fails is reported by the simulated crash.
                 guard
-                    let result = try? await Rehearsal(
+                    let result = try? await SchedulerRun(
                         .attribute(attribute, value: "0", node: node), on: cib, runner: runner)
                 else { continue }
                 let staying: [String] = result.stranded(on: node).filter { id in
                     result.after.contains { $0.resource == id && $0.node == node }
                 }
                 for rule in rules {
-                    let subjects: [String] =
-                        [rule["rsc"]].compactMap { $0 } + rule.descendants("resource_ref").compactMap { $0["id"] }
-                    let stuck: [String] = staying.filter { id in subjects.contains { graph.isPart(id, of: $0) } }
-                    guard !stuck.isEmpty, let id = rule["id"] else { continue }
+                    let stuck: [String] = staying.filter { id in
+                        rule.resources.contains { cib.resources.isPart(id, of: $0) }
+                    }
+                    guard !stuck.isEmpty else { continue }
+                    let id: String = rule.id
                     found.append(
-                        Diagnosis(
+                        Check(
                             .warn, .connectivity, id,
                             "If \(node) loses connectivity (\(attribute)=0), \(stuck.listed) would stay there: stickiness or other scores "
                                 + "outweigh the rule \(id). Raise its score or the ping multiplier above them, or ban unconnected nodes with "

@@ -6,10 +6,10 @@ internal import LinuxAccess
 struct DRBDCheck {
     var run: ProgramRunner = ProgramRunner(result: { await SystemProgram.run($0, input: $1, deadline: .seconds(60)) })
 
-    func diagnoses(_ cib: CIBReading) async -> [Diagnosis] {
+    func diagnoses(_ cib: CIBReading) async -> [Check] {
         guard run.isInstalled("drbdadm") else { return [] }
-        let managed: [[String: String]] = cib.primitives.filter { $0["type"] == "drbd" }.map(CIBReading.parameters)
-        var found: [Diagnosis] = await StaleCopies.diagnoses(cib, run: run)
+        let managed: [[String: String]] = cib.primitives.filter { $0.agent.isDRBD }.map(\.parameters)
+        var found: [Check] = await StaleCopies.diagnoses(cib, run: run)
         for (file, resources) in Dictionary(grouping: managed, by: { $0["drbdconf"] }) {
             do {
                 let configuration: DRBDConfiguration = try await DRBDConfiguration(run, file: file)
@@ -20,7 +20,7 @@ struct DRBDCheck {
                 }
             } catch {
                 found.append(
-                    Diagnosis(
+                    Check(
                         .warn, .drbdProtocol, "", "DRBD's configuration cannot be checked: \(error)",
                         run: ["drbdadm dump"]))
             }
@@ -28,8 +28,10 @@ struct DRBDCheck {
         return found
     }
 
-    func diagnoses(of name: String, in configuration: DRBDConfiguration) async -> [Diagnosis] {
-        let edit: [String] = ["editor /etc/drbd.d/*.res   # on every node, then: drbdadm adjust \(name.shellWord)"]
+    func diagnoses(of name: String, in configuration: DRBDConfiguration) async -> [Check] {
+        let edit: [ShellCommand] = [
+            ShellCommand("editor /etc/drbd.d/*.res", note: "on every node, then: drbdadm adjust \(name.shellWord)")
+        ]
         // The kernel may not have the files' settings yet.
         let active: [[Substring]] = ((try? await run.lines(["drbdsetup", "show", "--show-defaults", name])) ?? []).map {
             $0.split { $0.isWhitespace || $0 == ";" }
@@ -38,27 +40,27 @@ struct DRBDCheck {
             [configuration.option(option, of: name) ?? standard]
                 + active.filter { $0.count > 1 && $0[0] == option }.map { String($0[1]) }
         }
-        var found: [Diagnosis] = []
+        var found: [Check] = []
         if let weak: String = values("protocol", default: "C").first(where: { $0.uppercased() != "C" }) {
             found.append(
-                Diagnosis(
+                Check(
                     .fail, .drbdProtocol, name,
                     "DRBD resource \(name) uses protocol \(weak), so a failover can lose acknowledged writes. Set protocol C.",
                     affects: .crashRecovery, run: edit))
         } else {
-            found.append(Diagnosis(.ok, .drbdProtocol, name, "DRBD resource \(name) uses protocol C."))
+            found.append(Check(.ok, .drbdProtocol, name, "DRBD resource \(name) uses protocol C."))
         }
-        let (status, text): (Diagnosis.Status, String) = fencing(
+        let (status, text): (Check.Status, String) = fencing(
             of: name, policies: values("fencing", default: "dont-care"), in: configuration)
         found.append(
-            Diagnosis(
+            Check(
                 status, .drbdFencing, name, "DRBD resource \(name) \(text)", affects: .crashRecovery,
                 run: status == .ok ? [] : edit))
         return await found + splitBrain(of: name, minors: configuration.minors(of: name))
     }
 
     /// From feature set 3.18 (Pacemaker 2.1.7) on, a node's state has timestamps, which older scripts cannot read.
-    func slowHandler(of name: String, in configuration: DRBDConfiguration, featureSet: String) async -> [Diagnosis] {
+    func slowHandler(of name: String, in configuration: DRBDConfiguration, featureSet: String) async -> [Check] {
         func numbers(_ text: String) -> [Int] { text.split { !$0.isNumber }.compactMap { Int($0) } }
         guard configuration.option("fence-peer", of: name)?.contains("crm-fence-peer") == true,
             !numbers(featureSet).lexicographicallyPrecedes([3, 18]),
@@ -68,15 +70,15 @@ struct DRBDCheck {
             numbers(version).lexicographicallyPrecedes([9, 28])
         else { return [] }
         return [
-            Diagnosis(
+            Check(
                 .warn, .drbdFencing, name,
                 "DRBD resource \(name) waits 90 s whenever it loses its peer, because the fence-peer script of drbd-utils before 9.28 cannot read the node states of Pacemaker 2.1.7 and later. Set fence-peer \"\(DRBDLayout.fenceHandler)\", or upgrade drbd-utils.",
-                run: ["editor /etc/drbd.d/*.res   # on every node"])
+                run: [ShellCommand("editor /etc/drbd.d/*.res", note: "on every node")])
         ]
     }
 
     private func fencing(of name: String, policies: [String], in configuration: DRBDConfiguration) -> (
-        Diagnosis.Status, String
+        Check.Status, String
     ) {
         func option(_ option: String) -> String? { configuration.option(option, of: name) }
         let risk: String = "so the cluster can promote a stale copy after the replication link has failed."
@@ -107,7 +109,7 @@ struct DRBDCheck {
     }
 
     /// One side of a split brain may keep waiting for a connection, and only the kernel log names the cause.
-    private func splitBrain(of name: String, minors: [Int]) async -> [Diagnosis] {
+    private func splitBrain(of name: String, minors: [Int]) async -> [Check] {
         // In DRBD 8.4, `drbdsetup status` omits a connection that is StandAlone.
         let state: String = ((try? await run.lines(["drbdsetup", "events2", "--now", name])) ?? []).joined(
             separator: " ")
@@ -119,12 +121,14 @@ struct DRBDCheck {
         let isSplit: Bool = last?.contains("unresolved") == true
         guard isSplit || state.contains("StandAlone") else { return [] }
         let word: String = name.shellWord
-        let repair: [String] = [
-            "drbdadm disconnect \(word); drbdadm secondary \(word) && drbdadm connect --discard-my-data \(word)   # only on the node whose changes you give up",
-            "drbdadm adjust \(word)   # on the other node",
+        let repair: [ShellCommand] = [
+            ShellCommand(
+                "drbdadm disconnect \(word); drbdadm secondary \(word) && drbdadm connect --discard-my-data \(word)",
+                note: "only on the node whose changes you give up"),
+            ShellCommand("drbdadm adjust \(word)", note: "on the other node"),
         ]
         return [
-            Diagnosis(
+            Check(
                 .fail, .drbdSplitBrain, name,
                 "DRBD resource \(name) "
                     + (isSplit

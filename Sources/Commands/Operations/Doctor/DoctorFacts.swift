@@ -14,7 +14,7 @@ struct DoctorFacts {
         let statements: [String: PeerStatement]
         let fencingTests: [FencingTest]
         /// The results of `HostAudit`.
-        let audit: [Diagnosis]
+        let audit: [Check]
     }
 
     struct Agent {
@@ -22,20 +22,20 @@ struct DoctorFacts {
         let configuration: Result<Configuration, any Error>
         let path: String
 
-        var diagnoses: [Diagnosis] {
-            var found: [Diagnosis] = []
+        var diagnoses: [Check] {
+            var found: [Check] = []
             do {
                 found += HostCheck.agent(try status.get())
             } catch {
                 let text: String = "forewarnd does not answer, so this node's hardware is not monitored. \(error)"
                 found.append(
-                    Diagnosis(.fail, .agent, "", text, affects: .evacuation, run: ["systemctl restart forewarnd"]))
+                    Check(.fail, .agent, "", text, affects: .evacuation, run: ["systemctl restart forewarnd"]))
             }
             do {
                 found += HostCheck.notification(try configuration.get(), path: path)
             } catch {
                 let text: String = "The configuration cannot be used: \(error)"
-                found.append(Diagnosis(.warn, .agent, path, text, run: ["forewarnd check-config"]))
+                found.append(Check(.warn, .agent, path, text, run: ["forewarnd check-config"]))
             }
             return found
         }
@@ -48,7 +48,7 @@ struct DoctorFacts {
 
     private var cib: CIBReading { survival.cib }
 
-    func diagnoses(scheduler: any CommandRunner) async throws -> [Diagnosis] {
+    func diagnoses(scheduler: any CommandRunner) async throws -> [Check] {
         guard let node else { return try await diagnosesOfFile(scheduler: scheduler) }
         var examination: ClusterExamination = ClusterExamination(
             survival: survival, runner: scheduler, isLive: true, tests: node.fencingTests, stopTimeouts: stopTimeouts,
@@ -57,41 +57,45 @@ struct DoctorFacts {
             examination.agentless = FenceAccess.agentless(in: cib, statements: node.statements).subtracting([node.name])
             examination.excluded = (try? AgentReadiness(node.agent.status.get()).unfitTargets) ?? []
         }
-        var found: [Diagnosis] = try await examination.diagnoses()
+        var found: [Check] = try await examination.diagnoses()
         found += survival.fallbackTests + GuestResources.leftovers(in: cib) + node.audit
         // The daemon raises the alarms about cluster options too, and misses the agent of an absent node.
-        let reported: [Diagnosis] = node.agent.diagnoses.filter { row in
+        let reported: [Check] = node.agent.diagnoses.filter { row in
             !found.contains {
-                !$0.isGood && ($0.check == row.check || cib.isLarge && $0.check == .node) && $0.subject == row.subject
+                !$0.isGood && ($0.code == row.code || cib.isLarge && $0.code == .node) && $0.subject == row.subject
             }
         }
         // The simulation knows nothing of holds and rate limits.
         let paused: [String] = reported.filter { $0.isPlanned && $0.affects == .evacuation }.map(\.subject)
         if !paused.isEmpty {
-            found.removeAll { $0.check == .evacuation && $0.isGood && (paused.contains($0.subject) || !cib.isLarge) }
+            found.removeAll { $0.code == .evacuation && $0.isGood && (paused.contains($0.subject) || !cib.isLarge) }
         }
         if let file: CorosyncSection = node.corosync {
             found += HostCheck.corosync(file) + QuorumCheck.ghosts(in: cib, corosync: file)
             found += PreferredRingCheck(cib: cib, corosync: file).diagnoses()
         }
-        let steps: [ReadinessCheck] =
+        let steps: [Check] =
             (try? AgentReadiness(node.agent.status.get()).checks)?.filter { $0.awaits != nil } ?? []
         found = found.map { row in
-            steps.first { !row.isGood && $0.code == row.check && $0.subject == row.subject }.map(row.taking) ?? row
+            // Status knows what brings that node back.
+            var advised: Check = row
+            advised.remedy =
+                steps.first { !row.isGood && $0.code == row.code && $0.subject == row.subject }?.remedy ?? row.remedy
+            return advised
         }
         return found + reported + HostCheck.agreement(node.statements, path: node.agent.path)
     }
 
-    private func diagnosesOfFile(scheduler: any CommandRunner) async throws -> [Diagnosis] {
+    private func diagnosesOfFile(scheduler: any CommandRunner) async throws -> [Check] {
         let skipped: String =
             "A CIB does not show Corosync, a quorum device, sbd or the agents. Run doctor on a node for those."
-        var found: [Diagnosis] = [Diagnosis(.skip, .agent, "", skipped)]
+        var found: [Check] = [Check(.skip, .agent, "", skipped)]
         var survival: SurvivalCheck = survival
         if survival.fencing.nodes.count == 2, survival.fencing.waitsForWatchdog, !survival.unfenceable.isEmpty {
             survival.totem.hasQuorumDevice = true
             let text: String =
                 "This pair relies on the watchdog, which works only with a quorum device. A CIB does not show whether there is one."
-            found.append(Diagnosis(.skip, .crash, "", text, run: ["forewarn doctor   # on a node"]))
+            found.append(Check(.skip, .crash, "", text, run: [ShellCommand("forewarn doctor", note: "on a node")]))
         }
         return try await ClusterExamination(
             survival: survival, runner: scheduler, isLive: false, stopTimeouts: stopTimeouts

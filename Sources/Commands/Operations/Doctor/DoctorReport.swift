@@ -4,10 +4,27 @@ internal import HealthModel
 internal import TerminalText
 
 /// The answer of `forewarn doctor`.
-struct DoctorReport: Encodable {
-    let schema: String = "forewarn.doctor/1"
+struct DoctorReport {
+    private struct Row: Encodable {
+        let status: Check.Status
+        let check: CheckCode
+        let subject: String
+        let message: String
+        let commands: [String]
+        let affects: Check.Effect
+    }
+
+    private struct Document: Encodable {
+        let schema: String = "forewarn.doctor/1"
+        let results: [Row]
+        let ready: Bool
+        let crashRecovery: FailoverOutlook.State
+        let evacuation: FailoverOutlook.State
+        let standalone: Bool
+    }
+
     /// Worst first.
-    let results: [Diagnosis]
+    let results: [Check]
     /// No check failed, and failover was simulated.
     let ready: Bool
     let crashRecovery: FailoverOutlook.State
@@ -15,14 +32,14 @@ struct DoctorReport: Encodable {
     /// There is no failover, and `ready` means that a fault would be reported.
     let standalone: Bool
 
-    init(_ diagnoses: [Diagnosis], isStandalone: Bool = false) {
+    init(_ diagnoses: [Check], isStandalone: Bool = false) {
         standalone = isStandalone
         var seen: Set<[String]> = []
-        let unique = diagnoses.filter { seen.insert([$0.check.rawValue, $0.subject, $0.text]).inserted }
-        results = Diagnosis.Status.allCases.flatMap { status in unique.filter { $0.status == status } }
-        ready = !results.contains { $0.status == .fail || ($0.status == .skip && $0.check == .crash) }
+        let unique = diagnoses.filter { seen.insert([$0.code.rawValue, $0.subject, $0.text]).inserted }
+        results = Check.Status.allCases.flatMap { status in unique.filter { $0.status == status } }
+        ready = !results.contains { $0.status == .fail || ($0.status == .skip && $0.code == .crash) }
         let outlook: FailoverOutlook = FailoverOutlook(
-            results.compactMap(\.obstacle), acts: !results.contains { $0.check == .mode })
+            results, acts: !results.contains { $0.code == .mode })
         (crashRecovery, evacuation) = isStandalone ? (.off, .off) : (outlook.crashRecovery, outlook.evacuation)
     }
 
@@ -33,11 +50,18 @@ struct DoctorReport: Encodable {
     func json() throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return String(decoding: try encoder.encode(self), as: UTF8.self)
+        let rows: [Row] = results.map {
+            Row(
+                status: $0.status, check: $0.code, subject: $0.subject, message: $0.text, commands: $0.commands,
+                affects: $0.affects)
+        }
+        let document: Document = Document(
+            results: rows, ready: ready, crashRecovery: crashRecovery, evacuation: evacuation, standalone: standalone)
+        return String(decoding: try encoder.encode(document), as: UTF8.self)
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        let styles: [Diagnosis.Status: TextStyle] = [.fail: .red, .warn: .yellow, .ok: .green]
+        let styles: [Check.Status: TextStyle] = [.fail: .red, .warn: .yellow, .ok: .green]
         let outlook: FailoverOutlook = FailoverOutlook(crashRecovery: crashRecovery, evacuation: evacuation)
         return [
             terminal.styled("\(answer) (failures: \(count(.fail)), warnings: \(count(.warn)))", .bold),
@@ -46,7 +70,7 @@ struct DoctorReport: Encodable {
         ]
             + results.flatMap { result in
                 terminal.paragraph(
-                    "\(result.check): \(result.text)", label: result.status.rawValue.uppercased().padded(to: 6),
+                    "\(result.code): \(result.text)", label: result.status.rawValue.uppercased().padded(to: 6),
                     style: styles[result.status]) + result.commands.map { "        \($0.withoutControls)" }
             }
     }
@@ -62,5 +86,5 @@ struct DoctorReport: Encodable {
         return evacuation == .paused ? "PARTLY READY: evacuation is paused" : "READY: failover would work now"
     }
 
-    private func count(_ status: Diagnosis.Status) -> Int { results.count { $0.status == status } }
+    private func count(_ status: Check.Status) -> Int { results.count { $0.status == status } }
 }

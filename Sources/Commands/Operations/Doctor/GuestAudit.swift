@@ -6,7 +6,7 @@ struct GuestAudit {
     /// By path and node, what this check has done about a differing firmware file.
     typealias Copies = [String: [String: FirmwareSpread.Outcome]]
 
-    private(set) var diagnoses: [Diagnosis] = []
+    private(set) var diagnoses: [Check] = []
     private(set) var checks: GuestChecks = GuestChecks()
 
     private let facts: GuestFacts
@@ -30,35 +30,37 @@ struct GuestAudit {
                     guest,
                     "virsh can start a second copy of \(guest.id) on \(local), where \(LibvirtHook.path) is missing or not executable",
                     run:
-                        "chmod +x \(LibvirtHook.path)   # or reinstall Forewarn's package with its configuration files",
+                        ShellCommand(
+                            "chmod +x \(LibvirtHook.path)",
+                            note: "or reinstall Forewarn's package with its configuration files"),
                     "systemctl reload libvirtd")
             }
             checkFirmware(guest, peers: peers.compactMapValues { $0.entries[guest.id]?.state })
         }
         if !checks.entries.isEmpty, !diagnoses.contains(where: { $0.status == .fail }) {
             diagnoses.append(
-                Diagnosis(
+                Check(
                     .ok, .guestDefinition, "",
                     "\(local) has what it needs to start its \(checks.entries.count) guest(s)."))
         }
     }
 
-    private func update(of guest: GuestFacts.Guest) -> String {
+    private func update(of guest: GuestFacts.Guest) -> ShellCommand {
         guest.record == nil
-            ? "editor \(guest.member.definitionFile.shellWord)   # on every node"
-            : "forewarn protect vm \(guest.name.shellWord)" + (guest.member.host.map { "   # on \($0)" } ?? "")
+            ? ShellCommand("editor \(guest.member.definitionFile.shellWord)", note: "on every node")
+            : ShellCommand("forewarn protect vm \(guest.name.shellWord)", on: guest.member.host)
     }
 
-    private mutating func fail(_ guest: GuestFacts.Guest, _ cause: String, run commands: String...) {
+    private mutating func fail(_ guest: GuestFacts.Guest, _ cause: String, run commands: ShellCommand...) {
         diagnoses.append(
-            Diagnosis(.fail, .guestDefinition, guest.id, cause + ".", affects: .crashRecovery, run: commands))
+            Check(.fail, .guestDefinition, guest.id, cause + ".", affects: .crashRecovery, run: commands))
         if checks.entries[guest.id]?.cause ?? "" == "" {
             checks.entries[guest.id, default: GuestChecks.Entry()].cause = cause
         }
     }
 
     private mutating func warn(_ guest: GuestFacts.Guest, _ text: String) {
-        diagnoses.append(Diagnosis(.warn, .guestDefinition, guest.id, text, run: [update(of: guest)]))
+        diagnoses.append(Check(.warn, .guestDefinition, guest.id, text, run: [update(of: guest)]))
     }
 
     private mutating func checkAutostart(_ guest: GuestFacts.Guest) {
@@ -95,7 +97,9 @@ struct GuestAudit {
                     guest,
                     "\(guest.id) \(change.text), without the writes since that snapshot. Let a running backup finish",
                     run:
-                        "virsh blockcommit --active --pivot \(guest.name.shellWord) \(String(change.key.split(separator: " ").last ?? "").shellWord)   # only if a backup has left the snapshot behind"
+                        ShellCommand(
+                            "virsh blockcommit --active --pivot \(guest.name.shellWord) \(String(change.key.split(separator: " ").last ?? "").shellWord)",
+                            note: "only if a backup has left the snapshot behind")
                 )
             } else if change.losesData {
                 fail(guest, "\(guest.id) \(change.text)", run: update(of: guest))
@@ -144,9 +148,11 @@ struct GuestAudit {
             where digest == GuestChecks.missing || digest != digests[host] ?? digest {
                 let copy: String = digest == GuestChecks.missing ? "no copy" : "another copy"
                 let text: String = "\(node) has \(copy) of the \(own.file.label) of \(guest.id)"
-                let byHand: String =
+                let byHand: ShellCommand =
                     guest.record == nil
-                    ? "tar -cP \(own.file.path.shellWord) | ssh \(node.shellWord) tar -xP   # on \(host)"
+                    ? ShellCommand(
+                        "tar -cP \(own.file.path.shellWord) | ssh \(node.shellWord) tar -xP", on: host,
+                        note: "if that does not copy it")
                     : update(of: guest)
                 switch copies[own.file.path]?[node] {
                 case .current, .copied: break
@@ -161,11 +167,11 @@ struct GuestAudit {
                         run: byHand)
                 case nil:
                     diagnoses.append(
-                        Diagnosis(
+                        Check(
                             host == local ? .fail : .warn, .guestFirmware, guest.id,
                             "\(text), which it needs after a crash of \(host).",
                             affects: .crashRecovery,
-                            run: ["forewarn check-host   # on \(host)", byHand + ", if that does not copy it"]))
+                            run: [ShellCommand("forewarn check-host", on: host), byHand]))
                 }
             }
         }

@@ -12,13 +12,13 @@ struct HeadStartCheck {
     let mayWithdraw: Bool
 
     /// For a pair that could use `head_start` and does not.
-    static let switchRestart: Diagnosis = Diagnosis(
+    static let switchRestart: Check = Check(
         .warn, .switchRestart, "",
         "If a switch that carries both Corosync and the BMCs restarts, both nodes can be powered off. Once both nodes run "
             + "this version, setup prevents that, and shortens the recovery from a crash.",
         affects: .crashRecovery, run: ["forewarn setup"])
 
-    func diagnosis() -> Diagnosis {
+    func diagnosis() -> Check {
         let unmeasured: [String] = race.nodes.sorted().filter { race.powerOffTime(of: $0) == nil }
         let needed: Duration = headStart.neededMargin
         let kept: Duration = .seconds((configuredMargin.wholeMilliseconds + 999) / 1000)
@@ -30,7 +30,7 @@ struct HeadStartCheck {
             : " The power-off time of \(unmeasured.joined(separator: " and ")) is not measured, so "
                 + "\(ClusterTime.text(HeadStartRace.assumedPowerOffTime)) is assumed; forewarn setup offers to measure it."
         guard headStart.chooser != nil, race.closestWaits >= needed, !race.hasPacemakerDelays else {
-            return Diagnosis(
+            return Check(
                 race.isCertainlyUnsafe ? .fail : .warn, .fencingDelays, "",
                 "In a split both nodes could power each other off: "
                     + (race.hasPacemakerDelays
@@ -43,7 +43,7 @@ struct HeadStartCheck {
             ? "Both nodes survive a switch restart of 35 s or more, and one survives a shorter one or a split."
             : "One node survives a split or a switch restart"
                 + (hasOutlets ? ", unless the outlets are behind that switch and it is back within a minute." : ".")
-        return Diagnosis(
+        return Check(
             .ok, .fencingDelays, "",
             restart
                 + " A Corosync link over a direct cable keeps both running; only a quorum device rules out that both "

@@ -35,7 +35,7 @@ package struct HostAudit {
         found.diagnoses += await DatabaseAudit(cib: cib, local: local).diagnoses()
         found.diagnoses += SystemUUID.read().map { DeviceBinding(node: local, machine: $0).diagnoses(in: cib) } ?? []
         // Doctor and the actuator report a scheduler that fails.
-        guard cib.primitives.contains(where: { $0["type"] == "VirtualDomain" }),
+        guard cib.primitives.contains(where: { $0.agent.isGuest }),
             let guests: ClusterGuests = try? await ClusterGuests(from: local, in: cib, runner: node.runner)
         else { return found }
         let patience: Duration = (try? Configuration.load(path: configurationPath))?.cluster.callDeadline ?? .zero

@@ -9,14 +9,16 @@ enum HostCheck {
         "drive.unmonitored", "raid.unmonitored", "controller.refused", "read.refused",
     ]
 
-    static func corosync(_ file: CorosyncSection) -> [Diagnosis] {
+    static func corosync(_ file: CorosyncSection) -> [Check] {
         let nodes = file.sections("nodelist", "node")
         let edit =
-            "editor \(CorosyncSection.standardPath)   # on \(nodes.count > 2 ? "every node" : "both nodes"), then: corosync-cfgtool -R"
-        var found: [Diagnosis] = []
+            ShellCommand(
+                "editor \(CorosyncSection.standardPath)",
+                note: "on \(nodes.count > 2 ? "every node" : "both nodes"), then: corosync-cfgtool -R")
+        var found: [Check] = []
         if nodes.contains(where: { $0.ringAddresses.count < 2 }) {
             found.append(
-                Diagnosis(
+                Check(
                     .warn, .singleRing, "",
                     "Corosync has one ring, so one failed network gets a node fenced. Give each node a ring1_addr.",
                     run: [edit]))
@@ -25,78 +27,77 @@ enum HostCheck {
         if nodes.count == 2, file.sections("quorum", "device").isEmpty, file.sections("quorum").last?["two_node"] != "1"
         {
             found.append(
-                Diagnosis(
+                Check(
                     .fail, .quorum, "",
                     "The survivor of a crash would lose quorum. Set two_node: 1 in the quorum section.", run: [edit]))
         }
         return found + QuorumCheck.votes(in: file, edit: edit)
     }
 
-    static func notification(_ configuration: Configuration, path: String, missing: Diagnosis.Status = .warn)
-        -> [Diagnosis]
+    static func notification(_ configuration: Configuration, path: String, missing: Check.Status = .warn)
+        -> [Check]
     {
         guard configuration.channels.allSatisfy({ $0.kind == .heartbeat }) else { return [] }
         return [
-            Diagnosis(
+            Check(
                 missing, .notification, "",
                 "No notification channel is configured, so nobody is notified of a failing node.",
                 run: ["editor \(path.shellWord)", "forewarn notify test"])
         ]
     }
 
-    static func agent(_ status: StatusDocument) -> [Diagnosis] {
+    static func agent(_ status: StatusDocument) -> [Check] {
         // Doctor has made the checks of the cluster itself, on a newer reading.
-        let readiness: [ReadinessCheck] = AgentReadiness(status).checks.filter {
+        let readiness: [Check] = AgentReadiness(status).checks.filter {
             $0.code == .readiness && $0.verdict != .passed
         }
-        let rejoin: [Diagnosis] =
-            status.unfinishedRejoin.map { [Diagnosis(.warn, .cluster, status.node, $0, run: ["forewarn rejoin"])] }
+        let rejoin: [Check] =
+            status.unfinishedRejoin.map { [Check(.warn, .cluster, status.node, $0, run: ["forewarn rejoin"])] }
             ?? []
-        return status.alarmDetails.map(Diagnosis.init) + unmonitored(status) + delivery(status, broken: .warn)
-            + readiness.map(Diagnosis.init) + rejoin
+        return status.alarmDetails.map(Check.init) + unmonitored(status) + delivery(status, broken: .warn)
+            + readiness + rejoin
     }
 
-    static func delivery(_ status: StatusDocument, broken: Diagnosis.Status) -> [Diagnosis] {
-        let faults: [Diagnosis] = (status.notifications?.faults ?? []).map { Diagnosis(broken, .notification, "", $0) }
+    static func delivery(_ status: StatusDocument, broken: Check.Status) -> [Check] {
+        let faults: [Check] = (status.notifications?.faults ?? []).map { Check(broken, .notification, "", $0) }
         guard let mute: NotificationsDocument.Mute = status.notifications?.mute else { return faults }
         return faults + [
-            Diagnosis(
+            Check(
                 broken, .notification, "", "Notifications are muted until \(CivilDate.text(mute.until)) UTC.",
                 run: ["forewarn unmute"])
         ]
     }
 
-    static func unmonitored(_ status: StatusDocument) -> [Diagnosis] {
-        var found: [Diagnosis] = status.assessment.senses.filter { ![.fresh, .nothingToSay].contains($0.freshness) }.map
-        {
-            Diagnosis(
+    static func unmonitored(_ status: StatusDocument) -> [Check] {
+        var found: [Check] = status.assessment.senses.filter { ![.fresh, .nothingToSay].contains($0.freshness) }.map {
+            Check(
                 .warn, .unmonitored, $0.probe,
                 "The \($0.probe) probe is not reporting, so its faults go unnoticed. \($0.message ?? "")",
                 run: ["forewarn scan"])
         }
         found += status.assessment.findings.filter { unmonitoredRules.contains($0.rule) }.map {
-            Diagnosis(
+            Check(
                 .warn, .unmonitored, $0.component,
                 "\($0.component) is not monitored, so its faults go unnoticed. \($0.advice)", run: ["forewarn scan"])
         }
         return found
     }
 
-    static func agreement(_ statements: [String: PeerStatement], path: String) -> [Diagnosis] {
+    static func agreement(_ statements: [String: PeerStatement], path: String) -> [Check] {
         func list(_ values: [String: String]) -> String { values.map { "\($0): \($1)" }.sorted().listed }
         let versions = statements.mapValues { $0.version ?? $0.release ?? "unknown" }
-        let modes = statements.mapValues(\.mode)
-        var found: [Diagnosis] = []
+        let modes = statements.mapValues(\.mode.rawValue)
+        var found: [Check] = []
         if Set(versions.values).count > 1 {
             found.append(
-                Diagnosis(
+                Check(
                     .warn, .version, "",
                     "The versions differ (\(list(versions))), so the nodes may rate the same fault differently.",
-                    run: ["\(PackageManager.host.installForewarn)   # on the older node"]))
+                    run: [ShellCommand("\(PackageManager.host.installForewarn)", note: "on the older node")]))
         }
         if modes.values.contains(where: { $0 != "act" }) {
             found.append(
-                Diagnosis(
+                Check(
                     .warn, .mode, "",
                     (Set(modes.values).count > 1 ? "The modes differ" : "Forewarn only monitors")
                         + " (\(list(modes))). An unhealthy node is evacuated only with mode = \"act\" under [policy].",

@@ -4,10 +4,10 @@ internal import HealthModel
 /// The results of the checks that need root on one node.
 struct HostFindings {
     let node: String
-    var diagnoses: [Diagnosis]
+    var diagnoses: [Check]
     var guests: GuestChecks = GuestChecks()
 
-    var failures: [Diagnosis] { diagnoses.filter { $0.status == .fail } }
+    var failures: [Check] { diagnoses.filter { $0.status == .fail } }
 
     /// For doctor, which lists these diagnoses instead of what the node published earlier.
     func replacingPublished(in cib: CIBReading) throws -> CIBReading {
@@ -18,7 +18,7 @@ struct HostFindings {
 
     func publish(in cluster: ClusterAccess) async throws {
         let cib: CIBReading = try await cluster.read()
-        let faults: [HostFault] = failures.compactMap { HostFault(check: $0.check, subject: $0.subject) }
+        let faults: [HostFault] = failures.compactMap { HostFault(check: $0.code, subject: $0.subject) }
         try await cluster.publish(GuestChecks.attribute, as: guests.text, of: node, in: cib)
         try await cluster.publish(HostFault.attribute, as: HostFault.text(of: faults), of: node, in: cib)
     }

@@ -8,22 +8,25 @@ struct MembershipCheck {
     /// The members that are known to run no agent.
     let agentless: Set<String>
 
-    func diagnoses() throws -> [Diagnosis] {
+    func diagnoses() throws -> [Check] {
         guard HostRule.areUsed(in: cib) else { return [] }
-        var found: [Diagnosis] = DepartedNodes(cib).devices.map { node, id, isRemovable in
-            Diagnosis(
+        var found: [Check] = DepartedNodes(cib).devices.map { node, id, isRemovable in
+            Check(
                 .warn, .removedNode, node, "\(id) is for \(node), which is not in the cluster.",
-                run: [isRemovable ? "forewarn setup   # on every node" : "pcs stonith delete \(id.shellWord)"])
+                run: [
+                    isRemovable
+                        ? ShellCommand("forewarn setup", note: "on every node") : "pcs stonith delete \(id.shellWord)"
+                ])
         }
         do {
             try ClusterSize.requireSupported(cib.memberNames.count)
         } catch {
-            found.append(Diagnosis(.warn, .cluster, "", "\(error)"))
+            found.append(Check(.warn, .cluster, "", "\(error)"))
         }
         return found + hosts(try FenceAccess(cib))
     }
 
-    private func hosts(_ access: FenceAccess) -> [Diagnosis] {
+    private func hosts(_ access: FenceAccess) -> [Check] {
         let online: Set<String> = Set(view.nodes.filter(\.online).map(\.name))
         let isThin: Bool = HostRule.all(in: cib).contains {
             !HostRule.coversEveryQuorum(hosts: $0.hosts.count, members: cib.memberNames.count)
@@ -34,13 +37,14 @@ struct MembershipCheck {
                 || online.contains(node) && !agentless.contains(node)
                     && FenceTask(for: node, in: cib).map { $0.device != nil } ?? true
         }.sorted()
-        var found: [Diagnosis] = []
+        var found: [Check] = []
         if !unchecked.isEmpty {
             found.append(
-                Diagnosis(
+                Check(
                     .warn, .fenceHosts, "",
                     "\(unchecked.listed) cannot fence every other node, because setup has not checked all BMCs from there.",
-                    affects: .crashRecovery, run: ["forewarn setup   # on \(unchecked.joined(separator: ", "))"]))
+                    affects: .crashRecovery,
+                    run: [ShellCommand("forewarn setup", note: "on \(unchecked.joined(separator: ", "))")]))
         }
         let exposed: [String] = agentless.intersection(online).sorted().filter { host in
             access.devices.contains { node, device in
@@ -50,7 +54,7 @@ struct MembershipCheck {
         }
         guard !exposed.isEmpty else { return found }
         return found + [
-            Diagnosis(
+            Check(
                 .warn, .fenceHosts, "",
                 "Pacemaker may use fence_forewarn on \(exposed.listed), where Forewarn does not run. Install it there, or let setup keep the devices away.",
                 affects: .crashRecovery, run: ["forewarn setup"])

@@ -26,9 +26,9 @@ struct OutageEstimate {
         }
     }
 
-    func diagnoses() -> [Diagnosis] { fencing.isEnabled ? fencing.nodes.compactMap(diagnosis) : [] }
+    func diagnoses() -> [Check] { fencing.isEnabled ? fencing.nodes.compactMap(diagnosis) : [] }
 
-    private func diagnosis(of node: String) -> Diagnosis? {
+    private func diagnosis(of node: String) -> Check? {
         guard let level = fencing.usableLevels(for: node).first, FencingTimeLimit.expired(for: node, in: fencing) == nil
         else { return nil }
         let devices: [ConfiguredDevice] = level.compactMap(\.device)
@@ -78,7 +78,7 @@ struct OutageEstimate {
         }
         if quorum > noticed { advice.append("lower the quorum device's timeout") }
         if noticed > .seconds(3) { advice.append("lower Corosync's token, if the network never pauses that long") }
-        return Diagnosis(
+        return Check(
             .ok, .outage, if: node,
             "crashes while it runs \(fencing.cib.isLarge ? "" : "the ")services, they start elsewhere after \(total.time) ("
                 + phases.map { "\($0.name) \($0.time)" }.joined(separator: ", ") + ")."

@@ -38,7 +38,7 @@ package struct PairDoctor {
         }
     }
 
-    func offline(_ path: String) async throws -> [Diagnosis] {
+    func offline(_ path: String) async throws -> [Check] {
         let cib: CIBReading = try SavedCIB.parse(readFile(path, XMLTree.sizeLimit), name: path)
         return try await DoctorFacts(survival: SurvivalCheck(cib), stopTimeouts: StopTimeouts(cib, runner: node.runner))
             .diagnoses(scheduler: node.runner)
@@ -54,17 +54,20 @@ package struct PairDoctor {
             isStandalone: true)
     }
 
-    private func live() async throws -> [Diagnosis] {
+    private func live() async throws -> [Check] {
         try LocalNode.requireRoot(for: "doctor")
         guard let cib = try await node.readCIB() else {
-            let start: String =
-                ClusterServices().hasLeft ? "forewarn rejoin   # when the work is done" : "systemctl start pacemaker"
-            let remedy = node.corosync == nil ? "forewarn setup" : start
+            let start: ShellCommand =
+                ClusterServices().hasLeft
+                ? ShellCommand("forewarn rejoin", note: "when the work is done") : "systemctl start pacemaker"
+            let remedy: ShellCommand = node.corosync == nil ? "forewarn setup" : start
             let text = "Pacemaker is not running on this node, so nothing can fail over."
             return [
-                Diagnosis(
+                Check(
                     .fail, .cluster, "", text,
-                    run: [remedy] + (node.hasPeers ? [] : ["forewarn setup --standalone   # for a single server"]))
+                    run: [remedy]
+                        + (node.hasPeers
+                            ? [] : [ShellCommand("forewarn setup --standalone", note: "for a single server")]))
             ]
         }
         return try await facts(of: cib).diagnoses(scheduler: node.runner)
@@ -86,17 +89,19 @@ package struct PairDoctor {
                 fencingTests: tests, audit: audit.diagnoses), stopTimeouts: StopTimeouts(cib, runner: node.runner))
     }
 
-    private func checkFallbacks(_ fencing: FencingConfiguration, from local: String) async -> [Diagnosis] {
+    private func checkFallbacks(_ fencing: FencingConfiguration, from local: String) async -> [Check] {
         let supplies: NodeSupplies = NodeSupplies(local: local, bmc: LocalBMC(configurationPath: configurationPath))
-        let outlets: [Diagnosis] = await OutletCheck(fencing: fencing).liveDiagnoses(
+        let outlets: [Check] = await OutletCheck(fencing: fencing).liveDiagnoses(
             of: fencing.cib.onlineMembers, from: local, supplies: supplies.count)
         guard fencing.reliesOnSBD(local), !SBDDaemon().holdsWatchdog else { return outlets }
         let text: String =
             "sbd does not run with a watchdog on \(local), which could therefore count as fenced while it runs."
         return outlets + [
-            Diagnosis(
+            Check(
                 .fail, .sbd, local, text, affects: .crashRecovery,
-                run: ["systemctl enable sbd   # then drain this node and restart its cluster services"])
+                run: [
+                    ShellCommand("systemctl enable sbd", note: "then drain this node and restart its cluster services")
+                ])
         ]
     }
 

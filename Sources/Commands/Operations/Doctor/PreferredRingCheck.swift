@@ -7,7 +7,7 @@ struct PreferredRingCheck {
     let cib: CIBReading
     let corosync: CorosyncSection
 
-    func diagnoses() -> [Diagnosis] {
+    func diagnoses() -> [Check] {
         let rings: [(ring: Int, address: String)] = (corosync.sections("nodelist", "node").first?.ringAddresses ?? [])
             .sorted { (priority(of: $0.ring), $1.ring) > (priority(of: $1.ring), $0.ring) }
         guard corosync.sections("totem").last?["link_mode"] ?? "passive" == "passive",
@@ -15,11 +15,14 @@ struct PreferredRingCheck {
             let other = rings.first(where: { virtualAddress(beside: $0.address) == nil })
         else { return [] }
         return [
-            Diagnosis(
+            Check(
                 .warn, .preferredRing, "",
                 "Corosync prefers ring \(preferred.ring), the network of \(service), so a flapping service link can split the "
                     + "cluster. In totem, give the interface with linknumber \(other.ring) the highest knet_link_priority.",
-                run: ["editor \(CorosyncSection.standardPath)   # on every node, then: corosync-cfgtool -R"])
+                run: [
+                    ShellCommand(
+                        "editor \(CorosyncSection.standardPath)", note: "on every node, then: corosync-cfgtool -R")
+                ])
         ]
     }
 
@@ -34,13 +37,13 @@ struct PreferredRingCheck {
     private func virtualAddress(beside address: String) -> String? {
         guard let ring: [UInt8] = InternetAddress.parse(address) else { return nil }
         return cib.primitives.first { resource in
-            let parameters: [String: String] = CIBReading.parameters(of: resource)
-            guard resource["type"] == "IPaddr2", let own: [UInt8] = parameters["ip"].flatMap(InternetAddress.parse),
+            let parameters: [String: String] = resource.parameters
+            guard resource.type == "IPaddr2", let own: [UInt8] = parameters["ip"].flatMap(InternetAddress.parse),
                 own.count == ring.count
             else { return false }
             let given: Int = parameters["cidr_netmask"].flatMap { Int($0) } ?? 0
             let bits: Int = (1..<own.count * 8).contains(given) ? given : own.count == 4 ? 24 : 64
             return LinkSelector.agree(own, ring, bits: bits)
-        }?["id"]
+        }?.id
     }
 }

@@ -4,7 +4,7 @@ internal import LinuxAccess
 
 /// In a cluster of more than two nodes, quorum decides a split (votequorum(5)).
 enum QuorumCheck {
-    static func votes(in file: CorosyncSection, edit: String) -> [Diagnosis] {
+    static func votes(in file: CorosyncSection, edit: ShellCommand) -> [Check] {
         let nodes: [CorosyncSection] = file.sections("nodelist", "node")
         guard nodes.count > 2 else { return [] }
         let quorum: CorosyncSection? = file.sections("quorum").last
@@ -20,24 +20,24 @@ enum QuorumCheck {
                     + "Add a quorum device, or set auto_tie_breaker: 1 in the quorum section while the cluster is stopped."
             )
         }
-        return texts.map { Diagnosis(.warn, .quorum, "", $0, affects: .crashRecovery, run: [edit]) }
+        return texts.map { Check(.warn, .quorum, "", $0, affects: .crashRecovery, run: [edit]) }
     }
 
-    static func policy(in cib: CIBReading) -> [Diagnosis] {
+    static func policy(in cib: CIBReading) -> [Check] {
         guard cib.isLarge, !cib.respectsQuorum else { return [] }
         return [
-            Diagnosis(
+            Check(
                 .warn, .quorum, "", "no-quorum-policy is ignore, so one isolated node can fence all the others.",
                 affects: .crashRecovery, set: [ClusterSetting(.option, "no-quorum-policy", "stop")])
         ]
     }
 
     /// Nodes that were removed from Corosync only. Counting them would make a pair look safe without fencing delays.
-    static func ghosts(in cib: CIBReading, corosync: CorosyncSection) -> [Diagnosis] {
+    static func ghosts(in cib: CIBReading, corosync: CorosyncSection) -> [Check] {
         let names: [String?] = corosync.sections("nodelist", "node").map { $0["name"]?.lowercased() }
         guard cib.isLarge, !names.isEmpty, !names.contains(nil) else { return [] }
         return cib.memberNames.filter { !names.contains($0.lowercased()) }.map {
-            Diagnosis(
+            Check(
                 .warn, .removedNode, $0,
                 "\($0) is not in this node's corosync.conf, but Pacemaker still lists it. If it was removed, Pacemaker must forget it too.",
                 run: ["crm_node --force --remove \($0.shellWord)"])

@@ -7,7 +7,7 @@ struct ReplicationCheck {
     let view: ClusterView
     var lacksReplicationLink: Bool = false
 
-    func diagnoses() -> [Diagnosis] { view.replicated.flatMap { replication(of: $0) + deadLink(of: $0) } }
+    func diagnoses() -> [Check] { view.replicated.flatMap { replication(of: $0) + deadLink(of: $0) } }
 
     /// The workload of a node that stays there, because it needs a resource without a replica in sync.
     func heldBack(on node: String) -> [String] {
@@ -39,22 +39,22 @@ struct ReplicationCheck {
         ReplicationReadiness.of(resource, on: target, at: view.observedAt, afterLinkLoss: afterLinkLoss)
     }
 
-    private func replication(of resource: ReplicatedResource) -> [Diagnosis] {
+    private func replication(of resource: ReplicatedResource) -> [Check] {
         let targets: [NodeView] = targets(of: resource)
         let hasReplica: Bool = targets.contains { verdict(of: resource, on: $0)?.0 == .yes }
         return targets.compactMap { target in
             guard let (verdict, evidence) = verdict(of: resource, on: target) else { return nil }
-            if verdict == .yes { return Diagnosis(.ok, .replication, resource.id, "\(resource.id): \(evidence).") }
+            if verdict == .yes { return Check(.ok, .replication, resource.id, "\(resource.id): \(evidence).") }
             // A node's own probe may know more about DRBD than its promotion score says.
             let isOpen: Bool = hasReplica || verdict == .unknown && resource.device != nil
-            return Diagnosis(
+            return Check(
                 isOpen ? .warn : .fail, .replication, resource.id,
                 "\(resource.id) will not be moved\(hasReplica ? " to \(target.name)" : "") until its replica is known to be in sync: \(evidence).",
                 affects: verdict == .no ? .both : .evacuation, run: [remedy(for: resource, on: target)])
         }
     }
 
-    private func remedy(for resource: ReplicatedResource, on target: NodeView) -> String {
+    private func remedy(for resource: ReplicatedResource, on target: NodeView) -> ShellCommand {
         if let device = resource.device { return "drbdadm status \(device.shellWord)" }
         guard let id = resource.primitive, resource.kind == .promotableClone, resource.syncCondition == nil,
             let kind = DatabaseKind(type: resource.agent?.split(separator: ":").last.map(String.init)),
@@ -66,13 +66,13 @@ struct ReplicationCheck {
             "pcs resource create \(id.shellWord)-lag ocf:forewarn:replica-lag resource=\(id.shellWord) op stop on-fail=block clone"
     }
 
-    private func deadLink(of resource: ReplicatedResource) -> [Diagnosis] {
+    private func deadLink(of resource: ReplicatedResource) -> [Check] {
         let current: [NodeView] = targets(of: resource).filter { verdict(of: resource, on: $0)?.0 == .yes }
         guard lacksReplicationLink, !current.isEmpty,
             !current.contains(where: { verdict(of: resource, on: $0, afterLinkLoss: true)?.0 == .yes })
         else { return [] }
         return [
-            Diagnosis(
+            Check(
                 .warn, .replicationLink, resource.id,
                 "If the primary's service link dies, \(resource.id) stays where it is and serves nobody: replication may use that "
                     + "link too, and a move could lose the last commits. Replicate over another link, and name it in nic.replication.",

@@ -14,10 +14,10 @@ struct SBDCheck {
 
     /// The relations of the times are those that crmsh sets (https://github.com/ClusterLabs/crmsh, crmsh/sbd.py) and that
     /// sbd(8) asks for.
-    func diagnoses() -> [Diagnosis] {
-        var rows: [Diagnosis] = []
-        func bad(_ text: String, _ command: String? = nil) {
-            rows.append(Diagnosis(.fail, .sbd, "", text, run: command.map { [$0] } ?? []))
+    func diagnoses() -> [Check] {
+        var rows: [Check] = []
+        func bad(_ text: String, _ command: ShellCommand? = nil) {
+            rows.append(Check(.fail, .sbd, "", text, run: command.map { [$0] } ?? []))
         }
         if watchdogs.isEmpty {
             bad("sbd cannot reset this node: the kernel has no watchdog. Load the driver of its watchdog.")
@@ -92,7 +92,7 @@ struct SBDCheck {
                     ClusterTime.text(wanted)
                 ).command)
         }
-        if rows.isEmpty { rows.append(Diagnosis(.ok, .sbd, "", "The timeouts of sbd, Corosync and Pacemaker agree.")) }
+        if rows.isEmpty { rows.append(Check(.ok, .sbd, "", "The timeouts of sbd, Corosync and Pacemaker agree.")) }
         return rows
     }
 }

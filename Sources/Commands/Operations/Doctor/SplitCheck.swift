@@ -12,10 +12,10 @@ struct SplitCheck {
     /// Whether the settings may convert the pair to `head_start`. Only setup knows that, and applies them in one step.
     var converts: Bool = false
 
-    func diagnoses() -> [Diagnosis] {
+    func diagnoses() -> [Check] {
         guard let hasQuorumDevice else {
             return [
-                Diagnosis(
+                Check(
                     .skip, .fencingDelays, "", "The delays depend on the quorum device.", run: ["forewarn doctor"])
             ]
         }
@@ -42,20 +42,20 @@ struct SplitCheck {
         let needless = settings(.withQuorumDevice, favouring: fencing.nodes[0])
         let advice = needless.isEmpty ? "" : " The fencing delays only slow down recovery from a crash."
         let text = "The quorum device decides a split by its tie_breaker, wherever the services run."
-        return [Diagnosis(.ok, .fencingDelays, "", text + advice, set: needless)]
+        return [Check(.ok, .fencingDelays, "", text + advice, set: needless)]
     }
 
     private var priorityDelay: Duration { fencing.priorityDelay }
 
     /// The device itself must not be changed: Pacemaker would unfence both nodes and restart their services.
-    private func storageRace() -> Diagnosis {
+    private func storageRace() -> Check {
         guard priorityDelay == .zero else {
-            return Diagnosis(
+            return Check(
                 .ok, .fencingDelays, "",
                 "In a split the node that runs the services cuts the other off from the disks first.")
         }
         let wanted: Duration = FencingDelays.smallest(favoured: nil, other: nil).base
-        return Diagnosis(
+        return Check(
             .warn, .fencingDelays, "",
             "In a split the node that runs the services may be cut off from the disks: priority-fencing-delay is not set.",
             set: [ClusterSetting(.option, "priority-fencing-delay", ClusterTime.text(wanted))])
@@ -73,20 +73,20 @@ struct SplitCheck {
         return max(race.slowestPowerOff(of: node), race.powerOffTime(of: node) ?? margin - FencingDelays.skew)
     }
 
-    private func delays() -> Diagnosis {
+    private func delays() -> Check {
         let nodes: [String] = race.nodes
         let (favoured, other) = (race.slowestPowerOff(of: nodes[0]), race.slowestPowerOff(of: nodes[1]))
         let current: FencingDelays = race.delays
         let wanted = FencingDelays.smallest(favoured: time(of: idle), other: time(of: busy))
         let unmeasured = fencing.nodes.filter { race.powerOffTime(of: $0) == nil }
-        func result(_ status: Diagnosis.Status, _ text: String, changes: Bool = true) -> Diagnosis {
+        func result(_ status: Check.Status, _ text: String, changes: Bool = true) -> Check {
             let assumption =
                 " The power-off time of \(unmeasured.joined(separator: " and ")) is not measured, so "
                 + "\(ClusterTime.text(FencingDelays.assumedPowerOffTime)) is assumed (see forewarn test-fence --help)."
                 + (changes && unmeasured.contains { time(of: $0) > FencingDelays.assumedPowerOffTime }
                     ? " The longer margin that is configured is kept for both directions, in case the device needs it."
                     : "")
-            return Diagnosis(
+            return Check(
                 status, .fencingDelays, "", text + (unmeasured.isEmpty ? "" : assumption), affects: .crashRecovery,
                 set: changes ? settings(wanted, favouring: idle) : [])
         }
@@ -115,20 +115,16 @@ struct SplitCheck {
     }
 
     /// A default covers resources that are added later. Fence devices must not count as workload.
-    private func priorities() -> [Diagnosis] {
-        let kinds: [String] = ["primitive", "group", "clone", "master", "bundle"]
+    private func priorities() -> [Check] {
         // The instances of a plain clone add the same to both nodes.
-        let services: [XMLTree] = fencing.cib.section("resources").filter {
-            kinds.contains($0.name) && $0["class"] != "stonith"
-                && ($0.name != "clone" || PacemakerBoolean.holds(CIBReading.meta("promotable", of: $0)))
+        let services: [Resource] = fencing.cib.resources.topLevel.filter {
+            !$0.agent.isFenceDevice && ($0.kind != .clone || $0.isPromotable)
         }
-        let values: [String?] = services.flatMap { [$0] + kinds.flatMap($0.descendants) }.map {
-            CIBReading.meta("priority", of: $0)
-        }
-        guard (values + [fencing.cib.resourceDefault("priority")]).allSatisfy({ HealthOptions.score($0 ?? "0") == 0 })
+        let values: [String?] = services.flatMap(\.parts).map { $0.ownMeta["priority"] }
+        guard (values + [fencing.cib.resourceDefault("priority")]).allSatisfy({ Score.points($0 ?? "0") == 0 })
         else { return [] }
         return [
-            Diagnosis(
+            Check(
                 .warn, .priority, "",
                 "No resource has a priority, so in a split the node that runs the services may be fenced.",
                 set: [ClusterSetting(.resourceDefault, "priority", "10")]

@@ -25,10 +25,10 @@ struct TimeoutCheck {
         return [ClusterSetting(.option, FencingOption.maxAttempts.name(in: fencing.cib.options), "100")]
     }
 
-    func diagnoses() -> [Diagnosis] {
+    func diagnoses() -> [Check] {
         let tooShort: [FencingTimeLimit] = tooShort
-        let retries: [Diagnosis] = attempts.map {
-            Diagnosis(
+        let retries: [Check] = attempts.map {
+            Check(
                 .warn, .fenceTimeout, $0.name,
                 "Pacemaker repeats a failed fencing only ten times, which a network outage can use up.",
                 affects: .crashRecovery, set: [$0])
@@ -43,7 +43,7 @@ struct TimeoutCheck {
                     : "Fencing of \(node) by \(id) can time out: a slow device needs up to \(limit.describe(Self.longestRun(limit)))."
                 let remedy: [ClusterSetting] = settings(for: limit, among: tooShort)
                 let restarts: Bool = limit.device.needsUnfencing && remedy.contains { $0.place != .option }
-                return Diagnosis(
+                return Check(
                     isCertain && FencingTimeLimit.expired(for: node, in: fencing) != nil ? .fail : .warn, .fenceTimeout,
                     id,
                     text + (restarts ? " Changing this device restarts the services, so choose a quiet time." : ""),

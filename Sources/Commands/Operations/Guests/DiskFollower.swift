@@ -30,9 +30,7 @@ struct DiskFollower {
 
     private func follow(_ cib: CIBReading, said: inout [String]) async throws {
         // Each instance of a clone has disks of its own.
-        let cloned: [String?] = cib.section("resources").filter { $0.name == "clone" }
-            .flatMap { $0.descendants("primitive") }.map { $0["id"] }
-        let guests: [ManagedGuest] = ManagedGuest.all(in: cib).filter { !cloned.contains($0.id) }
+        let guests: [ManagedGuest] = ManagedGuest.all(in: cib).filter { cib.resources[$0.id]?.isInstance != true }
         let hosted: [String] = guests.filter { $0.isActive(on: local) != false }.map(\.id)
         // Without libvirt, a node can still judge its files.
         let running: [String: XMLTree] =

@@ -38,8 +38,8 @@ struct FirmwareFile: Equatable {
 
     /// The paths that are not on shared or cluster-managed storage.
     static func unshared(among paths: [String], in cib: CIBReading) async -> Set<String> {
-        let mounts: [[Substring]] = cib.primitives.filter { $0["type"] == "Filesystem" }.compactMap {
-            CIBReading.parameters(of: $0)["directory"]?.split(separator: "/")
+        let mounts: [[Substring]] = cib.primitives.filter { $0.type == "Filesystem" }.compactMap {
+            $0.parameters["directory"]?.split(separator: "/")
         }
         return await DomainCheck().unshared(among: paths).filter { path in
             !mounts.contains { path.split(separator: "/").starts(with: $0) }

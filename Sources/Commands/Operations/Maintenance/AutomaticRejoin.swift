@@ -3,7 +3,7 @@ internal import Cluster
 internal import HealthModel
 internal import LinuxAccess
 
-/// `forewarn rejoin --automatic`: one attempt to bring this node's database copies back. The actuator decides when it
+/// `forewarn rejoin --automatic`: one attempt to bring this node's database copies back. `RepairPolicy` decides when it
 /// runs, and whether it is repeated. It discards nothing unless `forewarn recover` has brought an operator's yes.
 package struct AutomaticRejoin {
     /// For a standby to start and connect, and for the lag resource to notice it.

@@ -185,7 +185,7 @@ package struct NodeRecovery {
             let cib: CIBReading = try await node.cluster.read()
             if let isRejoining: String = try await databases.advance(cib) { return isRejoining }
             let rejoinable: [String] = CopyNeeds(cib).on(name).map(\.resource) + PostgresLayout.all(in: cib).map(\.id)
-            let failed: [String] = cib.primitives.filter { $0["class"] != "stonith" }.compactMap { $0["id"] }
+            let failed: [String] = cib.primitives.filter { !$0.agent.isFenceDevice }.map(\.id)
                 .filter {
                     cib.transientAttributes(of: name)["fail-count-\($0)#start_0"] != nil && !rejoinable.contains($0)
                 }

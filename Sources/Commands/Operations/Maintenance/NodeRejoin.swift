@@ -76,8 +76,10 @@ package struct NodeRejoin {
             try services.forget()
             // A finding outlasts its cause by a few readings, and `forewarn clear` would refuse it meanwhile.
             _ = try? await watch.wait(min(timeout, .seconds(240)), remedy: "") { status in
-                status.assessment.findings.first { ["replica.behind", "replica.disconnected"].contains($0.rule) }
-                    .map { "the disk probe has not yet confirmed that \($0.component) is in sync" }
+                status.assessment.findings.first {
+                    [RuleName.replicaBehind, RuleName.replicaDisconnected].contains($0.rule)
+                }
+                .map { "the disk probe has not yet confirmed that \($0.component) is in sync" }
             }
             console.say("No replica on \(name) is behind.")
             for unmet in try await DatabaseAudit(cib: node.cluster.read(), local: name).diagnoses() {

@@ -47,7 +47,7 @@ struct ReturnMove {
     }
 
     private func away(in cib: CIBReading) async throws -> [String: String] {
-        let view: ClusterView = try await Rehearsal(.nothing, on: cib, runner: cluster.runner).view(from: home)
+        let view: ClusterView = try await SchedulerRun(.nothing, on: cib, runner: cluster.runner).view(from: home)
         return try await ResourceOrigins.away(from: home, view, cib, cluster)
     }
 
@@ -65,13 +65,13 @@ struct ReturnMove {
             throw refusal(
                 "it has to stay healthy for a while after its repair. To end that wait, run forewarn clear there.")
         }
-        guard !cib.section("constraints").contains(where: { $0["id"] == Self.idPrefix + unit }) else {
+        guard !cib.constraints.ids.contains(Self.idPrefix + unit) else {
             throw refusal("\(Self.idPrefix)\(unit) was left from a manual move.")
         }
         let changed: XMLTree = preferring(unit, in: cib)
-        let plan: Rehearsal = try await Rehearsal(.nothing, on: CIBReading(changed), runner: cluster.runner)
-        let settled: CIBReading = try await CIBReading(Rehearsal.settled(changed, runner: cluster.runner))
-        let rest: Rehearsal = try await Rehearsal(
+        let plan: SchedulerRun = try await SchedulerRun(.nothing, on: CIBReading(changed), runner: cluster.runner)
+        let settled: CIBReading = try await CIBReading(SchedulerRun.settled(changed, runner: cluster.runner))
+        let rest: SchedulerRun = try await SchedulerRun(
             .nothing, on: CIBReading(without(unit, in: settled)), runner: cluster.runner)
         let before: [String: String] = ResourceOrigins.places(in: try plan.view(from: home), cib)
         let after: [String: String] = ResourceOrigins.places(in: try rest.view(from: home), settled)
@@ -96,7 +96,7 @@ struct ReturnMove {
         try await cluster.deleteLocation(Self.idPrefix + unit)
         _ = try await cluster.waitUntilIdle(seconds: 60)
         let now: CIBReading = try await cluster.read()
-        let view: ClusterView = try await Rehearsal(.nothing, on: now, runner: cluster.runner).view(from: home)
+        let view: ClusterView = try await SchedulerRun(.nothing, on: now, runner: cluster.runner).view(from: home)
         guard ResourceOrigins.places(in: view, now)[unit] == home else {
             throw OperationsError("\(unit) has not arrived on \(home). See forewarn status and crm_mon -1rf.")
         }
@@ -110,7 +110,7 @@ struct ReturnMove {
     private func preferring(_ unit: String, in cib: CIBReading) -> XMLTree {
         var location: XMLTree = XMLTree(
             "rsc_location", ["id": Self.idPrefix + unit, "rsc": unit, "node": home, "score": "INFINITY"])
-        if cib.isPromotable(unit) { location["role"] = cib.promotedRole }
+        if cib.resources[unit]?.isPromotable == true { location["role"] = cib.promotedRole }
         var tree: XMLTree = cib.stored
         tree.edit(["configuration", "constraints"]) { $0.children.append(location) }
         return tree

@@ -11,11 +11,11 @@ package enum StopTimeoutWarning {
     package static func print(for name: String?, on node: LocalNode) async {
         let cluster: ClusterAccess = node.cluster
         guard let cib = try? await cluster.read() else { return }
-        let warnings: [ReadinessCheck] = await StopTimeouts(cib, runner: cluster.runner).warnings(in: cib)
+        let warnings: [Check] = await StopTimeouts(cib, runner: cluster.runner).warnings(in: cib)
         guard !warnings.isEmpty, let local = try? await cluster.localName(),
-            let running = try? await Rehearsal(.nothing, on: cib, runner: cluster.runner).before
+            let running = try? await SchedulerRun(.nothing, on: cib, runner: cluster.runner).before
         else { return }
-        let affected: [ReadinessCheck] = warnings.filter { warning in
+        let affected: [Check] = warnings.filter { warning in
             running.contains { $0.node == name ?? local && $0.resource.prefix { $0 != ":" } == warning.subject }
         }
         for warning in affected.prefix(5) {

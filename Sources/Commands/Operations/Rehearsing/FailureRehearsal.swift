@@ -32,7 +32,7 @@ package final class FailureRehearsal {
             let before: StatusDocument = try await ready()
             deliveries = DeliveryWatch(before.notifications)
             if let silence: String = deliveries.silence { failures.append("Nobody was notified, because \(silence).") }
-            let moves: Bool = before.standalone != true && AgentMode(rawValue: before.mode) == .act
+            let moves: Bool = before.standalone != true && before.mode == .act
             let gaps: ServiceGaps? = moves ? ServiceGaps(leaving: before.node, try await cluster.resources()) : nil
             start = .now
             try await lease.begin()

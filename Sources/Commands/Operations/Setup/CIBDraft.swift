@@ -1,4 +1,5 @@
 internal import Cluster
+internal import HealthModel
 
 /// A CIB that is being edited in memory, with a description and an undo record of each change.
 ///

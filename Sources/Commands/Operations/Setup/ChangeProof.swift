@@ -18,9 +18,9 @@ struct ChangeProof {
     /// - Returns: the cluster with the new configuration.
     @discardableResult
     func requireNoDisruption(starting added: [String] = []) async throws -> ClusterView {
-        let result = try await Rehearsal(.nothing, on: new, runner: runner)
+        let result = try await SchedulerRun(.nothing, on: new, runner: runner)
         let all = effects(of: result).filter { effect in !added.contains { effect == "start \($0)" } }
-        let pending = all.isEmpty ? [] : effects(of: try await Rehearsal(.nothing, on: old, runner: runner))
+        let pending = all.isEmpty ? [] : effects(of: try await SchedulerRun(.nothing, on: old, runner: runner))
         let caused = all.filter { !pending.contains($0) }
         guard caused.isEmpty else {
             throw OperationsError(
@@ -39,10 +39,10 @@ struct ChangeProof {
     /// Whatever fails over today must still fail over.
     func requireFailover(of nodes: [String]) async throws {
         for node in nodes {
-            for event in [Rehearsal.Event.crash(node: node), .change(.standby(node: node))] {
-                let stranded = try await Rehearsal(event, on: new, runner: runner).stranded(on: node)
+            for event in [SchedulerRun.Event.crash(node: node), .change(.standby(node: node))] {
+                let stranded = try await SchedulerRun(event, on: new, runner: runner).stranded(on: node)
                 guard !stranded.isEmpty else { continue }
-                let known = (try? await Rehearsal(event, on: old, runner: runner))?.stranded(on: node) ?? stranded
+                let known = (try? await SchedulerRun(event, on: old, runner: runner))?.stranded(on: node) ?? stranded
                 let lost = stranded.filter { !known.contains($0) }
                 guard !lost.isEmpty else { continue }
                 throw OperationsError(
@@ -52,7 +52,7 @@ struct ChangeProof {
         }
     }
 
-    private func effects(of result: Rehearsal) -> [String] {
+    private func effects(of result: SchedulerRun) -> [String] {
         let before = Set(result.before.filter { !$0.isFenceDevice && $0.node != nil })
         let after = Set(result.after.filter { !$0.isFenceDevice && $0.node != nil })
         let leaving = Set(before.subtracting(after).map(\.resource))

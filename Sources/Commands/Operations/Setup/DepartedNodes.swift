@@ -15,7 +15,7 @@ struct DepartedNodes {
     init(_ cib: CIBReading, joining: [String] = []) {
         self.cib = cib
         let remote: [String] = cib.primitives.compactMap {
-            $0["type"] == "remote" ? $0["id"] : CIBReading.meta("remote-node", of: $0)
+            $0.type == "remote" ? $0.id : $0.ownMeta["remote-node"]
         }
         let known: Set<String> = Set((cib.nodeNames + joining + remote).map { $0.lowercased() })
         let draft: CIBDraft = CIBDraft(cib)
@@ -34,7 +34,7 @@ struct DepartedNodes {
     /// Setup's password files for these nodes that no remaining resource uses. They may not exist.
     var passwordFiles: [String] {
         let removed: [String?] = devices.filter(\.isRemovable).map(\.id)
-        let used: [String] = cib.primitives.filter { !removed.contains($0["id"]) }.flatMap { $0.descendants("nvpair") }
+        let used: [String] = cib.primitives.filter { !removed.contains($0.id) }.flatMap { $0.element.descendants("nvpair") }
             .filter { $0["name"]?.hasSuffix("file") == true }.compactMap { $0["value"] }
         return names.filter { !$0.contains("/") }.map(PeerBMCCheck.passwordFile).filter { !used.contains($0) }
     }

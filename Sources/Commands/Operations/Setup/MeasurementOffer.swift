@@ -19,7 +19,7 @@ struct MeasurementOffer {
             let (peer, device) = headStart.devices.first(where: { $0.key != local }), device.powerOffTime == nil
         else { return nil }
         (self.peer, self.device, isLast) = (peer, device.id, race.powerOffTime(of: local) != nil)
-        hasServices = !cib.section("resources").allSatisfy { $0["class"] == "stonith" }
+        hasServices = !cib.resources.topLevel.allSatisfy(\.agent.isFenceDevice)
     }
 
     /// - Returns: whether the delays can now be shortened.

@@ -45,8 +45,6 @@ struct NodeReport: Codable, Equatable {
     var peerDevice: Device?
     /// In a larger cluster: the same for each peer, by its name.
     var devices: [String: Device]?
-    /// Its fence agent has `head_start`. The `setup` of release 0.4.0 configures that only if it is said.
-    var hasHeadStart: Bool? = true
 
     static func noteName(of node: String) -> String { "forewarn-checked-\(node)" }
 

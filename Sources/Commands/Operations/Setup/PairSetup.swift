@@ -195,7 +195,7 @@ package struct PairSetup {
     static func provenPlan(
         for cib: CIBReading, facts: SetupPlan.Facts, runner: any CommandRunner
     ) async throws -> SetupPlan {
-        let view = try await Rehearsal(.nothing, on: cib, runner: runner).view(from: facts.local)
+        let view = try await SchedulerRun(.nothing, on: cib, runner: runner).view(from: facts.local)
         // Pacemaker does nothing else until it can fence that node, so it will never be idle for a simulation.
         if let blocking = view.nodes.first(where: { $0.unclean && SurvivalCheck(cib).unfenceable.contains($0.name) }) {
             var plan: SetupPlan = try SetupPlan(cib, view: view, facts: facts)
@@ -264,7 +264,7 @@ package struct PairSetup {
                 label: "Note: ")
         }
         let risks = check.allRows
-            .filter { $0.status == .fail || ($0.status == .warn && $0.check == .fencingDelays) }
+            .filter { $0.status == .fail || ($0.status == .warn && $0.code == .fencingDelays) }
         for text in Set(risks.map(\.text)).sorted() { console.say(text, label: "After the undo: ") }
         if check.fencing.isEnabled, check.fencing.devices.isEmpty, !check.fencing.waitsForWatchdog {
             console.say(

@@ -1,4 +1,5 @@
 internal import Cluster
+internal import HealthModel
 internal import LinuxAccess
 
 /// The logins to the other nodes' BMCs that one run of setup makes.
@@ -68,6 +69,6 @@ struct PeerChecks {
         else { return }
         throw OperationsError(
             "\(device.id) is already enrolled with another address than \(address). If the BMC has moved, run: "
-                + ClusterSetting(.parameter(of: device.id), "ip", address).command)
+                + ClusterSetting(.parameter(of: device.id), "ip", address).command.line)
     }
 }

@@ -81,7 +81,7 @@ struct SetupPlan {
     /// Only a partition with quorum fences, so the delays that setup gave a pair would just slow down recovery.
     private mutating func withdrawDelays() throws {
         let cib: CIBReading = try draft.reading()
-        for owner in cib.section("crm_config") + cib.primitives {
+        for owner in cib.section("crm_config") + cib.primitives.map(\.element) {
             for pair in owner.descendants("nvpair") {
                 guard let id = pair["id"], let name = pair["name"],
                     ["pcmk_delay_base", "priority-fencing-delay", "delay", "head_start"].contains(name),
@@ -157,9 +157,9 @@ struct SetupPlan {
         let cib = try draft.reading()
         for device in FenceTask.dedicatedDevices(of: node, in: cib) {
             let id: String = device.id
-            guard let primitive = cib.primitives.first(where: { $0["id"] == id }) else { continue }
+            guard let primitive = cib.primitives.first(where: { $0.id == id }) else { continue }
             for (name, value) in SetupElements.deviceAttributes
-            where CIBReading.meta(name, of: primitive) == nil {
+            where primitive.ownMeta[name] == nil {
                 draft.apply(ClusterSetting(.meta(of: id), name, value))
             }
             if device.type == "fence_forewarn", device.text("pcmk_monitor_timeout") == nil {
@@ -171,7 +171,7 @@ struct SetupPlan {
                             .parameter(of: id), "pcmk_monitor_timeout", ClusterTime.text(limit + .seconds(1))))
                 }
             }
-            if !primitive.descendants("op").contains(where: { $0["name"] == "monitor" }) {
+            if !primitive.element.descendants("op").contains(where: { $0["name"] == "monitor" }) {
                 let monitor: XMLTree = SetupElements.monitor(id: draft.unusedID("\(id)-monitor"))
                 draft.add(operation: monitor, to: id, step: "\(id): monitor every 60 s")
             }
@@ -202,13 +202,13 @@ struct SetupPlan {
         let isEnrolled = check.fencing.nodes.allSatisfy { node in
             check.fencing.devices.contains { $0.type == "fence_forewarn" && $0.pin != nil && $0.names(node) }
         }
-        let rows: [Diagnosis] = (isEnrolled ? check.disabledFencing : []) + check.deviceRowsWithoutTimeouts
+        let rows: [Check] = (isEnrolled ? check.disabledFencing : []) + check.deviceRowsWithoutTimeouts
         if !isEnrolled, !check.fencing.isEnabled {
             notes.append(
                 "Fencing stays disabled until \(facts.peers.count == 1 ? "both" : "all") BMCs are enrolled: an unchecked device could fence the wrong node."
             )
         }
-        apply(rows.flatMap(\.settings), check.fencing)
+        apply(rows.flatMap(\.remedy.settings), check.fencing)
         apply(TimeoutCheck(fencing: try survival().fencing).settings, check.fencing)
     }
 

@@ -24,7 +24,7 @@ enum BMCRules {
         advice: "Check this sensor's thresholds in the BMC, or add an override; its alarm does not match its value.",
         source: "IPMI 2.0 section 35.14 bytes 2 and 4", family: "sensor.contradicted", rank: 1)
     static let logOverflow = Rule(
-        id: "bmc.log-overflow", trigger: .derived, severity: .degraded,
+        id: RuleName.logOverflow, trigger: .derived, severity: .degraded,
         advice: "Archive and clear the SEL with forewarn bmc clear-sel; new events are lost.",
         source: "IPMI 2.0 section 31.2 byte 15 bit 7", family: "bmc.log", rank: 2)
     static let logNearlyFull = Rule(

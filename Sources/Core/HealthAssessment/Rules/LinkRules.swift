@@ -3,8 +3,8 @@ internal import HealthModel
 /// Network links and bonds. What hangs on a link is not known here: a link without carrier is worth a look, a bond
 /// without any member carries nothing. `AssessorNeed` knows more: the only link of a service fails without its carrier.
 package enum LinkRules {
-    static let carrierLost = "link.carrier-lost"
-    static let bondDown = "bond.down"
+    static let carrierLost = RuleName.carrierLost
+    static let bondDown = RuleName.bondDown
     /// The link carries nothing.
     package static let outages: Set<String> = [
         carrierLost, closedByDriver.id, bondDown, "link.device-failed", "link.removed", IncidentRules.keepsHanging,

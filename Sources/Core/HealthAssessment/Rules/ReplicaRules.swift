@@ -4,9 +4,9 @@ internal import HealthModel
 package enum ReplicaRules {
     private static let source = "drbdsetup(8): connection, disk and replication states"
 
-    package static let disconnected = "replica.disconnected"
+    package static let disconnected = RuleName.replicaDisconnected
     package static let outOfSync = "replica.out-of-sync"
-    package static let behind = "replica.behind"
+    package static let behind = RuleName.replicaBehind
     /// What says that two copies differ, and nothing against the node.
     package static let ofCatchingUp: Set<String> = [disconnected, outOfSync, behind]
 

@@ -75,7 +75,7 @@ extension PlacementPreview {
 }
 
 extension PeerStatement {
-    var acts: Bool { AgentMode(rawValue: mode) == .act }
+    var acts: Bool { mode == .act }
     var isFitToFence: Bool { health == .green || fences == true }
 
     func reports(_ cause: SharedCause) -> Bool { environment?.contains(cause.rawValue) == true }

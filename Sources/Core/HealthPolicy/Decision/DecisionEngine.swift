@@ -240,7 +240,7 @@ package struct DecisionEngine: Equatable, Sendable {
         let doubts = own.suspectsFailure
         var statement = PeerStatement(
             boot: input.boot, seq: sequence, health: doubts ? .unknown : own.health,
-            score: doubts ? nil : own.score?.points, mode: mode.rawValue,
+            score: doubts ? nil : own.score?.points, mode: mode,
             rung: request == nil ? evacuation.rung : .powerOff, intent: announcing ?? evacuation.handshake.intent,
             powerOff: request, hold: hold == nil ? nil : true, moved: evacuation.budget.lastOwnMove(input))
         statement.relayed = evacuation.budget.relayedMove(input)
@@ -255,12 +255,6 @@ package struct DecisionEngine: Equatable, Sendable {
         (statement.link, statement.scoreWithoutBMC) = (link.status(input), own.scoreWithoutBMC)
         if request == nil { statement.drives = own.sharedDrives }
         return statement
-    }
-
-    package func statement(
-        _ input: DecisionInput, mode: String, sequence: UInt64, announcing: PeerStatement.Intent? = nil
-    ) -> PeerStatement {
-        statement(input, mode: AgentMode(rawValue: mode), sequence: sequence, announcing: announcing)
     }
 
     /// The plan is to consolidate, and both nodes have shared a cause for long enough.

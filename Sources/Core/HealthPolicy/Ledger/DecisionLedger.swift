@@ -22,7 +22,7 @@ package struct DecisionLedger: Codable, Equatable, Sendable {
         /// How the action ended; nil for what was only recorded, or has not ended.
         package var outcome: String?
         package var verdict: Verdict?
-        /// nil in what earlier versions wrote.
+        /// nil if it was not recorded.
         package var grounds: Grounds?
         /// The number of the evacuation to which this adds a power-off; nil if it is an evacuation itself.
         package var follows: Int?

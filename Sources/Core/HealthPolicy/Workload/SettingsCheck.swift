@@ -40,7 +40,7 @@ package enum SettingsCheck {
         var alarms: [Alarm] = []
         func wrong(
             _ option: String, is value: String?, _ consequence: String, _ severity: Alarm.Severity = .critical,
-            remedy: String?, affects: ReadinessCheck.Effect? = nil
+            remedy: String?, affects: Check.Effect? = nil
         ) {
             alarms.append(
                 Alarm(

@@ -32,7 +32,7 @@ struct DatabaseStatus: Equatable {
         view.quorumDeviceVotes = cluster.plan.hasQuorumDevice ? true : nil
         // In place of `ServiceFaults`, which reads the CIB's XML.
         if primary == nil, cluster.mutation != .hidesOutageInTransition || view.transition == .idle {
-            view.faults = [ReadinessCheck(.resource, subject: "db-clone", affects: .both, "down")]
+            view.faults = [Check(.resource, subject: "db-clone", affects: .both, "down")]
         }
         (self.view, self.health) = (view, health)
     }

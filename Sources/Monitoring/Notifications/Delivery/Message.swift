@@ -35,7 +35,7 @@ struct Message: Encodable, Sendable {
         (self.sender, self.cluster) = (sender, cluster)
         self.dropped = dropped
         (notifications, queued) = (notices, notices)
-        severity = lead.flatMap { $0.state == .resolved ? nil : $0.severity.rawValue } ?? "resolved"
+        severity = lead.flatMap { $0.state == .resolved ? nil : $0.urgency.rawValue } ?? "resolved"
         title =
             "[Forewarn] \(lead?.headline ?? "")" + (shown.count > 1 ? " (+\(shown.count - 1) more)" : "")
             + (cluster.map { " [\($0)]" } ?? "")
@@ -57,7 +57,7 @@ struct Message: Encodable, Sendable {
             (
                 // A rehearsal's last message tells of its end.
                 (notice.state == .resolved) == (notice.isRehearsal == true) ? 1 : 0,
-                notice.severity,
+                notice.urgency,
                 notice.kind != .finding ? 0 : notice.part == nil ? 1 : 2
             )
         }

@@ -114,6 +114,9 @@ struct EventTracker: Codable, Equatable, Sendable {
             var event: Notice = Self.notice(record, of: node, status, peers)
             event.incident = absence?.incident
             if record.succeeded, absence?.severity == .critical { event.change = .progress }
+            if record.succeeded, node.crash?.state == .restarting {
+                (event.severity, event.change) = (.warning, .progress)
+            }
             events.append(event)
         }
         if let last: NetworkOutage = status.cluster.networkOutages?.last, outage.map(last.overlaps) != true {
@@ -144,14 +147,14 @@ struct EventTracker: Codable, Equatable, Sendable {
         guard queued.kind == .fencing, key.count == 3,
             let node = status.cluster.nodes.first(where: { $0.name == queued.node })
         else { return queued }
-        if queued.summary.hasPrefix("fencing failed"),
+        if queued.hasFailed == true,
             status.cluster.networkOutages?.contains(where: { $0.covers(queued.startedAt) }) == true
         {
             return nil
         }
         guard let record: FencingRecord = node.lastFencing else { return queued }
         let now: Notice = notice(record, of: node, status, peers)
-        guard queued.summary.hasPrefix("fencing failed") else {
+        guard queued.hasFailed == true else {
             return now.id == queued.id ? queued.rewritten(as: now) : queued
         }
         return record.succeeded ? nil : queued.rewritten(as: now)
@@ -163,7 +166,7 @@ struct EventTracker: Codable, Equatable, Sendable {
     private static func phase(of entry: LedgerDocument.Entry, age: Int64, in ledger: LedgerDocument) -> Phase? {
         guard entry.carriedOut else {
             if entry.stoppedBy != nil { return .blocked }
-            return AgentMode(rawValue: ledger.mode) == .act && age < actionTime ? nil : .recorded
+            return ledger.mode == .act && age < actionTime ? nil : .recorded
         }
         guard entry.underWay == true || ["confirmed", "already"].contains(entry.outcome) else { return .failed }
         return entry.unfinished == true ? .started : .done
@@ -185,7 +188,7 @@ struct EventTracker: Codable, Equatable, Sendable {
                         ? "Blocked because \(blockers.joined(separator: "; "))."
                         : FaultResponse(status).consequence ?? ""
                 )
-            case .recorded where AgentMode(rawValue: status.mode) == .act:
+            case .recorded where status.mode == .act:
                 ("was decided but not carried out", "The \(subject) was called off, or decided in another mode.")
             case .recorded:
                 (
@@ -221,7 +224,7 @@ struct EventTracker: Codable, Equatable, Sendable {
         _ record: FencingRecord, of member: NodeDocument, _ status: StatusDocument, _ peers: PeerMemory
     ) -> Notice {
         let node: String = member.name
-        return Notice(
+        var notice: Notice = Notice(
             .fencing, key: "\(node)/\(record.completed)", .critical, node: node,
             summary: record.succeeded ? "the node was fenced (\(record.action))" : "fencing failed (\(record.action))",
             evidence: peers.evidence(about: member, in: status),
@@ -232,5 +235,7 @@ struct EventTracker: Codable, Equatable, Sendable {
                 : "Its resources cannot be recovered until it is fenced: run forewarn test-fence \(node) on \(status.node). "
                     + "If it cannot be fenced: \(ManualFencing.steps(for: node)).",
             at: record.completed)
+        if !record.succeeded { notice.hasFailed = true }
+        return notice
     }
 }

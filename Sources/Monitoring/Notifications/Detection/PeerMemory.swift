@@ -15,7 +15,7 @@ struct PeerMemory: Codable, Equatable, Sendable {
 
     /// The cause of its crash takes the place of a last state that knew nothing of it.
     func evidence(about node: NodeDocument, in status: StatusDocument) -> [String] {
-        guard let crash: CrashReport = node.crash, crash.state != .pending else {
+        guard let crash: CrashReport = node.crash, !crash.isOpen else {
             return [lastKnown(of: node.name, in: status)]
         }
         let knewNothing: Bool = crash.state == .fault && reports[node.name] == NodeHealth.green.rawValue

@@ -25,7 +25,7 @@ struct PeerProblem {
             && node.lastFencing.map { $0.succeeded && time - $0.completed < Self.fencingAge } == true
         let isDrained: Bool = node.isDrained && node.crash?.state != .restarting
         isLost = !node.online && (node.unclean || !isDrained)
-        isSettled = isFenced && status.cluster.transition == .idle && node.crash?.state != .pending
+        isSettled = isFenced && status.cluster.transition == .idle && node.crash?.isOpen != true
         hasCause = isLost && node.crash?.state == .fault
         notice =
             isDrained && !node.unclean
@@ -69,7 +69,8 @@ struct PeerProblem {
             }
         let isStopped: Bool = node.standby && node.standbyOwner == StandbyMark.upsOwner
         return Notice(
-            .peer, key: node.name, isStopped || shed != nil ? .warning : .critical, node: node.name,
+            .peer, key: node.name, isStopped || shed != nil || step?.kind == .repair ? .warning : .critical,
+            node: node.name,
             summary: node.crash?.state == .restarting
                 ? "the node crashed, was fenced, and is being restarted"
                 : node.online

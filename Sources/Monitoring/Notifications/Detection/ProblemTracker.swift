@@ -33,7 +33,10 @@ struct ProblemTracker: Codable, Sendable {
     private(set) var unsettled: Set<String> = []
     private var debounce: Debounce = Debounce()
 
-    var isSettling: Bool { debounce.isWaiting || !unsettled.isEmpty }
+    /// As in the newest `Problems`.
+    private var withheld: Set<String> = []
+
+    var isSettling: Bool { debounce.isWaiting || !unsettled.isSubset(of: withheld) }
 
     /// - Parameter delay: how long a change must last. Findings begin at once, because the daemon has confirmed them.
     mutating func update(_ problems: Problems, delay: Duration, at now: Moment) -> [Notice] {
@@ -57,15 +60,18 @@ struct ProblemTracker: Codable, Sendable {
             .compactMap { end($0, problems, delay: delay, at: now) }
         unsettled = Set(active.values.filter { !present.contains($0.id) && problems.contradicts($0) }.map(\.id))
             .union(present.subtracting(active.keys))
+        withheld = problems.withheld
         lost = lost.union(problems.lost).intersection(active.keys)
         return changes
     }
 
     private mutating func begin(_ found: Notice, _ problems: Problems, delay: Duration, at now: Moment) -> Notice? {
         var problem: Notice = found
+        let isPatient: Bool = problems.patient.contains(found.id)
         guard !problems.withheld.contains(found.id),
             let since: Int64 = found.kind == .finding || problems.settled.contains(found.id)
-                ? found.startedAt : debounce.settled("begin \(found.id)", for: delay, at: now)
+                ? found.startedAt
+                : debounce.settled("begin \(found.id) \(isPatient)", for: isPatient ? delay * 10 : delay, at: now)
         else { return nil }
         let returns: Int = courses[found.id].map { $0.returns + 1 } ?? 0
         (problem.startedAt, problem.incident, problem.change) = (
@@ -86,6 +92,7 @@ struct ProblemTracker: Codable, Sendable {
         problem.duringRehearsal = known.duringRehearsal
         // Critical until resolved: a reading that hovers at a threshold is notified once.
         problem.severity = max(found.severity, known.severity)
+        if ProtectionProblems.isLoss(found.id) { return followLoss(problem, problems, delay: delay, at: now) }
         // A node that was off, and is now starting, is still the same incident.
         if lost.contains(found.id), !problems.lost.contains(found.id), found.isPlanned != true,
             debounce.settled("starting \(found.id)", for: delay * 10, at: now) == nil
@@ -128,6 +135,28 @@ struct ProblemTracker: Codable, Sendable {
         return problem
     }
 
+    /// A change of the causes is an update. It pages only if a further cause needs a person.
+    private mutating func followLoss(_ found: Notice, _ problems: Problems, delay: Duration, at now: Moment) -> Notice?
+    {
+        var problem: Notice = found
+        typealias Need = ProtectionProblems.Need
+        let sent: [String: Int] = courses[found.id]?.levels ?? [:]
+        // While Pacemaker is at work, a cause keeps the need that was last sent.
+        let causes: [String: Int] = problems.levels(of: found.id).reduce(into: [:]) {
+            $0[$1.key] = $1.value == Need.undecided.rawValue ? sent[$1.key] ?? $1.value : $1.value
+        }
+        // A reminder is no page either while nobody has to act.
+        if causes.values.allSatisfy({ $0 == Need.nobody.rawValue }) { problem.change = .progress }
+        active[found.id] = problem
+        guard causes != sent, debounce.settled("causes \(causes.sorted(by: <))", for: delay, at: now) != nil else {
+            return nil
+        }
+        courses[found.id] = Course(levels: causes)
+        let isWorse: Bool = causes.contains { $1 == Need.person.rawValue && sent[$0] != $1 }
+        problem.change = isWorse ? .worse : .progress
+        return problem
+    }
+
     private mutating func end(_ known: Notice, _ problems: Problems, delay: Duration, at now: Moment) -> Notice? {
         guard let outcome: ProblemDocument.Outcome = problems.outcome(of: known) else { return nil }
         let returns: Int = outcome == .resolved ? courses[known.id]?.returns ?? 0 : 0
@@ -143,6 +172,7 @@ struct ProblemTracker: Codable, Sendable {
         guard known.state != .event else { return nil }
         var problem: Notice = known
         (problem.state, problem.endedAt, problem.outcome, problem.change) = (.resolved, since, outcome, nil)
+        if ProtectionProblems.isLoss(known.id) { problem.summary = "the loss of protection has ended" }
         if known.kind == .peer, lost.contains(known.id) || known.isPlanned == true {
             problem.summary = "the node is back"
         }

@@ -13,6 +13,8 @@ struct Problems: Sendable {
     private(set) var lost: Set<String> = []
     /// The ids of present problems that need no delay.
     private(set) var settled: Set<String> = []
+    /// The ids of present problems that usually end by themselves. They begin only if they last much longer.
+    private(set) var patient: Set<String> = []
     /// What follows for the cluster when a hardware problem ends.
     private(set) var afterRepair: String?
     /// The daemon's newest record of each hardware problem, by notice id.
@@ -21,7 +23,6 @@ struct Problems: Sendable {
     private(set) var dismissed: [String: [Int64?]] = [:]
     private var otherLevels: [String: [String: Int]] = [:]
     private var keepsRecords: Bool = false
-    private var hidesLosses: Bool = false
     private var isProtected: Bool = false
     private var isHealthUnknown: Bool = false
     /// When the daemon started, if that was a moment ago.
@@ -67,7 +68,9 @@ struct Problems: Sendable {
             withheld.insert(Notice.id(.peer, key: peer.node))
         }
         withheld.formUnion(
-            status.alarmDetails.filter { !duty.reports($0) }.map { Self.notice($0, status, at: time).id })
+            status.alarmDetails.filter {
+                !duty.reports($0) || $0.facts.has(.duringMoves) && status.cluster.transition != .idle
+            }.map { Self.notice($0, status, at: time).id })
         for record in status.problems ?? [] where [.cleared, .replaced, .acknowledged].contains(record.outcome) {
             dismissed[Notice.id(.finding, key: record.id), default: []].append(record.startedAt)
         }
@@ -92,8 +95,8 @@ struct Problems: Sendable {
         }
         otherLevels = protection.levels
         for problem in absent where problem.hasCause { otherLevels[problem.notice.id] = ["cause": 1] }
-        (hidesLosses, isProtected) = (
-            protection.hidesLosses, status.protection.map { $0.state != .notProtected } ?? false
+        (patient, isProtected) = (
+            protection.patient, status.protection.map { $0.state != .notProtected } ?? false
         )
     }
 
@@ -119,7 +122,7 @@ struct Problems: Sendable {
     func outcome(of problem: Notice) -> ProblemDocument.Outcome? {
         if let recorded: ProblemDocument.Outcome = records[problem.id]?.outcome { return recorded }
         guard !unknownKinds.contains(problem.kind), !unknownIDs.contains(problem.id) else { return nil }
-        if ProtectionProblems.isLoss(problem.id), hidesLosses || isProtected { return isProtected ? .resolved : nil }
+        if ProtectionProblems.isLoss(problem.id) { return isProtected ? .resolved : nil }
         // These are read from the cluster, so a restarted daemon need not raise them again.
         if ProtectionProblems.isPause(problem.id) || ProtectionProblems.isOutage(problem.id) { return .resolved }
         if problem.kind == .alarm {
@@ -161,7 +164,7 @@ struct Problems: Sendable {
     }
 
     private static func response(_ status: StatusDocument) -> String {
-        let isActing: Bool = AgentMode(rawValue: status.mode) == .act
+        let isActing: Bool = status.mode == .act
         if status.platform != nil, status.health != .red { return "Nothing is moved for this now." }
         if status.standalone == true {
             return (status.platform ?? .pacemaker).responseToFailure(

@@ -2,7 +2,7 @@ internal import AgentAPI
 internal import HealthModel
 
 /// Which node reports what every node sees, so that it is sent once. A node leaves that to a peer only while the peer says
-/// that its channels work, which no node of a pair does.
+/// that its channels work.
 struct ReportingDuty {
     private let local: String
     private let reporters: [String]

@@ -36,16 +36,16 @@ struct PostgresLayout: Sendable {
 
     static func all(in cib: CIBReading) -> [PostgresLayout] { cib.primitives.compactMap(PostgresLayout.init) }
 
-    init?(_ primitive: XMLTree) {
-        let given: [String: String] = CIBReading.parameters(of: primitive)
-        id = primitive["id"] ?? ""
-        isSynchronous = primitive["type"] == "pgsql" && given["rep_mode"] == "sync"
-        (isPAF, usesSlots) = (primitive["type"] == "pgsqlms", given["replication_slot_name"] != nil)
+    init?(_ primitive: Resource) {
+        let given: [String: String] = primitive.parameters
+        id = primitive.id
+        isSynchronous = primitive.type == "pgsql" && given["rep_mode"] == "sync"
+        (isPAF, usesSlots) = (primitive.type == "pgsqlms", given["replication_slot_name"] != nil)
         listensByOption = !isPAF && given["pghost"] != nil
         var local: ConnectionString = ConnectionString("dbname=postgres")
         (local["host"], local["port"]) = (given["socketdir"] ?? given["pghost"], given["pgport"] ?? "5432")
         self.local = local
-        switch primitive["type"] {
+        switch primitive.type {
         case "pgsql" where ["sync", "async"].contains(given["rep_mode"]):
             var connection: ConnectionString = ConnectionString(
                 "host='\(given["master_ip"] ?? "")' port=\(given["pgport"] ?? "5432") "

@@ -198,7 +198,7 @@ struct Evacuation: Equatable, Sendable {
             handshake.end()
             let message =
                 "\(node) should be empty but runs \(remaining.commaList), because no other node can serve; bring one back"
-            return .occupied(proposal.raising(.lastNodeServing, message))
+            return .occupied(proposal.raising(.lastNodeServing, if: choice.rung.isEvacuation, message))
         }
         guard pinned.count < remaining.count else {
             let due = handshake.endOnceSettled(at: context.now)
