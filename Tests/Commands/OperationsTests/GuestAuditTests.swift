@@ -72,6 +72,11 @@ struct GuestAuditTests {
         #expect(found.count == 1 && found.allSatisfy { $0.hasPrefix("vm ") && $0.contains(cause) }, "\(found)")
     }
 
+    @Test func anotherRunningDomainWithTheGuestsDiskIsAFault() async throws {
+        let found = try await check("node-b", of: pair("sed -i s/'>vm<'/'>other<'/ node.xml"))
+        #expect(found == ["other on node-b can write to a disk of vm, which destroys the data on it"])
+    }
+
     @Test(arguments: [
         "", #"cdrom /gone.iso "startupPolicy='optional'""#, #"device "<graphics type='vnc' listen='0.0.0.0'/>""#,
         mount + "cdrom /srv/guests/a.iso", mount + "cdrom $PWD/link/a.iso",

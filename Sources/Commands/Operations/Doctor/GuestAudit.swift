@@ -20,6 +20,7 @@ struct GuestAudit {
         }
         for guest in facts.guests {
             checkAutostart(guest)
+            checkOtherWriters(guest)
             guard guest.member.mayStartHere else { continue }
             checks.entries[guest.id, default: GuestChecks.Entry()].sections = guest.definition?.sectionDigests ?? []
             checks.entries[guest.id]?.state = guest.firmware.map(\.digest)
@@ -82,6 +83,20 @@ struct GuestAudit {
                 guest,
                 "libvirt on \(local) has its own definition of \(guest.name), as after virsh edit. The cluster does not use it."
             )
+        }
+    }
+
+    /// libvirt calls no hook when a disk is attached to a running domain, but the change starts this check.
+    private mutating func checkOtherWriters(_ guest: GuestFacts.Guest) {
+        guard guest.member.host != nil || guest.member.mayStartHere, let definition: DomainText = guest.definition
+        else { return }
+        let disks: Set<String> = DomainHardware(definition.xml).exclusiveDisks
+        for name in facts.running where name != guest.name {
+            guard facts.hardware[name]?.exclusiveDisks.isDisjoint(with: disks) == false else { continue }
+            fail(
+                guest, "\(name) on \(local) can write to a disk of \(guest.id), which destroys the data on it",
+                run: "virsh domblklist \(name.shellWord)",
+                ShellCommand("virsh detach-disk --live \(name.shellWord) TARGET", note: "with that disk's target"))
         }
     }
 
