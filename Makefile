@@ -282,6 +282,7 @@ test-upgrade: deb ## a mixed pair and a rolling upgrade from the previous releas
 	lab/tools/released-packages deb/released
 	lab/checks/mixed_pair.py deb/released/0.5.0/bin $(BUILD)/installed
 	lab/checks/rolling_upgrade.py deb/released/0.5.0 $(BUILD)/installed
+	lab/checks/rolling_upgrade.py deb/released/0.5.0 $(BUILD)/installed --mixed
 	lab/metal deb release
 
 metal: deb ## two emulated servers by docs/guide/install.md, and DRILLS=install|senses|replica|upkeep|faults|power|storage on them (all by default)
@@ -300,6 +301,7 @@ bench: build ## the benchmarks of docs/development/benchmarks.md that have no ta
 	lab/bench/bench_status.py .build/release
 	lab/bench/bench_doctor.py .build/release
 	lab/bench/bench_tenfold.py .build/release
+	lab/bench/bench_constraints.py .build/release
 	lab/bench/bench_fence.py .build/release
 	lab/bench/bench_planning.py .build/release
 	lab/bench/bench_scale_moves.py .build/release

@@ -3,12 +3,17 @@
 
 OLD has the packages of a release and their programs in bin/, and NEW the present programs. The upgrade must move
 nothing, and end at PROTECTED. A crash then tests that claim, and both copies must have every commit.
+
+With --mixed, only the standby is upgraded. Each node then rejoins by itself after a drain, and by command after
+a crash.
 """
 
+import itertools
 import shutil
 import signal
 import sys
 import tempfile
+from functools import partial
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -99,18 +104,45 @@ def exercise(new: Path, examples: Path) -> None:
             say(f"{node} has all {rows} commits.")
 
 
-def main(old: Path, new: Path) -> None:
+def rejoin_both_ways(new: Path, examples: Path) -> None:
+    for node in profile.PAIR:
+        postgresql.correct_stock_agent(node)
+    with postgresql.running(profile.PAIR[0]) as client:
+        profile.EXAMPLES = examples
+        upgrade(profile.PAIR[1], new)
+        for is_crash, node in itertools.product((False, True), profile.PAIR):
+            wait_protected()
+            (start, peer) = (boottime(), profile.other(node))
+            if is_crash:
+                nodes.power(node, "crash")
+                client.wait_on(peer, start)
+                wait_for("the advice", partial(is_advised, peer, f"Run forewarn recover {node}"), PATIENCE, 1)
+                agent.command(peer, "recover", node, "--discard-data", timeout=2 * PATIENCE, check=True)
+            else:
+                agent.command(node, "drain", timeout=PATIENCE, check=True)
+                client.wait_on(peer, start)
+                agent.command(node, "undrain", timeout=PATIENCE, check=True)
+            wait_protected()
+            rows: int = wait_for(f"every row on {node}", partial(client.check_rows, node), 60, 1)
+            say(f"{node} has rejoined after its {'crash' if is_crash else 'drain'}, with all {rows} commits.")
+
+
+def is_advised(node: str, words: str) -> bool:
+    return words in agent.status_text(node)
+
+
+def main(old: Path, new: Path, is_mixed: bool) -> None:
     examples: Path = profile.EXAMPLES
     with tempfile.TemporaryDirectory() as folder:
         profile.EXAMPLES = unpack_examples(old, Path(folder))
         lab.up(old / "bin", shape=Topology(settings="shipped"))
         try:
-            exercise(new, examples)
+            (rejoin_both_ways if is_mixed else exercise)(new, examples)
         finally:
             lab.down()
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) < 3 or sys.argv[3:] not in ([], ["--mixed"]):
         sys.exit(__doc__)
-    main(*(Path(argument).resolve() for argument in sys.argv[1:]))
+    main(Path(sys.argv[1]).resolve(), Path(sys.argv[2]).resolve(), is_mixed=len(sys.argv) > 3)

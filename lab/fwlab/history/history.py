@@ -18,6 +18,7 @@ from . import links
 from .checker import is_protected, running_nodes
 from .moves import Moves
 from .operator import Operator
+from .pages import Pages
 from .plan import OF_REPLICATION, Blow, Kind, Plan, Step
 from .records import Records
 from .repairs import Repairs
@@ -42,6 +43,9 @@ class History:
         self.checker = self.stage.checker
         self.operator = Operator(self.checker)
         self.moves, self.repairs, self.records = Moves(self.stage), Repairs(self.stage), Records(self.stage)
+        self.pages = Pages()
+        # The number of messages at the end of the last repair, and the faults since.
+        self.pages_before, self.faults = 0, 0
         self.chance = random.Random(str(plan))
         self.command_counts: list[int] = []
         # Steps that take only their node.
@@ -69,6 +73,7 @@ class History:
 
     def check(self) -> None:
         self.checker.check()
+        self.pages.check()
         if auditor := audit.current():
             auditor.check()
 
@@ -84,7 +89,8 @@ class History:
             workload.enter_context(self.subject.running())
             try:
                 wait_for("the cluster to be protected", lambda: self.operator.steps() == [], 2 * PATIENCE, 1)
-                yield
+                with self.pages.watching():
+                    yield
                 counts = ", ".join(map(str, self.command_counts))
                 self.record.note(f"{len(self.subject.client.acknowledged)} writes; commands for each repair: {counts}")
             except Exception:
@@ -103,6 +109,7 @@ class History:
         self.record.inject(f"STEP {step}, with {primary} as the primary")
         if step.kind in (Kind.REPAIR, Kind.SELF_REPAIR, Kind.SINGLE_COMMAND):
             return self.repair(step.kind)
+        self.faults += 1
         if step.kind in self.actions:
             self.actions[step.kind](node)
         elif step.blow is Blow.SILENCE:
@@ -154,6 +161,9 @@ class History:
             count = self.operator.repair(is_absent=kind is Kind.SELF_REPAIR)
         self.command_counts.append(count)
         self.stage.require_service("although status says PROTECTED")
+        if kind is Kind.SELF_REPAIR and self.faults == 1:
+            self.pages.check_healed(self.pages_before)
+        self.pages_before, self.faults = len(self.pages.sent), 0
         if kind is Kind.SINGLE_COMMAND and count > 1:
             raise Violation(f"the repair took {count} commands: {self.operator.commands[-count:]}")
 
