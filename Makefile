@@ -315,6 +315,7 @@ bench: build ## the benchmarks of docs/development/benchmarks.md that have no ta
 	lab/bench/bench_databases.py .build/release
 	lab/bench/bench_repairs.py .build/release
 	lab/bench/bench_guest_check.py .build/release
+	lab/bench/bench_guest_hook.py .build/release
 	lab/bench/bench-assess.sh .build/release/forewarn
 	lab/bmc/check_profiles.py .build/release
 

@@ -107,6 +107,11 @@ def exercise(new: Path, examples: Path) -> None:
 def rejoin_both_ways(new: Path, examples: Path) -> None:
     for node in profile.PAIR:
         postgresql.correct_stock_agent(node)
+        # The correction has to outlast the crashes.
+        kept: Path = nodes.directory(node) / "layer" / postgresql.STOCK_AGENT.lstrip("/")
+        kept.parent.mkdir(exist_ok=True)
+        kept.write_text(nodes.enter(node, ["cat", postgresql.STOCK_AGENT]).stdout)
+        kept.chmod(0o755)
     with postgresql.running(profile.PAIR[0]) as client:
         profile.EXAMPLES = examples
         upgrade(profile.PAIR[1], new)
