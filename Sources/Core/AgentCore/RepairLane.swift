@@ -19,7 +19,8 @@ struct RepairLane: Sendable {
     static func isExamining(_ view: ClusterView?) -> Bool {
         guard let view, view.quorate, let facts: RepairFacts = view.repairs else { return false }
         return view.nodes.contains {
-            facts.reported.contains($0.name) && ($0.crash?.state == .examined || $0.crash?.state == .pending && facts.examination == .running)
+            facts.reported.contains($0.name)
+                && ($0.crash?.state == .examined || $0.crash?.state == .pending && facts.examination == .running)
         }
     }
 

@@ -1,5 +1,7 @@
 /// How far an agent may act, as it states to its peer. A mode from a newer version is kept as it is, and is not `act`.
-package struct AgentMode: RawRepresentable, Codable, Hashable, Sendable, CustomStringConvertible, ExpressibleByStringLiteral {
+package struct AgentMode: RawRepresentable, Codable, Hashable, Sendable, CustomStringConvertible,
+    ExpressibleByStringLiteral
+{
     package static let shadow: AgentMode = AgentMode(rawValue: "shadow")
     package static let act: AgentMode = AgentMode(rawValue: "act")
 

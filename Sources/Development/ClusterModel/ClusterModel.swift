@@ -176,7 +176,9 @@ package struct ClusterModel: Equatable, Sendable {
             for index in services.indices where services[index].id == id {
                 services[index].guest?.failedMigration = nil
             }
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep, .powerOnPeer: break
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep,
+            .powerOnPeer:
+            break
         }
         return .confirmed
     }

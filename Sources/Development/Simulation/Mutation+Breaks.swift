@@ -7,7 +7,9 @@ extension Mutation {
             .readsGarbageAsHealthy, .confirmsAtOnce, .believesNonsense, .startsWithoutFullPass, .saysGreen,
             .ignoresPeerSilence:
             ["I2"]
-        case .ignoresMaintenance, .ignoresHold, .ignoresPeerHold, .forgetsHoldAtRestart, .liftsForeignStandby, .rejoinsOnHold, .restartsOnHold: ["I6"]
+        case .ignoresMaintenance, .ignoresHold, .ignoresPeerHold, .forgetsHoldAtRestart, .liftsForeignStandby,
+            .rejoinsOnHold, .restartsOnHold:
+            ["I6"]
         case .ignoresTransition, .ignoresInterval, .ignoresBudget, .ignoresUrgentBudget, .forgetsMovesAtRestart,
             .forgetsThatItForgets,
             .skipsDwell, .announcesToNobody, .announcesBlindly:

@@ -25,14 +25,18 @@ extension Simulation {
     func describeRepairs(in view: inout ClusterView, from node: Int) {
         let own: SimulatedRepairs = ownRepairs(of: node)
         var facts: RepairFacts = RepairFacts()
-        (facts.rejoin, facts.examination) = (own.rejoinEnds == nil ? .idle : .running, own.examinationEnds == nil ? .idle : .running)
+        (facts.rejoin, facts.examination) = (
+            own.rejoinEnds == nil ? .idle : .running, own.examinationEnds == nil ? .idle : .running
+        )
         facts.areCopiesRepaired = own.repairedAfter == faultsBegun
         facts.needs = facts.areCopiesRepaired ? [] : ["db"]
         view.nodes[node].rejoin = own.rejoin
         // Only a node with a status message examines another.
         view.nodes[node].statement = ""
         for other in 0..<nodeCount where other != node {
-            guard let run: FenceRun = fences.last(where: { $0.target == other && $0.result == .success }) else { continue }
+            guard let run: FenceRun = fences.last(where: { $0.target == other && $0.result == .success }) else {
+                continue
+            }
             let time: Int64 = fencingTimes[run.startedAt] ?? Int64(wall(node))
             fencingTimes[run.startedAt] = time
             view.nodes[other].lastFencing = FencingRecord(action: "off", succeeded: true, completed: time)
@@ -61,7 +65,9 @@ extension Simulation {
     }
 
     private func ownRepairs(of node: Int) -> SimulatedRepairs {
-        var own: SimulatedRepairs = repairs[node].flatMap { $0.boot == machines[node].boot ? $0 : nil } ?? SimulatedRepairs(boot: machines[node].boot)
+        var own: SimulatedRepairs =
+            repairs[node].flatMap { $0.boot == machines[node].boot ? $0 : nil }
+            ?? SimulatedRepairs(boot: machines[node].boot)
         own.pass(to: now, faults: faultsBegun)
         repairs[node] = own
         return own

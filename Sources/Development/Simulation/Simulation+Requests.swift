@@ -26,7 +26,10 @@ extension Simulation {
         case .repair(let decision):
             checker.requested(decision.repair, agent, self)
             agent.schedule(.completed(id, request), after: delay(30...180, node))
-        case .upkeep: agent.schedule(.reply(id, .outcome(ActionOutcome(status: .confirmed, message: "", finishedAt: instant(node)))), after: .millisecond)
+        case .upkeep:
+            agent.schedule(
+                .reply(id, .outcome(ActionOutcome(status: .confirmed, message: "", finishedAt: instant(node)))),
+                after: .millisecond)
         case .save: agent.schedule(.completed(id, request), after: random.milliseconds(1...10))
         case .state(let written, let action):
             if let action { checker.requested(action, agent, self) }

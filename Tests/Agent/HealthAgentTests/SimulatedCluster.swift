@@ -184,7 +184,8 @@ final class SimulatedCluster: ActuatorPort {
         case .standby(let node, let mark): model.standby[node] = mark
         case .liftStandby(let node, _): model.standby[node] = nil
         case .fencePeer(let node, _, _): model.online.remove(node)
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep, .stopWorkload,
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep,
+            .stopWorkload,
             .resumeWorkload,
             .powerOnPeer, .retryMigration, .banGuests:
             break
@@ -257,7 +258,8 @@ final class SimulatedCluster: ActuatorPort {
 
     private static func words(_ verb: ActuatorVerb) -> String {
         switch verb {
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep, .stopWorkload,
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep,
+            .stopWorkload,
             .resumeWorkload,
             .powerOnPeer, .retryMigration, .banGuests:
             "?"

@@ -128,7 +128,8 @@ struct ScenarioPort {
                 return .statements(
                     model.nodes.filter { $0.statement != nil }.map { cluster.decoded($0.statement, of: $0.name) })
             }
-        case .repair, .upkeep: return .failed(RequestFailure(code: "bad-request", message: "This cluster has no repairs."))
+        case .repair, .upkeep:
+            return .failed(RequestFailure(code: "bad-request", message: "This cluster has no repairs."))
         case .perform(let action, _): return perform(action, finishedAt: arriving)
         }
     }

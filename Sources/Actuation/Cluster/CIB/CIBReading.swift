@@ -100,10 +100,11 @@ package struct CIBReading: Sendable {
     /// A rule that tests only the names of nodes keeps every role of the resource off that node.
     package func isBannedByName(_ resource: String, on node: String) -> Bool {
         let named: RuleContext = RuleContext(node: ["#uname": node])
-        return constraints.locations.filter { $0.resources.contains(resource) && $0.role == nil }.flatMap(\.rules).contains { rule in
-            rule.role == nil && rule.score <= -Score.infinity && rule.tests.allSatisfy { $0.attribute == "#uname" }
-                && named.holds(rule.element) == true
-        }
+        return constraints.locations.filter { $0.resources.contains(resource) && $0.role == nil }.flatMap(\.rules)
+            .contains { rule in
+                rule.role == nil && rule.score <= -Score.infinity && rule.tests.allSatisfy { $0.attribute == "#uname" }
+                    && named.holds(rule.element) == true
+            }
     }
 
     /// Every node that the configuration knows.

@@ -23,9 +23,11 @@ struct CloneReach {
                     && cib.nodeEntry(name)?["type"] == "remote"
             }
         everywhere = Set(
-            (clones.filter { Self.holds($0, nodes: nodes) } + bundles.filter { Self.holds(bundle: $0, nodes: hosts) }).map(\.id))
+            (clones.filter { Self.holds($0, nodes: nodes) } + bundles.filter { Self.holds(bundle: $0, nodes: hosts) })
+                .map(\.id))
         promoted = Set(
-            (clones.filter { Self.promotes($0, nodes: nodes) } + bundles.filter { $0.isPromotable && $0.promotedMax >= hosts }).map(\.id))
+            (clones.filter { Self.promotes($0, nodes: nodes) }
+                + bundles.filter { $0.isPromotable && $0.promotedMax >= hosts }).map(\.id))
     }
 
     func runsEverywhere(_ clone: String) -> Bool { everywhere.contains(clone) }
@@ -56,7 +58,9 @@ struct CloneReach {
 
     /// Without a number of replicas there are as many as may be promoted, and else one.
     private static func holds(bundle: Resource, nodes: Int) -> Bool {
-        guard let container: XMLTree = bundle.container, container["replicas-per-host"] ?? "1" == "1" else { return false }
+        guard let container: XMLTree = bundle.container, container["replicas-per-host"] ?? "1" == "1" else {
+            return false
+        }
         return container["replicas"].flatMap { Int($0) } ?? max(1, bundle.promotedMax) >= nodes
     }
 }

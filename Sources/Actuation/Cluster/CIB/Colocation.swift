@@ -42,9 +42,12 @@ package struct Colocation: Sendable {
         for set in sets where set.isSequential {
             // A set's own score replaces the constraint's among its members, but not between sets.
             let inner: Int = set.element["score"].map(Score.points) ?? score
-            let members: [String] = inner > 0 && set.element["ordering"] == "listed" ? set.members.reversed() : set.members
+            let members: [String] =
+                inner > 0 && set.element["ordering"] == "listed" ? set.members.reversed() : set.members
             for place in members.indices.dropFirst() {
-                add([members[place]], in: set, with: Array(members[(inner > 0 ? place - 1 : 0)..<place]), in: set, inner)
+                add(
+                    [members[place]], in: set, with: Array(members[(inner > 0 ? place - 1 : 0)..<place]), in: set, inner
+                )
             }
         }
         for (set, next) in zip(sets, sets.dropFirst()) {

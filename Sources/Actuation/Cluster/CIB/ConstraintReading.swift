@@ -12,7 +12,8 @@ enum ConstraintReading {
             for (node, points) in cib.nodes.places(of: location, at: now) where abs(points) >= Score.infinity {
                 found += location.resources.map {
                     ConstraintView(
-                        kind: points < 0 ? .ban : .prefer, id: location.id, resources: index.members(of: $0), node: node)
+                        kind: points < 0 ? .ban : .prefer, id: location.id, resources: index.members(of: $0), node: node
+                    )
                 }
             }
         }
@@ -24,7 +25,8 @@ enum ConstraintReading {
             guard tie.score <= -Score.infinity else { continue }
             found += [view(.apart, tie.dependent, tie.primary), view(.apart, tie.primary, tie.dependent)]
         }
-        for resource in index.topLevel.flatMap(\.parts) where maySetInfiniteStickiness(resource.element.children("meta_attributes")) {
+        for resource in index.topLevel.flatMap(\.parts)
+        where maySetInfiniteStickiness(resource.element.children("meta_attributes")) {
             found.append(ConstraintView(kind: .stickiness, id: resource.id, resources: index.members(of: resource.id)))
         }
         if maySetInfiniteStickiness(cib.section("rsc_defaults")) {

@@ -14,7 +14,9 @@ struct NodeTable: Sendable {
             guard let name: String = state["uname"], transient[name] == nil else { continue }
             transient[name] = Self.attributes(of: state.child("transient_attributes"))
             let history: [XMLTree] = state.element(at: ["lrm", "lrm_resources"])?.children("lrm_resource") ?? []
-            operations[name] = Dictionary(history.map { ($0["id"] ?? "", $0.children("lrm_rsc_op")) }) { first, _ in first }
+            operations[name] = Dictionary(history.map { ($0["id"] ?? "", $0.children("lrm_rsc_op")) }) { first, _ in
+                first
+            }
         }
         for entry in cib.element(at: ["configuration", "nodes"])?.children ?? [] {
             guard let name: String = entry["uname"], permanent[name] == nil else { continue }

@@ -11,7 +11,9 @@ struct OperationSettings {
 
     /// - Parameter resource: nil for one that is no longer configured, which has the defaults.
     init(_ operation: String, of resource: Resource?, in cib: CIBReading) {
-        (self.operation, self.primitive, defaults) = (operation, resource?.element ?? XMLTree(name: "primitive"), cib.section("op_defaults"))
+        (self.operation, self.primitive, defaults) = (
+            operation, resource?.element ?? XMLTree(name: "primitive"), cib.section("op_defaults")
+        )
         definition = primitive.children("operations").flatMap(\.children).first { $0["name"] == operation }
     }
 

@@ -88,7 +88,8 @@ package struct Resource: Sendable {
     func possibleValues(of name: String) -> [String] {
         if let value: String = element[name] { return [value] }
         let sets: [XMLTree] = element.children("meta_attributes") + (ownMeta[name] == nil ? defaults : [])
-        return [meta[name]].compactMap(\.self) + Self.statedValues(of: name, in: sets.filter { $0.child("rule") != nil })
+        return [meta[name]].compactMap(\.self)
+            + Self.statedValues(of: name, in: sets.filter { $0.child("rule") != nil })
     }
 
     static func statedValues(of name: String, in sets: [XMLTree]) -> [String] {

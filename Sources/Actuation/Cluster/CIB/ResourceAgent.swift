@@ -33,7 +33,9 @@ package struct ResourceAgent: Equatable, Sendable {
     }
 
     /// "ocf:heartbeat:IPaddr2".
-    package var name: String? { type.isEmpty ? nil : [standard, provider, type].compactMap(\.self).joined(separator: ":") }
+    package var name: String? {
+        type.isEmpty ? nil : [standard, provider, type].compactMap(\.self).joined(separator: ":")
+    }
     package var database: DatabaseKind? { DatabaseKind(type: type) }
     package var isFenceDevice: Bool { standard == "stonith" }
     package var isGuest: Bool { type == "VirtualDomain" }
@@ -50,7 +52,9 @@ package struct ResourceAgent: Equatable, Sendable {
     var measuresLag: Bool { ["pgsql-lag", "replica-lag"].contains(type) }
     /// It measures or locks something for other resources, and has no clients.
     var servesClusterOnly: Bool {
-        measuresLag || ["relay-log", "ping", "pingd", "ethmonitor", "controld", "lvmlockd", "clvm", "storage-mon"].contains(type)
+        measuresLag
+            || ["relay-log", "ping", "pingd", "ethmonitor", "controld", "lvmlockd", "clvm", "storage-mon"].contains(
+                type)
             || type.hasPrefix("Health")
     }
     var isHANA: Bool { ["SAPHana", "SAPHanaController"].contains(type) }

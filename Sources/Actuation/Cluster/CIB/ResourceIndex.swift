@@ -13,7 +13,9 @@ package struct ResourceIndex: Sendable {
         primitives = topLevel.flatMap(\.primitives)
         byID = Dictionary(topLevel.flatMap(\.parts).map { ($0.id, $0) }) { first, _ in first }
         for primitive in primitives {
-            if let template: String = primitive.element["template"] { tagged[template, default: []].append(primitive.id) }
+            if let template: String = primitive.element["template"] {
+                tagged[template, default: []].append(primitive.id)
+            }
         }
         for tag in configuration.child("tags")?.children ?? [] {
             if let id: String = tag["id"] { tagged[id] = tag.children.compactMap { $0["id"] }.flatMap(named) }

@@ -20,7 +20,8 @@ struct ResourceUnits: Sendable {
         (self.resources, self.isPair) = (resources, isPair)
         bundles = resources.topLevel.filter { $0.kind == .bundle }.map(\.id)
         for colocation in constraints.colocations {
-            guard let dependent: String = unit(of: colocation.dependent), let primary: String = unit(of: colocation.primary),
+            guard let dependent: String = unit(of: colocation.dependent),
+                let primary: String = unit(of: colocation.primary),
                 dependent != primary
             else { continue }
             ties.append(
@@ -85,9 +86,13 @@ struct ResourceUnits: Sendable {
             tie.score > 0 && tie.primaryRole == .unpromoted || tie.score < 0 && tie.primaryRole == .promoted
         }
         let enqueueReplicas: [String] = ties.filter { isPair && $0.score < 0 }.map(\.dependent).filter { unit in
-            primitives(of: unit).contains { $0.type == "SAPInstance" && PacemakerBoolean.holds($0.parameters["IS_ERS"]) }
+            primitives(of: unit).contains {
+                $0.type == "SAPInstance" && PacemakerBoolean.holds($0.parameters["IS_ERS"])
+            }
         }
-        return Set(enqueueReplicas + followers.map(\.dependent).filter { primitives(of: $0).allSatisfy(\.agent.servesAddress) })
+        return Set(
+            enqueueReplicas + followers.map(\.dependent).filter { primitives(of: $0).allSatisfy(\.agent.servesAddress) }
+        )
     }
 
     /// The primitives of those units.

@@ -34,7 +34,8 @@ struct StorageUse {
     /// Only a by-res path says which DRBD resource a device belongs to. Otherwise the constraints have to tell.
     private func gap(of id: String, device: String, on drbd: Resource) -> Gap? {
         let provider: String = drbd.id
-        guard !drbd.ancestors.isEmpty, let clone: Resource = cib.resources[drbd.unit], clone.id != cib.resources.outermost(id)
+        guard !drbd.ancestors.isEmpty, let clone: Resource = cib.resources[drbd.unit],
+            clone.id != cib.resources.outermost(id)
         else { return nil }
         let isOnDRBD: Bool = device.hasPrefix("/dev/drbd")
         let isFollowed: Bool = hasFollower(clone)
@@ -68,7 +69,8 @@ struct StorageUse {
     private func hasFollower(_ clone: Resource) -> Bool {
         clone.promotedMax != 1
             || cib.constraints.colocations.contains {
-                $0.primary == clone.id && $0.primaryRole == .promoted || $0.dependent == clone.id && $0.dependentRole == .promoted
+                $0.primary == clone.id && $0.primaryRole == .promoted
+                    || $0.dependent == clone.id && $0.dependentRole == .promoted
             }
     }
 

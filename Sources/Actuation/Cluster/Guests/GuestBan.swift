@@ -12,7 +12,8 @@ struct GuestBan: Sendable {
     static func candidates(on node: String, _ standby: PlacementPreview, _ cib: CIBReading) -> [String] {
         let guests: Set<String> = guests(in: cib)
         guard !guests.isEmpty, standby.leaving.contains(where: { $0.node == node && !$0.isWorkload }) else { return [] }
-        let ordered: Set<String> = guests.intersection(cib.constraints.orderings.map(\.then).flatMap(cib.resources.members))
+        let ordered: Set<String> = guests.intersection(
+            cib.constraints.orderings.map(\.then).flatMap(cib.resources.members))
         return standby.before.filter { $0.node == node && ordered.contains($0.resource) }.map(\.resource)
     }
 

@@ -56,7 +56,9 @@ struct GuestLayout: Sendable {
         let links: [(id: String, ends: [String])] =
             cib.constraints.colocations.filter { $0.score > 0 }.map { ($0.id, [$0.dependent, $0.primary]) }
             + cib.constraints.orderings.map { ($0.id, [$0.first, $0.then]) }
-        ties += Dictionary(grouping: links, by: \.id).values.map { Set($0.flatMap(\.ends).flatMap(cib.resources.members)) }
+        ties += Dictionary(grouping: links, by: \.id).values.map {
+            Set($0.flatMap(\.ends).flatMap(cib.resources.members))
+        }
     }
 
     /// A guest that has not been checked here; one that has moved, because libvirt then deletes the source's TPM state;

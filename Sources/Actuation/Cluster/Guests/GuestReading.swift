@@ -40,7 +40,9 @@ struct GuestReading {
         resources.contains { $0.agent.hasSuffix(":VirtualDomain") } ? configured : []
     }
 
-    var configured: [Guest] { cib.primitives.filter { $0.agent.isGuest && cib.resources[$0.unit]?.kind != .bundle }.map(guest) }
+    var configured: [Guest] {
+        cib.primitives.filter { $0.agent.isGuest && cib.resources[$0.unit]?.kind != .bundle }.map(guest)
+    }
 
     /// The newest record of a node's operations that start, stop or move the resource.
     func lastAction(of id: String, on node: String) -> XMLTree? {

@@ -16,7 +16,8 @@ struct FiniteNeeds {
         for location in cib.constraints.locations where location.isOperators {
             let finite: [Location.Rule] = location.rules.filter { abs($0.score) < Score.infinity }
             let names: [String] =
-                finite.compactMap(\.scoreAttribute) + finite.flatMap(\.tests).map(\.attribute).filter(connectivity.contains)
+                finite.compactMap(\.scoreAttribute)
+                + finite.flatMap(\.tests).map(\.attribute).filter(connectivity.contains)
             guard !names.isEmpty else { continue }
             for unit in units.units(location.resources) {
                 attributes[unit, default: []].formUnion(names)

@@ -32,7 +32,8 @@ enum ActionReading {
             let id: String = String(record.resource.prefix { $0 != ":" })
             return ResourceAction(
                 resource: record.resource, task: record.task, node: record.node, elapsedSeconds: record.elapsed,
-                timeoutSeconds: OperationSettings(record.task, of: cib.resources[id], in: cib).timeout.components.seconds)
+                timeoutSeconds: OperationSettings(record.task, of: cib.resources[id], in: cib).timeout.components
+                    .seconds)
         }
     }
 }

@@ -19,7 +19,8 @@ enum AddressReading {
 
     /// nil for another kind of resource.
     static func address(of resource: Resource) -> ServiceAddress? {
-        guard let text = resource.agent.addressParameter.flatMap({ resource.parameters[$0] }), let address = InternetAddress.parse(text)
+        guard let text = resource.agent.addressParameter.flatMap({ resource.parameters[$0] }),
+            let address = InternetAddress.parse(text)
         else { return nil }
         // "eth0:1" is a label on eth0.
         let link = resource.parameters["nic"]?.split(separator: ":").first.map { String($0) }

@@ -19,8 +19,10 @@ package enum BundleReading {
     package static func unguarded(in cib: CIBReading) -> [String]? {
         let bundles = cib.resources.topLevel.filter { $0.kind == .bundle && !$0.children.isEmpty }.map(\.id)
         guard !bundles.isEmpty, cib.health.base ?? 0 != 0 else { return nil }
-        let guarded = cib.constraints.locations.filter { $0.role ?? .started == .started && $0.rules.contains(where: bansContainers) }
-            .flatMap(\.resources)
+        let guarded = cib.constraints.locations.filter {
+            $0.role ?? .started == .started && $0.rules.contains(where: bansContainers)
+        }
+        .flatMap(\.resources)
         let open = bundles.filter { !guarded.contains($0) }
         return open.isEmpty ? nil : open
     }
@@ -35,7 +37,8 @@ package enum BundleReading {
     }
 
     private static func bansContainers(_ rule: Location.Rule) -> Bool {
-        rule.role ?? .started == .started && rule.score <= -Score.infinity && rule.tests.contains { $0.attribute == "#kind" }
+        rule.role ?? .started == .started && rule.score <= -Score.infinity
+            && rule.tests.contains { $0.attribute == "#kind" }
             && RuleContext(node: ["#kind": "container"]).holds(rule.element) == true
     }
 }

@@ -22,7 +22,6 @@ extension AttributeReading {
 /// How this cluster counts health attributes: the `node-health-*` options.
 package struct HealthOptions: Equatable, Sendable {
 
-
     package var strategy: String?
     package var base: Int?
     var red: Int

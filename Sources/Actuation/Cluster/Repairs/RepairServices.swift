@@ -14,7 +14,9 @@ struct RepairServices: Sendable {
     }
 
     /// Changes when one of them starts or ends.
-    var state: String { [rejoin.state, examination.state] == [.idle, .idle] ? "" : "\(rejoin.state) \(examination.state)" }
+    var state: String {
+        [rejoin.state, examination.state] == [.idle, .idle] ? "" : "\(rejoin.state) \(examination.state)"
+    }
 
     func facts(_ view: ClusterView, _ cib: CIBReading) -> RepairFacts {
         let (copies, own): (CopyNeeds, [String: String]) = (CopyNeeds(cib), cib.transientAttributes(of: view.localNode))
@@ -24,7 +26,8 @@ struct RepairServices: Sendable {
         facts.areCopiesRepaired = copies.areRepaired(on: view.localNode)
         facts.isRejoinRequested = own[RejoinRecord.requestAttribute] != nil
         for node in view.peers {
-            guard let report: CrashReport = node.crash, own[CrashReport.attribute(about: node.name)] == report.attributeValue
+            guard let report: CrashReport = node.crash,
+                own[CrashReport.attribute(about: node.name)] == report.attributeValue
             else { continue }
             facts.reported.append(node.name)
             facts.restartedAt[node.name] = cib.lastRestart(of: node.name)
@@ -43,7 +46,9 @@ struct RepairServices: Sendable {
         case .recordRejoin(let record):
             rejoin.withdraw()
             let cib: CIBReading = try await cluster.read()
-            if record?.state == .failed { try await cluster.publish(RejoinRecord.requestAttribute, as: "", of: local, in: cib) }
+            if record?.state == .failed {
+                try await cluster.publish(RejoinRecord.requestAttribute, as: "", of: local, in: cib)
+            }
             try await cluster.publish(RejoinRecord.attribute, as: record?.attributeValue ?? "", of: local, in: cib)
             return record?.text ?? "Deleted the record of the last rejoin."
         case .examine(let node, let report), .restart(let node, let report):
@@ -57,7 +62,9 @@ struct RepairServices: Sendable {
     }
 
     private func publish(_ report: CrashReport, of node: String, as local: String) async throws(ClusterError) {
-        guard PlainWord.holds(node, limit: 255) else { throw ClusterError(.badRequest, "That is not the name of a node.") }
+        guard PlainWord.holds(node, limit: 255) else {
+            throw ClusterError(.badRequest, "That is not the name of a node.")
+        }
         try await cluster.setTransient(CrashReport.attribute(about: node), to: report.attributeValue, of: local)
     }
 }

@@ -34,8 +34,10 @@ struct DepartedNodes {
     /// Setup's password files for these nodes that no remaining resource uses. They may not exist.
     var passwordFiles: [String] {
         let removed: [String?] = devices.filter(\.isRemovable).map(\.id)
-        let used: [String] = cib.primitives.filter { !removed.contains($0.id) }.flatMap { $0.element.descendants("nvpair") }
-            .filter { $0["name"]?.hasSuffix("file") == true }.compactMap { $0["value"] }
+        let used: [String] = cib.primitives.filter { !removed.contains($0.id) }.flatMap {
+            $0.element.descendants("nvpair")
+        }
+        .filter { $0["name"]?.hasSuffix("file") == true }.compactMap { $0["value"] }
         return names.filter { !$0.contains("/") }.map(PeerBMCCheck.passwordFile).filter { !used.contains($0) }
     }
 

@@ -41,7 +41,9 @@ package struct CrashReport: Codable, Equatable, Sendable {
     package var isOpen: Bool { state == .pending || state == .examined }
 
     package func withoutRestart(because obstacle: String) -> CrashReport {
-        CrashReport(fencedAt: fencedAt, state == .fault || state == .unknown ? state : .clean, "\(text) It is not restarted: \(obstacle).")
+        CrashReport(
+            fencedAt: fencedAt, state == .fault || state == .unknown ? state : .clean,
+            "\(text) It is not restarted: \(obstacle).")
     }
 
     package var attributeValue: String { "\(fencedAt) \(state.rawValue)" + (text.isEmpty ? "" : " \(text)") }

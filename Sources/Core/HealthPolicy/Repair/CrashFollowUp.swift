@@ -33,15 +33,18 @@ struct CrashFollowUp: Sendable {
         {
             report.state = .clean
             return RepairDecision(
-                .recordCrash(node: abandoned.name, report), "the restart of \(abandoned.name) has ended without a result")
+                .recordCrash(node: abandoned.name, report),
+                "the restart of \(abandoned.name) has ended without a result")
         }
         return own.lazy.compactMap { Self.restart(of: $0, input, facts) }.first
             ?? input.view.peers.compactMap { examination(of: $0, input) }.first
     }
 
     private func examination(of node: NodeView, _ input: RepairPolicy.Input) -> RepairDecision? {
-        guard let fencing: FencingRecord = node.lastFencing, fencing.succeeded, node.crash?.state ?? .pending == .pending,
-            examined[node.name] != fencing.completed, case let age = input.wall - fencing.completed, age < Self.fencingAge,
+        guard let fencing: FencingRecord = node.lastFencing, fencing.succeeded,
+            node.crash?.state ?? .pending == .pending,
+            examined[node.name] != fencing.completed, case let age = input.wall - fencing.completed,
+            age < Self.fencingAge,
             !node.online || fencing.completed >= startedAt, input.view.transition == .idle || age > Self.recoveryTime,
             Self.examiner(of: node.name, input.view) == input.view.localNode
         else { return nil }
@@ -50,7 +53,8 @@ struct CrashFollowUp: Sendable {
             "\(node.name) was fenced, and its event log may say why")
     }
 
-    private static func restart(of node: NodeView, _ input: RepairPolicy.Input, _ facts: RepairFacts) -> RepairDecision? {
+    private static func restart(of node: NodeView, _ input: RepairPolicy.Input, _ facts: RepairFacts) -> RepairDecision?
+    {
         guard var report: CrashReport = node.crash, report.state == .examined else { return nil }
         let conditions: RestartConditions = RestartConditions(
             mode: input.mode, isHeld: input.isHeld || input.peers.values.contains { $0.hold == true },
@@ -61,10 +65,12 @@ struct CrashFollowUp: Sendable {
             restartedAt: facts.restartedAt[node.name], now: input.wall)
         guard let obstacle: String = conditions.obstacle else {
             report.state = .restarting
-            return RepairDecision(.restart(node: node.name, report), "\(node.name) crashed, and its event log shows no fault")
+            return RepairDecision(
+                .restart(node: node.name, report), "\(node.name) crashed, and its event log shows no fault")
         }
         return RepairDecision(
-            .recordCrash(node: node.name, report.withoutRestart(because: obstacle)), "\(node.name) is not restarted: \(obstacle)")
+            .recordCrash(node: node.name, report.withoutRestart(because: obstacle)),
+            "\(node.name) is not restarted: \(obstacle)")
     }
 
     /// The DC if it may use the node's BMC, because its log says why it fenced the node.

@@ -103,7 +103,8 @@ package struct RepairPolicy: Sendable {
             return RepairDecision(
                 .rejoin(record),
                 facts.isRejoinRequested
-                    ? "forewarn recover has asked for it" : "the copy of \(facts.needs.listed) does not follow its primary")
+                    ? "forewarn recover has asked for it"
+                    : "the copy of \(facts.needs.listed) does not follow its primary")
         }
         guard record != node.rejoin || record?.state == .failed && facts.isRejoinRequested else { return nil }
         return RepairDecision(.recordRejoin(record), record == nil ? "no rejoin is under way" : "the rejoin has failed")

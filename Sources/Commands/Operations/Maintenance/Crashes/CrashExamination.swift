@@ -23,7 +23,8 @@ package struct CrashExamination {
             let local: String = try await cluster.localName()
             for (node, report) in try await due(on: local) {
                 let result: CrashReport =
-                    report.state == .pending ? await examine(node, fencedAt: report.fencedAt) : await restart(node, after: report)
+                    report.state == .pending
+                    ? await examine(node, fencedAt: report.fencedAt) : await restart(node, after: report)
                 try await publish(result, of: node, on: local)
             }
             return 0
@@ -34,14 +35,20 @@ package struct CrashExamination {
         await CrashLogReader.report(fencedAt: time) { try BMCChoice(node: node).resolve().device }
     }
 
-    private var restartsAfterCrash: Bool { (try? Configuration.load(path: configurationPath))?.policy.restartsAfterCrash == true }
+    private var restartsAfterCrash: Bool {
+        (try? Configuration.load(path: configurationPath))?.policy.restartsAfterCrash == true
+    }
 
     private func examine(_ node: String, fencedAt time: Int64) async -> CrashReport {
         var report: CrashReport = await Self.report(of: node, fencedAt: time)
-        if let widened: String = await MarginUpkeep(node: node, cluster: cluster).widen() { report.text += " " + widened }
+        if let widened: String = await MarginUpkeep(node: node, cluster: cluster).widen() {
+            report.text += " " + widened
+        }
         guard restartsAfterCrash else { return report }
         guard report.state == .clean else { return report.withoutRestart(because: "its hardware may be faulty") }
-        if let doubt: String = await CrashRestart(node: node, watch: watch, cluster: cluster).doubt(aboutFencingAt: time) {
+        if let doubt: String = await CrashRestart(node: node, watch: watch, cluster: cluster).doubt(
+            aboutFencingAt: time)
+        {
             return report.withoutRestart(because: doubt)
         }
         return CrashReport(fencedAt: time, .examined, report.text)

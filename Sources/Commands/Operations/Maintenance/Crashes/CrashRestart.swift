@@ -16,14 +16,17 @@ struct CrashRestart {
     /// Why that fencing was no crash, which only root can find out; nil if it was one.
     func doubt(aboutFencingAt time: Int64) async -> String? {
         let cause: String? = await FencingCause.find(of: node, completed: time)
-        guard let isCrash: Bool = try? await cluster.wasFencedByScheduler(node, at: time) else { return Self.unreadable }
+        guard let isCrash: Bool = try? await cluster.wasFencedByScheduler(node, at: time) else {
+            return Self.unreadable
+        }
         return isCrash && cause?.contains("termination was requested") != true ? nil : "it was powered off on purpose"
     }
 
     /// Why the node stays off after all, by a reading of this moment; nil if it may be restarted.
     func obstacle(afterFencingAt time: Int64) async -> String? {
         if let doubt: String = await doubt(aboutFencingAt: time) { return doubt }
-        guard let status: StatusDocument = try? await watch.client.status(), let cib: CIBReading = try? await cluster.read()
+        guard let status: StatusDocument = try? await watch.client.status(),
+            let cib: CIBReading = try? await cluster.read()
         else { return Self.unreadable }
         return Self.obstacle(of: node, fencedAt: time, status, cib, now: Int64(WallClock.now()))
     }
@@ -35,7 +38,8 @@ struct CrashRestart {
         let peer: PeerDocument? = status.peer.first { $0.node == node }
         return RestartConditions(
             mode: status.mode, isHeld: status.hold != nil || status.peer.contains { $0.held == true },
-            isClusterInMaintenance: status.cluster.maintenance, isOff: member?.online == false && member?.unclean == false,
+            isClusterInMaintenance: status.cluster.maintenance,
+            isOff: member?.online == false && member?.unclean == false,
             isOutOfService: cib.isInStandby(node) || member?.maintenance == true,
             wasEvacuated: cib.isMarked(node) || peer?.rung?.isEvacuation == true,
             wouldLoseWrites: !OverwrittenCopies.warnings(about: node, in: cib).isEmpty, fencedAt: fencedAt,
