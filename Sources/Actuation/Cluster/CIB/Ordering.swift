@@ -56,12 +56,7 @@ package struct Ordering: Sendable {
         }
         for (set, next) in zip(sets, sets.dropFirst()) {
             guard PacemakerBoolean.holds(set.element["require-all"] ?? "true") else {
-                // Any one member is enough, and one is required whatever the constraint's kind.
-                let required: [String] =
-                    set.members.count == 1
-                        || set.isSequential && set.element["kind"].map { $0 == "Mandatory" } ?? isMandatory
-                    ? Array(set.members.prefix(1)) : []
-                add((required, action(set)), (next.members, action(next)), isMandatory: true)
+                // Any one member is enough, so none is required.
                 add((set.members, action(set)), (next.members, action(next)), isMandatory: false)
                 continue
             }
