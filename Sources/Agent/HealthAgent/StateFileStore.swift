@@ -8,6 +8,9 @@ internal import Migrations
 /// The decision state in its fixed file. A file that cannot be opened for writing is read all the same, and tried again
 /// with every save; meanwhile the state is kept in a copy under /run.
 package actor StateFileStore: AgentStateStore {
+    /// How long a save waits for the disk. Decisions and commands wait for a save.
+    static let patience: Duration = .seconds(20)
+
     private let path: String
     private let copy: StoredFile<AgentState>?
     /// The file was gone at the start, although a daemon has run here before.
@@ -18,6 +21,8 @@ package actor StateFileStore: AgentStateStore {
     private var wasLoaded: Bool = false
     /// Something else had its name then. A person will put the state back, so nothing is made or saved there any more.
     private var foreign: DecisionStateError?
+    /// The numbers of the newest write that has begun, has ended, and has been given up.
+    private var writes: (begun: Int, ended: Int, overdue: Int) = (0, 0, 0)
 
     /// - Parameter runtimeDirectory: kept across restarts and not across boots; nil keeps no copy.
     /// - Throws: `DecisionStateError` with `.inUse`: two daemons on one state would each spend the whole budget.
@@ -79,11 +84,31 @@ package actor StateFileStore: AgentStateStore {
     /// - Throws: `KeptUntilReboot` if only the runtime copy has it.
     package func save(_ state: AgentState) async throws {
         do {
-            try await write(state)
+            try await writeInTime(state)
             copy?.remove()
         } catch let error as DecisionStateError where error.code == .unavailable && !isUnread {
             throw (try? copy?.save(state)) != nil ? KeptUntilReboot(cause: error) : error
         }
+    }
+
+    /// A write to a hung disk cannot be cancelled. Until it ends, no other begins.
+    private func writeInTime(_ state: AgentState) async throws {
+        guard writes.ended >= writes.overdue else { throw DecisionStateError(unanswered: path) }
+        writes.begun += 1
+        let (number, ended): (Int, WakeSignal) = (writes.begun, WakeSignal())
+        let task: Task<Void, any Error> = Task {
+            defer {
+                writes.ended = max(writes.ended, number)
+                ended.fire()
+            }
+            try await write(state)
+        }
+        await ended.wait(atMost: Self.patience)
+        guard writes.ended >= number else {
+            writes.overdue = number
+            throw DecisionStateError(unanswered: path)
+        }
+        try await task.value
     }
 
     private func write(_ state: AgentState) async throws {

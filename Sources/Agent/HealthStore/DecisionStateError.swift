@@ -46,6 +46,10 @@ package struct DecisionStateError: Error, Equatable, Sendable {
         self.init(.missing, path: path)
     }
 
+    package init(unanswered path: String) {
+        self.init(.unavailable, path: path, detail: ": its disk does not answer")
+    }
+
     init(newer format: Int, path: String) {
         self.init(.newerVersion, path: path, detail: "format \(format), this one knows \(StateSlot.currentVersion)")
     }
@@ -84,7 +88,7 @@ extension DecisionStateError: CustomStringConvertible {
         case .tooLarge: return "\(file) has room for \(StateSlot.capacity) bytes, not for \(detail)."
         case .unread: return "\(file) can be read again, and is left as it is: run systemctl restart forewarnd."
         case .inUse: return "\(file) is held by another process: is a second agent running?"
-        default: return underlying.map { "\(file) is not available. \($0)" } ?? "\(file) is not available."
+        default: return underlying.map { "\(file) is not available. \($0)" } ?? "\(file) is not available\(detail)."
         }
     }
 }
