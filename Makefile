@@ -22,7 +22,7 @@ BUILD_FLAGS := -c release -debug-info-format none --scratch-path $(BUILD)
 CONFIG_FLAGS := -c $(CONFIG) -debug-info-format none --scratch-path $(BUILD)
 BUILT := $(BUILD)/$(CONFIG)
 # What the packages install, and the demo runs.
-PRODUCTS := forewarn,forewarnd,forewarn-actuator,forewarn-monitor,forewarn-probe,fence_forewarn
+PRODUCTS := forewarn,forewarnd,forewarn-actuator,forewarn-monitor,forewarn-probe,forewarn-stall,fence_forewarn
 # Huge pages for malloc save the compiler many page faults.
 SWIFT_BUILD := GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432 swift build
 # Of `make fuzz`, for each target.

@@ -22,6 +22,7 @@ let package = Package(
         .executable(name: "forewarn", targets: ["forewarn"]),
         .executable(name: "forewarn-probe", targets: ["forewarn-probe"]),
         .executable(name: "forewarn-actuator", targets: ["forewarn-actuator"]),
+        .executable(name: "forewarn-stall", targets: ["forewarn-stall"]),
         .executable(name: "forewarn-monitor", targets: ["forewarn-monitor"]),
         .executable(name: "forewarn-kubernetes", targets: ["forewarn-kubernetes"]),
         .executable(name: "fence_forewarn", targets: ["fence_forewarn"]),
@@ -44,6 +45,7 @@ let package = Package(
         .target(name: "CFreeIPMIRead", cSettings: strictC, linkerSettings: [.linkedLibrary("freeipmi")]),
         .target(name: "CFreeIPMI", cSettings: strictC, linkerSettings: [.linkedLibrary("freeipmi")]),
         .target(name: "CArchive", cSettings: strictC),
+        .target(name: "CCorosync", cSettings: strictC),
         .target(name: "CCurl", cSettings: strictC),
         .target(name: "CLinuxHardware", cSettings: strictC),
         .target(name: "CPacemaker", cSettings: strictC),
@@ -54,6 +56,7 @@ let package = Package(
 
         // Pure: no I/O and no clock.
         .target(name: "HealthModel"),
+        .target(name: "StallWatch"),
         .target(name: "HealthAssessment", dependencies: ["HealthModel"]),
         .target(name: "HealthPolicy", dependencies: ["HealthAssessment", "HealthModel"]),
         .target(name: "AgentCore", dependencies: ["HealthModel", "HealthPolicy"]),
@@ -68,6 +71,7 @@ let package = Package(
         // Hands and eyes.
         .target(name: "TerminalText"),
         .target(name: "LinuxAccess", dependencies: ["CLinuxHardware", "HealthModel"]),
+        .target(name: "ProcessGroup", dependencies: ["CCorosync"]),
         .target(name: "Curl", dependencies: ["CCurl", "HealthModel", "LinuxAccess"]),
         .target(
             name: "WebServing",
@@ -91,7 +95,7 @@ let package = Package(
         .target(
             name: "Cluster",
             dependencies: [
-                "HealthModel", "LinuxAccess", "Migrations", "CPacemaker", "CXML",
+                "HealthModel", "LinuxAccess", "Migrations", "CPacemaker", "CXML", "ProcessGroup", "StallWatch",
                 .product(name: "Subprocess", package: "swift-subprocess"),
                 .product(name: "SystemPackage", package: "swift-system"),
                 .product(name: "Logging", package: "swift-log"),
@@ -124,8 +128,9 @@ let package = Package(
             name: "DiskProbe",
             dependencies: [
                 "DeviceEvents", "DriveData", "HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime",
-                "ReportFormats",
+                "ReportFormats", "StallWatch",
             ]),
+        .target(name: "StallService", dependencies: ["ProcessGroup", "StallWatch"]),
         .target(
             name: "KernelProbe",
             dependencies: ["HealthModel", "LinuxAccess", "Migrations", "ProbeRuntime", "ReportFormats"]),
@@ -230,6 +235,7 @@ let package = Package(
         .executableTarget(
             name: "forewarn-actuator",
             dependencies: ["CServiceMemory", "Cluster", "AgentConfiguration", "LinuxAccess", argumentParser]),
+        .executableTarget(name: "forewarn-stall", dependencies: ["StallService"]),
         .executableTarget(name: "fence_forewarn", dependencies: ["PowerControl"]),
 
         // Test doubles and tests.
@@ -263,6 +269,7 @@ let package = Package(
             name: "DiskProbeTests",
             dependencies: [
                 "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess", "ProbeRuntime",
+                "StallWatch",
             ]),
         .testTarget(name: "KernelProbeTests", dependencies: ["HealthTestKit", "KernelProbe"]),
         .testTarget(name: "UPSProbeTests", dependencies: ["HealthModel", "UPSProbe"]),
@@ -326,6 +333,7 @@ let package = Package(
             name: "ClusterTests",
             dependencies: [
                 "ActuatorClient", "Cluster", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess",
+                "StallWatch",
                 .product(name: "Logging", package: "swift-log"),
             ],
             exclude: ["Fixtures"]),

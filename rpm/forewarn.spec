@@ -82,6 +82,7 @@ if [ -d /run/systemd/system ]; then
         if systemctl --quiet is-enabled $unit || systemctl --quiet is-active $unit; then set -- "$@" $unit; fi
     done
     [ $# = 0 ] || systemctl restart "$@" || :
+    if systemctl --quiet is-active pacemaker.service; then systemctl --no-block restart forewarn-stall.service || :; fi
     # libvirt looks for hooks only when it starts or reloads. Its guests keep running.
     for unit in libvirtd.service virtqemud.service; do
         if systemctl --quiet is-active $unit; then systemctl reload $unit || :; fi

@@ -169,6 +169,9 @@ def prepare(node, build, binaries, cib, schedules="lab"):
         install(build / name, layer / ("usr/bin" if name == "forewarn" else "usr/sbin") / name)
         for library in root_only_libraries(build / name):
             install(library, layer / "usr/sbin" / library.name)
+    # Older builds lack it.
+    if "forewarnd" in binaries and (build / "forewarn-stall").exists():
+        install(build / "forewarn-stall", layer / "usr/sbin/forewarn-stall")
     for library in build.glob("libforewarn-*.so") if binaries else ():
         (layer / "usr/lib/forewarn").mkdir(exist_ok=True)
         install(library, layer / "usr/lib/forewarn" / library.name)

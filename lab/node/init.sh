@@ -41,6 +41,8 @@ for workload in libvirt postgresql mysql redis; do
     disk etc-$workload /etc/$workload
 done
 disk cache /var/cache
+# A slow disk that a drill has given to a node is no file system of the others.
+findmnt --raw --noheadings --output TARGET --types ext4 | grep '/node-./disk/' | xargs -r umount --lazy
 # The node sees its own links there, not the machine's.
 mount -t sysfs sysfs /sys || { echo "no sysfs of its own"; exit 1; }
 # The machine's cool processors are not the node's: they would contradict the heat that a drill puts into its BMC.
@@ -107,6 +109,10 @@ if [ -x "$run/layer/usr/sbin/forewarnd" ]; then
     config=/etc/forewarn/forewarn.toml
     RUNTIME_DIRECTORY=/run/forewarn-actuator supervise forewarn-actuator forewarn-actuator "--groups haclient" "" \
         /usr/sbin/forewarn-actuator --config $config &
+    # Older builds lack it. The capability stands for its unit's LimitMEMLOCK=.
+    if [ -x "$run/layer/usr/sbin/forewarn-stall" ]; then
+        supervise forewarn-stall forewarn-actuator "--clear-groups" "+ipc_lock" /usr/sbin/forewarn-stall &
+    fi
     RUNTIME_DIRECTORY=/run/forewarn supervise forewarnd forewarn "--groups forewarn-admin,forewarn-read" "" \
         /usr/sbin/forewarnd --config $config &
     probe=/usr/sbin/forewarn-probe

@@ -183,7 +183,7 @@ extension ActuatorVerb {
     /// Asking twice is the same as asking once.
     fileprivate var mayBeRepeated: Bool {
         switch self {
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .upkeep: true
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .upkeep, .watchDrives: true
         case .move, .publish, .recordPermanentHealth, .standby, .liftStandby, .fencePeer, .retryMigration, .banGuests,
             .updatePreferences, .stopWorkload, .resumeWorkload, .powerOnPeer, .repair:
             false

@@ -7,8 +7,11 @@ package struct AssessmentDocument: Codable, Equatable, Sendable {
     /// Worst first.
     package var findings: [FindingDocument]
     package var senses: [SenseDocument]
+    /// nil unless a drive that is in use is stalled now.
+    package var stall: StallDocument?
 
-    package init(complete: Bool, findings: [FindingDocument], senses: [SenseDocument]) {
+    package init(complete: Bool, findings: [FindingDocument], senses: [SenseDocument], stall: StallDocument? = nil) {
+        self.stall = stall
         self.complete = complete
         self.findings = findings
         self.senses = senses
@@ -59,6 +62,16 @@ package struct FindingDocument: Codable, Equatable, Sendable {
         lastSeenMilliseconds = finding.lastSeen.age(at: now).wholeMilliseconds
         evidence = finding.evidence
         advice = finding.advice.text()
+    }
+}
+
+/// A stalled drive of a node.
+package struct StallDocument: Codable, Equatable, Sendable {
+    package var evidence: String?
+    package var isHung: Bool
+
+    package init(evidence: String?, isHung: Bool) {
+        (self.evidence, self.isHung) = (evidence, isHung)
     }
 }
 

@@ -143,6 +143,8 @@ package struct PeerDocument: Codable, Equatable, Sendable {
     package var lacksAgent: Bool?
     /// Among more than two nodes: its notification channels work. nil is no.
     package var notifies: Bool?
+    /// nil unless a drive that it uses has stalled.
+    package var stall: StallDocument?
 
     package init(
         node: String, freshness: Freshness, health: NodeHealth, score: Int?, mode: AgentMode?, rung: Rung?,

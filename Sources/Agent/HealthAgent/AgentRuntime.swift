@@ -27,6 +27,7 @@ package actor AgentRuntime {
     private var agent: RecordedAgent
     private var keeper: RecordsKeeper
     private var hints: FencingHintFile?
+    private var neededDrives: NeededDrives = NeededDrives()
     private var requests: [RequestID: Task<Void, Never>] = [:]
     private var timers: [CommandID: Task<Void, Never>] = [:]
     private var waiters: [Int: Waiter] = [:]
@@ -91,6 +92,10 @@ package actor AgentRuntime {
         send(.heartbeat)
         await wait { !self.agent.machine.isHeartbeatRunning }
         hints?.update(agent.machine, at: time.now())
+        if let drives: [[String]] = neededDrives.due(agent.machine, at: time.now()) {
+            // The next heartbeat reports a failure.
+            _ = try? await actuators.voice.perform(.watchDrives(drives))
+        }
     }
 
     /// Returns when the view is as new as this call, or reading it has failed. However many wait, one question is in flight.
@@ -168,8 +173,10 @@ package actor AgentRuntime {
         if result == .ok {
             run { $0.note(.mute, message, ["owner": .string(owner)]) }
             signal.fire()
-            await wait { !self.keeper.isWriting }
-            if let error: String = keeper.writeError { (result, message) = (.failed, "\(message). \(error)") }
+            await recordsWritten()
+            let error: String? =
+                keeper.isWriting ? "The disk does not answer, so a restart would lose that" : keeper.writeError
+            if let error { (result, message) = (.failed, "\(message). \(error)") }
         }
         return ProgressLine(.done, node: local, message, elapsedMilliseconds: 0, result: result)
     }
@@ -219,7 +226,8 @@ package actor AgentRuntime {
 
     /// Finishes the state write, then starts nothing more. An action in flight stays unconfirmed in the state file, and the next run follows it up.
     package func stop() async {
-        await wait { self.agent.machine.persistence.isSettled && !self.keeper.isWriting }
+        await recordsWritten()
+        await wait { self.agent.machine.persistence.isSettled }
         run { $0.stopped() }
         isStopped = true
         for task in Array(requests.values) + timers.values { task.cancel() }
@@ -387,6 +395,17 @@ package actor AgentRuntime {
         } onCancel: {
             Task { await self.resume(id) }
         }
+    }
+
+    /// Gives up on a disk that hangs.
+    private func recordsWritten() async {
+        let deadline: ContinuousClock.Instant = .now + StateFileStore.patience
+        let timer: Task<Void, any Error> = Task {
+            try await Task.sleep(until: deadline)
+            resumeWaiters()
+        }
+        defer { timer.cancel() }
+        await wait { !self.keeper.isWriting || .now >= deadline }
     }
 
     private func resumeWaiters() {

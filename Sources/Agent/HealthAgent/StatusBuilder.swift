@@ -24,7 +24,9 @@ struct StatusBuilder {
             peer: (machine.cluster.lastView?.peers ?? []).map { peer($0.name, reason: peerReasons[$0.name]) },
             assessment: AssessmentDocument(
                 complete: current.complete, findings: current.findings.map { document($0) },
-                senses: current.senses.map { SenseDocument($0, at: now) }),
+                senses: current.senses.map { SenseDocument($0, at: now) },
+                stall: current.stall.map { StallDocument(evidence: $0.evidence.first, isHung: $0.severity >= .failing) }
+            ),
             cluster: clusterDocument(),
             fencing: (machine.cluster.view?.fencePaths ?? []).map(FencingDocument.init),
             decision: decisionDocument(), alarms: alarms.map(\.message), hold: holdDocument(),
@@ -197,6 +199,12 @@ struct StatusBuilder {
                 score: freshness == .fresh ? statement?.score : nil, mode: statement?.mode, rung: statement?.rung,
                 ageMilliseconds: age?.wholeMilliseconds, message: message, held: statement?.hold)
             (peer.reason, peer.notifies) = (reason, statement?.notifies)
+            if let stall: StallView = machine.cluster.view?.node(named: node)?.stall, stall.phase != .brief {
+                peer.stall = StallDocument(
+                    evidence: "\(stall.device) leaves reads or writes unanswered", isHung: stall.phase == .hung)
+            } else if freshness == .fresh, statement?.stalls == true {
+                peer.stall = StallDocument(evidence: nil, isHung: health == .red)
+            }
             // A power-off request leaves no room for the version.
             if statement?.powerOff == nil { peer.release = statement?.version ?? statement?.release }
             if [.absent, .stale].contains(freshness), let listened = machine.cluster.timeListening(to: node, at: now),

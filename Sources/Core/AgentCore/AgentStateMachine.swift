@@ -147,7 +147,9 @@ package struct AgentStateMachine {
             startup.alarm, modes.installationAlarm(isStandalone: settings.isStandalone), derived.leftoverEvacuation,
             modes.observeOnlyAlarm,
         ]
-        all += [derived.fullEventLog] + persistence.alarms(isObserveOnly: modes.observeOnlyAlarm != nil)
+        all +=
+            [derived.fullEventLog, derived.missingStallReporter]
+            + persistence.alarms(isObserveOnly: modes.observeOnlyAlarm != nil)
         all += derived.otherVersions(than: run.release)
         // An unreachable cluster already explains a failed statement.
         if cluster.alarm == nil { all.append(channel.alarm) }
@@ -481,7 +483,7 @@ package struct AgentStateMachine {
         guard !action.kind.isStatement else { return }
         cluster.invalidate(at: now, &out)
         if action.countsAsMove { quiet.moveEnded(succeeded: outcome.succeeded, at: now) }
-        if case .fencePeer(let peer, _, _) = action.kind {
+        if case .fencePeer(let peer, _, let reason) = action.kind, reason != StallView.reason {
             powerOffs.finished(peer, outcome)
             out.add(.wakeSoon)
         } else if action.kind.takesLong {

@@ -17,6 +17,7 @@ package protocol AssessorPort: Sendable {
     mutating func peerLinkWorked(at instant: MonotonicInstant)
     mutating func peersReported(_ drives: [PeerDrives])
     mutating func setTestFault(_ fault: TestFault?)
+    func neededDrives(at now: MonotonicInstant) -> [[String]]
     /// What must outlive the daemon.
     var memory: AssessorMemory { get }
 }
@@ -35,6 +36,7 @@ extension AssessorPort {
     package mutating func peerLinkWorked(at instant: MonotonicInstant) {}
     package mutating func peersReported(_ drives: [PeerDrives]) {}
     package mutating func setTestFault(_ fault: TestFault?) {}
+    package func neededDrives(at now: MonotonicInstant) -> [[String]] { [] }
     package var paths: WorkloadPaths? { nil }
 }
 

@@ -157,9 +157,9 @@ struct LedgerUpdate {
 
     private mutating func enterPowerOff(of node: String, nonce: String, reason: String, _ decision: Decision) {
         var grounds = DecisionLedger.Grounds(decision, causes: [])
-        (grounds.rung, grounds.evidence) = (
-            .powerOff, [String("\(node) asks to be powered off: \(reason)".prefix(120))]
-        )
+        let cause: String =
+            reason == StallView.reason ? "a drive of \(node) hangs" : "\(node) asks to be powered off: \(reason)"
+        (grounds.rung, grounds.evidence) = (.powerOff, [String(cause.prefix(120))])
         let closed = decision.gate.closed.map { ($0.question.rawValue, String($0.evidence.prefix(120))) }
         if !closed.isEmpty { grounds.stoppedBy = Dictionary(closed) { first, _ in first } }
         ledger.fences(node, nonce: nonce, wall: input.wall, grounds: grounds)

@@ -68,6 +68,14 @@ struct NodeAlarms {
                 + "node to archive and clear it")
     }
 
+    var missingStallReporter: Alarm? {
+        guard cluster.view?.lacksStallReporter == true else { return nil }
+        return Alarm(
+            .stallReporterMissing, .warning,
+            "forewarn-stall does not answer, so \(node) would not be powered off if a drive hung. Run systemctl restart forewarn-stall."
+        )
+    }
+
     /// Peers with a compatible version that is not ours.
     func otherVersions(than own: String) -> [Alarm] {
         cluster.statements.all.compactMap { entry in

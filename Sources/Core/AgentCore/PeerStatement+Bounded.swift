@@ -21,7 +21,7 @@ extension PeerStatement {
         if let reason = powerOff?.reason {
             word.powerOff?.reason = StatementReason.plain(reason, limit: PeerStatement.longestReason)
             // A node that asks for its power-off is no target anyway.
-            (word.critical, word.unaffected, word.version) = (nil, nil, nil)
+            (word.critical, word.unaffected, word.version, word.stalls) = (nil, nil, nil, nil)
             (word.relayed, word.notifies, word.link, word.scoreWithoutBMC, word.hostsUPS) = (nil, nil, nil, nil, nil)
             // There is room for only one of the two.
             word.why =
@@ -32,7 +32,7 @@ extension PeerStatement {
         if word.scoreWithoutBMC != nil {
             word.why = why.map { StatementReason.plain($0, limit: PeerStatement.longestWhyBesideReason) }
         }
-        let flags: Int = [intent?.urgent, moved?.urgent, word.relayed?.urgent].count { $0 != nil }
+        let flags: Int = [intent?.urgent, moved?.urgent, word.relayed?.urgent, word.stalls].count { $0 != nil }
         word.why = word.why.map {
             $0.count > PeerStatement.longestWhyBesideReason / 2
                 ? StatementReason.plain($0, limit: $0.count - flags * PeerStatement.urgentFlag) : $0

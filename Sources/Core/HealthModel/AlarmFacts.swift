@@ -104,6 +104,7 @@ package struct AlarmFacts: Sendable {
         .onlyGoodCopy: AlarmFacts(
             "the node may have the only good copy of the data", "Do not power it off. Synchronise the replica first.",
             [.needsHealth]),
+        .peerHung: AlarmFacts("a peer with a hung drive is not powered off", "Run forewarn status."),
         .peerNotOff: AlarmFacts(
             "a peer is not confirmed to be off",
             "If it is on, fence it by hand. Never confirm a node that you have not seen off."),
@@ -141,6 +142,7 @@ package struct AlarmFacts: Sendable {
             "the node is about to shut down", "Remove the cause, or drain the node if its peer will last longer.",
             [.needsHealth]),
         .simulationFailed: AlarmFacts("Pacemaker's simulation fails", "Run crm_simulate -LS."),
+        .stallReporterMissing: AlarmFacts("forewarn-stall is not running", "Run systemctl restart forewarn-stall."),
         .standaloneHealthUnknown: AlarmFacts(
             "the server's health is unknown", "Run forewarn status to find the probe.", [.needsHealth]),
         .standbyKept: AlarmFacts("the node stays in standby", "Run forewarn explain."),

@@ -81,3 +81,11 @@ package struct SenseStatus: Codable, Equatable, Sendable {
         self.message = message
     }
 }
+
+extension Assessment {
+    /// Of a drive that is in use, and is stalled now.
+    package var stall: Finding? {
+        findings.first { $0.severity > .advisory && $0.isCarried != true && RuleName.stall.contains($0.rule) }
+    }
+    package var stalls: Bool { stall != nil }
+}

@@ -11,6 +11,8 @@ package struct DeviceUse: Codable, Hashable, Sendable {
     package var attachment: Attachment?
     /// Of a shared drive: the kernel has no working path to it now. nil is no.
     package var isUnreachable: Bool?
+    /// Of a drive that stalls or is slow; nil for any other.
+    package var requests: RequestTimes?
 
     /// Why `carries` alone does not show what the loss of a drive or array would cost.
     package enum Attachment: String, Codable, Sendable {

@@ -5,6 +5,9 @@ package enum RuleName {
     package static let replicaBehind: String = "replica.behind"
     package static let replicaDisconnected: String = "replica.disconnected"
     package static let logOverflow: String = "bmc.log-overflow"
+    package static let driveStalled: String = "drive.stalled"
+    package static let storageHung: String = "storage.hung"
 
+    package static let stall: Set<String> = [driveStalled, storageHung]
     package static let lostLink: Set<String> = [carrierLost, bondDown]
 }

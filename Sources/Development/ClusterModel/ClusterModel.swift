@@ -177,6 +177,7 @@ package struct ClusterModel: Equatable, Sendable {
                 services[index].guest?.failedMigration = nil
             }
         case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep,
+            .watchDrives,
             .powerOnPeer:
             break
         }

@@ -34,6 +34,7 @@ package actor DiskSense: Sense {
     private var controllers: ControllerDrives
     private var activity = DriveActivity()
     private var latency: DriveLatency = DriveLatency()
+    private nonisolated let requests: RequestSampler
     private var stack: StorageStack
     private var storageUses: StorageUses
     private let volumeChanges: AsyncStream<Void>
@@ -89,6 +90,7 @@ package actor DiskSense: Sense {
         volumeChanges = changes
         stack = StorageStack(configuration, reader: reader, tools: tools) { continuation.yield() }
         storageUses = StorageUses(configuration)
+        requests = RequestSampler(configuration.tree)
         schedule = DriveSchedule(slow: configuration.slowInterval, fast: configuration.fastInterval)
         lost = LostDrives(expected: configuration.alsoDrives)
         controllers = ControllerDrives(configured: configuration.controllerDrives, smartctl: smartctl)
@@ -96,7 +98,7 @@ package actor DiskSense: Sense {
 
     package nonisolated func wakes() -> AsyncStream<SenseWake> {
         let devices = DiskWake.stream(alsoDrives: configuration.alsoDrives)
-        return DiskWake.merged(devices, replicationEvents, volumes: volumeChanges)
+        return DiskWake.merged(devices, replicationEvents, volumes: volumeChanges, requests: requests)
     }
 
     /// A drive that was pulled, an array or a replica that changed, are not to wait for a drive that hangs.
@@ -137,6 +139,7 @@ package actor DiskSense: Sense {
                 troubles[drive.id, default: []].append(path.name)
             }
         }
+        requests.follow(drives)
         latency.sample(drives, uses: uses, tree: configuration.tree, at: clock())
         let inUse = activity.inUse(drives, uses: uses, tree: configuration.tree, at: clock())
         schedule.areAwake(inUse, spacing: configuration.eventInterval)
@@ -187,7 +190,7 @@ package actor DiskSense: Sense {
         let pools = Set(records.filter { $0.properties["ID_FS_TYPE"] == "zfs_member" }.map(\.name))
         readings += storageUses.all(
             drives.map { ($0, uses[$0.id] ?? []) }, lost: change.uses, written: activity.written, poolMembers: pools,
-            layers, storage
+            requests: requests.times, layers, storage
         ).map { .use($0) }
         return SenseResult(
             outcome: DiskSense.outcome(wanted: ended?.wanted ?? 0, reached: ended?.results?.count ?? 0),

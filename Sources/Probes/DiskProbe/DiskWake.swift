@@ -16,10 +16,10 @@ enum DiskWake {
         })
     }
 
-    /// With the changes of replicated devices and volumes among them. What finds no room is not lost: everything is looked at again.
+    /// With the changes of replicated devices, volumes and request times among them. What finds no room is not lost: everything is looked at again.
     static func merged(
         _ devices: AsyncStream<SenseWake>, _ replication: ReplicationEvents?,
-        volumes: AsyncStream<Void> = AsyncStream { $0.finish() }
+        volumes: AsyncStream<Void> = AsyncStream { $0.finish() }, requests: RequestSampler? = nil
     ) -> AsyncStream<SenseWake> {
         AsyncStream(bufferingPolicy: .bufferingNewest(64)) { continuation in
             @Sendable func yield(_ wake: SenseWake) {
@@ -30,6 +30,7 @@ enum DiskWake {
                     group.addTask { for await wake in devices { yield(wake) } }
                     group.addTask { await replication?.follow { yield(.devices(["drbd"])) } }
                     group.addTask { for await _ in volumes { yield(.devices([StorageStack.event])) } }
+                    group.addTask { await requests?.run { yield(.devices([StorageStack.event])) } }
                 }
                 continuation.finish()
             }

@@ -17,6 +17,9 @@ struct StorageUses {
     /// By component ID. It is still needed when the drive, or its second path, is gone.
     private var connections: [String: Connection] = [:]
 
+    /// The drives that were last reported with request times.
+    private var late: Set<String> = []
+
     init(_ configuration: DiskConfiguration) {
         self.configuration = configuration
     }
@@ -25,9 +28,10 @@ struct StorageUses {
     ///   - lost: of the drives that have gone while in use.
     ///   - written: IDs of drives that are written although nothing is known to be on them, as by a guest.
     ///   - poolMembers: kernel names of the devices with a ZFS label.
+    ///   - requests: by ID, of the drives that stall or are slow.
     mutating func all(
         _ drives: [(drive: FoundDrive, carries: [Carried])], lost: [DeviceUse], written: Set<String>,
-        poolMembers: Set<String>,
+        poolMembers: Set<String>, requests: [String: RequestTimes] = [:],
         _ layers: BlockLayers, _ storage: StorageStack.Snapshot
     ) -> [DeviceUse] {
         let ids: Set<String> = Set(drives.map(\.drive.id) + lost.map(\.component.id))
@@ -35,11 +39,15 @@ struct StorageUses {
         let unplaced: Set<String> = poolMembers.union(storage.images).subtracting(
             storage.volumes.flatMap(\.groups).flatMap(\.devices.keys))
         var uses: [DeviceUse] = []
+        // Their uses carry the request times, and the news that those are normal again.
+        let told: Set<String> = late.union(requests.keys)
+        late = Set(requests.keys)
         for (drive, carries) in drives {
             connections[drive.id] = connection(of: drive, carries)
             var use: DeviceUse = DeviceUse(
                 component: drive.component, carries: carries,
                 attachment: attachment(of: drive.id, isReachable: drive.paths.contains(where: \.isUsable), storage))
+            use.requests = requests[drive.id]
             if use.attachment == .shared, !drive.paths.contains(where: \.isUsable) { use.isUnreachable = true }
             let unknown: Set<String> =
                 unplaced.isEmpty ? [] : layers.names(above: drive.blockNames).intersection(unplaced)
@@ -48,13 +56,14 @@ struct StorageUses {
                 use.attachment = .behindController
             } else if !unknown.isDisjoint(with: poolMembers), !storage.canReadPools, use.attachment == nil {
                 // A drive without a use counts as needed.
-                continue
+                guard told.contains(drive.id) else { continue }
+                use.carries.append(Carried(kind: .mapper, name: "a ZFS pool"))
             } else if !unknown.isDisjoint(with: storage.images)
                 || (!unknown.isEmpty && (isBare || storage.isAwaitingPools))
             {
                 use.attachment = .unknownLayout
             } else if written.contains(drive.id), use.attachment != .removable {
-                guard use.attachment == .shared else { continue }
+                guard use.attachment == .shared || told.contains(drive.id) else { continue }
                 use.carries.append(Carried(kind: .mapper, name: "raw access"))
             }
             uses.append(use)

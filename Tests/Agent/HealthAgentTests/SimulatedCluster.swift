@@ -185,6 +185,7 @@ final class SimulatedCluster: ActuatorPort {
         case .liftStandby(let node, _): model.standby[node] = nil
         case .fencePeer(let node, _, _): model.online.remove(node)
         case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep,
+            .watchDrives,
             .stopWorkload,
             .resumeWorkload,
             .powerOnPeer, .retryMigration, .banGuests:
@@ -259,6 +260,7 @@ final class SimulatedCluster: ActuatorPort {
     private static func words(_ verb: ActuatorVerb) -> String {
         switch verb {
         case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .repair, .upkeep,
+            .watchDrives,
             .stopWorkload,
             .resumeWorkload,
             .powerOnPeer, .retryMigration, .banGuests:

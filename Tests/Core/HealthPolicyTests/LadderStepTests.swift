@@ -13,6 +13,7 @@ import Testing
         #expect(LadderStep.all.map(\.rung) == Rung.allCases)
         let asked = Set(LadderStep.all.flatMap(\.gate)).union([
             .everythingMoves, .causeStands, .evacuatedShare, .targetReady, .migrationSafe, .outsideGuestsSafe,
+            .storageResponds, .peerConsents,
         ])
         #expect(asked == Set(GateQuestion.allCases), "each question is asked somewhere")
         // What moves a workload asks all that a node without one is asked.

@@ -5,7 +5,7 @@ import Testing
     @Test func executablesContainNoLogic() throws {
         let executables: Set<String> = [
             "forewarnd", "forewarn", "forewarn-probe", "forewarn-actuator", "fence_forewarn", "forewarn-monitor",
-            "forewarn-kubernetes",
+            "forewarn-kubernetes", "forewarn-stall",
         ]
         for file in try SourceTree.read("Sources").files where executables.contains(file.target) {
             #expect(file.lines.count < 81, "\(file.path) has \(file.lines.count) lines")

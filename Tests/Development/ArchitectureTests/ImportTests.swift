@@ -5,7 +5,7 @@ import Testing
 @Suite struct ImportTests {
     static let system: Set<String> = [
         "CFreeIPMI", "CFreeIPMIRead", "CIPMIMonitoring", "CLinuxHardware", "CSensors", "CSQLite", "CUdev",
-        "CXML", "CArchive", "CCurl", "CPacemaker", "CTOML",
+        "CXML", "CArchive", "CCurl", "CPacemaker", "CTOML", "CCorosync",
     ]
 
     static let actuation: Set<String> = ["ActuatorClient", "Cluster", "PowerControl", "CFreeIPMI", "Operations"]
@@ -27,6 +27,12 @@ import Testing
         let reached = try SourceTree.read("Sources").modules(reachedFrom: program)
         #expect(reached.contains("CLinuxHardware"), "indirect imports are followed")
         #expect(reached.intersection(forbidden.union(["ClusterModel", "HealthTestKit", "Simulation"])) == [])
+    }
+
+    /// Every page that it uses is locked in memory.
+    @Test func theStallReporterStaysSmall() throws {
+        let reached = try SourceTree.read("Sources").modules(reachedFrom: "forewarn-stall")
+        #expect(reached == ["forewarn-stall", "StallService", "StallWatch", "ProcessGroup", "CCorosync", "Glibc"])
     }
 
     @Test func noProbeReachesAnother() throws {

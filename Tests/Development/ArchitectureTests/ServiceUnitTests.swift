@@ -50,7 +50,7 @@ import Testing
     }
 
     /// The probes' units have a test of their own.
-    @Test(arguments: ["forewarnd", "forewarn-actuator", "forewarn-monitor"])
+    @Test(arguments: ["forewarnd", "forewarn-actuator", "forewarn-monitor", "forewarn-stall"])
     func isStartedAgainHoweverItEnds(_ unit: String) throws {
         let lines = try SourceTree.text("systemd/\(unit).service").split(separator: "\n")
         #expect(lines.contains("Restart=always") && lines.contains("StartLimitIntervalSec=0"))

@@ -5,7 +5,7 @@ internal import HealthModel
 /// nothing: it powers off without quorum for any member of group haclient.
 enum FencingCheck {
     /// Why `target` may not be switched off now; nil if it may.
-    static func refusal(toFence target: String, nonce: String, in view: ClusterView) -> String? {
+    static func refusal(toFence target: String, nonce: String, isHung: Bool = false, in view: ClusterView) -> String? {
         guard let node = view.node(named: target) else { return "\(target) is not a node of this cluster." }
         guard target != view.localNode else { return "\(target) is this node: only its peer may switch it off." }
         guard let local = view.local, local.online, !local.unclean, !local.pending else {
@@ -27,6 +27,22 @@ enum FencingCheck {
                 "\(action) is \(view.stonithAction ?? "not set (reboot)"), so the node would be switched on again: "
                 + "run `crm_attribute -n \(action) -v off`."
         }
+        return isHung ? refusal(ofHang: nonce, on: node, in: view) : refusal(ofRequest: nonce, by: node, in: view)
+    }
+
+    private static func refusal(ofHang id: String, on node: NodeView, in view: ClusterView) -> String? {
+        guard let stall: StallView = node.stall, stall.phase == .hung, stall.id == id else {
+            return "it no longer reports that hang."
+        }
+        if let objection: String = stall.objection { return "\(objection)." }
+        if let other: NodeView = view.nodes.first(where: { $0.name != node.name && $0.stall != nil }) {
+            return "a drive of \(other.name) has stalled too."
+        }
+        return stall.lost?.isEmpty == true ? nil : "its services are not known to recover on another node."
+    }
+
+    private static func refusal(ofRequest nonce: String, by node: NodeView, in view: ClusterView) -> String? {
+        let target: String = node.name
         guard node.standby else { return "\(target) is not in standby." }
         guard let mark = node.standbyMark else { return "The standby of \(target) was not set by Forewarn." }
         // A person's drain has a mark too, and another cause another one: neither asks for this power-off.

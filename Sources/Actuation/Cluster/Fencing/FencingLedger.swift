@@ -89,8 +89,17 @@ package actor FencingLedger {
         return .granted
     }
 
+    /// For a reservation of which the fencer was never told. If that cannot be recorded, it stays spent.
+    func release(_ nonce: String) { try? file.save(load().filter { $0.nonce != nonce }) }
+
     /// The one power-off of this cause; nil if it had none, or if the record cannot be read, which `reserve` tells.
     package func order(of nonce: String) -> PowerOffOrder? { try? load().first { $0.nonce == nonce }?.order }
+
+    /// Whether a power-off of the node that ended then was ordered for a hang.
+    func wasForHang(_ node: String, completed: Int64) -> Bool {
+        guard let entry: Entry = try? load().last(where: { $0.node == node }) else { return false }
+        return entry.reason == StallView.reason && (0...300).contains(completed - entry.at)
+    }
 
     /// The nonce of the node's newest power-off; nil if it had none, or if the record cannot be read.
     func newestNonce(of node: String) -> String? { try? load().last { $0.node == node }?.nonce }

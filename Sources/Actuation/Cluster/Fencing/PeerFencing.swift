@@ -1,6 +1,6 @@
 package import HealthModel
 
-/// Has Pacemaker's fencer switch the vacated peer off, once for a cause, and believes it only from the fence history and
+/// Has Pacemaker's fencer switch a vacated or hung peer off, once for a cause, and believes it only from the fence history and
 /// from the membership. Never declares a node off that was not switched off.
 package struct PeerFencing: Sendable {
     private let runner: any CommandRunner
@@ -8,12 +8,17 @@ package struct PeerFencing: Sendable {
     private let ledger: FencingLedger
     private let clock: ActuatorClock
     private let timeoutSeconds: Int
+    private let challenge: @Sendable (_ stall: String, NodeView) async -> Bool
 
-    /// - Parameter timeoutSeconds: how long the fencer may take; whole seconds, which is all stonith_admin(8) reads.
+    /// - Parameters:
+    ///   - timeoutSeconds: how long the fencer may take; whole seconds, which is all stonith_admin(8) reads.
+    ///   - challenge: whether the node confirms that stall now.
     package init(
         runner: any CommandRunner, reader: ClusterReader, ledger: FencingLedger, clock: ActuatorClock,
-        timeoutSeconds: Int
+        timeoutSeconds: Int,
+        challenge: @escaping @Sendable (_ stall: String, NodeView) async -> Bool = { _, _ in false }
     ) {
+        self.challenge = challenge
         self.runner = runner
         self.reader = reader
         self.ledger = ledger
@@ -42,7 +47,8 @@ package struct PeerFencing: Sendable {
             return clock.outcome(
                 .refused, await ledger.trouble() ?? "No power-off of \(node) for the cause \(nonce) is on record.")
         }
-        if let refusal = FencingCheck.refusal(toFence: node, nonce: nonce, in: view) {
+        let isHung: Bool = reason == StallView.reason
+        if let refusal = FencingCheck.refusal(toFence: node, nonce: nonce, isHung: isHung, in: view) {
             return clock.outcome(.refused, "\(node) is not switched off: \(refusal)")
         }
         var order = PowerOffOrder(at: clock.wallSeconds())
@@ -58,6 +64,12 @@ package struct PeerFencing: Sendable {
         case .granted: break
         case .refused(let why): return clock.outcome(.refused, "\(node) is not switched off: \(why)")
         case .used(let earlier): return await repetition(of: earlier, for: nonce, on: node, in: view)
+        }
+        // Last, because a hang can end at any time. The record has also shown that this node's own disk takes a write.
+        if isHung, let target: NodeView = view.node(named: node), await !challenge(nonce, target) {
+            await ledger.release(nonce)
+            return clock.outcome(
+                .refused, "\(node) is not switched off: it has not confirmed that its drive still hangs.")
         }
         let command = PacemakerCommand(
             // Without a tolerance: the node may have been fenced a moment ago and be on again. One order a cause is what

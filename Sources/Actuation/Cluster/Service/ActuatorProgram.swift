@@ -103,7 +103,8 @@ package struct ActuatorProgram: Sendable {
             guests: guests, crashes: crashes,
             outside: OutsideGuestWatch(runner: runner, socket: settings.socketPath, logger: logger),
             services: RepairServices(runner: runner, socket: settings.socketPath, logger: logger),
-            records: RecordUpkeep(runner: runner, clock: clock, socket: settings.socketPath, logger: logger))
+            records: RecordUpkeep(runner: runner, clock: clock, socket: settings.socketPath, logger: logger),
+            hangs: HangWatch(link: CorosyncStallLink(), runner: runner, ledger: ledger, clock: clock))
         service = ActuatorService(
             runner: runner, clock: clock, ledger: ledger, fenceTimeoutSeconds: settings.fenceTimeoutSeconds,
             logger: logger, watches: watches, addresses: HostAddresses.read)

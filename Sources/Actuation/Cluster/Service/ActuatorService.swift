@@ -52,7 +52,8 @@ package struct ActuatorService: Sendable {
             attrdLife: { AttrdMemory.socket() })
         standby = StandbyKeeper(runner: runner, clock: clock)
         fencing = PeerFencing(
-            runner: runner, reader: reader, ledger: ledger, clock: clock, timeoutSeconds: fenceTimeoutSeconds)
+            runner: runner, reader: reader, ledger: ledger, clock: clock, timeoutSeconds: fenceTimeoutSeconds,
+            challenge: { await watches?.hangs?.exchange.confirms($0, on: $1) ?? false })
         powerOn = PeerStarter(
             runner: runner, reader: reader, ledger: ledger, clock: clock, timeoutSeconds: fenceTimeoutSeconds)
         workload = WorkloadStop(runner: runner, clock: clock)
@@ -100,13 +101,22 @@ package struct ActuatorService: Sendable {
         case .state(let statement): .statements(try await state(statement))
         case .shareEvents(let summary): .statements(try await events.share(summary))
         case .upkeep: .outcome(await upkeep())
+        case .watchDrives(let drives): .outcome(watch(drives))
         default: .outcome(log(try await act(verb), verb))
         }
     }
 
     private func state(_ statement: PeerStatement) async throws(ClusterError) -> [String: String] {
         await watches?.outside?.follow(statement)
-        return try await statements.write(statement)
+        watches?.hangs?.exchange.follow(statement)
+        let all: [String: String] = try await statements.write(statement)
+        watches?.hangs?.exchange.keepUp()
+        return all
+    }
+
+    private func watch(_ drives: [[String]]) -> ActionOutcome {
+        watches?.hangs?.exchange.watch(drives)
+        return clock.outcome(.confirmed, "")
     }
 
     private func upkeep() async -> ActionOutcome {
@@ -149,7 +159,7 @@ package struct ActuatorService: Sendable {
             }
             let message: String = try await services.perform(repair, as: try await reader.localName())
             return ActionOutcome(status: .confirmed, message: message, finishedAt: clock.now())
-        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .upkeep:
+        case .observe, .revision, .readHealth, .preview, .testFencing, .state, .shareEvents, .upkeep, .watchDrives:
             throw ClusterError(.badRequest, "\(verb.name) is not an action.")
         }
     }
@@ -185,6 +195,7 @@ extension ActuatorVerb {
         case .state: "state"
         case .shareEvents: "share-events"
         case .upkeep: "upkeep"
+        case .watchDrives: "watch-drives"
         case .repair(let repair): repair.word
         case .move: "move"
         case .publish: "publish"

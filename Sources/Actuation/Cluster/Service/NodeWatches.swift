@@ -7,6 +7,7 @@ package actor NodeWatches {
     nonisolated let crashes: CrashWatch?
     nonisolated let outside: OutsideGuestWatch?
     nonisolated let services: RepairServices?
+    nonisolated let hangs: HangWatch?
     private let records: RecordUpkeep?
     /// Until it has had its upkeep.
     private var latest: (view: ClusterView, cib: CIBReading)?
@@ -14,10 +15,10 @@ package actor NodeWatches {
     /// Each may be left out, and then adds nothing.
     init(
         guests: GuestWatch? = nil, crashes: CrashWatch? = nil, outside: OutsideGuestWatch? = nil,
-        services: RepairServices? = nil, records: RecordUpkeep? = nil
+        services: RepairServices? = nil, records: RecordUpkeep? = nil, hangs: HangWatch? = nil
     ) {
         (self.guests, self.crashes, self.outside) = (guests, crashes, outside)
-        (self.services, self.records) = (services, records)
+        (self.services, self.records, self.hangs) = (services, records, hangs)
     }
 
     /// Added to the CIB's revision, so that an idle daemon also notices what changes outside the CIB.
@@ -25,7 +26,7 @@ package actor NodeWatches {
         get async {
             let states: [String] = [
                 await guests?.state, await outside?.state, await crashes?.state, services?.state,
-                records?.outages.state,
+                records?.outages.state, hangs?.state,
             ].map { $0 ?? "" }
             return states.allSatisfy(\.isEmpty) ? "" : " " + ShortDigest.of(states.joined(separator: "\n"))
         }
@@ -38,6 +39,7 @@ package actor NodeWatches {
         view = await outside?.describing(view, cib) ?? view
         if let faults: [Check] = await crashes?.observe(view, cib) { view.faults = faults.isEmpty ? nil : faults }
         view = records?.outages.describing(view, cib) ?? view
+        view = await hangs?.describing(view, cib) ?? view
         await records?.note(view, cib)
         let suffix: String = await revisionSuffix
         view.revision?.append(suffix)

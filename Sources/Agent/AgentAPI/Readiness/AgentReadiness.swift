@@ -129,10 +129,24 @@ package struct AgentReadiness {
     }
 
     private func health(of name: String) -> Check? {
-        if let waiting: Check = awaited(name) { return waiting }
+        if let other: Check = stall(of: name) ?? awaited(name) { return other }
         var check: Check? = unfitness(of: name)
         check?.reason = .health
         return check
+    }
+
+    /// Such a node can neither hand its services over nor take any (I11).
+    private func stall(of name: String) -> Check? {
+        let known: StallDocument? =
+            name == status.node ? status.assessment.stall : status.peer.first { $0.node == name }?.stall
+        guard let stall: StallDocument = known else { return nil }
+        let failover: String =
+            status.workload(on: name).isEmpty || !stall.isHung
+            ? "" : " To fail over without it, run stonith_admin --fence \(name.shellWord) on another node."
+        return Check(
+            .readiness, subject: name, affects: .both, "a drive of \(name) has stalled", detail: stall.evidence,
+            remedy: "\(stall.isHung ? "Check" : "If that lasts, check") the drive and its controller.\(failover)",
+            isPassing: !stall.isHung)
     }
 
     private func unfitness(of name: String) -> Check? {

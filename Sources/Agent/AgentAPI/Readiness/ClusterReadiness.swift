@@ -98,7 +98,10 @@ package struct ClusterReadiness {
         }
         if !node.online {
             return obstacle(
-                "offline", "Run forewarn recover \(word).", "forewarn recover \(word)")
+                "offline", detail: node.lastFencing?.cause,
+                node.lastFencing?.wasForHang == true
+                    ? "Repair that, then run forewarn recover \(word)." : "Run forewarn recover \(word).",
+                "forewarn recover \(word)")
         }
         if node.standby {
             return obstacle(

@@ -94,6 +94,7 @@ package struct NodeRecovery {
         } else {
             console.say("\(name) is \(member.online ? "online" : "offline"). Pacemaker remembers no fencing of it.")
         }
+        if let cause: String = member.lastFencing?.cause { console.say("\(cause).") }
         if let record: FencingRecord = member.lastFencing,
             let cause: String = await FencingCause.find(of: name, completed: record.completed)
         {

@@ -218,6 +218,23 @@ package struct Assessor: Sendable {
         return all
     }
 
+    /// The block devices of each drive whose hang would make this node red.
+    package func neededDrives(at now: MonotonicInstant) -> [[String]] {
+        let (freshness, disks): (ProbeFreshness, MeasuredSense) = (freshness(at: now), measurements[KnownDrive.probe])
+        let hang: RequestTimes = RequestTimes(
+            stalledSeconds: RequestTimes.hangLimit, typicalMilliseconds: 0, bestMilliseconds: 0)
+        let supposed: [JudgedFinding] = MeasurementFindings.lateRequests(
+            disks, freshness, configuration, supposed: hang)
+        let shared: SharedStorage = SharedStorage(measurements, freshness, peers: peerDrives)
+        return ImpactAnalysis(measurements, paths, freshness, configuration, grace: linkGrace, shared: shared)
+            .weigh(configuration.overrideSet.applied(to: supposed)).filter { $0.finding.severity >= .failing }
+            .compactMap {
+                disks.uses[ComponentKey($0.finding.component)]?.use.carries.filter { $0.kind == .blockDevice }.map(
+                    \.name)
+            }
+            .filter { !$0.isEmpty }
+    }
+
     // MARK: - Details for operators
 
     /// Every component's newest reading, sorted by kind, ID and probe. Sensors that never gave a reading are left out.

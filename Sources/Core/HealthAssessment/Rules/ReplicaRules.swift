@@ -7,6 +7,7 @@ package enum ReplicaRules {
     package static let disconnected = RuleName.replicaDisconnected
     package static let outOfSync = "replica.out-of-sync"
     package static let behind = RuleName.replicaBehind
+    package static let suspended: String = "replica.suspended"
     /// What says that two copies differ, and nothing against the node.
     package static let ofCatchingUp: Set<String> = [disconnected, outOfSync, behind]
 
@@ -32,7 +33,7 @@ package enum ReplicaRules {
             "replica.diskless", .degraded, [.replica], .says(.replicaDiskless), family: "replica.disk", rank: 1,
             advice: "Replace the backing disk; this node has no local copy.", source: source),
         ArrayRules.row(
-            "replica.suspended", .degraded, [.replica], .says(.replicaSuspended), family: "replica.io", rank: 1,
+            suspended, .degraded, [.replica], .says(.replicaSuspended), family: "replica.io", rank: 1,
             advice: "Find out why its writes are suspended (fencing, quorum) and resume them.", source: source),
         ArrayRules.row(
             "replica.client-disconnected", .advisory, [.replica], .says(.replicaClientDisconnected),

@@ -11,7 +11,7 @@ enum RuleBook {
         + ProcessorRules.interruptRows
         + RedundancyRules.rows + RedundancyRules.derivedRows + BMCRules.rows + BMCRules.derivedRows
         + TrendRules.derivedRows + ReadRules.derivedRows
-        + PlatformRules.rows + SensorRules.derivedRows + [LinkRules.closedByDriver]
+        + PlatformRules.rows + SensorRules.derivedRows + RequestRules.all + [LinkRules.closedByDriver]
 
     private static let byID: [String: Rule] = Dictionary(rows.map { ($0.id, $0) }) { first, _ in first }
 

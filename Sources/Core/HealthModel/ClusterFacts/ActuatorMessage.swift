@@ -51,6 +51,8 @@ package enum ActuatorVerb: Codable, Equatable, Sendable {
     case repair(Repair)
     /// Publishes what the last observation has found about this node, and starts the host checks that it calls for.
     case upkeep
+    /// The block devices of each drive whose hang would stop this node, for `forewarn-stall`.
+    case watchDrives([[String]])
 }
 
 /// The reply to one request.

@@ -50,6 +50,8 @@ package struct ClusterView: Codable, Equatable, Sendable {
     package var name: String?
     /// nil from a reader that can start no repair.
     package var repairs: RepairFacts?
+    /// This node's `forewarn-stall` does not answer. nil is no.
+    package var lacksStallReporter: Bool?
 
     package init(
         observedAt: MonotonicInstant, localNode: String, dc: String?, quorate: Bool, maintenanceMode: Bool,
@@ -146,11 +148,18 @@ package struct FencingRecord: Codable, Equatable, Sendable {
     package var succeeded: Bool
     /// Seconds since 1970.
     package var completed: Int64
+    /// This node ordered it because a drive hung. nil is no.
+    package var wasForHang: Bool?
 
     package init(action: String, succeeded: Bool, completed: Int64) {
         self.action = action
         self.succeeded = succeeded
         self.completed = completed
+    }
+
+    /// Why the node is off, where the fence history cannot say it.
+    package var cause: String? {
+        wasForHang == true ? "Forewarn powered it off because a drive or its controller hung" : nil
     }
 }
 
@@ -190,6 +199,8 @@ package struct NodeView: Codable, Equatable, Sendable {
     package var rejoin: RejoinRecord?
     /// About `lastFencing`; nil for none.
     package var crash: CrashReport?
+    /// nil if no needed drive has stalled lately.
+    package var stall: StallView?
 
     package init(
         name: String, id: String, online: Bool, unclean: Bool, standby: Bool, maintenance: Bool, pending: Bool,

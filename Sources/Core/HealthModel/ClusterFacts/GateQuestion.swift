@@ -29,6 +29,10 @@ package enum GateQuestion: String, Codable, Sendable, CaseIterable {
     case migrationSafe = "migration-safe"
     /// No storage stops under a guest that the cluster does not move. Said only where it is not so.
     case outsideGuestsSafe = "outside-guests-safe"
+    /// No drive of the source or the target has stalled. Asked only while one has.
+    case storageResponds = "storage-responds"
+    /// For the power-off of a hung node: its agent was running, in mode act and without a hold.
+    case peerConsents = "peer-consents"
     /// For a power-off: the peer carries no workload any more.
     case targetVacated = "target-vacated"
     /// For a power-off: this node is itself green.
@@ -61,6 +65,8 @@ extension GateQuestion {
         case .targetReady: "the other node cannot run a guest"
         case .migrationSafe: "a failed migration would stop a guest"
         case .outsideGuestsSafe: "a guest outside the cluster could lose its storage"
+        case .storageResponds: "a drive has stalled"
+        case .peerConsents: "the hung node's agent does not permit it"
         case .targetVacated: "the node still runs services"
         case .selfGreen: "the node that would fence is unhealthy"
         case .causeNotAnswered: "the node was already powered off for this fault"

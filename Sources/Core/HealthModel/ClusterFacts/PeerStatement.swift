@@ -53,6 +53,8 @@ package struct PeerStatement: Codable, Hashable, Sendable {
     package var fences: Bool?
     /// It has a finding that can corrupt data. The mark in the nodes section says so only once it is evacuated. nil is no.
     package var corrupts: Bool?
+    /// A drive that it uses has stalled, so it can neither hand services over nor take any. nil is no.
+    package var stalls: Bool?
     /// It is red for a `TestFault`. For people only; nil is no.
     package var rehearses: Bool?
     /// Why it is as it is, for people only: at most `longestWhy` printable ASCII characters; nil where nothing is wrong.

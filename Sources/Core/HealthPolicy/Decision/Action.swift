@@ -20,7 +20,7 @@ package struct Action: Codable, Equatable, Sendable {
         /// Ask the peer, in our statement, to switch this node off.
         case requestPowerOff(PeerStatement.PowerOffRequest)
         case withdrawPowerOffRequest
-        /// Have the fencer switch the peer off, at its own request.
+        /// Have the fencer switch the peer off, at its own request or for `StallView.reason`.
         case fencePeer(node: String, nonce: String, reason: String)
         /// Clear the failed live migration that blocks a guest on this node.
         case retryMigration(resource: String)

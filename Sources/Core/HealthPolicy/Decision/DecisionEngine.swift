@@ -149,6 +149,7 @@ package struct DecisionEngine: Equatable, Sendable {
                 || decision.wanted.isEvacuation && !view.workload(on: view.localNode).isEmpty
                 || peers.isAnyLeaving(view, at: now) || ServiceLinkWatch.awaitsPeers(own)
                 || own.ups == .low && view.hasServingPeer
+                || view.nodes.contains { $0.stall?.phase == .stalled || $0.stall?.phase == .hung }
         }
         if age > view.timeToLive(atLeast: configuration.viewTimeToLive),
             decision.step != .wait || !decision.gate.isEmpty
@@ -247,6 +248,7 @@ package struct DecisionEngine: Equatable, Sendable {
         if mode == .act, selfPowerOff.awaitsGuests { statement.stopsGuests = true }
         if own.isRehearsal { statement.rehearses = true }
         if own.corruptsData { statement.corrupts = true }
+        if own.stalls { statement.stalls = true }
         if own.health == .yellow, context(input).map(PowerOffGate.init)?.wouldFence == true { statement.fences = true }
         SharedEnvironment.describe(own, plan: configuration.environmentPlan, in: &statement)
         if statement.consolidates == true {

@@ -11,7 +11,7 @@ enum DatabaseJudges {
     // MARK: - PostgreSQL
 
     /// `PRIMITIVE-data-status` says how the standby streams, and `PRIMITIVE-status` what it is.
-    private static let postgresql: ReplicaJudge = ReplicaJudge(agents: ["pgsql"]) { question in
+    private static let postgresql: ReplicaJudge = ReplicaJudge(agents: ["pgsql"], provesSynchrony: true) { question in
         guard let data = question.attribute("-data-status") else {
             return ReplicaVerdict(.unknown, "\(question.target) has no \(question.primitive)-data-status")
         }
@@ -98,7 +98,9 @@ enum DatabaseJudges {
     }
 
     /// Every member has each commit, but a donor or a desynchronised one applies it late.
-    private static let galera: ReplicaJudge = ReplicaJudge(agents: ["galera"], isForPromotable: true) { question in
+    private static let galera: ReplicaJudge = ReplicaJudge(
+        agents: ["galera"], isForPromotable: true, provesSynchrony: true
+    ) { question in
         measuredOffer(question, check: "wsrep_local_state_comment there") ?? ReplicaJudge.promotable.judge(question)
     }
 

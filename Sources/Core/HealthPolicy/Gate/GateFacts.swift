@@ -36,6 +36,13 @@ struct GateFacts {
                 peers.knowledge(of: $0, at: input.now).statement?.hold == true
             }
         }
+        if own.stalls { keeper.stalled = [view.localNode] }
+        if peers.anyReports({ $0.stalls == true }) {
+            keeper.stalled += view.peers.filter(\.online).map(\.name).filter {
+                peers.knowledge(of: $0, at: input.now).statement?.stalls == true
+            }
+        }
+        keeper.stalled += view.nodes.filter { $0.online && $0.stall.map { $0.phase != .brief } == true }.map(\.name)
         return view.hasSeveralPeers ? TargetSelection(available: keeper).keeper : keeper
     }
 

@@ -71,6 +71,30 @@ extension GateKeeper {
         return GateAnswer(.replicaInSync, .yes, yes.joined(separator: "; "), ageMilliseconds: oldest)
     }
 
+    /// Whether the source could lose its power now, without sending anything more, and no acknowledged write would be lost.
+    func hasEveryWrite() -> GateAnswer {
+        if let target: ReplicaState = replicas.first(where: { $0.isSource == false }) {
+            return GateAnswer(.replicaInSync, .no, target.evidence)
+        }
+        let affected: [ResourceView] = view.workload(on: source) + view.unserved
+        let needed: [ReplicatedResource] = view.replicated.filter { resource in
+            users(of: resource).isEmpty || affected.contains { resource.dependents == nil || resource.isNeeded(by: $0) }
+        }
+        let unproved: ReplicatedResource? = needed.first { resource in
+            let users: [String] = users(of: resource)
+            return !resource.liesOnAnother && !isDisabled(resource) && (users.isEmpty || users.contains(source))
+                && ReplicaJudge.judge(for: resource)?.provesSynchrony != true
+        }
+        if let unproved {
+            return GateAnswer(
+                .replicaInSync, .no,
+                "\(unproved.id) is not known to replicate synchronously, so its last writes may be lost")
+        }
+        var cutOff: GateKeeper = self
+        (cutOff.hasLostServiceLink, cutOff.replicationLinks) = (true, [])
+        return cutOff.replicaInSync(without: Set(view.replicated.map(\.id)).subtracting(needed.map(\.id)))
+    }
+
     /// nil if its resource agent does not report on replication.
     func replica(of resource: ReplicatedResource, on node: String) -> ReplicaVerdict? {
         ReplicaJudge.judge(for: resource)?.judge(

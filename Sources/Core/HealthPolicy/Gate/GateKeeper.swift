@@ -23,6 +23,8 @@ package struct GateKeeper: Sendable {
     private let hold: DecisionState.OperatorHold?
     /// Other nodes whose agent says that a person holds them, or last said so.
     package var heldPeers: [String] = []
+    /// The nodes with a stalled drive, by their last word.
+    var stalled: [String] = []
     /// What this node's senses say of replicated devices.
     package var replicas: [ReplicaState]
     /// What they say of the links that carry replication.
@@ -111,6 +113,19 @@ package struct GateKeeper: Sendable {
         questions.map { question in
             special(question) ?? answer(question)
                 ?? GateAnswer(question, .unknown, "no evidence is available")
+        } + (questions.contains(.peerOnline) ? [storageResponds()].compactMap(\.self) : [])
+    }
+
+    /// A node with a stalled drive could not stop its services, and would be fenced only after every timeout. nil if none has.
+    func storageResponds() -> GateAnswer? {
+        if stalled.contains(source) {
+            return GateAnswer(
+                .storageResponds, .no,
+                "a drive of \(source) has stalled, so its services could not stop; to fail over without it, run "
+                    + "stonith_admin --fence \(source.shellWord) on another node")
+        }
+        return targets.first { stalled.contains($0.node) }.map {
+            GateAnswer(.storageResponds, .no, "a drive of \($0.node) has stalled")
         }
     }
 
@@ -129,7 +144,8 @@ package struct GateKeeper: Sendable {
         case .budget: budgetLeft()
         case .noHold: noHold()
         case .peerBetter, .notEnvironment, .causeStands, .everythingMoves, .targetVacated, .selfGreen,
-            .causeNotAnswered, .evacuatedShare, .targetReady, .migrationSafe, .outsideGuestsSafe:
+            .causeNotAnswered, .evacuatedShare, .targetReady, .migrationSafe, .outsideGuestsSafe, .storageResponds,
+            .peerConsents:
             nil
         }
     }

@@ -24,6 +24,18 @@ struct PowerOffGate {
     /// Whether this node would pass `self-green` once the peer's standby has stopped its replica.
     var wouldFence: Bool { selfGreen(excusing: [ReplicaRules.disconnected, ReplicaRules.outOfSync]).verdict == .yes }
 
+    /// A replica on a hung node falls behind, and DRBD suspends its writes until that node is known to be out of the way.
+    var selfGreenBesideHungPeer: GateAnswer {
+        selfGreen(
+            excusing: [ReplicaRules.disconnected, ReplicaRules.outOfSync, ReplicaRules.suspended], lacking: "hung node")
+    }
+
+    static func causeNotAnswered(by node: String, wasFencedRecently: Bool) -> GateAnswer {
+        wasFencedRecently
+            ? GateAnswer(.causeNotAnswered, .no, "\(node) was powered off by this node less than an hour ago")
+            : GateAnswer(.causeNotAnswered, .yes, "no power-off of \(node) in the last hour")
+    }
+
     /// The answers, and the preview that is needed to complete them, if any.
     func check(
         _ request: PeerStatement.PowerOffRequest, of peer: NodeView, _ status: PeerStatement, wasFencedRecently: Bool
@@ -37,9 +49,7 @@ struct PowerOffGate {
             case .fencePathProved:
                 context.facts.keeper(context.input, context.view, source: name).fencePathProved(to: name)
             case .noHold: context.facts.keeper(context.input, context.view, source: name).noHold()
-            case .causeNotAnswered where wasFencedRecently:
-                GateAnswer(question, .no, "\(name) was powered off by this node less than an hour ago")
-            case .causeNotAnswered: GateAnswer(question, .yes, "no power-off of \(name) in the last hour")
+            case .causeNotAnswered: Self.causeNotAnswered(by: name, wasFencedRecently: wasFencedRecently)
             default: nil
             }
         }
@@ -69,7 +79,7 @@ struct PowerOffGate {
 
     /// Only a healthy node that can serve powers off another, so two unhealthy nodes cannot fence each other.
     /// - Parameter excused: rules whose findings follow from the peer's standby.
-    private func selfGreen(excusing excused: Set<String>) -> GateAnswer {
+    private func selfGreen(excusing excused: Set<String>, lacking peer: String = "node in standby") -> GateAnswer {
         let own = context.assessment
         if context.local.standby { return GateAnswer(.selfGreen, .no, "this node is itself in standby") }
         if own.suspectsFailure { return GateAnswer(.selfGreen, .unknown, "this node suspects a fault of its own") }
@@ -82,7 +92,7 @@ struct PowerOffGate {
             if !own.findings.contains(where: {
                 $0.confidence == .confirmed && $0.severity > .advisory && !excused.contains($0.rule)
             }) {
-                return GateAnswer(.selfGreen, .yes, "this node lacks only the replica of the node in standby")
+                return GateAnswer(.selfGreen, .yes, "this node lacks only the replica of the \(peer)")
             }
         }
         return GateAnswer(

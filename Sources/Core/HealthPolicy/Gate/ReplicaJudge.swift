@@ -7,6 +7,8 @@ struct ReplicaJudge: Sendable {
     let agents: Set<String>
     /// Only of promotable clones: a plain database of that type has no replica that its agent knows.
     var isForPromotable = false
+    /// Its yes for a source that may be cut off means that the target has every acknowledged write.
+    var provesSynchrony: Bool = false
     let judge: @Sendable (ReplicaQuestion) -> ReplicaVerdict
 
     static let all: [ReplicaJudge] = [drbd, hana] + DatabaseJudges.all
@@ -55,7 +57,7 @@ struct ReplicaJudge: Sendable {
 
     /// DRBD: by its own status where this node reads it, else by the resource agent's promotion score: 10000 means local
     /// data that is up to date and a peer that is known (ocf:linbit:drbd, adjust_master_score).
-    private static let drbd = ReplicaJudge(agents: ["drbd"]) { question in
+    private static let drbd = ReplicaJudge(agents: ["drbd"], provesSynchrony: true) { question in
         if let device = question.resource.device,
             let state = question.replicas.first(where: { $0.name == device && $0.isPrimary != nil })
         {

@@ -13,12 +13,15 @@ package struct TargetSelection {
     /// The gate for the chosen targets.
     package private(set) var keeper: GateKeeper
 
-    /// The nodes that are online, reporting and not on hold.
+    /// The nodes that are online and reporting, and neither on hold nor stalled.
     init(available keeper: GateKeeper) {
         self.keeper = keeper
         exclude { $0.reasons(against: .online) }
         exclude { $0.reasons(against: .reporting) }
         exclude { $0.heldPeers.reduce(into: [:]) { $0[$1] = "\($1) is on hold" } }
+        exclude { keeper in
+            keeper.stalled.filter { $0 != keeper.source }.reduce(into: [:]) { $0[$1] = "a drive of \($1) has stalled" }
+        }
     }
 
     /// For a drain, and for reporting what would happen.

@@ -111,6 +111,7 @@ enum DrainPlanner {
             keeper.replicationLinkHealthy(),
             keeper.fencePathProved(to: node), keeper.noHold(),
         ]
+        if let stall: GateAnswer = keeper.storageResponds() { plan.gate.append(stall) }
         switch preview {
         case nil: plan.gate.append(GateAnswer(.everythingMoves, .unknown, "not simulated"))
         case .failed(_, _, let message): plan.gate.append(GateAnswer(.everythingMoves, .unknown, message))

@@ -52,7 +52,7 @@ struct PeerProblem {
         let shed: Alarm? = status.alarmDetails.first {
             $0.code == .peerShed && $0.subject == node.name && !node.unclean
         }
-        var evidence: [String] = peers.evidence(about: node, in: status)
+        var evidence: [String] = [node.lastFencing?.cause].compactMap(\.self) + peers.evidence(about: node, in: status)
         if node.standby { evidence.append("It is in standby: \(node.standbyReason ?? "no reason recorded")") }
         if node.unclean { evidence.append("It has not been fenced, so its resources cannot start elsewhere") }
         if node.online, let message: String = peer.message { evidence.append(message) }

@@ -85,7 +85,7 @@ struct ProtectionProblems {
     /// Only a message about the same cause explains a check. An unrelated fault must not hide it.
     private func isExplained(_ check: Check, by pages: [Notice]) -> Bool {
         let isAboutTakeover: Bool = [.crash, .resource, .replication].contains(check.code) || check.reason == .gate
-        if check.reason == .gate, health(of: check.subject) == .red { return true }
+        if check.code == .readiness, health(of: check.subject) == .red { return true }
         if isAboutTakeover, status.alarmDetails.contains(where: { $0.code == .leftoverConstraint }) { return true }
         return pages.contains { page in
             if Self.isOutage(page.id) { return isAboutTakeover }

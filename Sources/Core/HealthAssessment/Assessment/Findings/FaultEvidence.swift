@@ -119,6 +119,12 @@ package struct FaultEvidence {
         let component: Component = finding.component
         if finding.rule == TestFault.rule { return .good }
         if finding.isAboutWholeProbe { return state(ofProbeIn: finding) }
+        // A drive that stalls answers no probe either.
+        if RequestRules.all.contains(where: { $0.id == finding.rule }), freshness.isFresh(KnownDrive.probe),
+            measurements[KnownDrive.probe].uses[ComponentKey(component)]?.use.requests != nil
+        {
+            return .standing
+        }
         let key: SensorKey = SensorKey(probe: "bmc", component: component)
         let isLogged: Bool? = eventLog.isAsserted[finding.id]
         if let record: SensorRecord = sensors.records[key], record.readAt != nil {

@@ -53,7 +53,11 @@ struct ImpactAnalysis {
             let reserve = Reserve(configuredFor: key, measurements, configuration) {
                 failing[ComponentKey($0.component)] != nil
             }
-            if let reserve {
+            if RequestRules.holdsUpArray(result[index].finding.rule), case .spare = need.need(of: key),
+                isWorkingMember(key)
+            {
+                result[index].finding.evidence.append("its array waits for it")
+            } else if let reserve, !RequestRules.holdsUpArray(result[index].finding.rule) {
                 if reserve.suffices { result[index].finding.lower(to: .degraded, because: reserve.summary) }
             } else {
                 weigh(&result[index].finding, by: need.need(of: key))
@@ -63,6 +67,12 @@ struct ImpactAnalysis {
             }
         }
         return chargedOnce(result)
+    }
+
+    /// A local drive to which its array sends the workload's requests.
+    private func isWorkingMember(_ key: ComponentKey) -> Bool {
+        guard let use: DeviceUse = uses[key], use.attachment != .shared else { return false }
+        return use.carries.contains { $0.redundancy != nil && $0.isSpare != true && $0.isOptional != true }
     }
 
     /// Lifetime counters of past errors are not among them: those may be years old.

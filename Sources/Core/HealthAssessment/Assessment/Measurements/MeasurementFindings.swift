@@ -9,7 +9,8 @@ enum MeasurementFindings {
         let notable = measurements.byProbe.filter { _, sense in
             sense.refused > 0 || !sense.records.allSatisfy { $0.isQuiet(at: freshness.now, configuration) }
         }
-        guard !notable.isEmpty else { return [] }
+        let late: [JudgedFinding] = lateRequests(measurements[KnownDrive.probe], freshness, configuration)
+        guard !notable.isEmpty || !late.isEmpty else { return [] }
         var all = notable.sorted { $0.key < $1.key }.flatMap {
             findings(of: $0, $1, reporter, freshness, configuration)
         }
@@ -20,7 +21,27 @@ enum MeasurementFindings {
             let drive: MeasurementRecord? = measurements.records(of: ComponentKey(all[index].finding.component)).first
             all[index].device = drive?.serial ?? all[index].device
         }
-        return configuration.overrideSet.applied(to: merged(all))
+        return configuration.overrideSet.applied(to: merged(all + late))
+    }
+
+    /// - Parameter supposed: replaces the times of every drive.
+    static func lateRequests(
+        _ disks: MeasuredSense, _ freshness: ProbeFreshness, _ configuration: AssessorConfiguration,
+        supposed: RequestTimes? = nil
+    )
+        -> [JudgedFinding]
+    {
+        disks.uses.flatMap { key, known -> [JudgedFinding] in
+            guard let times: RequestTimes = supposed ?? known.use.requests,
+                known.at.age(at: freshness.now) <= configuration.longestTimeToLive
+            else { return [] }
+            return RequestRules.findings(of: known.use.component, times, at: known.at).map {
+                var judged: JudgedFinding = JudgedFinding(
+                    finding: $0, lastRead: known.at, limit: freshness.measurementLimit(of: KnownDrive.probe))
+                judged.device = disks.record(of: key)?.serial ?? known.use.component.key
+                return judged
+            }
+        }.sorted { $0.finding.id < $1.finding.id }
     }
 
     /// A needed link that is administratively down is a person's will, unless its driver logged an error

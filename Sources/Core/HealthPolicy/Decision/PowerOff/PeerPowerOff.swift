@@ -1,6 +1,6 @@
 import HealthModel
 
-/// Powers off a peer at its own request, once per nonce, and lifts its standby afterwards.
+/// Powers off a peer at its own request or because its storage hangs, once per nonce, and lifts its standby afterwards.
 struct PeerPowerOff: Equatable, Sendable {
     private struct Attempt: Equatable {
         enum Phase {
@@ -21,6 +21,9 @@ struct PeerPowerOff: Equatable, Sendable {
     private var attempts: [Attempt]
     /// By node rather than by request, so that new nonces do not restart the grace period.
     private var refusedSince: [String: MonotonicInstant] = [:]
+
+    /// By the ID of a hang: why its last power-off did not succeed.
+    private var setbacks: [String: String] = [:]
 
     init(_ state: DecisionState) {
         attempts = state.fenced.filter { $0.nonce.utf8.count <= DecisionState.longestNonce }.map {
@@ -45,6 +48,9 @@ struct PeerPowerOff: Equatable, Sendable {
         var proposal = Proposal()
         for index in attempts.indices where proposal.isWaiting && !attempts[index].isClosed {
             proposal = proposal.then(Self.liftStandby(after: &attempts[index], context))
+        }
+        for peer in context.view.nodes where proposal.isWaiting && peer.stall != nil && peer.name != context.node {
+            proposal = proposal.then(peer.stall.flatMap { answer(HangGate(context: context, peer: peer, stall: $0)) })
         }
         guard !refusedSince.isEmpty || context.facts.peers.anyReports({ $0.powerOff != nil }) else { return proposal }
         for peer in context.view.peers where proposal.isWaiting {
@@ -94,9 +100,7 @@ struct PeerPowerOff: Equatable, Sendable {
         case .failed: return .wait("\(name) asks to be powered off; the attempt failed and is not repeated")
         case .unconfirmed, nil: break
         }
-        let isRepeat = attempts.contains {
-            $0.node == name && $0.nonce != request.nonce && context.input.age(of: $0.at) < .seconds(3600)
-        }
+        let isRepeat: Bool = wasFencedRecently(name, besides: request.nonce, context)
         let checked = PowerOffGate(context).check(request, of: peer, status, wasFencedRecently: isRepeat)
         guard checked.isWaiting else { return checked }
         if checked.gate.isOpen {
@@ -111,6 +115,34 @@ struct PeerPowerOff: Equatable, Sendable {
             || since.age(at: context.now) > PowerOffGate.gracePeriod
         let reason = "\(name) asks to be powered off (\(request.reason)); refused: \(checked.gate.obstacles)"
         return checked.then(.wait(reason)).raising(.peerPowerOffRefused, subject: name, if: isLasting, reason)
+    }
+
+    private func answer(_ hang: HangGate) -> Proposal? {
+        let (name, nonce, context): (String, String, DecisionContext) = (hang.peer.name, hang.stall.id, hang.context)
+        let phase: Attempt.Phase? = attempts.last { $0.nonce == nonce }?.phase
+        guard hang.isCalledFor, phase != .off else { return nil }
+        let gate: [GateAnswer] = hang.answers(wasFencedRecently: wasFencedRecently(name, besides: nonce, context))
+        let cause: String = "\(hang.stall.device) of \(name) hangs"
+        let isLossy: Bool = gate.closed.contains { [.replicaInSync, .everythingMoves].contains($0.question) }
+        let obstacle: String? =
+            gate.isOpen
+            ? setbacks[nonce] ?? (phase == .failed ? "The attempt has failed." : nil) : "Reason: \(gate.obstacles)."
+        let purpose: String =
+            isLossy
+            ? "Repair the drive if you can. Otherwise you can fail over by hand, at that cost"
+            : "You can fail over by hand"
+        let proposal: Proposal = Proposal(reason: "\(cause), and it is not powered off", gate: gate).raising(
+            .peerHung, subject: name, if: obstacle != nil, remedy: "stonith_admin --fence \(name.shellWord)",
+            "\(cause), and \(name) is not powered off. \(obstacle ?? "") \(purpose)")
+        guard gate.isOpen, phase != .failed else { return proposal }
+        return proposal.then(
+            context.act(
+                .fencePeer(node: name, nonce: nonce, reason: StallView.reason),
+                "\(cause), so \(name) cannot stop its services"))
+    }
+
+    private func wasFencedRecently(_ node: String, besides nonce: String, _ context: DecisionContext) -> Bool {
+        attempts.contains { $0.node == node && $0.nonce != nonce && context.input.age(of: $0.at) < .seconds(3600) }
     }
 
     /// Asks the actuator what became of a power-off that was not seen to succeed. An inquiry never fences.
@@ -134,6 +166,9 @@ struct PeerPowerOff: Equatable, Sendable {
 
     mutating func finished(_ result: ActionResult) {
         let outcome = result.outcome
+        if case .fencePeer(_, let nonce, StallView.reason) = result.action.kind {
+            setbacks = outcome.succeeded ? [:] : [nonce: outcome.message]
+        }
         switch result.action.kind {
         // A refusal has changed nothing, and does not use up the attempt.
         case .fencePeer(let node, let nonce, _)
@@ -152,6 +187,7 @@ struct PeerPowerOff: Equatable, Sendable {
 
     /// Asking again about a power-off that may have been executed is not urgent.
     func retryPause(after result: ActionResult) -> Duration? {
+        if case .fencePeer(_, _, StallView.reason) = result.action.kind { return .seconds(10) }
         guard case .fencePeer(_, let nonce, _) = result.action.kind, attempts.contains(where: { $0.nonce == nonce })
         else { return nil }
         return .seconds(result.outcome.status == .refused ? 60 : 10)
