@@ -25,9 +25,16 @@ byte nonce;
 byte asked;
 /* Since the gate has opened, the node has been hung and not on hold at some moment. */
 bool seen;
+/* The peer had every acknowledged write then. */
+bool whole;
 bool off;
 
-inline witness() { seen = seen || stall != 0 && stall == asked && !held }
+inline witness() {
+    if
+    :: stall != 0 && stall == asked && !held -> seen = true; whole = !behind
+    :: else
+    fi
+}
 
 active proctype hung() {
     byte question;
@@ -52,7 +59,7 @@ active proctype hung() {
 inline powerOff() {
     off = true;
     assert(seen); /* STILL-HUNG */
-    assert(!behind) /* EVERY-WRITE */
+    assert(whole) /* EVERY-WRITE */
 }
 
 #ifdef NO_COPY_CHECK
