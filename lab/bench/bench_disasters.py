@@ -2,6 +2,7 @@
 """Seconds from a fault until the peer serves, with Corosync's default timeouts.
 
 link    a dead service link, against ocf:heartbeat:ethmonitor without Forewarn
+hang    a hung disk under PostgreSQL, against ocf:heartbeat:storage-mon with Forewarn in shadow mode
 
 Each measurement gets a new lab. A missed target is printed, and does not change the exit code.
 """
@@ -19,16 +20,18 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from fwlab import cib, cluster, health, lab, network, profile, settings  # noqa: E402
+from fwlab import cib, cluster, health, lab, network, numbers, profile, settings, slow_disk  # noqa: E402
+from fwlab import node as nodes  # noqa: E402
 from fwlab.drill import Drill  # noqa: E402
 from fwlab.shell import LabError, say  # noqa: E402
 from fwlab.topology import Topology  # noqa: E402
-from fwlab.workloads import resources  # noqa: E402
+from fwlab.workloads import postgresql, resources  # noqa: E402
 
 TIMEOUT: int = 180
 # For each part: the measurement, its baseline, and the target for their ratio.
 RATIOS: dict[str, list[tuple[str, str, float]]] = {
     "link": [("dead link", "ethmonitor", 0.5)],
+    "hang": [("hung disk", "storage-mon", 0.35)],
 }
 # The agent's default parameters, and the operations that its metadata advises.
 ETHMONITOR: str = f"""<clone id="link-clone"><primitive id="link" class="ocf" provider="heartbeat" type="ethmonitor">
@@ -37,6 +40,11 @@ ETHMONITOR: str = f"""<clone id="link-clone"><primitive id="link" class="ocf" pr
 <op id="link-monitor" name="monitor" interval="10s" timeout="60s"/></operations></primitive></clone>"""
 NEEDS_LINK: str = """<rsc_location id="needs-link" rsc="svc"><rule id="needs-link-rule" score="-INFINITY">
 <expression id="needs-link-up" attribute="ethmonitor-eth0" operation="ne" value="1"/></rule></rsc_location>"""
+
+STORAGE_MON: str = """<clone id="disks-clone"><primitive id="disks" class="ocf" provider="heartbeat" type="storage-mon">
+<instance_attributes id="disks-attributes"><nvpair id="disks-drives" name="drives" value="DEVICE"/>
+</instance_attributes>
+<operations><op id="disks-monitor" name="monitor" interval="30s" timeout="120s"/></operations></primitive></clone>"""
 
 
 @contextlib.contextmanager
@@ -85,10 +93,52 @@ def ethmonitor(build: Path) -> float:
         return cut_link(drill)
 
 
+def watch_by_storage_mon(device: str) -> None:
+    """The nodes share the machine's devices, so the standby is kept from testing the primary's."""
+    resources.command("crm_attribute", "--name", "node-health-strategy", "--update", "migrate-on-red")
+    clone = STORAGE_MON.replace("DEVICE", device)
+    resources.command("cibadmin", "--create", "--scope", "resources", "--xml-text", clone)
+    resources.command("crm_resource", "--ban", "--resource", "disks-clone", "--node", profile.PAIR[1])
+    resources.command("crm_resource", "--wait")
+
+
+def idle_reporter(node: str) -> None:
+    [pid] = nodes.processes(node, "forewarn-stall")
+    times = Path(f"/proc/{pid}/schedstat")
+    before = int(times.read_text().split()[0])
+    time.sleep(60)
+    milliseconds = (int(times.read_text().split()[0]) - before) / 1e6
+    megabytes = numbers.proportional_set(pid)
+    say(f"forewarn-stall: {milliseconds:.1f} ms of CPU a minute (target 10), {megabytes:.1f} MB PSS (target 5)")
+
+
+def hung_disk(build: Path, acts: bool) -> float:
+    source, target = profile.PAIR
+    with slow_disk.attached() as disk, pair(build) as drill, disk.carrying(source, "postgresql"):
+        health.bring_about(True, TIMEOUT)
+        for node in profile.PAIR:
+            settings.change(node, {"policy": {"mode": "act" if acts else "shadow"}})
+        settings.change(source, {"disk": {"also": [disk.name]}})
+        with postgresql.running(source) as client:
+            if acts:
+                idle_reporter(source)
+            else:
+                watch_by_storage_mon(disk.device)
+            time.sleep(random.uniform(0, 30))
+            with disk.hung_until_off(source):
+                drill.inject(f"the disk of {source} hangs")
+                drill.until("a commit on the peer", lambda: client.acknowledged[-1].answer == target, 900, 0.5)
+            seconds: float = (client.wait_on(target, drill.t0) - drill.t0) / 1e9
+            client.check_rows(target)
+            return seconds
+
+
 def compare(build: Path, parts: list[str], runs: int) -> None:
     measurements: dict[str, Callable[[], float]] = {
         "dead link": lambda: dead_link(build),
         "ethmonitor": lambda: ethmonitor(build),
+        "hung disk": lambda: hung_disk(build, acts=True),
+        "storage-mon": lambda: hung_disk(build, acts=False),
     }
     ratios = [ratio for part in parts for ratio in RATIOS[part]]
     seconds: dict[str, list[float]] = {name: [] for ratio in ratios for name in ratio[:2]}
