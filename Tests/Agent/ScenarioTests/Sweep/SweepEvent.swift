@@ -124,6 +124,11 @@ enum SweepLimit: String, CaseIterable, Sendable {
     case outletsBehindSwitch = "A switch that also carries the power strips is back within a minute"
     case unevenSplit = "The nodes notice a split seconds apart, it follows a flap, or a BMC is slower than assumed"
     case standbyWins = "The standby wins a split"
+    /// The drills in test_slow_storage.py and `HangGateTests` have these.
+    case crawl = "A needed drive crawls"
+    case hang = "A needed drive or its controller hangs"
+    case lossyHang =
+        "A drive hangs under an asynchronous database, under PAF, or on both nodes, or a shared drive hangs"
 }
 
 extension World {
