@@ -235,12 +235,13 @@ let package = Package(
         .executableTarget(
             name: "forewarn-actuator",
             dependencies: ["CServiceMemory", "Cluster", "AgentConfiguration", "LinuxAccess", argumentParser]),
-        .executableTarget(name: "forewarn-stall", dependencies: ["StallService"]),
+        // It links CLinuxHardware for the symbols of older C libraries.
+        .executableTarget(name: "forewarn-stall", dependencies: ["CLinuxHardware", "StallService"]),
         .executableTarget(name: "fence_forewarn", dependencies: ["PowerControl"]),
 
         // Test doubles and tests.
         .target(name: "HealthTestKit", dependencies: ["ClusterModel", "HealthModel", "HealthPolicy", "LinuxAccess"]),
-        .testTarget(name: "AdapterTests", dependencies: ["KubernetesAdapter", "SlurmAdapter"]),
+        .testTarget(name: "AdapterTests", dependencies: ["HealthModel", "KubernetesAdapter", "SlurmAdapter"]),
         .testTarget(name: "ArchitectureTests"),
         .testTarget(name: "CommandLineTests", dependencies: ["AgentAPI", "Assessing", "HealthModel", "TerminalText"]),
         .testTarget(name: "HealthModelTests", dependencies: ["HealthModel"]),
@@ -271,7 +272,7 @@ let package = Package(
                 "DiskProbe", "DriveData", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess", "ProbeRuntime",
                 "StallWatch",
             ]),
-        .testTarget(name: "KernelProbeTests", dependencies: ["HealthTestKit", "KernelProbe"]),
+        .testTarget(name: "KernelProbeTests", dependencies: ["HealthModel", "HealthTestKit", "KernelProbe"]),
         .testTarget(name: "UPSProbeTests", dependencies: ["HealthModel", "UPSProbe"]),
         .testTarget(
             name: "RAIDProbeTests",
@@ -323,7 +324,7 @@ let package = Package(
                 "AgentConfiguration", "BMCProbe", "HealthModel", "HealthPolicy", "HealthTestKit", "LinuxAccess",
                 "PartRecords", "PolicyConfiguration",
             ]),
-        .testTarget(name: "SimulationTests", dependencies: ["Simulation"]),
+        .testTarget(name: "SimulationTests", dependencies: ["HealthModel", "Simulation"]),
         .testTarget(
             name: "PowerControlTests", dependencies: ["HealthModel", "HealthTestKit", "LinuxAccess", "PowerControl"]),
         .testTarget(
